@@ -143,7 +143,8 @@ class BadCellTest {
     assertThat(problems("device = eth0", "device = eth0, readers = [\"10.0.0.100/24\"]"))
         .containsExactly(
             "node.conf:22: regent.cell.databases[orders].vip.readers = [10.0.0.100/24]: "
-                + "10.0.0.100 is already regent.cell.databases[orders].vip.address; allowed: each one once");
+                + "10.0.0.100 is already regent.cell.databases[orders].vip.address; "
+                + "allowed: each one once");
   }
 
   @Test

@@ -12,13 +12,23 @@ import java.util.Optional;
  * <p><b>Source.</b> RFC 5227 (probe: no sender address; announcement: sender and target the same);
  * RFC 826.
  */
-record Arp(int device, byte[] hardware, byte[] address) implements Neighbours {
+final class Arp implements Neighbours {
   private static final int PACKET_BYTES = 28;
   private static final int SENDER_HARDWARE = 8;
   private static final int SENDER = 14;
   private static final short REQUEST = 1;
   private static final short REPLY = 2;
   private static final byte[] NOBODY = new byte[Integer.BYTES];
+
+  private final int device;
+  private final byte[] hardware;
+  private final byte[] address;
+
+  Arp(int device, byte[] hardware, byte[] address) {
+    this.device = device;
+    this.hardware = hardware.clone();
+    this.address = address.clone();
+  }
 
   @Override
   public RawSocket open() throws IOException {

@@ -13,7 +13,7 @@ import java.util.Optional;
  * <p><b>Source.</b> RFC 4861 (neighbour solicitation and advertisement), RFC 4862 section 5.4
  * (duplicates).
  */
-record NeighbourDiscovery(int device, byte[] hardware, byte[] address) implements Neighbours {
+final class NeighbourDiscovery implements Neighbours {
   private static final int IP_BYTES = 40;
   private static final int ADDRESS_BYTES = 16;
   private static final int NEXT_HEADER = 6;
@@ -31,6 +31,16 @@ record NeighbourDiscovery(int device, byte[] hardware, byte[] address) implement
 
   private static final byte[] NOBODY = new byte[ADDRESS_BYTES];
   private static final byte[] ALL_NODES = HexFormat.of().parseHex("ff02" + "0".repeat(27) + "1");
+
+  private final int device;
+  private final byte[] hardware;
+  private final byte[] address;
+
+  NeighbourDiscovery(int device, byte[] hardware, byte[] address) {
+    this.device = device;
+    this.hardware = hardware.clone();
+    this.address = address.clone();
+  }
 
   @Override
   public RawSocket open() throws IOException {

@@ -116,11 +116,7 @@ final class DataNode implements AutoCloseable {
             wiring.lost());
     hook.ifPresent(one -> housekeeping.add(one.start()));
     database.vip().ifPresent(vip -> watch(vip, wiring.clock()));
-    database
-        .vip()
-        .filter(vip -> !vip.readers().isEmpty())
-        .map(vip -> new ReadersAddress(vip, () -> isForReaders(cell, wiring), engine.warnings()))
-        .ifPresent(readers -> housekeeping.add(readers.start()));
+    database.vip().ifPresent(vip -> serveReaders(vip, cell, wiring));
     guard.onLost(() -> wiring.lost().accept("the guard is gone or serves a newer daemon"));
     ActorSystem<AgentCommand> agent =
         ActorSystem.create(
@@ -132,6 +128,13 @@ final class DataNode implements AutoCloseable {
     cell.registerAgent(
         database.name(), envelope -> agent.tell(new AgentCommand.Delivered(envelope)));
     return agent;
+  }
+
+  private void serveReaders(VipSettings vip, CellSystem cell, AgentWiring wiring) {
+    if (!vip.readers().isEmpty()) {
+      housekeeping.add(
+          new ReadersAddress(vip, () -> isForReaders(cell, wiring), engine.warnings()).start());
+    }
   }
 
   private boolean isForReaders(CellSystem cell, AgentWiring wiring) {

@@ -95,7 +95,7 @@ class ClientsTest {
         .anyMatch(place -> Files.isExecutable(Path.of(place, program)));
   }
 
-  private boolean passes(Stage stage) {
+  private DemoCell started(Stage stage) {
     ADDRESSES.forEach((host, address) ->
         stage.run(
             new NodeId(host), List.of("ip", "addr", "add", address + PREFIX, "dev", "eth0"), ""));
@@ -108,6 +108,11 @@ class ClientsTest {
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }
+    return cell;
+  }
+
+  private boolean passes(Stage stage) {
+    DemoCell cell = started(stage);
     ClientHost host = host(stage);
     Monitoring monitoring = new Monitoring(stage, cell.plan().nodes());
     awaitCalm(cell, monitoring);

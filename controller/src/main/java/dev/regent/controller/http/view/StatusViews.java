@@ -26,22 +26,12 @@ public final class StatusViews {
   /** The status as {@code voter} knows it at {@code now}. */
   public static StatusView of(VoterState voter, MonotonicTime now) {
     Optional<DatabaseState> state = voter.replica().state();
-    PhaseView phase =
-        state.map(DatabaseState::phase).map(PhaseView::of).orElseGet(StatusViews::unformed);
+    PhaseView phase = phase(state);
     Quorum quorum = Quorum.of(voter, now);
     Optional<Reason> waiting = Holding.of(voter, now).filter(reason -> reason != Reason.STEADY);
     List<NodeView> nodes = NodeViews.of(voter, now);
     List<VoterHealth> voters = Roll.of(voter, now);
     List<String> missing = Redundancy.missing(voter, nodes, voters);
-    List<NodeId> survivors = Loss.survivors(voter, now);
-    Optional<String> readersVip =
-        voter
-            .setup()
-            .database()
-            .vip()
-            .map(VipSettings::readers)
-            .filter(addresses -> !addresses.isEmpty())
-            .map(addresses -> String.join(", ", addresses));
     return new StatusView(
         voter.setup().database().name().name(),
         voter.setup().self().name(),
@@ -69,10 +59,24 @@ public final class StatusViews {
         sync(voter, state),
         nodes,
         VoterViews.of(voter, now),
-        problems(voter, nodes, survivors, voters),
-        names(survivors),
-        readersVip,
-        readersVip.flatMap(_ -> ReadersSeat.of(quorum, nodes)));
+        problems(voter, nodes, Loss.survivors(voter, now), voters),
+        names(Loss.survivors(voter, now)),
+        readersVip(voter),
+        readersVip(voter).flatMap(_ -> ReadersSeat.of(quorum, nodes)));
+  }
+
+  private static Optional<String> readersVip(VoterState voter) {
+    return voter
+        .setup()
+        .database()
+        .vip()
+        .map(VipSettings::readers)
+        .filter(addresses -> !addresses.isEmpty())
+        .map(addresses -> String.join(", ", addresses));
+  }
+
+  private static PhaseView phase(Optional<DatabaseState> state) {
+    return state.map(DatabaseState::phase).map(PhaseView::of).orElseGet(StatusViews::unformed);
   }
 
   private static PhaseView unformed() {
