@@ -49,7 +49,8 @@ final class LocalReader {
         server.value("os-user", Forms.USER),
         settings(server.free("settings")),
         server.value("listen-addresses", Forms.LINE),
-        server.has("pgbouncer") ? server.values("pgbouncer", Forms.PGBOUNCER) : List.of());
+        server.has("pgbouncer") ? server.values("pgbouncer", Forms.PGBOUNCER) : List.of(),
+        server.path("copy-program"));
   }
 
   private static List<LocalPostgres.Setting> settings(Map<String, String> written) {

@@ -89,6 +89,7 @@ record Schema(String where, String nameKey, List<String> keys) {
               "os-user",
               "listen-addresses",
               "pgbouncer",
+              "copy-program",
               "settings"));
 
   static final List<Schema> ALL =

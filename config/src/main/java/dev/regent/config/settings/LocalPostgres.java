@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param extra settings of PostgreSQL beside those that Regent sets
  * @param listenAddresses listen_addresses; includes the VIP when there is one
  * @param pgbouncers whose clients wait for the next primary in a switchover
+ * @param copyProgram puts a base backup into the directory that it is given
  */
 public record LocalPostgres(
     DatabaseName database,
@@ -22,7 +23,8 @@ public record LocalPostgres(
     String osUser,
     List<Setting> extra,
     String listenAddresses,
-    List<PgBouncer> pgbouncers) {
+    List<PgBouncer> pgbouncers,
+    Optional<String> copyProgram) {
   public LocalPostgres {
     extra = List.copyOf(extra);
     pgbouncers = List.copyOf(pgbouncers);
@@ -32,7 +34,7 @@ public record LocalPostgres(
   /** The same server with its data elsewhere. */
   public LocalPostgres at(String directory) {
     return new LocalPostgres(
-        database, directory, binDirectory, osUser, extra, listenAddresses, pgbouncers);
+        database, directory, binDirectory, osUser, extra, listenAddresses, pgbouncers, copyProgram);
   }
 
   /** One setting of PostgreSQL, in the words of postgresql.conf without quotes. */

@@ -153,7 +153,7 @@ class BadNodeTest {
         .containsExactly(
             "node.conf:32: regent.node.postgres[orders].dataDirectory: unknown key, did you mean "
                 + "data-directory?; allowed: database, data-directory, bin-directory, os-user, "
-                + "listen-addresses, pgbouncer, settings");
+                + "listen-addresses, pgbouncer, copy-program, settings");
     assertThat(problems("self = a", "self = a, suspect-time = 3 s"))
         .containsExactly(
             "node.conf:2: regent.suspect-time: unknown key, it belongs in regent.cell.lease; "

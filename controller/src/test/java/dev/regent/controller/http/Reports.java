@@ -177,6 +177,7 @@ record Reports(
         Optional.of(warnings),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 }

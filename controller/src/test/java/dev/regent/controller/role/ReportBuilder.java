@@ -244,6 +244,7 @@ public final class ReportBuilder {
         Optional.empty(),
         recovery,
         notWritableMillis,
-        taskDone);
+        taskDone,
+        Optional.empty());
   }
 }

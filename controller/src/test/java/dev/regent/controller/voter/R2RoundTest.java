@@ -329,6 +329,7 @@ class R2RoundTest {
         report.warnings(),
         report.recovery(),
         report.notWritableMillis(),
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -148,9 +148,21 @@ final class StatusText {
     return node.is("reportFresh") ? "held" : "was held";
   }
 
+  /** How far a node's {@code copy} is. */
+  static String copying(Json copy) {
+    return "copying, %s %%%s"
+        .formatted(
+            copy.shown("percent"),
+            copy.number("leftMs").map(Amounts::time).map(" (%s left)"::formatted).orElse(""));
+  }
+
   private static Cell postgres(Json node) {
     if (!node.is("reportFresh")) {
       return new Cell("silent (was %s)".formatted(node.shown("postgres")), Ink.BAD);
+    }
+    Optional<Json> copy = node.object("copy");
+    if (copy.isPresent()) {
+      return new Cell(copying(copy.get()), Ink.WARN);
     }
     return switch (node.shown("postgres")) {
       case "primary" ->

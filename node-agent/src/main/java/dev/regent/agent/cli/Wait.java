@@ -18,6 +18,7 @@ final class Wait {
   private String phase = "";
   private Duration phaseSince = Duration.ZERO;
   private String told = "";
+  private Duration copiesToldAt = Duration.ZERO;
 
   /** What only a person can decide, as the nodes say it; empty when there is nothing. */
   private String choice = "";
@@ -49,6 +50,7 @@ final class Wait {
       Optional<Json> now =
           read.map(Nodes.Read::json).filter(status -> ShownRevision.of(status).isAtLeast(accepted));
       now.ifPresent(this::tell);
+      now.ifPresent(this::tellCopies);
       Optional<Integer> code = now.map(judgement).flatMap(progress -> end(progress, reached));
       if (code.isPresent()) {
         return code.get();
@@ -89,6 +91,19 @@ final class Wait {
     if (!text.equals(told)) {
       told = text;
       outcome.step(status.shown("phase"), text);
+    }
+  }
+
+  private void tellCopies(Json status) {
+    if (outcome.elapsed().minus(copiesToldAt).compareTo(LONG) < 0) {
+      return;
+    }
+    copiesToldAt = outcome.elapsed();
+    for (Json node : status.objects("nodes")) {
+      node.object("copy")
+          .filter(_ -> node.is("reportFresh"))
+          .map(copy -> node.shown("node") + " is " + StatusText.copying(copy))
+          .ifPresent(text -> outcome.step(status.shown("phase"), text));
     }
   }
 

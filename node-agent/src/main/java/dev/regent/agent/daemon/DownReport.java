@@ -108,6 +108,7 @@ final class DownReport implements GuardLauncher.Replacement {
         Optional.of(List.of()),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 }

@@ -82,6 +82,7 @@ public record LocalServer(
         database.mode(),
         settings.cell().lease().ttl(),
         pgbouncers(),
+        postgres.copyProgram().map(Path::of),
         extra);
   }
 

@@ -20,6 +20,7 @@ import java.util.Optional;
  * @param recovery how much recovery has done so far, in whatever unit: it advanced when the number
  *     is another than at the look before. Empty when it has nothing left to do, or none runs
  * @param appliesFirst a delayed standby asks for more WAL only when it has applied what is here
+ * @param copying how a copy gets on that a job is making
  */
 public record Observation(
     PostgresView postgres,
@@ -29,7 +30,8 @@ public record Observation(
     boolean awaitsDisk,
     List<NodeReport.Warning> warnings,
     Optional<Long> recovery,
-    boolean appliesFirst) {
+    boolean appliesFirst,
+    Optional<NodeReport.Copying> copying) {
 
   public Observation {
     warnings = List.copyOf(warnings);
@@ -41,7 +43,16 @@ public record Observation(
       Optional<Revision> cut,
       boolean directoryIntact,
       boolean acceptsClients) {
-    this(postgres, cut, directoryIntact, acceptsClients, false, List.of(), Optional.empty(), false);
+    this(
+        postgres,
+        cut,
+        directoryIntact,
+        acceptsClients,
+        false,
+        List.of(),
+        Optional.empty(),
+        false,
+        Optional.empty());
   }
 
   /** The same look, and how much recovery has done. */
@@ -54,12 +65,21 @@ public record Observation(
         awaitsDisk,
         warnings,
         Optional.of(done),
-        appliesFirst);
+        appliesFirst,
+        copying);
   }
 
   /** The same look, understood otherwise. */
   public Observation with(PostgresView other) {
     return new Observation(
-        other, cut, directoryIntact, acceptsClients, awaitsDisk, warnings, recovery, appliesFirst);
+        other,
+        cut,
+        directoryIntact,
+        acceptsClients,
+        awaitsDisk,
+        warnings,
+        recovery,
+        appliesFirst,
+        copying);
   }
 }

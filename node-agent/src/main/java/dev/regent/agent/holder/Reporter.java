@@ -59,7 +59,8 @@ final class Reporter {
         Optional.of(observation.warnings()),
         observation.recovery().map(done -> recovery(facts, now)),
         facts.notWritableSince().map(since -> now.since(since).toMillis()),
-        state.taskDone());
+        state.taskDone(),
+        observation.copying());
   }
 
   private static NodeReport.Recovery recovery(Facts facts, MonotonicTime now) {

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,7 @@ import java.util.Optional;
  * is there, so it is renamed.
  */
 record Copy(ServerContext server, Directory directory) {
-  private static final Duration LIMIT = Duration.ofDays(2);
+  static final Duration LIMIT = Duration.ofDays(2);
   private static final String FRESH = "copied";
   private static final String NEW = "new";
   static final String KEPT = "kept";
@@ -46,28 +47,46 @@ record Copy(ServerContext server, Directory directory) {
     return directory.isNotIntactFor(FRESH);
   }
 
-  /** Copies and swaps; afterwards the server is stopped and the copy in place. */
+  /**
+   * What lies in place is made of a backup and has followed nobody yet, so it holds nothing that
+   * the backup and its archive do not.
+   */
+  boolean isUnprovenBackup() throws IOException {
+    return isFresh() && Files.exists(Layout.restoredMarker(server.layout().data()));
+  }
+
+  /**
+   * Copies and swaps; afterwards the server is stopped and the copy in place. A backup that led
+   * nowhere is not taken twice.
+   */
   void take(UpstreamServer upstream) throws JobFailed, IOException {
     String slot = PostgresSettings.slotOf(server.settings().node());
     upstream.ensureSlot(slot);
-    take(upstream, List.of("--slot=" + slot));
+    take(upstream, List.of("--slot=" + slot), !isUnprovenBackup());
   }
 
   /** The same where nobody drops a slot afterwards: the program makes one for itself. */
   void takeFromStandby(UpstreamServer source) throws JobFailed, IOException {
-    take(source, List.of());
+    take(source, List.of(), false);
   }
 
-  private void take(UpstreamServer upstream, List<String> slot) throws JobFailed, IOException {
+  private void take(UpstreamServer upstream, List<String> slot, boolean fromBackup)
+      throws JobFailed, IOException {
     directory.requirePlace();
     // Before the space is looked at: what an interrupted copy left would be in the way for ever.
     removeInterrupted();
-    requireSpace(upstream.sizes());
+    UpstreamServer.Sizes sizes = upstream.sizes();
+    requireSpace(sizes);
     Path side = server.layout().sibling(NEW);
     server.files().makeDirectory(side);
-    List<String> command = command(upstream, side);
-    command.addAll(slot);
-    server.helpers().run("pg_basebackup", command, LIMIT);
+    if (fromBackup && new BackupCopy(server).isMade(upstream, side, sizes)) {
+      server.files().write(Layout.restoredMarker(side), "");
+    } else {
+      DurableFiles.deleteTree(side);
+      server.files().makeDirectory(side);
+      copy(upstream, side, slot, sizes.all());
+      Files.deleteIfExists(Layout.restoredMarker(side));
+    }
     requireSame(upstream, side);
     directory.mark(side);
     // From here on they are in use.
@@ -77,17 +96,34 @@ record Copy(ServerContext server, Directory directory) {
     swap(ready);
   }
 
+  private void copy(UpstreamServer upstream, Path side, List<String> slot, long bytes)
+      throws JobFailed, IOException {
+    List<String> command = command(upstream, side);
+    command.addAll(slot);
+    List<Path> places = new ArrayList<>(outside());
+    places.add(side);
+    try (var _ = server.copying().of(places, bytes)) {
+      server.helpers().run("pg_basebackup", command, LIMIT);
+    }
+  }
+
   private void removeInterrupted() throws IOException {
     for (Path place : server.layout().places()) {
       DurableFiles.deleteTree(Layout.beside(place, NEW));
     }
-    Path outside = server.layout().outsideMarker();
-    for (String place : DurableFiles.read(outside).orElse("").split("\0", -1)) {
-      if (!place.isEmpty()) {
-        DurableFiles.deleteTree(Path.of(place));
-      }
+    for (Path place : outside()) {
+      DurableFiles.deleteTree(place);
     }
-    server.files().delete(outside);
+    server.files().delete(server.layout().outsideMarker());
+  }
+
+  /** What the copy that is being made has outside its directory. */
+  private List<Path> outside() throws IOException {
+    String places = DurableFiles.read(server.layout().outsideMarker()).orElse("");
+    return Arrays.stream(places.split("\0", -1))
+        .filter(place -> !place.isEmpty())
+        .map(Path::of)
+        .toList();
   }
 
   /** The replaced directory of the time before goes only when its replacement streams (D1). */
@@ -97,16 +133,28 @@ record Copy(ServerContext server, Directory directory) {
 
   private void swap(Path ready) throws JobFailed, IOException {
     if (!directory.isAbsent()) {
+      // What a backup replaced is kept already, and worth more than the backup.
+      boolean keep = !isUnprovenBackup();
       directory.markNotIntact("swap");
       server.kill();
-      Path kept = server.layout().sibling(KEPT);
-      if (Files.isDirectory(kept)) {
-        DurableFiles.deleteTree(server.layout().sibling(KEPT_BEFORE));
-        DurableFiles.rename(kept, server.layout().sibling(KEPT_BEFORE));
+      if (keep) {
+        putAside();
+      } else {
+        DurableFiles.rename(server.layout().place(), server.layout().sibling(NEW));
       }
-      DurableFiles.rename(server.layout().place(), kept);
     }
     moveIn(ready);
+    DurableFiles.deleteTree(server.layout().sibling(NEW));
+  }
+
+  private void putAside() throws IOException {
+    Path place = server.layout().place();
+    Path kept = server.layout().sibling(KEPT);
+    if (Files.isDirectory(kept)) {
+      DurableFiles.deleteTree(server.layout().sibling(KEPT_BEFORE));
+      DurableFiles.rename(kept, server.layout().sibling(KEPT_BEFORE));
+    }
+    DurableFiles.rename(place, kept);
   }
 
   private void moveIn(Path ready) throws IOException {

@@ -31,6 +31,11 @@ record Layout(Path data, Path run) {
     return directory.resolve(".regent_owner");
   }
 
+  /** In a copy that was made of a backup, until it streams. */
+  static Path restoredMarker(Path directory) {
+    return directory.resolve(".regent_restored");
+  }
+
   Path wal() {
     return data.resolve("pg_wal");
   }

@@ -82,7 +82,8 @@ final class Observer {
         awaitsDisk,
         server.warnings().now(),
         recovery(view),
-        appliesFirst);
+        appliesFirst,
+        server.copying().now());
   }
 
   /** The process that recovers is looked for only where there may be one with something to do. */

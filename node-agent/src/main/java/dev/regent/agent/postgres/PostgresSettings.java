@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -32,6 +33,7 @@ import java.util.TreeMap;
  * @param mode the protection mode
  * @param leaseTtl bounds of replication and TCP timeouts derive from it
  * @param pgbouncers before this server
+ * @param copyProgram puts a base backup into the directory that it is given
  * @param extraSettings the user's own settings; they override Regent's, with a warning
  */
 public record PostgresSettings(
@@ -48,6 +50,7 @@ public record PostgresSettings(
     ProtectionMode mode,
     Duration leaseTtl,
     PgBouncers.Access pgbouncers,
+    Optional<Path> copyProgram,
     Map<String, String> extraSettings) {
 
   /** Another data node. */

@@ -72,15 +72,16 @@ record Rejoin(ServerContext server, Directory directory, Starter starter) {
     try (UpstreamServer upstream = UpstreamServer.connect(server.sessions(), job.upstream())) {
       upstream.require(job.upstream().systemId());
       copy.take(upstream);
-      startFollowing(job, upstream);
-      copy.removeOldKept();
+      followCopied(job, upstream, copy);
     }
   }
 
   private void join(Job.Follow job, UpstreamServer upstream, Copy copy)
       throws JobFailed, IOException {
     Rewind rewind = new Rewind(server, directory);
-    if ((copy.isFresh() || rewind.isDone()) && isConsistent()) {
+    if (copy.isUnprovenBackup()) {
+      followCopied(job, upstream, copy);
+    } else if ((copy.isFresh() || rewind.isDone()) && isConsistent()) {
       // It needs no more of its upstream, which may be another one by now that it diverges from.
       directory.markIntact();
       joinRunning(job, upstream, copy);
@@ -190,7 +191,27 @@ record Rejoin(ServerContext server, Directory directory, Starter starter) {
       server.kill();
     }
     copy.take(upstream);
-    startFollowing(job, upstream);
+    followCopied(job, upstream, copy);
+  }
+
+  /** A backup that does not get as far as the upstream gives way to a copy of the upstream. */
+  private void followCopied(Job.Follow job, UpstreamServer upstream, Copy copy)
+      throws JobFailed, IOException {
+    boolean isBackup = copy.isUnprovenBackup();
+    BackupCopy backup = new BackupCopy(server);
+    try {
+      startFollowing(job, upstream);
+    } catch (JobFailed failed) {
+      if (!isBackup || !BackupCopy.isToBlame(failed)) {
+        throw failed;
+      }
+      backup.giveUp(upstream, String.valueOf(failed.getMessage()));
+      rebuild(job, upstream, copy);
+      return;
+    }
+    if (isBackup) {
+      backup.finish();
+    }
     copy.removeOldKept();
   }
 

@@ -15,6 +15,7 @@ import java.util.function.LongSupplier;
  *
  * @param deaths how often the guard said that its PostgreSQL was gone
  * @param warnings what checks found, for {@code status}
+ * @param copying how a copy gets on, for {@code status}
  */
 record ServerContext(
     PostgresSettings settings,
@@ -29,7 +30,8 @@ record ServerContext(
     Waits waits,
     Guard guard,
     AtomicLong deaths,
-    Warnings warnings) {
+    Warnings warnings,
+    CopyProgress copying) {
 
   private static final Duration STEP = Duration.ofMillis(5);
   private static final Duration SHORT_STEP = Duration.ofMillis(1);
@@ -60,7 +62,8 @@ record ServerContext(
         new Waits(nanos),
         guard,
         deaths,
-        new Warnings());
+        new Warnings(),
+        new CopyProgress());
   }
 
   SqlSession sql() throws JobFailed {

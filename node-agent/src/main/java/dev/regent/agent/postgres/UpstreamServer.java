@@ -92,7 +92,12 @@ record UpstreamServer(Upstream upstream, SqlSession session) implements AutoClos
    * @param data the data directory without pg_wal
    * @param tablespaces those outside it, by location
    */
-  record Sizes(long data, long wal, Map<Path, Long> tablespaces) {}
+  record Sizes(long data, long wal, Map<Path, Long> tablespaces) {
+    /** What pg_basebackup writes; little of the WAL that is there. */
+    long all() {
+      return data + tablespaces.values().stream().mapToLong(Long::longValue).sum();
+    }
+  }
 
   Sizes sizes() throws JobFailed {
     long data = 0;

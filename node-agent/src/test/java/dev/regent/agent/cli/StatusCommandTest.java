@@ -76,6 +76,14 @@ class StatusCommandTest {
   }
 
   @Test
+  void aCopyShowsHowFarItIs() {
+    String copy = "\"copy\":{\"percent\":41,\"leftMs\":9500},";
+    node.withOrders(SERVING.replace("\"reportAgeMs\":90,", copy));
+
+    assertThat(Cli.run("status", "--url", node.url()).out()).contains("copying, 41 % (9.5 s left)");
+  }
+
+  @Test
   void jsonIsWhatTheNodeSaid() {
     node.withOrders(SERVING);
 

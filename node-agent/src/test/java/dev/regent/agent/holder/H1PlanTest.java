@@ -281,7 +281,15 @@ class H1PlanTest {
     PostgresView silent = Node.view(PostgresStatus.STANDBY);
     Observation applying =
         new Observation(
-            silent, Optional.empty(), true, true, false, List.of(), Optional.empty(), true);
+            silent,
+            Optional.empty(),
+            true,
+            true,
+            false,
+            List.of(),
+            Optional.empty(),
+            true,
+            Optional.empty());
     assertThat(settled().looks(applying).started()).isEmpty();
   }
 

@@ -117,6 +117,7 @@ class R5StalledDiskTest {
             awaitsDisk,
             List.of(),
             Optional.empty(),
-            false));
+            false,
+            Optional.empty()));
   }
 }

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -95,6 +96,7 @@ class BootstrapTest {
               settings.mode(),
               settings.leaseTtl(),
               PgBouncers.Access.NONE,
+              Optional.empty(),
               settings.extraSettings());
       ServerContext server = ServerContext.create(nobody, cluster.get(0).guard, System::nanoTime);
       new Bootstrap(server).run();

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeEach;
@@ -110,6 +111,7 @@ class HostAddressesTest {
         ProtectionMode.AVAILABILITY,
         Duration.ofSeconds(4),
         PgBouncers.Access.NONE,
+        Optional.empty(),
         Map.of());
   }
 }

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -52,6 +53,7 @@ class KeptCopiesTest {
         ProtectionMode.AVAILABILITY,
         Duration.ofSeconds(3),
         PgBouncers.Access.NONE,
+        Optional.empty(),
         Map.of());
   }
 

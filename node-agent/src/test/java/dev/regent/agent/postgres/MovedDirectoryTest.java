@@ -89,7 +89,8 @@ class MovedDirectoryTest {
             "postgres",
             List.of(),
             "*",
-            List.of());
+            List.of(),
+            Optional.empty());
     assertThat(DataPlace.of(postgres).dataDirectory())
         .isEqualTo(OTHER_VOLUME.resolve("orders").toString());
     LocalPostgres below = postgres.at(big.toString());

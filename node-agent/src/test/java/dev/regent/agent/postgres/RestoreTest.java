@@ -137,7 +137,7 @@ class RestoreTest {
     }
   }
 
-  private static void backUp(TestNode node, Path backup) throws JobFailed, IOException {
+  static void backUp(TestNode node, Path backup) throws JobFailed, IOException {
     String socket = node.settings.runDirectory().toString();
     run(node, "pg_basebackup", "-D", backup.toString(), "-cfast", "-Upostgres", "-h", socket);
   }

@@ -24,6 +24,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
@@ -63,6 +64,7 @@ final class TestNode implements AutoCloseable {
             ProtectionMode.AVAILABILITY,
             Duration.ofSeconds(3),
             PgBouncers.Access.NONE,
+            Optional.empty(),
             Map.of(
                 "shared_buffers", "16MB",
                 "max_connections", "20",
@@ -70,6 +72,29 @@ final class TestNode implements AutoCloseable {
                 "wal_level", place.walLevel()));
     this.guard = new DirectGuard(Layout.of(settings));
     this.engine = PostgresEngine.open(settings, guard, System::nanoTime);
+  }
+
+  /** As a daemon whose file names a program for copies. */
+  void copyBy(Path program) throws IOException {
+    engine.close();
+    PostgresSettings with =
+        new PostgresSettings(
+            settings.database(),
+            settings.node(),
+            settings.endpoint(),
+            settings.peers(),
+            settings.binDirectory(),
+            settings.dataDirectory(),
+            settings.runDirectory(),
+            settings.logFile(),
+            settings.osUser(),
+            settings.secrets(),
+            settings.mode(),
+            settings.leaseTtl(),
+            settings.pgbouncers(),
+            Optional.of(program),
+            settings.extraSettings());
+    engine = PostgresEngine.open(with, guard, System::nanoTime);
   }
 
   /** As a daemon that restarts. */

@@ -34,6 +34,7 @@ import java.util.Optional;
  * @param notWritableMillis for how long PostgreSQL has not been writable; empty while it is, and
  *     from a release that did not say so
  * @param taskDone the order of the last task that was done
+ * @param copying how a copy of the database gets on that is being made here
  */
 public record NodeReport(
     Session session,
@@ -56,7 +57,8 @@ public record NodeReport(
     Optional<List<Warning>> warnings,
     Optional<Recovery> recovery,
     Optional<Long> notWritableMillis,
-    Optional<Revision> taskDone) {
+    Optional<Revision> taskDone,
+    Optional<Copying> copying) {
 
   /** The receiver is cut for good under {@code revision}; {@code request} is the one answered. */
   public record Cut(Revision revision, long request) {}
@@ -95,6 +97,28 @@ public record NodeReport(
    * @param stillMillis for how long it has done nothing
    */
   public record Recovery(long bytesPerSecond, long stillMillis) {}
+
+  /**
+   * A copy that is being made.
+   *
+   * @param done bytes that are here
+   * @param total bytes that there will be, about
+   * @param sinceMillis for how long it has been made
+   */
+  public record Copying(long done, long total, long sinceMillis) {
+    /** How much is done, of a hundred; never all before it is over. */
+    public int percent() {
+      return total <= 0 ? 0 : (int) Math.min(99, done * 100 / total);
+    }
+
+    /** How long the rest takes at the pace so far; empty when nobody can tell. */
+    public Optional<Duration> timeLeft() {
+      return done <= 0 || sinceMillis <= 0
+          ? Optional.empty()
+          : Optional.of(
+              Duration.ofMillis((long) ((double) Math.max(0, total - done) / done * sinceMillis)));
+    }
+  }
 
   /** The newest leader heard, and for how long it has been silent. */
   public record LeaderHeard(Term term, long silentMillis) {}

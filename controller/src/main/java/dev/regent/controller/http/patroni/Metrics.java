@@ -100,6 +100,10 @@ public final class Metrics {
               "How late a data node applies WAL by order.",
               node -> node.endpoint().map(_ -> node.delayMs().orElse(0L) / 1000)),
           new MemberGauge(
+              "regent_copy_left_bytes",
+              "What a copy that is being made on a data node still lacks.",
+              node -> node.copy().map(copy -> Math.max(0, copy.totalBytes() - copy.doneBytes()))),
+          new MemberGauge(
               "regent_node_problem",
               "An agent cannot do what it was told.",
               node -> node.reportAgeMs().map(age -> node.problem().isPresent() ? 1L : 0L)),

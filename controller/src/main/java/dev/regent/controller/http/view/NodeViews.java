@@ -1,6 +1,7 @@
 package dev.regent.controller.http.view;
 
 import dev.regent.config.settings.DataNodeSettings;
+import dev.regent.controller.http.view.StatusView.CopyView;
 import dev.regent.controller.http.view.StatusView.NodeView;
 import dev.regent.controller.http.view.StatusView.ProblemView;
 import dev.regent.controller.http.view.StatusView.WarningView;
@@ -60,9 +61,7 @@ public final class NodeViews {
         Words.of(postgres.status()),
         report.isWritable(),
         report.open(),
-        Optional.of(postgres.flushed().timeline())
-            .filter(timeline -> !timeline.equals(TimelineId.NONE))
-            .map(TimelineId::number),
+        known(postgres.flushed().timeline()),
         known(postgres.rank().lsn()),
         known(postgres.replayed()),
         Positions.lagBytes(reference, postgres),
@@ -84,7 +83,8 @@ public final class NodeViews {
         tags(tagsOf(node)),
         tagsOf(node).follows().map(NodeId::name),
         tagsOf(node).delay().map(Duration::toMillis),
-        task(node));
+        task(node),
+        report.copying().map(NodeViews::copy));
   }
 
   private static List<WarningView> warnings(NodeReport report) {
@@ -126,7 +126,8 @@ public final class NodeViews {
         tags(tagsOf(node)),
         tagsOf(node).follows().map(NodeId::name),
         tagsOf(node).delay().map(Duration::toMillis),
-        task(node));
+        task(node),
+        Optional.empty());
   }
 
   private Optional<Integer> priority(NodeId node) {
@@ -181,6 +182,10 @@ public final class NodeViews {
     return voter.replica().state().filter(state -> state.sync().contains(node)).isPresent();
   }
 
+  private static Optional<Integer> known(TimelineId timeline) {
+    return timeline.equals(TimelineId.NONE) ? Optional.empty() : Optional.of(timeline.number());
+  }
+
   private static Optional<String> known(Lsn lsn) {
     return lsn.equals(Lsn.ZERO) ? Optional.empty() : Optional.of(lsn.toString());
   }
@@ -188,5 +193,10 @@ public final class NodeViews {
   private static ProblemView problem(NodeReport.Problem problem) {
     return new ProblemView(
         problem.revision().toString(), problem.code(), problem.message(), problem.retry());
+  }
+
+  private static CopyView copy(NodeReport.Copying copy) {
+    return new CopyView(
+        copy.done(), copy.total(), copy.percent(), copy.timeLeft().map(Duration::toMillis));
   }
 }

@@ -114,7 +114,11 @@ public record StatusView(
       List<String> tags,
       Optional<String> follows,
       Optional<Long> delayMs,
-      Optional<String> task) {}
+      Optional<String> task,
+      Optional<CopyView> copy) {}
+
+  /** A copy of the database that is being made on a node; the total is an estimate. */
+  public record CopyView(long doneBytes, long totalBytes, int percent, Optional<Long> leftMs) {}
 
   /** What keeps an agent from doing its instruction. */
   public record ProblemView(String revision, String code, String message, boolean retry) {}

@@ -51,6 +51,7 @@ function facts(status, node, lease) {
     if (left !== null && !status.paused) rows.push(['lease', gauge(left, lease)]);
   } else {
     const behind = node.lagBytes;
+    if (node.copy && node.reportFresh) rows.push(['copied', `${node.copy.percent} %${node.copy.leftMs ? `, ${span(node.copy.leftMs)} left` : ''}`, true]);
     rows.push(['confirms writes', node.syncMember ? 'yes' : 'no', false]);
     rows.push(['behind', behind === null ? 'not known' : bytes(behind), false]);
     if (node.streaming && node.streamsFrom !== status.primary) rows.push(['streams from', node.streamsFrom, false]);

@@ -39,7 +39,8 @@ public final class Looks {
         view.status() == PostgresStatus.PRIMARY && awaitsDisk(),
         List.of(),
         Optional.of(view.replayed().value()).filter(done -> view.unreplayed() > 0),
-        false);
+        false,
+        Optional.empty());
   }
 
   private boolean awaitsDisk() {
