@@ -233,6 +233,16 @@ class ArchitectureTest {
   }
 
   @Test
+  void eachClassOfANodeHasANameOfItsOwn() {
+    assertThat(REGENT.that(JavaClass.Predicates.TOP_LEVEL_CLASSES))
+        .filteredOn(type -> !type.getPackageName().startsWith("dev.regent.simulation"))
+        .map(JavaClass::getSimpleName)
+        .filteredOn(name -> !name.equals("package-info"))
+        .isNotEmpty()
+        .doesNotHaveDuplicates();
+  }
+
+  @Test
   void packagesHaveNoCycles() {
     check(
         slices()

@@ -1,7 +1,7 @@
 package dev.regent.agent.cli;
 
+import dev.regent.agent.doctor.Diagnosis;
 import dev.regent.agent.doctor.Doctor;
-import dev.regent.agent.doctor.Finding;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
 import java.nio.file.Path;
@@ -42,8 +42,8 @@ final class DoctorCommand extends ParsedCommand {
     };
   }
 
-  private static int print(List<Finding> findings, Arguments arguments, Terminal terminal) {
-    boolean good = findings.stream().noneMatch(one -> one.level() == Finding.Level.BAD);
+  private static int print(List<Diagnosis> findings, Arguments arguments, Terminal terminal) {
+    boolean good = findings.stream().noneMatch(one -> one.level() == Diagnosis.Level.BAD);
     terminal
         .out()
         .print(
@@ -53,9 +53,9 @@ final class DoctorCommand extends ParsedCommand {
     return good ? ExitCodes.OK : ExitCodes.FAILED;
   }
 
-  private static String text(List<Finding> findings, boolean colour) {
+  private static String text(List<Diagnosis> findings, boolean colour) {
     Table table = Table.withoutHeader();
-    for (Finding finding : findings) {
+    for (Diagnosis finding : findings) {
       table.row(
           List.of(
               new Table.Cell(word(finding.level()), ink(finding.level())),
@@ -65,7 +65,7 @@ final class DoctorCommand extends ParsedCommand {
     return table.text(colour);
   }
 
-  private static String json(List<Finding> findings, boolean good) {
+  private static String json(List<Diagnosis> findings, boolean good) {
     List<String> objects =
         findings.stream()
             .map(finding ->
@@ -78,7 +78,7 @@ final class DoctorCommand extends ParsedCommand {
     return new JsonText().flag("good", good).objects("findings", objects).end();
   }
 
-  private static String word(Finding.Level level) {
+  private static String word(Diagnosis.Level level) {
     return switch (level) {
       case OK -> "ok";
       case LOOK -> "look";
@@ -86,7 +86,7 @@ final class DoctorCommand extends ParsedCommand {
     };
   }
 
-  private static Ink ink(Finding.Level level) {
+  private static Ink ink(Diagnosis.Level level) {
     return switch (level) {
       case OK -> Ink.GOOD;
       case LOOK -> Ink.WARN;

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Those of this process's terminal, by {@code stty}, which every Linux has. */
-final class TerminalKeys implements Keys {
+final class TerminalKeys implements Keyboard {
   private static final Path TERMINAL = Path.of("/dev/tty");
 
   /** A read gives up after two tenths of a second; Ctrl-C still ends the program. */
@@ -30,7 +30,7 @@ final class TerminalKeys implements Keys {
     Runtime.getRuntime().addShutdownHook(atExit);
   }
 
-  static Optional<Keys> open() {
+  static Optional<Keyboard> open() {
     if (Optional.ofNullable(System.console()).filter(Console::isTerminal).isEmpty()) {
       return Optional.empty();
     }

@@ -12,9 +12,9 @@ final class WatchCommand extends Asking {
   private static final Duration BEAT = Duration.ofSeconds(1);
   private static final Duration THINKING = Duration.ofMinutes(1);
 
-  private final Keys.Source source;
+  private final Keyboard.Source source;
 
-  WatchCommand(Keys.Source source) {
+  WatchCommand(Keyboard.Source source) {
     super(
         new Syntax(
             "watch",
@@ -29,18 +29,18 @@ final class WatchCommand extends Asking {
 
   @Override
   int run(Request request, Choice.Made.One database) {
-    Optional<Keys> keys = source.open();
+    Optional<Keyboard> keys = source.open();
     if (keys.isEmpty()) {
       return usageError(
           "this needs a terminal; scripts read regent status --json", request.terminal());
     }
-    try (Keys own = keys.get()) {
+    try (Keyboard own = keys.get()) {
       return new Watching(request, database, own).run();
     }
   }
 
   /** One look after the other. */
-  private record Watching(Request request, Choice.Made.One database, Keys keys) {
+  private record Watching(Request request, Choice.Made.One database, Keyboard keys) {
     int run() {
       while (true) {
         Optional<Json> status = request.nodes().read(database.path()).map(Nodes.Read::json);

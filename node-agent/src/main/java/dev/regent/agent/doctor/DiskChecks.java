@@ -30,7 +30,7 @@ final class DiskChecks {
   private DiskChecks() {}
 
   /** Writes a page and waits for the disk, again and again, as journal and WAL do. */
-  static Finding speed(String about, Path directory) {
+  static Diagnosis speed(String about, Path directory) {
     Path place = existing(directory);
     try {
       List<Duration> syncs = syncs(place);
@@ -40,14 +40,14 @@ final class DiskChecks {
           "%s: a write is safe after %.1f ms, the slowest of %d after %.1f ms"
               .formatted(place, millis(median), syncs.size(), millis(syncs.getLast()));
       return median.compareTo(SLOW) <= 0
-          ? Finding.ok(about, text)
-          : Finding.look(
+          ? Diagnosis.ok(about, text)
+          : Diagnosis.look(
               about,
               text
                   + ". Each commit and each step of a failover waits for that; use a local SSD, or"
                   + " raise the timings (docs/configuration.md)");
     } catch (IOException failed) {
-      return Finding.bad(
+      return Diagnosis.bad(
           about, "%s cannot be written: %s; mend it".formatted(place, failed.getMessage()));
     }
   }
@@ -70,7 +70,7 @@ final class DiskChecks {
   }
 
   /** A lost standby is copied anew beside its old directory, which stays until that is done. */
-  static Finding room(Path data) {
+  static Diagnosis room(Path data) {
     String about = "room for a copy";
     File place = existing(data).toFile();
     double free = place.getUsableSpace() / GIGABYTE;
@@ -80,14 +80,14 @@ final class DiskChecks {
           String.format(
               Locale.ROOT, "%s: %.1f GB are free, the database has %.1f GB", place, free, used);
       return free >= used
-          ? Finding.ok(about, text)
-          : Finding.look(
+          ? Diagnosis.ok(about, text)
+          : Diagnosis.look(
               about,
               text
                   + ". A new copy is made beside the old one, so this node could not get one; make"
                   + " room, or the volume larger");
     } catch (IOException unreadable) {
-      return Finding.look(about, data + " cannot be read: " + unreadable.getMessage());
+      return Diagnosis.look(about, data + " cannot be read: " + unreadable.getMessage());
     }
   }
 

@@ -25,8 +25,8 @@ public final class Doctor {
   }
 
   /** All findings, in the order in which they are best mended. */
-  public List<Finding> examine() {
-    List<Finding> findings = new ArrayList<>(examineMachine());
+  public List<Diagnosis> examine() {
+    List<Diagnosis> findings = new ArrayList<>(examineMachine());
     findings.addAll(PortChecks.others(settings));
     findings.addAll(KeyChecks.all(settings));
     return List.copyOf(findings);
@@ -38,14 +38,14 @@ public final class Doctor {
   }
 
   /** The same without the other nodes. */
-  public List<Finding> examineMachine() {
+  public List<Diagnosis> examineMachine() {
     Path state = Path.of(settings.local().stateDirectory());
     boolean running = RunningNode.manages(state, root);
-    List<Finding> findings = new ArrayList<>();
+    List<Diagnosis> findings = new ArrayList<>();
     findings.add(
         running
-            ? Finding.ok("node", "runs here")
-            : Finding.ok("node", "does not run here at the moment"));
+            ? Diagnosis.ok("node", "runs here")
+            : Diagnosis.ok("node", "does not run here at the moment"));
     findings.add(MachineChecks.rights());
     findings.add(MachineChecks.identity(root));
     findings.add(MachineChecks.clock());
@@ -57,10 +57,10 @@ public final class Doctor {
     return List.copyOf(findings);
   }
 
-  private List<Finding> server(LocalPostgres postgres, boolean running) {
+  private List<Diagnosis> server(LocalPostgres postgres, boolean running) {
     Optional<DatabaseSettings> database = settings.cell().database(postgres.database());
     Path data = Path.of(postgres.dataDirectory());
-    List<Finding> findings = new ArrayList<>();
+    List<Diagnosis> findings = new ArrayList<>();
     findings.add(ServerChecks.programs(postgres));
     findings.add(ServerChecks.passwords(settings.local()));
     findings.add(DiskChecks.speed("disk of the data directory", data));

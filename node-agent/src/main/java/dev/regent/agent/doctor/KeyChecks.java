@@ -28,15 +28,15 @@ final class KeyChecks {
   private KeyChecks() {}
 
   /** None in an open cell. Nodes that take no connections are {@link PortChecks}' business. */
-  static List<Finding> all(LoadResult.Loaded settings) {
+  static List<Diagnosis> all(LoadResult.Loaded settings) {
     try {
       Optional<MemberTls> tls = NodeKey.tls(settings, (who, key) -> {});
       if (tls.isEmpty()) {
         return List.of();
       }
       NodeSettings self = settings.cell().node(settings.local().self()).orElseThrow();
-      List<Finding> findings = new ArrayList<>();
-      findings.add(Finding.ok(OWN, "this machine's is the one in regent.cell.security.keys"));
+      List<Diagnosis> findings = new ArrayList<>();
+      findings.add(Diagnosis.ok(OWN, "this machine's is the one in regent.cell.security.keys"));
       settings.cell().nodes().stream()
           .filter(node -> !node.equals(self))
           .parallel()
@@ -45,7 +45,7 @@ final class KeyChecks {
           .forEachOrdered(findings::add);
       return List.copyOf(findings);
     } catch (IOException unusable) {
-      return List.of(Finding.bad(OWN, String.valueOf(unusable.getMessage())));
+      return List.of(Diagnosis.bad(OWN, String.valueOf(unusable.getMessage())));
     }
   }
 
@@ -59,7 +59,9 @@ final class KeyChecks {
           .parallel()
           .filter(node -> PortChecks.answers(self.host(), node.httpEndpoint()))
           .filter(node ->
-              ask(tls, self, node).filter(finding -> finding.level() == Finding.Level.OK).isEmpty())
+              ask(tls, self, node)
+                  .filter(finding -> finding.level() == Diagnosis.Level.OK)
+                  .isEmpty())
           .map(NodeSettings::id)
           .toList();
     } catch (IOException unusable) {
@@ -68,7 +70,7 @@ final class KeyChecks {
   }
 
   /** From the address that the others let in. */
-  private static Optional<Finding> ask(MemberTls tls, NodeSettings self, NodeSettings node) {
+  private static Optional<Diagnosis> ask(MemberTls tls, NodeSettings self, NodeSettings node) {
     Endpoint at = node.clusterEndpoint();
     try (Socket plain = new Socket()) {
       plain.bind(new InetSocketAddress(InetAddress.getByName(self.host()), 0));
@@ -80,17 +82,17 @@ final class KeyChecks {
     }
   }
 
-  private static Finding greet(MemberTls tls, NodeSettings node, Socket plain) {
+  private static Diagnosis greet(MemberTls tls, NodeSettings node, Socket plain) {
     Endpoint at = node.clusterEndpoint();
     try (SSLSocket socket =
         (SSLSocket) tls.socketsTo(node.id()).createSocket(plain, at.host(), at.port(), true)) {
       socket.startHandshake();
       return isTaken(socket)
-          ? Finding.ok(OTHERS, "%s and this machine know each other".formatted(node.id()))
+          ? Diagnosis.ok(OTHERS, "%s and this machine know each other".formatted(node.id()))
           : refused(at);
     } catch (IOException failed) {
       return failed.getCause() instanceof CertificateException unknown
-          ? Finding.bad(
+          ? Diagnosis.bad(
               OTHERS,
               "%s: %s; write there what \"regent key\" prints on that machine, on all nodes"
                   .formatted(at, unknown.getMessage()))
@@ -99,8 +101,8 @@ final class KeyChecks {
   }
 
   /** What another key looks like from here, and a node that speaks no TLS. */
-  private static Finding refused(Endpoint at) {
-    return Finding.bad(
+  private static Diagnosis refused(Endpoint at) {
+    return Diagnosis.bad(
         OTHERS,
         at
             + " refuses this machine: its regent.cell.security.keys is missing, or has another key"

@@ -12,41 +12,41 @@ final class MachineChecks {
 
   private MachineChecks() {}
 
-  static Finding rights() {
+  static Diagnosis rights() {
     return "root".equals(System.getProperty("user.name"))
-        ? Finding.ok("rights", "root")
-        : Finding.look(
+        ? Diagnosis.ok("rights", "root")
+        : Diagnosis.look(
             "rights",
             "this is not root: only root looks at everything here, and a node that is not root can"
                 + " hold no VIP and runs PostgreSQL as its own user; run regent doctor as root");
   }
 
   /** A cell tells its machines from each other by this number (L6). */
-  static Finding identity(Path root) {
+  static Diagnosis identity(Path root) {
     String about = "machine-id";
     try {
       String id = Files.readString(root.resolve("etc/machine-id")).strip();
       return id.matches("[0-9a-f]{" + ID_LETTERS + "}")
-          ? Finding.ok(
+          ? Diagnosis.ok(
               about,
               id.substring(0, SHOWN_LETTERS)
                   + "...: the other nodes' have to be others, which those of clones are not")
-          : Finding.bad(
+          : Diagnosis.bad(
               about,
               "/etc/machine-id holds no id, as in an image for clones; make one:"
                   + " systemd-machine-id-setup, or dbus-uuidgen > /etc/machine-id");
     } catch (IOException missing) {
-      return Finding.look(
+      return Diagnosis.look(
           about,
           "/etc/machine-id cannot be read, so the state directory's path stands for this machine;"
               + " make one: systemd-machine-id-setup");
     }
   }
 
-  static Finding clock() {
+  static Diagnosis clock() {
     return Libc.isClockSynchronised()
-        ? Finding.ok("clock", "synchronised")
-        : Finding.look(
+        ? Diagnosis.ok("clock", "synchronised")
+        : Diagnosis.look(
             "clock",
             "nothing synchronises it. No decision depends on it, but the times in logs and history"
                 + " do; install chrony or systemd-timesyncd, unless the host of this virtual"

@@ -21,7 +21,7 @@ final class PortChecks {
   private PortChecks() {}
 
   /** The ports of a node that runs are taken, by itself. */
-  static List<Finding> own(LoadResult.Loaded settings, boolean running) {
+  static List<Diagnosis> own(LoadResult.Loaded settings, boolean running) {
     NodeSettings self = settings.cell().node(settings.local().self()).orElseThrow();
     return running ? List.of() : ports(settings, self).map(PortChecks::listen).toList();
   }
@@ -32,15 +32,15 @@ final class PortChecks {
         settings.cell().security().stream().map(_ -> node.httpsEndpoint()));
   }
 
-  private static Finding listen(Endpoint at) {
+  private static Diagnosis listen(Endpoint at) {
     return refusal(at.host(), at.port())
         .map(why ->
-            Finding.bad(
+            Diagnosis.bad(
                 "own port",
                 "%s cannot be listened on: %s. End what has the port, or set another; or host is"
                         .formatted(at, why)
                     + " not this machine's address: see ip address"))
-        .orElseGet(() -> Finding.ok("own port", at + " is free"));
+        .orElseGet(() -> Diagnosis.ok("own port", at + " is free"));
   }
 
   /** Why nobody can listen there now; empty when one can. */
@@ -55,7 +55,7 @@ final class PortChecks {
   }
 
   /** Asks all at once. What they reach of this one is seen by the same command there. */
-  static List<Finding> others(LoadResult.Loaded settings) {
+  static List<Diagnosis> others(LoadResult.Loaded settings) {
     // A secured cell's nodes let each other in by their addresses, and a machine may have several.
     String from =
         settings
@@ -74,19 +74,19 @@ final class PortChecks {
 
   /** Whether somebody takes connections there. */
   static boolean answers(String from, Endpoint at) {
-    return reach(from, at).level() == Finding.Level.OK;
+    return reach(from, at).level() == Diagnosis.Level.OK;
   }
 
-  private static Finding reach(String from, Endpoint at) {
+  private static Diagnosis reach(String from, Endpoint at) {
     try (Socket socket = new Socket()) {
       socket.bind(new InetSocketAddress(from, 0));
       socket.connect(new InetSocketAddress(at.host(), at.port()), (int) PATIENCE.toMillis());
-      return Finding.ok("other node", at + " takes connections");
+      return Diagnosis.ok("other node", at + " takes connections");
     } catch (ConnectException refused) {
-      return Finding.look(
+      return Diagnosis.look(
           "other node", at + " can be reached, but no node listens there; start the one on it");
     } catch (IOException silent) {
-      return Finding.bad(
+      return Diagnosis.bad(
           "other node",
           "%s cannot be reached: %s; see that the machine is on, that its address is right, and"
                   .formatted(at, silent.getMessage())

@@ -23,7 +23,7 @@ final class ServerChecks {
 
   private ServerChecks() {}
 
-  static Finding programs(LocalPostgres postgres) {
+  static Diagnosis programs(LocalPostgres postgres) {
     String about = "postgresql";
     try {
       Path directory = PostgresPrograms.find(postgres);
@@ -33,7 +33,7 @@ final class ServerChecks {
               .toList();
       String version = PostgresPrograms.version(directory);
       if (!missing.isEmpty()) {
-        return Finding.bad(
+        return Diagnosis.bad(
             about, "%s lacks %s; install the server's whole package".formatted(directory, missing));
       }
       boolean known =
@@ -41,32 +41,32 @@ final class ServerChecks {
               .filter(major -> major >= Versions.OLDEST && major <= Versions.NEWEST)
               .isPresent();
       return known
-          ? Finding.ok(about, "%s in %s".formatted(version, directory))
-          : Finding.bad(
+          ? Diagnosis.ok(about, "%s in %s".formatted(version, directory))
+          : Diagnosis.bad(
               about,
               "%s in %s; Regent knows %d to %d: install one, and name it in bin-directory"
                   .formatted(version, directory, Versions.OLDEST, Versions.NEWEST));
     } catch (Refused | IOException refused) {
-      return Finding.bad(about, String.valueOf(refused.getMessage()));
+      return Diagnosis.bad(about, String.valueOf(refused.getMessage()));
     }
   }
 
-  static Finding passwords(LocalSettings local) {
+  static Diagnosis passwords(LocalSettings local) {
     try {
       SecretStore.read(local.secrets());
-      return Finding.ok("passwords", "all three are there; the same on all data nodes");
+      return Diagnosis.ok("passwords", "all three are there; the same on all data nodes");
     } catch (Refused refused) {
-      return Finding.bad("passwords", String.valueOf(refused.getMessage()));
+      return Diagnosis.bad("passwords", String.valueOf(refused.getMessage()));
     }
   }
 
   /** Who else has, or will have after the next boot, the port of this server. */
-  static List<Finding> port(int port, Path root, boolean running) {
-    List<Finding> findings = new ArrayList<>();
+  static List<Diagnosis> port(int port, Path root, boolean running) {
+    List<Diagnosis> findings = new ArrayList<>();
     if (!running) {
       PortChecks.refusal("0.0.0.0", port)
           .map(why ->
-              Finding.look(
+              Diagnosis.look(
                   "postgresql's port",
                   "%d is taken: %s. By a server that Regent left running, or by another one, which"
                           .formatted(port, why)
@@ -75,31 +75,31 @@ final class ServerChecks {
     }
     DistributionCluster.startedOn(port, root).stream()
         .map(cluster ->
-            Finding.bad(
+            Diagnosis.bad(
                 "postgresql's port",
                 "the distribution starts its own cluster %s on port %d, too; switch it off:"
                         .formatted(cluster.configuration(), port)
                     + " systemctl disable --now postgresql"))
         .forEach(findings::add);
     return findings.isEmpty()
-        ? List.of(Finding.ok("postgresql's port", port + " is this server's alone"))
+        ? List.of(Diagnosis.ok("postgresql's port", port + " is this server's alone"))
         : findings;
   }
 
-  static Finding vip(VipSettings vip) {
+  static Diagnosis vip(VipSettings vip) {
     try {
       Optional<NetworkInterface> device =
           Optional.ofNullable(NetworkInterface.getByName(vip.device()));
       boolean up = device.isPresent() && device.get().isUp();
       return up
-          ? Finding.ok("vip", "%s has its device %s".formatted(vip.text(), vip.device()))
-          : Finding.bad(
+          ? Diagnosis.ok("vip", "%s has its device %s".formatted(vip.text(), vip.device()))
+          : Diagnosis.bad(
               "vip",
               "there is no network device %s that is up, so this node cannot hold the VIP %s; name"
                       .formatted(vip.device(), vip.text())
                   + " another in vip.device: see ip address");
     } catch (SocketException unknown) {
-      return Finding.bad(
+      return Diagnosis.bad(
           "vip", "%s cannot be looked at: %s".formatted(vip.device(), unknown.getMessage()));
     }
   }

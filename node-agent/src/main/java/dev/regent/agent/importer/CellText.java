@@ -8,14 +8,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Regent's configuration as text, for the members of one Patroni cluster. */
-record CellText(List<Member> members, List<Witness> witnesses) {
+record CellText(List<PatroniMember> members, List<Witness> witnesses) {
   /** A node without PostgreSQL. */
   record Witness(String name, String host) {}
 
   /** The shared file. */
   String cell() {
     PatroniFile first = members.getFirst().file();
-    String name = quote(Member.name(first.text("scope").orElse("cell")));
+    String name = quote(PatroniMember.name(first.text("scope").orElse("cell")));
     StringBuilder text = new StringBuilder("# Written by regent import; the same on every node.\n");
     text.append("regent.cell {\n  name = ").append(name).append("\n  nodes = [\n");
     members.forEach(member ->
@@ -43,7 +43,8 @@ record CellText(List<Member> members, List<Witness> witnesses) {
   }
 
   private String voters() {
-    return Stream.concat(members.stream().map(Member::name), witnesses.stream().map(Witness::name))
+    return Stream.concat(
+            members.stream().map(PatroniMember::name), witnesses.stream().map(Witness::name))
         .map(CellText::quote)
         .collect(Collectors.joining(", "));
   }
@@ -61,7 +62,7 @@ record CellText(List<Member> members, List<Witness> witnesses) {
   }
 
   /** The file of a node that runs PostgreSQL. */
-  String node(Member member) throws Unreadable {
+  String node(PatroniMember member) throws Unreadable {
     PatroniFile file = member.file();
     StringBuilder text = new StringBuilder("include required(\"cell.conf\")\n\nregent {\n");
     text.append("  self = ").append(quote(member.name())).append("\n  node {\n");
@@ -73,7 +74,9 @@ record CellText(List<Member> members, List<Witness> witnesses) {
         .filter(KeyFates::isProgram)
         .ifPresent(program -> line(text, "on-role-change = %s".formatted(quote(program))));
     line(text, "postgres = [ {");
-    line(text, "  database = %s".formatted(quote(Member.name(file.text("scope").orElse("cell")))));
+    line(
+        text,
+        "  database = %s".formatted(quote(PatroniMember.name(file.text("scope").orElse("cell")))));
     line(text, "  data-directory = %s".formatted(quote(file.require("postgresql.data_dir"))));
     file.text("postgresql.bin_dir")
         .map(directory -> directory.replaceAll("(?<=.)/+$", ""))

@@ -33,11 +33,11 @@ public final class PatroniImport {
    */
   public static PatroniImport of(List<Path> paths, List<String> witnesses) throws Unreadable {
     List<PatroniFile> files = new ArrayList<>();
-    List<Member> members = new ArrayList<>();
+    List<PatroniMember> members = new ArrayList<>();
     for (Path path : paths) {
       PatroniFile file = PatroniFile.read(path);
       files.add(file);
-      members.add(Member.of(file));
+      members.add(PatroniMember.of(file));
     }
     List<CellText.Witness> only = new ArrayList<>();
     for (String witness : witnesses) {
@@ -103,7 +103,7 @@ public final class PatroniImport {
   private Map<String, String> contents() throws Unreadable {
     Map<String, String> contents = new LinkedHashMap<>();
     contents.put("cell.conf", text.cell());
-    for (Member member : text.members()) {
+    for (PatroniMember member : text.members()) {
       contents.put(member.name() + ".conf", text.node(member));
     }
     for (CellText.Witness witness : text.witnesses()) {

@@ -1,8 +1,8 @@
 package dev.regent.agent.setup;
 
 import com.typesafe.config.ConfigUtil;
+import dev.regent.agent.doctor.Diagnosis;
 import dev.regent.agent.doctor.Doctor;
-import dev.regent.agent.doctor.Finding;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
 import dev.regent.protocol.DatabaseName;
@@ -102,7 +102,7 @@ public record SetupFiles(Path node, Path state, Path root) {
       case LoadResult.Loaded loaded ->
           (alone ? new Doctor(loaded, root).examineMachine() : new Doctor(loaded, root).examine())
               .stream()
-                  .filter(finding -> finding.level() == Finding.Level.BAD)
+                  .filter(finding -> finding.level() == Diagnosis.Level.BAD)
                   .map(finding -> "%s: %s".formatted(finding.about(), finding.text()))
                   .toList();
     };

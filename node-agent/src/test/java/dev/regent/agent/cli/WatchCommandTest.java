@@ -21,7 +21,7 @@ class WatchCommandTest {
   }
 
   /** Presses one key after the other; a dot is a while without any. */
-  private static final class Fingers implements Keys {
+  private static final class Fingers implements Keyboard {
     private final Deque<Character> keys = new ArrayDeque<>();
 
     Fingers(String pressed) {
@@ -39,7 +39,7 @@ class WatchCommandTest {
     }
   }
 
-  private Cli.Run watch(Keys.Source keys) {
+  private Cli.Run watch(Keyboard.Source keys) {
     return Cli.run(new WatchCommand(keys), Path.of("/nonexistent"), "--url", node.url());
   }
 

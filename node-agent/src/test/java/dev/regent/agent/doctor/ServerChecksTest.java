@@ -22,35 +22,35 @@ class ServerChecksTest {
     cluster("17/main", "port = 5433", "auto");
     cluster("17/other", "#port = 5432\nport=5432", "# no\nmanual");
 
-    List<Finding> findings = ServerChecks.port(5432, root, true);
+    List<Diagnosis> findings = ServerChecks.port(5432, root, true);
 
     assertThat(findings).hasSize(1);
-    assertThat(findings.getFirst().level()).isEqualTo(Finding.Level.BAD);
+    assertThat(findings.getFirst().level()).isEqualTo(Diagnosis.Level.BAD);
     assertThat(findings.getFirst().text())
         .contains("15/main", "5432", "systemctl disable --now postgresql");
     Files.delete(root.resolve(UNIT));
     assertThat(ServerChecks.port(5432, root, true))
         .as("what that command does")
-        .extracting(Finding::level)
-        .containsExactly(Finding.Level.OK);
+        .extracting(Diagnosis::level)
+        .containsExactly(Diagnosis.Level.OK);
   }
 
   @Test
   void aMachineWithoutSuchClustersIsFine() {
     assertThat(ServerChecks.port(5432, root, true))
-        .extracting(Finding::level)
-        .containsExactly(Finding.Level.OK);
+        .extracting(Diagnosis::level)
+        .containsExactly(Diagnosis.Level.OK);
   }
 
   @Test
   void anImageForClonesHasNoIdentity() throws IOException {
     Path file = Files.createDirectories(root.resolve("etc")).resolve("machine-id");
 
-    assertThat(MachineChecks.identity(root).level()).isEqualTo(Finding.Level.LOOK);
+    assertThat(MachineChecks.identity(root).level()).isEqualTo(Diagnosis.Level.LOOK);
     Files.writeString(file, "uninitialized\n");
-    assertThat(MachineChecks.identity(root).level()).isEqualTo(Finding.Level.BAD);
+    assertThat(MachineChecks.identity(root).level()).isEqualTo(Diagnosis.Level.BAD);
     Files.writeString(file, "0123456789abcdef0123456789abcdef\n");
-    assertThat(MachineChecks.identity(root).level()).isEqualTo(Finding.Level.OK);
+    assertThat(MachineChecks.identity(root).level()).isEqualTo(Diagnosis.Level.OK);
   }
 
   @Test

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** Keys that somebody presses, each at once and unseen. */
-interface Keys extends AutoCloseable {
+interface Keyboard extends AutoCloseable {
   /** The next one; empty when none came in that time. */
   Optional<Character> next(Duration patience);
 
@@ -16,6 +16,6 @@ interface Keys extends AutoCloseable {
   @FunctionalInterface
   interface Source {
     /** Empty where nobody has a keyboard. */
-    Optional<Keys> open();
+    Optional<Keyboard> open();
   }
 }

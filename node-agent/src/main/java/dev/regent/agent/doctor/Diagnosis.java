@@ -6,7 +6,7 @@ package dev.regent.agent.doctor;
  * @param about a word or two
  * @param text what was found; unless all is well, also what to do about it
  */
-public record Finding(Level level, String about, String text) {
+public record Diagnosis(Level level, String about, String text) {
   /** How much it matters. */
   public enum Level {
     /** As it should be. */
@@ -17,15 +17,15 @@ public record Finding(Level level, String about, String text) {
     BAD
   }
 
-  static Finding ok(String about, String text) {
-    return new Finding(Level.OK, about, text);
+  static Diagnosis ok(String about, String text) {
+    return new Diagnosis(Level.OK, about, text);
   }
 
-  static Finding look(String about, String text) {
-    return new Finding(Level.LOOK, about, text);
+  static Diagnosis look(String about, String text) {
+    return new Diagnosis(Level.LOOK, about, text);
   }
 
-  static Finding bad(String about, String text) {
-    return new Finding(Level.BAD, about, text);
+  static Diagnosis bad(String about, String text) {
+    return new Diagnosis(Level.BAD, about, text);
   }
 }

@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** What one Patroni member becomes. */
-record Member(
+record PatroniMember(
     PatroniFile file,
     String name,
     String host,
@@ -20,10 +20,10 @@ record Member(
   private static final int USUAL_PRIORITY = 100;
   private static final int MOST_PRIORITY = 1000;
 
-  static Member of(PatroniFile file) throws Unreadable {
+  static PatroniMember of(PatroniFile file) throws Unreadable {
     Matcher server = address(file, "postgresql.connect_address");
     Matcher rest = address(file, "restapi.connect_address");
-    return new Member(
+    return new PatroniMember(
         file,
         name(file.require("name")),
         server.group(1),
