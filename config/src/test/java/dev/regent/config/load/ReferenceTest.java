@@ -60,6 +60,13 @@ class ReferenceTest {
     assertThat(example(node).local().self().name()).isEqualTo(node);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"plain", "keepalived", "patroni"})
+  void examplesForMovingHereLoad(String deployment) {
+    assertThat(ConfigLoader.load(Path.of("examples/moving", deployment + ".conf")))
+        .isInstanceOf(LoadResult.Loaded.class);
+  }
+
   @Test
   void nodesOfAnExampleBelongTogether() {
     assertThat(List.of("a", "b", "w"))

@@ -6,6 +6,8 @@ public record KeyFate(String path, Kind kind, String text) {
   public enum Kind {
     /** It stands in Regent's configuration. */
     TAKEN,
+    /** Regent has it, and the text says the step that is left to a person. */
+    MANUAL,
     /** Regent does so by itself, or keeps it where it is. */
     NEEDLESS,
     /** Regent has nothing like it: see to it yourself. */

@@ -1,6 +1,7 @@
 package dev.regent.agent.importer;
 
 import static dev.regent.agent.importer.KeyFate.Kind.LOST;
+import static dev.regent.agent.importer.KeyFate.Kind.MANUAL;
 import static dev.regent.agent.importer.KeyFate.Kind.NEEDLESS;
 import static dev.regent.agent.importer.KeyFate.Kind.TAKEN;
 import static dev.regent.agent.importer.KeyFate.Kind.UNKNOWN;
@@ -8,7 +9,9 @@ import static dev.regent.agent.importer.KeyFate.Kind.UNKNOWN;
 import dev.regent.agent.postgres.Versions;
 import dev.regent.config.settings.ServerParameters;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** What becomes of each key of Patroni: the longest beginning of its path counts. */
 final class KeyFates {
@@ -19,9 +22,17 @@ final class KeyFates {
   static final String SETTINGS = "postgresql.parameters.";
   static final String CELL_SETTINGS = "bootstrap.dcs." + SETTINGS;
 
+  /** What the ledger keeps and no file says: the option of {@code set-node} for each key. */
+  private static final Map<String, String> BY_ORDER =
+      Map.of(
+          "tags.nofailover", "--never-primary yes",
+          "tags.nosync", "--never-synchronous yes",
+          "tags.noloadbalance", "--no-readers yes");
+
   static {
     taken();
     needless();
+    manual();
     lost();
   }
 
@@ -42,7 +53,6 @@ final class KeyFates {
     add("watchdog.mode", TAKEN, "watchdog.mode");
     add("watchdog.device", TAKEN, "watchdog.device");
     add("tags.failover_priority", TAKEN, "priority");
-    add("tags.nofailover", TAKEN, "priority 0: the last choice, but not excluded");
   }
 
   private static void needless() {
@@ -68,6 +78,7 @@ final class KeyFates {
     add("postgresql.remove_data_directory_on", NEEDLESS, "what is replaced is kept for 7 days");
     add("postgresql.pg_hba", NEEDLESS, "pg_hba.conf of the data directory stays");
     add("postgresql.pg_ident", NEEDLESS, "pg_ident.conf of the data directory stays");
+    add("postgresql.basebackup", NEEDLESS, "Regent calls pg_basebackup with options of its own");
     add("postgresql.pgpass", NEEDLESS, "Regent has a file of its own");
     add("postgresql.authentication", NEEDLESS, "Regent has roles of its own; yours stay");
     add("postgresql.use_unix_socket", NEEDLESS, "Regent logs in by its own roles");
@@ -79,20 +90,25 @@ final class KeyFates {
     add("ctl", NEEDLESS, "the command line reads the node's configuration");
   }
 
+  private static void manual() {
+    String copy = "name a copy-program that restores your backup: docs/operations.md";
+    for (String key : List.of("create_replica_methods", "pgbackrest", "barman", "wal_e")) {
+      add("postgresql." + key, MANUAL, copy);
+    }
+    add("postgresql.recovery_conf", MANUAL, "set restore_command under settings, if you need it");
+    add("restapi", MANUAL, "TLS and who may command come with keys and tokens: docs/security.md");
+    add("tags.clonefrom", MANUAL, "name the source of each copy: regent reinit --from");
+  }
+
   private static void lost() {
-    String open = "Regent's HTTP has neither passwords nor TLS: keep others away from its port";
-    add("restapi", LOST, open);
     add("bootstrap.dcs.standby_cluster", LOST, "Regent runs no standby cluster");
     add("bootstrap.dcs.failsafe_mode", NEEDLESS, "without a majority nothing writes; see safety");
     add("postgresql.callbacks", LOST, "only on_role_change is called");
     add(ON_ROLE_CHANGE, TAKEN, "on-role-change: called with the same arguments");
-    add("postgresql.create_replica_methods", LOST, "standbys are copied from the primary");
-    add("postgresql.recovery_conf", LOST, "set restore_command under settings, if you need it");
     add("postgresql.pre_promote", LOST, "no script is asked before a promotion");
     add("postgresql.before_stop", LOST, "no script is called before a stop");
     add("postgresql.proxy_address", LOST, "clients ask the primary's path, or use the VIP");
     add("tags", LOST, "Regent knows no such tag");
-    add("tags.replicatefrom", LOST, "say so when the cell runs: regent set-node --follows");
     add("kubernetes", LOST, "Regent does not run by the API of Kubernetes");
     add("citus", LOST, "Regent does not know Citus");
   }
@@ -106,7 +122,7 @@ final class KeyFates {
     return callback.strip().matches("/\\S+");
   }
 
-  static KeyFate of(String path, String value) {
+  static KeyFate of(String node, String path, String value) {
     for (String prefix : new String[] {SETTINGS, CELL_SETTINGS}) {
       if (path.startsWith(prefix)) {
         return ofSetting(path, path.substring(prefix.length()));
@@ -120,6 +136,11 @@ final class KeyFates {
     if (off) {
       return new KeyFate(path, NEEDLESS, "off, as always with Regent");
     }
+    Optional<String> option = option(path, value);
+    if (option.isPresent()) {
+      String order = "regent set-node --node %s %s".formatted(node, option.get());
+      return new KeyFate(path, MANUAL, "after regent resume: " + order);
+    }
     for (String beginning = path; !beginning.isEmpty(); beginning = parent(beginning)) {
       KeyFate known = KNOWN.get(beginning);
       if (known != null) {
@@ -127,6 +148,18 @@ final class KeyFates {
       }
     }
     return new KeyFate(path, UNKNOWN, "not read; is it spelled as you meant it?");
+  }
+
+  private static Optional<String> option(String path, String value) {
+    if (value.isEmpty()) {
+      return Optional.empty();
+    }
+    return switch (path) {
+      case "tags.replicatefrom" -> Optional.of("--follows " + PatroniMember.name(value));
+      case "tags.failover_priority" ->
+          value.equals("0") ? option("tags.nofailover", "on") : Optional.empty();
+      default -> Optional.ofNullable(BY_ORDER.get(path));
+    };
   }
 
   private static String parent(String path) {

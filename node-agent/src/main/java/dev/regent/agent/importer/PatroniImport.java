@@ -18,11 +18,9 @@ import java.util.stream.Stream;
  * would refuse; no file that is there is changed. No password is read into what is written or said.
  */
 public final class PatroniImport {
-  private final List<PatroniFile> files;
   private final CellText text;
 
-  private PatroniImport(List<PatroniFile> files, CellText text) {
-    this.files = files;
+  private PatroniImport(CellText text) {
     this.text = text;
   }
 
@@ -48,7 +46,7 @@ public final class PatroniImport {
       only.add(new CellText.Witness(parts[0], parts[1]));
     }
     requireOneCluster(files);
-    return new PatroniImport(files, new CellText(members, only));
+    return new PatroniImport(new CellText(members, only));
   }
 
   private static void requireOneCluster(List<PatroniFile> files) throws Unreadable {
@@ -61,11 +59,13 @@ public final class PatroniImport {
 
   /** What became of each key, a file after the other; equal lines of several files come once. */
   public List<KeyFate> fates() {
-    return files.stream()
-        .flatMap(file -> file.values().entrySet().stream())
-        .map(entry -> KeyFates.of(entry.getKey(), PatroniFile.text(entry.getValue())))
-        .distinct()
-        .toList();
+    return text.members().stream().flatMap(PatroniImport::fates).distinct().toList();
+  }
+
+  private static Stream<KeyFate> fates(PatroniMember member) {
+    return member.file().values().entrySet().stream()
+        .map(entry ->
+            KeyFates.of(member.name(), entry.getKey(), PatroniFile.text(entry.getValue())));
   }
 
   /**

@@ -71,12 +71,25 @@ class PatroniImportTest {
     PatroniImport read = PatroniImport.of(members(1), List.of());
     assertThat(fate(read, "etcd3.hosts")).contains(KeyFate.Kind.NEEDLESS);
     assertThat(fate(read, "postgresql.callbacks.on_role_change")).contains(KeyFate.Kind.TAKEN);
-    assertThat(KeyFates.of(KeyFates.ON_ROLE_CHANGE, "/bin/moved --now").kind())
+    assertThat(KeyFates.of("db1", KeyFates.ON_ROLE_CHANGE, "/bin/moved --now").kind())
         .isEqualTo(KeyFate.Kind.LOST);
     assertThat(fate(read, "postgresql.paramters.jit")).contains(KeyFate.Kind.UNKNOWN);
-    assertThat(fate(read, "tags.nosync")).contains(KeyFate.Kind.LOST);
+    assertThat(fate(read, "tags.nosync")).contains(KeyFate.Kind.MANUAL);
     assertThat(fate(read, "tags.nofailover")).contains(KeyFate.Kind.NEEDLESS);
     assertThat(read.fates().toString()).doesNotContain("se#cret");
+  }
+
+  @Test
+  void aTagBecomesTheCommandForItsOwnNode() throws Exception {
+    assertThat(PatroniImport.of(members(2), List.of()).fates())
+        .filteredOn(fate -> fate.kind() == KeyFate.Kind.MANUAL)
+        .map(KeyFate::text)
+        .containsExactly(
+            "after regent resume: regent set-node --node db1 --never-synchronous yes",
+            "after regent resume: regent set-node --node db2 --never-synchronous yes");
+    assertThat(KeyFates.of("c", "tags.replicatefrom", "db.2").text()).endsWith("--follows db-2");
+    assertThat(KeyFates.of("c", "tags.failover_priority", "0").text())
+        .endsWith("--never-primary yes");
   }
 
   @Test
