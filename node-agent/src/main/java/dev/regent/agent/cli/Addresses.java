@@ -1,5 +1,6 @@
 package dev.regent.agent.cli;
 
+import com.typesafe.config.ConfigException;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.HttpAddresses;
 import dev.regent.config.load.LoadResult;
@@ -44,6 +45,12 @@ final class Addresses {
     if (!urls.isEmpty() && config.isPresent()) {
       return new Found.Bad("give --url or --config, not both");
     }
+    Optional<String> cell = arguments.value(Shared.CELL.name());
+    if (cell.isPresent()) {
+      return urls.isEmpty() && config.isEmpty()
+          ? named(cell.get(), terminal)
+          : new Found.Bad("give --cell without --url and --config");
+    }
     if (!urls.isEmpty()) {
       return parse("--url", urls);
     }
@@ -51,6 +58,30 @@ final class Addresses {
       return configured("--config", terminal.directory().resolve(config.get()), terminal);
     }
     return environment.isBlank() ? here(terminal) : parse(ENVIRONMENT, List.of(environment));
+  }
+
+  /** Those of one of a person's cells. */
+  static Found of(String name, Contexts.Context cell, Terminal terminal) {
+    String source = "cell " + name;
+    Terminal with =
+        cell.tokenFile()
+            .map(file -> terminal.with(Pass.ENVIRONMENT, file.toString()))
+            .orElse(terminal);
+    return cell.config()
+        .map(file -> configured(source, file, with))
+        .orElseGet(() -> parse(source, cell.url().stream().toList()));
+  }
+
+  private static Found named(String name, Terminal terminal) {
+    try {
+      Map<String, Contexts.Context> cells = Contexts.read(terminal);
+      return Optional.ofNullable(cells.get(name))
+          .map(cell -> of(name, cell, terminal))
+          .orElseGet(() ->
+              new Found.Bad("there is no cell %s; there are %s".formatted(name, cells.keySet())));
+    } catch (ConfigException wrong) {
+      return new Found.Bad(String.valueOf(wrong.getMessage()));
+    }
   }
 
   /** A demo that runs in this folder, or the cell that this machine is a node of. */

@@ -1,5 +1,8 @@
 package dev.regent.agent.cli;
 
+import java.util.Optional;
+import java.util.function.Function;
+
 /** The way to a database that most commands share: options, nodes, database. */
 abstract class Asking extends ParsedCommand {
   Asking(Syntax syntax, String summary) {
@@ -22,6 +25,16 @@ abstract class Asking extends ParsedCommand {
         "there are several databases, name one with --database: "
             + String.join(", ", several.names()),
         request.terminal());
+  }
+
+  /** Prints what {@code text} makes of the status; gives the exit code. */
+  final int showStatus(Request request, Choice.Made.One database, Function<Json, String> text) {
+    Optional<Nodes.Read> status = request.nodes().read(database.path());
+    if (status.isEmpty()) {
+      return noAnswer(request.nodes().failures(), request.terminal());
+    }
+    request.terminal().out().print(text.apply(status.get().json()));
+    return status.get().quorum() ? ExitCodes.OK : ExitCodes.NO_ANSWER;
   }
 
   /** Empty when the arguments make sense. */

@@ -18,6 +18,8 @@ record Change(String name, String summary, String description, Goal goal, List<F
   static final Option DRY_RUN =
       Option.flag("--dry-run", "says what it would do, or why not, and changes nothing");
 
+  static final Option YES = Option.flag("--yes", "does not ask first; a script is never asked");
+
   /** Stands for a value that is a number in the body, too. */
   static final String NUMBER = "NUMBER";
 
@@ -29,12 +31,20 @@ record Change(String name, String summary, String description, Goal goal, List<F
 
   Syntax syntax() {
     List<Option> own = new ArrayList<>(fields.stream().map(Field::option).toList());
+    if (asksFirst()) {
+      own.add(YES);
+    }
     own.addAll(List.of(DRY_RUN, WAIT, NO_WAIT, TIMEOUT));
     return new Syntax(name, description, Shared.with(own.toArray(Option[]::new)));
   }
 
+  /** Every client loses its session by it. */
+  boolean asksFirst() {
+    return goal == Goal.OTHER_PRIMARY;
+  }
+
   /** The body that the API expects. */
-  String body(Arguments arguments, String by) {
+  String body(Arguments arguments, String by, boolean dryRun) {
     JsonText json = new JsonText();
     for (Field field : fields) {
       if (field.option().value().equals(Optional.of(NUMBER))) {
@@ -51,7 +61,7 @@ record Change(String name, String summary, String description, Goal goal, List<F
         json.flag(field.name(), true);
       }
     }
-    if (arguments.has(DRY_RUN.name())) {
+    if (dryRun) {
       json.flag("dryRun", true);
     }
     return json.text("by", by).end();

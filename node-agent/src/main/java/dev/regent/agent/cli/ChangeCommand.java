@@ -10,10 +10,12 @@ final class ChangeCommand extends Asking {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private final Change change;
+  private final Consent consent;
 
-  ChangeCommand(Change change) {
+  ChangeCommand(Change change, Consent consent) {
     super(change.syntax(), change.summary());
     this.change = change;
+    this.consent = consent;
   }
 
   @Override
@@ -23,6 +25,11 @@ final class ChangeCommand extends Asking {
 
   @Override
   int run(Request request, Choice.Made.One database) {
+    boolean dryRun = request.arguments().has(Change.DRY_RUN.name());
+    if (!dryRun && isDeclined(request, database)) {
+      return new Outcome(change.name(), database.name(), request)
+          .end(End.REFUSED, "the answer was not yes, and nothing was changed");
+    }
     Json before =
         request
             .nodes()
@@ -30,9 +37,37 @@ final class ChangeCommand extends Asking {
             .map(Nodes.Read::json)
             .orElseGet(() -> new Json(Map.of()));
     Outcome outcome = new Outcome(change.name(), database.name(), request);
-    String body = change.body(request.arguments(), request.terminal().person());
+    String body = change.body(request.arguments(), request.terminal().person(), dryRun);
     return new CommandCall(outcome, database.path() + "/" + change.name(), body)
         .give(revision -> accepted(outcome, database, revision, before));
+  }
+
+  /** Shows the plan to whoever typed the command, and asks. */
+  private boolean isDeclined(Request request, Choice.Made.One database) {
+    boolean asks =
+        change.asksFirst() && !request.json() && !request.arguments().has(Change.YES.name());
+    Optional<Answers> person = asks ? consent.person().get() : Optional.empty();
+    if (person.isEmpty()) {
+      return false;
+    }
+    String question =
+        "%s: %s%nOpen sessions end. Go on? [y/N]"
+            .formatted(database.name(), plan(request, database));
+    try {
+      return !person.get().ask(question, request.terminal()).matches("(?i)y|yes");
+    } catch (Answers.Missing noAnswer) {
+      return true;
+    }
+  }
+
+  private String plan(Request request, Choice.Made.One database) {
+    String body = change.body(request.arguments(), request.terminal().person(), true);
+    return request.nodes().command(database.path() + "/" + change.name(), body)
+            instanceof NodeReply.Answered answer
+        ? Json.parse(answer.body())
+            .flatMap(json -> json.text("details"))
+            .orElseGet(() -> "a dry run is refused: " + answer.message())
+        : "no node answers a dry run";
   }
 
   private int accepted(

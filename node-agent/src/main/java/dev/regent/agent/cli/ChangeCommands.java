@@ -91,10 +91,10 @@ final class ChangeCommands {
     return new Field(Option.value("--node", "NODE", help), "node", true);
   }
 
-  static List<SubCommand> all() {
+  static List<SubCommand> all(Consent consent) {
     return Stream.of(primary(), protection(), members(), nodes(), confirmations())
         .flatMap(changes -> changes)
-        .<SubCommand>map(ChangeCommand::new)
+        .<SubCommand>map(change -> new ChangeCommand(change, consent))
         .toList();
   }
 

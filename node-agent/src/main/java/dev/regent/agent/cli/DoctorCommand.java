@@ -20,7 +20,7 @@ final class DoctorCommand extends ParsedCommand {
           is not "ok" says what to do.
           Exit code 1 when one is "BAD": the node cannot start, or not do its part.\
           """,
-          List.of(NodeCommand.CONFIG, Shared.JSON));
+          List.of(NodeCommand.CONFIG, Shared.JSON, Shared.YAML));
 
   DoctorCommand() {
     super(SYNTAX, "what this machine lacks for its node, and how to mend it");

@@ -2,21 +2,26 @@ package dev.regent.agent.cli;
 
 import dev.regent.agent.cli.Explanations.Explanation;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** {@code regent explain CODE}: no node is asked. */
+/** {@code regent explain [CODE]}; for a code no node is asked. */
 final class ExplainCommand extends ParsedCommand {
+  private static final Option CODES = Option.flag("--codes", "lists all codes");
   private static final Option DOCUMENT =
       Option.flag("--document", "prints all of them as docs/codes.md has them");
   private static final Syntax SYNTAX =
       new Syntax(
           "explain",
-          "Says what a code means and what to do: regent explain CODE. Codes are in the output of"
-              + " --json, in metrics and in logs. Without one it lists all.",
-          List.of(DOCUMENT),
-          "CODE");
+          """
+          Says why the database is as it is, what a failover waits for, and who could take over.
+          With a code of --json, a metric or a log: what that means, and what to do.\
+          """,
+          Stream.concat(Stream.of(CODES, DOCUMENT), Shared.REACHING.stream()).toList(),
+          "[CODE]");
 
   ExplainCommand() {
-    super(SYNTAX, "what a code of status, history or a refusal means, and what to do");
+    super(SYNTAX, "why things are as they are, or what a code means, and what to do");
   }
 
   @Override
@@ -28,26 +33,32 @@ final class ExplainCommand extends ParsedCommand {
     if (!codes.isEmpty()) {
       return explain(codes.getFirst(), terminal);
     }
+    if (!arguments.has(DOCUMENT.name()) && !arguments.has(CODES.name())) {
+      return new ExplainStatus(SYNTAX).run(arguments, terminal);
+    }
     terminal.out().print(arguments.has(DOCUMENT.name()) ? Explanations.document() : list());
     return ExitCodes.OK;
   }
 
   private int explain(String code, Terminal terminal) {
-    List<Explanation> meanings =
-        Explanations.all().stream().filter(one -> one.code().equals(code)).toList();
+    String meanings = meanings(code);
     if (meanings.isEmpty()) {
       List<String> known = Explanations.all().stream().map(Explanation::code).toList();
       return usageError(
           "there is no code %s%s".formatted(code, Similar.suggestion(code, known)), terminal);
     }
-    for (Explanation one : meanings) {
-      terminal
-          .out()
-          .print(
-              "%s (%s)%n  %s%n  What to do: %s%n"
-                  .formatted(one.code(), one.kind(), one.cause(), one.mend()));
-    }
+    terminal.out().print(meanings);
     return ExitCodes.OK;
+  }
+
+  /** Cause and mend; empty for a code that this release does not know. */
+  static String meanings(String code) {
+    return Explanations.all().stream()
+        .filter(one -> one.code().equals(code))
+        .map(one ->
+            "%s (%s)%n  %s%n  What to do: %s%n"
+                .formatted(one.code(), one.kind(), one.cause(), one.mend()))
+        .collect(Collectors.joining());
   }
 
   private static String list() {

@@ -22,12 +22,14 @@ final class Manual {
     this.commands = List.copyOf(commands);
   }
 
-  /** Writes regent.1 and regent.bash: {@code Manual VERSION DIRECTORY}. */
+  /** Writes regent.1, regent.bash, _regent and regent.fish: {@code Manual VERSION DIRECTORY}. */
   public static void main(String[] arguments) throws IOException {
     Manual manual = new Manual(SubCommands.all().list());
     Path directory = Files.createDirectories(Path.of(arguments[1]));
     Files.writeString(directory.resolve("regent.1"), manual.page(arguments[0]));
     Files.writeString(directory.resolve("regent.bash"), manual.completion());
+    Files.writeString(directory.resolve("_regent"), manual.zsh());
+    Files.writeString(directory.resolve("regent.fish"), manual.fish());
   }
 
   /** In the language of man(7). */
@@ -55,7 +57,7 @@ final class Manual {
 
   /** For bash: commands, then the options of each, and files for their values. */
   String completion() {
-    String names = commands.stream().map(SubCommand::name).collect(Collectors.joining(" "));
+    String names = names();
     StringBuilder script = new StringBuilder("_regent() {\n  local words=\n");
     script.append("  case $COMP_CWORD,${COMP_WORDS[1]} in\n");
     script.append("    1,*) words='%s help' ;;\n".formatted(names));
@@ -66,6 +68,34 @@ final class Manual {
     script.append("  esac\n");
     script.append("  mapfile -t COMPREPLY < <(compgen -W \"$words\" -- \"$2\")\n}\n");
     return script.append("complete -o default -F _regent regent\n").toString();
+  }
+
+  /** The same for zsh. */
+  String zsh() {
+    StringBuilder script = new StringBuilder("#compdef regent\ncase $CURRENT,$words[2] in\n");
+    script.append("  2,*|*,help) compadd -- %s help ;;\n".formatted(names()));
+    for (SubCommand command : commands) {
+      script.append(
+          "  *,%s) compadd -- %s || _files ;;\n".formatted(command.name(), options(command)));
+    }
+    return script.append("esac\n").toString();
+  }
+
+  /** The same for fish. */
+  String fish() {
+    StringBuilder script = new StringBuilder();
+    script.append(
+        "complete -c regent -f -n __fish_use_subcommand -a '%s help'\n".formatted(names()));
+    for (SubCommand command : commands) {
+      script.append(
+          "complete -c regent -n '__fish_seen_subcommand_from %s' %s\n"
+              .formatted(command.name(), options(command).replace("--", "-l ")));
+    }
+    return script.toString();
+  }
+
+  private String names() {
+    return commands.stream().map(SubCommand::name).collect(Collectors.joining(" "));
   }
 
   private static String options(SubCommand command) {

@@ -1,5 +1,6 @@
 package dev.regent.agent.cli;
 
+import java.io.PrintStream;
 import java.util.List;
 
 /**
@@ -40,8 +41,21 @@ abstract class ParsedCommand implements SubCommand {
   public final int run(List<String> words, Terminal terminal) {
     return switch (syntax.parse(words)) {
       case Syntax.Parsed.Bad bad -> usageError(bad.message(), terminal);
-      case Syntax.Parsed.Good(var arguments) -> run(arguments, terminal);
+      case Syntax.Parsed.Good(var arguments) ->
+          arguments.has(Shared.YAML.name())
+              ? asYaml(arguments, terminal)
+              : run(arguments, terminal);
     };
+  }
+
+  private int asYaml(Arguments arguments, Terminal terminal) {
+    if (arguments.has(Shared.JSON.name())) {
+      return usageError("give --json or --yaml, not both", terminal);
+    }
+    arguments.add(Shared.JSON.name(), "");
+    try (PrintStream yaml = YamlLines.before(terminal.out())) {
+      return run(arguments, terminal.printingTo(yaml));
+    }
   }
 
   int noAnswer(List<String> failures, Terminal terminal) {

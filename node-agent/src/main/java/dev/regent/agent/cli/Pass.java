@@ -21,8 +21,6 @@ record Pass(Optional<MemberTls> key, Optional<String> token) {
   /** Names the file that holds the token. */
   static final String ENVIRONMENT = "REGENT_TOKEN_FILE";
 
-  private static final Path USUAL = Path.of(".config", "regent", "token");
-
   /**
    * What there is.
    *
@@ -34,8 +32,8 @@ record Pass(Optional<MemberTls> key, Optional<String> token) {
     if (!isRoots && token.isEmpty()) {
       throw new IOException(
           "the cell is secured: do this as root on one of its machines, or with a token in"
-              + " ~/%s, or in the file that %s names; an admin makes one with regent token"
-                  .formatted(USUAL, ENVIRONMENT));
+              + " ~/.config/regent/token, or in the file that %s names;".formatted(ENVIRONMENT)
+              + " an admin makes one with regent token");
     }
     return new Pass(isRoots ? NodeKey.tls(settings, (who, key) -> {}) : Optional.empty(), token);
   }
@@ -46,7 +44,7 @@ record Pass(Optional<MemberTls> key, Optional<String> token) {
     if (!named.isEmpty()) {
       return Optional.of(Files.readString(terminal.directory().resolve(named)).strip());
     }
-    Path usual = Path.of(environment.getOrDefault("HOME", "/")).resolve(USUAL);
+    Path usual = terminal.personal("token");
     return Files.exists(usual) ? Optional.of(Files.readString(usual).strip()) : Optional.empty();
   }
 

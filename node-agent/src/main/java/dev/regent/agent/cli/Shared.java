@@ -27,6 +27,12 @@ final class Shared {
   static final Option DATABASE =
       Option.value("--database", "NAME", "the database; default: the only one");
   static final Option JSON = Option.flag("--json", "prints JSON");
+  static final Option YAML = Option.flag("--yaml", "prints the same as YAML");
+  static final Option CELL =
+      Option.value("--cell", "NAME", "one of those in ~/.config/regent/" + Contexts.FILE);
+
+  /** For a command that speaks to people only. */
+  static final List<Option> REACHING = List.of(DATABASE, CELL, URL, CONFIG);
 
   private Shared() {}
 
@@ -38,7 +44,8 @@ final class Shared {
 
   /** A command's own options, then the shared ones. */
   static List<Option> with(Option... own) {
-    return Stream.concat(Stream.of(own), Stream.of(DATABASE, JSON, URL, CONFIG)).toList();
+    return Stream.concat(Stream.of(own), Stream.of(DATABASE, JSON, YAML, CELL, URL, CONFIG))
+        .toList();
   }
 
   /** Says what is wrong with the command line. */

@@ -38,7 +38,7 @@ final class StatusText {
     return text.toString();
   }
 
-  private String headline() {
+  String headline() {
     String name = Ink.BOLD.paint(status.shown("name"), colour);
     if (!status.is("quorum")) {
       return "%s: %s"
@@ -133,7 +133,7 @@ final class StatusText {
         Cell.plain(node.shown("endpoint")));
   }
 
-  private static String lag(Json node) {
+  static String lag(Json node) {
     return node.number("lagBytes")
         .filter(_ -> node.is("reportFresh"))
         .map(Amounts::bytes)
@@ -156,7 +156,7 @@ final class StatusText {
             copy.number("leftMs").map(Amounts::time).map(" (%s left)"::formatted).orElse(""));
   }
 
-  private static Cell postgres(Json node) {
+  static Cell postgres(Json node) {
     if (!node.is("reportFresh")) {
       return new Cell("silent (was %s)".formatted(node.shown("postgres")), Ink.BAD);
     }
@@ -234,7 +234,7 @@ final class StatusText {
             .formatted(slot.text("token").orElse("unknown token"), Amounts.time(remaining));
   }
 
-  private void remarks(StringBuilder text) {
+  void remarks(StringBuilder text) {
     if (!status.is("quorum")) {
       text.append('\n')
           .append(Ink.BAD.paint("NO QUORUM: " + status.shown("quorumReason"), colour))

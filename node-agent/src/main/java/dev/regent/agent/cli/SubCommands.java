@@ -18,9 +18,11 @@ final class SubCommands {
     own.add(new SetupCommand(Answers.ofProcess()));
     own.add(new NodeCommand());
     own.add(new StatusCommand());
+    own.add(new TopologyCommand());
+    own.add(new CellsCommand());
     own.add(new WatchCommand(TerminalKeys::open));
     own.add(new HistoryCommand());
-    own.addAll(ChangeCommands.all());
+    own.addAll(ChangeCommands.all(Consent.ofProcess()));
     own.add(new RestartCommand());
     own.add(new UpgradeCommand());
     own.add(SettingsCommands.parameters());

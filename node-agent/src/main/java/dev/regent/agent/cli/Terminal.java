@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -40,6 +41,23 @@ public record Terminal(
     return Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent()
         && environment.getOrDefault("NO_COLOR", "").isEmpty()
         && !environment.getOrDefault("TERM", "dumb").equals("dumb");
+  }
+
+  /** The same with another standard output. */
+  Terminal printingTo(PrintStream other) {
+    return new Terminal(other, err, colour, environment, directory, nanoTime);
+  }
+
+  /** The same with one more variable in its environment. */
+  Terminal with(String variable, String value) {
+    Map<String, String> more = new HashMap<>(environment);
+    more.put(variable, value);
+    return new Terminal(out, err, colour, more, directory, nanoTime);
+  }
+
+  /** A file among the person's own settings. */
+  Path personal(String name) {
+    return Path.of(environment.getOrDefault("HOME", "/"), ".config", "regent", name);
   }
 
   /** Who gives commands here, as {@code ann@db1}. */

@@ -28,7 +28,7 @@ final class UpgradeCommand extends ParsedCommand {
             Exit code 0: the next one can be taken now, or all are done; 1: something is in the
             way.\
             """,
-            List.of(CHECK, Shared.JSON, Shared.URL, Shared.CONFIG)),
+            List.of(CHECK, Shared.JSON, Shared.YAML, Shared.CELL, Shared.URL, Shared.CONFIG)),
         "which node is to take this release next, and what is in the way");
   }
 

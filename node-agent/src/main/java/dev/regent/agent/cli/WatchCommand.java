@@ -22,7 +22,7 @@ final class WatchCommand extends Asking {
             Shows the status each second. Keys: s hands the primary over, p pauses and resumes
             automatic role changes, each after asking; q quits.\
             """,
-            List.of(Shared.DATABASE, Shared.URL, Shared.CONFIG)),
+            Shared.REACHING),
         "the status as it changes, with keys for switchover and pause");
     this.source = source;
   }
@@ -72,9 +72,9 @@ final class WatchCommand extends Asking {
       print(question + " [y/n] ");
       if (keys.next(THINKING).filter(key -> key == 'y').isPresent()) {
         print(System.lineSeparator());
-        SubCommands.all()
-            .find(command)
-            .ifPresent(one -> one.run(reachingTheSame(), request.terminal()));
+        ChangeCommands.all(Consent.GIVEN).stream()
+            .filter(one -> one.name().equals(command))
+            .forEach(one -> one.run(reachingTheSame(), request.terminal()));
         print("any key goes on");
         keys.next(THINKING);
       }
@@ -82,7 +82,7 @@ final class WatchCommand extends Asking {
 
     private List<String> reachingTheSame() {
       List<String> words = new ArrayList<>(List.of("--database", database.name()));
-      Stream.of(Shared.URL, Shared.CONFIG)
+      Stream.of(Shared.CELL, Shared.URL, Shared.CONFIG)
           .map(Option::name)
           .forEach(name ->
               request.arguments().all(name).forEach(value -> words.add(name + "=" + value)));

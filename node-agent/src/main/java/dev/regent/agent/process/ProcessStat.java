@@ -11,14 +11,23 @@ import java.util.Optional;
  * @param command the kernel's short name, at most 15 characters
  * @param state R, S, D, T, Z, X, ...
  * @param terminal whether it has a controlling terminal: a person's
+ * @param foregroundJob it leads its terminal's foreground process group, and not the session
  * @param startTicks clock ticks between boot and its start; with the pid it names one process
  */
 public record ProcessStat(
-    long pid, String command, char state, long parent, boolean terminal, long startTicks) {
+    long pid,
+    String command,
+    char state,
+    long parent,
+    boolean terminal,
+    boolean foregroundJob,
+    long startTicks) {
   private static final int AFTER_COMMAND = 2;
   private static final int STATE = 0;
   private static final int PARENT = 1;
+  private static final int SESSION = 3;
   private static final int TERMINAL = 4;
+  private static final int FOREGROUND = 5;
   private static final int START = 19;
 
   /** Reads it; empty when there is no such process (any more). */
@@ -63,6 +72,7 @@ public record ProcessStat(
         rest[STATE].charAt(0),
         Long.parseLong(rest[PARENT]),
         !rest[TERMINAL].equals("0"),
+        Long.parseLong(rest[FOREGROUND]) == pid && Long.parseLong(rest[SESSION]) != pid,
         Long.parseLong(rest[START].trim()));
   }
 }

@@ -1,0 +1,54 @@
+package dev.regent.agent.cli;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import org.yaml.snakeyaml.DumperOptions;
+import org.yaml.snakeyaml.Yaml;
+
+/** {@code --yaml}: each line that is a JSON object becomes a YAML document; others pass. */
+final class YamlLines extends OutputStream {
+  private final PrintStream out;
+  private final ByteArrayOutputStream line = new ByteArrayOutputStream();
+
+  private YamlLines(PrintStream out) {
+    this.out = out;
+  }
+
+  /** Closing it leaves {@code out} open. */
+  static PrintStream before(PrintStream out) {
+    return new PrintStream(new YamlLines(out), true, StandardCharsets.UTF_8);
+  }
+
+  @Override
+  public void write(int next) throws IOException {
+    line.write(next);
+    if (next == '\n') {
+      pass();
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    pass();
+  }
+
+  private void pass() throws IOException {
+    String text = line.toString(StandardCharsets.UTF_8);
+    line.reset();
+    out.print(Json.parse(text).isPresent() ? yaml(text) : text);
+    out.flush();
+  }
+
+  private static String yaml(String json) throws IOException {
+    DumperOptions options = new DumperOptions();
+    options.setDefaultFlowStyle(DumperOptions.FlowStyle.BLOCK);
+    options.setNonPrintableStyle(DumperOptions.NonPrintableStyle.ESCAPE);
+    options.setExplicitStart(true);
+    options.setSplitLines(false);
+    return new Yaml(options).dump(new ObjectMapper().readValue(json, Object.class));
+  }
+}

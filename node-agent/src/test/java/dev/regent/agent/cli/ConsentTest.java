@@ -1,0 +1,51 @@
+package dev.regent.agent.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.BufferedReader;
+import java.io.StringReader;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ConsentTest {
+  @AutoClose
+  private final ScriptedNode node =
+      new ScriptedNode()
+          .withOrders(Bodies.serving("a", "3.17", "2.9"))
+          .onCommand("switchover", 200, "{\"details\":\"b takes over\"}")
+          .onCommand("switchover", 202, Bodies.accepted("3.18"));
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "\n", "no\n", "yesterday\n"})
+  void withoutAYesOnlyThePlanIsAskedFor(String answer) {
+    Cli.Run run = typed(answer, "--no-wait");
+
+    assertThat(run.code()).isEqualTo(ExitCodes.FAILED);
+    assertThat(run.out()).startsWith("orders: b takes over\n");
+    assertThat(node.commands()).singleElement().asString().contains("\"dryRun\":true");
+  }
+
+  @Test
+  void aYesGivesTheCommand() {
+    assertThat(typed("Y\n", "--no-wait").code()).isEqualTo(ExitCodes.OK);
+    assertThat(node.commands()).hasSize(2).last().asString().doesNotContain("dryRun");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--yes", "--json"})
+  void someOptionsSpareTheQuestion(String option) {
+    typed("", option);
+
+    assertThat(node.commands()).singleElement().asString().doesNotContain("dryRun");
+  }
+
+  private Cli.Run typed(String answer, String option) {
+    Answers person = new Answers(new BufferedReader(new StringReader(answer)));
+    SubCommand switchover = ChangeCommands.all(new Consent(() -> Optional.of(person))).getFirst();
+    return Cli.run(switchover, Path.of("/nonexistent"), option, "--url", node.url());
+  }
+}
