@@ -1,5 +1,6 @@
 package dev.regent.controller.http;
 
+import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import dev.regent.controller.http.view.HistoryViews;
@@ -9,9 +10,11 @@ import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.message.Command;
 import dev.regent.protocol.message.CommandResult;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,6 +25,7 @@ final class CommandRoute {
   private final DatabaseAccess access;
   private final HttpOptions options;
   private final CommandGate gate;
+  private final IdempotencyKeys keys = new IdempotencyKeys();
 
   CommandRoute(DatabaseAccess access, HttpOptions options, CommandGate gate) {
     this.access = access;
@@ -43,8 +47,7 @@ final class CommandRoute {
     if (!isJson(request)) {
       return done(wrongType(request));
     }
-    Caller caller = options.door().caller(request);
-    return gate.open(request, body -> parsed(database, verb, body, caller));
+    return gate.open(request, body -> parsed(database, verb, body, request));
   }
 
   /**
@@ -66,7 +69,8 @@ final class CommandRoute {
   }
 
   private CompletionStage<HttpResponse> parsed(
-      DatabaseName database, CommandBody.Verb verb, byte[] body, Caller caller) {
+      DatabaseName database, CommandBody.Verb verb, byte[] body, HttpRequest request) {
+    Caller caller = options.door().caller(request);
     return switch (CommandBody.parse(verb, body, caller)) {
       case CommandBody.Parsed.Bad bad ->
           done(Reply.error(400, "invalid", String.join("; ", bad.problems())));
@@ -75,13 +79,31 @@ final class CommandRoute {
               .door()
               .refusal(caller, List.of(command))
               .<CompletionStage<HttpResponse>>map(CommandRoute::done)
-              .orElseGet(() -> ask(database, command));
+              .orElseGet(() -> ask(database, command, request));
     };
   }
 
-  private CompletionStage<HttpResponse> ask(DatabaseName database, Command command) {
-    return access
-        .ask(database, command, options.commandTimeout())
+  private CompletionStage<HttpResponse> ask(
+      DatabaseName database, Command command, HttpRequest request) {
+    Supplier<CompletionStage<CommandResult>> give =
+        () -> access.ask(database, command, options.commandTimeout());
+    Optional<String> key = request.getHeader(IdempotencyKeys.HEADER).map(HttpHeader::value);
+    if (key.isEmpty()) {
+      return whenDecided(database, command, give.get());
+    }
+    if (!IdempotencyKeys.isValid(key.get())) {
+      return done(
+          Reply.error(400, "invalid", "an Idempotency-Key is 1 to 255 visible ASCII characters"));
+    }
+    String taken = "this Idempotency-Key came with another command before; take a new one";
+    return keys.once(key.get(), database, command, give)
+        .map(result -> whenDecided(database, command, result))
+        .orElseGet(() -> done(Reply.error(422, "invalid", taken)));
+  }
+
+  private CompletionStage<HttpResponse> whenDecided(
+      DatabaseName database, Command command, CompletionStage<CommandResult> decided) {
+    return decided
         .thenApply(result -> answer(database, result))
         .exceptionally(failure -> failed(database, command, CommandGate.cause(failure)));
   }

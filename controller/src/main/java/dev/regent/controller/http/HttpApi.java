@@ -42,6 +42,10 @@ final class HttpApi implements Function<HttpRequest, CompletionStage<HttpRespons
 
   @Override
   public CompletionStage<HttpResponse> apply(HttpRequest request) {
+    return answer(request).thenApply(response -> Reply.negotiated(request, response));
+  }
+
+  private CompletionStage<HttpResponse> answer(HttpRequest request) {
     Caller caller = door.caller(request);
     Optional<AccessRole> needed = Needed.by(request);
     if (!caller.may(needed)) {

@@ -1,9 +1,12 @@
 package dev.regent.controller.http;
 
+import akka.http.javadsl.model.AttributeKey;
 import akka.http.javadsl.model.ContentType;
 import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.HttpEntities;
+import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.model.StatusCode;
 import akka.http.javadsl.model.StatusCodes;
 import akka.http.javadsl.model.headers.CacheControl;
 import akka.http.javadsl.model.headers.CacheDirectives;
@@ -20,6 +23,10 @@ final class Reply {
   private static final ObjectMapper MAPPER =
       JsonMapper.builder().addModule(new Jdk8Module()).build();
 
+  private static final String PROBLEM = "application/problem+json";
+  private static final AttributeKey<ErrorView> ERROR =
+      AttributeKey.create("error", ErrorView.class);
+
   private Reply() {}
 
   /**
@@ -29,6 +36,9 @@ final class Reply {
    * @param message what was wrong, what was expected, what to do
    */
   record ErrorView(String error, String message) {}
+
+  /** The same by RFC 9457, of the type {@code about:blank}. */
+  record ProblemDetails(String title, int status, String detail, String error) {}
 
   /** Without a body so far. */
   static HttpResponse empty(int status) {
@@ -47,7 +57,21 @@ final class Reply {
   }
 
   static HttpResponse error(int status, String error, String message) {
-    return json(status, new ErrorView(error, message));
+    ErrorView view = new ErrorView(error, message);
+    return json(status, view).addAttribute(ERROR, view);
+  }
+
+  /** An error in the form of RFC 9457 for who accepts that by name; anything else as it is. */
+  static HttpResponse negotiated(HttpRequest request, HttpResponse response) {
+    StatusCode status = response.status();
+    return response
+        .getAttribute(ERROR)
+        .filter(
+            _ -> request.getHeader("Accept").filter(it -> it.value().contains(PROBLEM)).isPresent())
+        .map(view ->
+            new ProblemDetails(status.reason(), status.intValue(), view.message(), view.error()))
+        .map(problem -> response.withEntity(ContentTypes.parse(PROBLEM), write(problem)))
+        .orElse(response);
   }
 
   static HttpResponse accepted(String location, Object view) {

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -170,6 +171,17 @@ class OpenApiTest {
   }
 
   @Test
+  void whoAcceptsProblemDetailsGetsThem() {
+    Answer answer =
+        server.send(
+            "GET", "/api/v1/databases/nobody", "", Map.of("Accept", "application/problem+json"));
+
+    assertThat(answer.header("Content-Type")).isEqualTo("application/problem+json");
+    assertThat(problems(schema("ProblemDetails"), answer.json())).isEmpty();
+    assertThat(answer.json().get("status").asInt()).isEqualTo(404);
+  }
+
+  @Test
   void everyPathOfPatronisIsDescribed() {
     Stream<String> served =
         Stream.of(
@@ -193,7 +205,7 @@ class OpenApiTest {
     return API.at("/components/schemas/" + name);
   }
 
-  private static JsonNode dereferenced(JsonNode json) {
+  static JsonNode dereferenced(JsonNode json) {
     return json.has("$ref") ? API.at(json.get("$ref").asText().substring(1)) : json;
   }
 

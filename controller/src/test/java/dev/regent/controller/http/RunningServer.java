@@ -15,6 +15,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.Map;
 
 /** A real server on a free port, asked by a real client. */
 final class RunningServer implements AutoCloseable {
@@ -74,6 +75,10 @@ final class RunningServer implements AutoCloseable {
   }
 
   Answer send(String method, String path, String body, String type) {
+    return send(method, path, body, type.isEmpty() ? Map.of() : Map.of("Content-Type", type));
+  }
+
+  Answer send(String method, String path, String body, Map<String, String> headers) {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create("http://" + address + path))
             .method(
@@ -81,9 +86,7 @@ final class RunningServer implements AutoCloseable {
                 body.isEmpty()
                     ? HttpRequest.BodyPublishers.noBody()
                     : HttpRequest.BodyPublishers.ofString(body));
-    if (!type.isEmpty()) {
-      request.header("Content-Type", type);
-    }
+    headers.forEach(request::header);
     try {
       HttpResponse<String> response =
           client.send(request.build(), HttpResponse.BodyHandlers.ofString());
