@@ -5,6 +5,9 @@ import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.scaladsl.model.EntityStreamException;
 import akka.stream.Materializer;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -15,6 +18,8 @@ import java.util.function.Function;
 final class CommandGate {
   private static final long BODY_BYTES_MAX = 16 * 1024;
   private static final long BODY_TIMEOUT_MILLIS = 5_000;
+  private static final int DEPTH_MAX = 16;
+  private static final JsonFactory JSON = new JsonFactory();
 
   private final Materializer materializer;
   private final SiteCheck sites;
@@ -44,9 +49,32 @@ final class CommandGate {
         .thenApply(HttpEntity.Strict::getData)
         .handle((body, failure) ->
             failure == null
-                ? command.apply(body.toArray())
+                ? handOn(body.toArray(), command)
                 : CompletableFuture.completedFuture(unreadable(cause(failure))))
         .thenCompose(answer -> answer);
+  }
+
+  private static CompletionStage<HttpResponse> handOn(
+      byte[] body, Function<byte[], CompletionStage<HttpResponse>> command) {
+    return isTooDeep(body)
+        ? CompletableFuture.completedFuture(
+            Reply.error(400, "invalid", "a body is nested at most %d deep".formatted(DEPTH_MAX)))
+        : command.apply(body);
+  }
+
+  /** Printing a value in a refusal takes stack for each level, and a node's threads have little. */
+  private static boolean isTooDeep(byte[] body) {
+    int depth = 0;
+    try (JsonParser parser = JSON.createParser(body)) {
+      while (depth <= DEPTH_MAX && parser.nextToken() != null) {
+        depth += parser.currentToken().isStructStart() ? 1 : 0;
+        depth -= parser.currentToken().isStructEnd() ? 1 : 0;
+      }
+      return depth > DEPTH_MAX;
+    } catch (IOException malformed) {
+      // The command's own reader says what is wrong with it.
+      return false;
+    }
   }
 
   /** A stream that breaks off fails in the same way, but then nobody is there to be answered. */

@@ -101,6 +101,13 @@ class BadRequestsTest {
     assertThat(sent).isGreaterThan(3000);
   }
 
+  @Test
+  void deepNestingIsRefusedWhateverTheStackWouldBear() {
+    Answer answer = server.post("pause", "{\"by\":" + "[".repeat(16) + "]".repeat(16) + "}");
+
+    assertThat(answer.body()).contains("nested at most 16 deep");
+  }
+
   private void bodies(Operation operation) {
     JsonNode body = operation.json().at("/requestBody/content/application~1json");
     if (body.isMissingNode()) {
