@@ -98,7 +98,8 @@ final class RoleHook {
 
   /** What went wrong, as a sentence. */
   private Optional<String> tell(Role role) throws InterruptedException {
-    String word = role.name().toLowerCase(Locale.ROOT);
+    // Callbacks that were written for Patroni compare with its word.
+    String word = role == Role.STANDBY ? "replica" : role.name().toLowerCase(Locale.ROOT);
     List<String> command = List.of(program.toString(), "on_role_change", word, database.name());
     String words = String.join(" ", command);
     try {

@@ -95,22 +95,22 @@ class RoleHookTest {
     RoleHook hook = hook("echo \"$@\" >> " + directory.resolve("told"), Duration.ofSeconds(30));
     hook.report(report(PostgresStatus.STANDBY, false));
     hook.report(report(PostgresStatus.STANDBY, true));
-    await(() -> told().equals("on_role_change standby orders\n"));
+    await(() -> told().equals("on_role_change replica orders\n"));
     hook.report(report(PostgresStatus.STARTING, false));
     hook.report(report(PostgresStatus.PRIMARY, false));
     hook.report(report(PostgresStatus.PRIMARY, true));
 
-    await(() -> told().equals("on_role_change standby orders\non_role_change primary orders\n"));
+    await(() -> told().equals("on_role_change replica orders\non_role_change primary orders\n"));
     assertThat(warnings.now()).isEmpty();
   }
 
   @Test
   void whatFailsOrHangsIsAWarningAndTheNextOneRuns() throws Exception {
     RoleHook hook =
-        hook("case $2 in standby) exit 3;; stopped) sleep 60;; esac", Duration.ofMillis(300));
+        hook("case $2 in replica) exit 3;; stopped) sleep 60;; esac", Duration.ofMillis(300));
     hook.report(report(PostgresStatus.STANDBY, true));
     await(() ->
-        warnings.now().toString().contains("moved on_role_change standby orders ended with 3"));
+        warnings.now().toString().contains("moved on_role_change replica orders ended with 3"));
     hook.report(report(PostgresStatus.STOPPED, true));
     await(() -> warnings.now().toString().contains("did not end within"));
     hook.report(report(PostgresStatus.PRIMARY, true));
