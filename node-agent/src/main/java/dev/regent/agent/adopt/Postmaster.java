@@ -56,8 +56,9 @@ record Postmaster(
   /** Backends work in the same directory, and postmaster.pid names their parent. */
   private static Optional<Postmaster> read(Path process) {
     try {
-      Path program = process.resolve("exe").toRealPath();
-      if (!program.endsWith("postgres")) {
+      Path program = Files.readSymbolicLink(process.resolve("exe"));
+      // The kernel's name for a program that an upgrade replaced while it runs.
+      if (!program.endsWith("postgres") && !program.endsWith("postgres (deleted)")) {
         return Optional.empty();
       }
       Path data = process.resolve("cwd").toRealPath();
