@@ -45,7 +45,8 @@ final class InstalledHosts implements DaemonStart {
       cd "$root"
       pivot_root . .outside
       umount -l /.outside
-      exec env -i PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin HOME=/root \\
+      exec env -i --default-signal \\
+        PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin HOME=/root \\
         CACHE_DIRECTORY=/var/cache/regent "$@"
       """;
 
