@@ -33,7 +33,10 @@ final class DownReport implements GuardLauncher.Replacement {
   private static final Logger LOG = LoggerFactory.getLogger(DownReport.class);
 
   /** A cell without a leader has no commits that wait. */
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+  /** Waiting for it costs nothing: no agent starts before the node's voter. */
+  private static final Duration OWN_START = Duration.ofMinutes(1);
 
   private static final Duration BEAT = Duration.ofMillis(20);
 
@@ -53,9 +56,9 @@ final class DownReport implements GuardLauncher.Replacement {
   /** Returns once the leader is heard, so that it will hear the report at once. */
   @Override
   public void begins() {
-    MonotonicTime end = clock.get().plus(PATIENCE);
     try {
-      CellSystem system = cell.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+      CellSystem system = cell.get(OWN_START.toMillis(), TimeUnit.MILLISECONDS);
+      MonotonicTime end = clock.get().plus(PATIENCE);
       while (clock.get().isBefore(end) && voter(system).flatMap(VoterState::leader).isEmpty()) {
         Thread.sleep(BEAT);
       }
