@@ -241,7 +241,8 @@ public final class CommandRules {
             refuse(
                 Kind.UNFIT,
                 "resume needs exactly one writable PostgreSQL, or the last primary's node; stop"
-                    + " every other writable server first"));
+                    + " every other writable server first, and any that is on an older timeline"
+                    + " than the last primary's: it lacks acknowledged writes"));
   }
 
   private static Verdict confirmFenced(RoleView view, Command.ConfirmFenced confirm) {

@@ -23,7 +23,7 @@ final class PauseDecision {
             .flatMap(node -> view.fresh(node).stream())
             .filter(report -> report.postgres().status().isOutOfRecovery())
             .toList();
-    if (writable.size() > 1) {
+    if (writable.size() > 1 || writable.stream().anyMatch(report -> isDeposed(view, report))) {
       return Optional.empty();
     }
     Optional<NodeReport> holder =
@@ -33,6 +33,20 @@ final class PauseDecision {
     return holder.map(report ->
         new LedgerEvent.ResumeRequested(
             report.session(), timeline(view, report), report.postgres().rank().lsn(), ttl(view)));
+  }
+
+  /**
+   * Writable on a timeline before the last promotion's, so it lacks what was acknowledged since.
+   *
+   * <p>Without that: 1 a's machine freezes, b is promoted and acknowledges; 2 a pause, in which b's
+   * PostgreSQL ends; 3 a wakes and reports before it is fenced; 4 a resume grants a.
+   */
+  private static boolean isDeposed(RoleView view, NodeReport writable) {
+    return view.state()
+        .lastPromoted()
+        .filter(last -> !last.node().equals(writable.session().node()))
+        .filter(last -> writable.postgres().flushed().timeline().compareTo(last.timeline()) < 0)
+        .isPresent();
   }
 
   /**

@@ -11,6 +11,7 @@ import dev.regent.protocol.Invariants;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.Session;
 import dev.regent.protocol.SyncSet;
+import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.event.LedgerEvent;
@@ -67,6 +68,18 @@ class H6PauseTest {
         .isEqualTo(
             new LedgerEvent.ResumeRequested(
                 Given.ON_B, Given.TL3, Given.lsn(700), Optional.of(Given.LEASE.ttl())));
+  }
+
+  @Test
+  @DisplayName("H6: a deposed primary that woke up is not granted, though it alone is writable")
+  void aDeposedPrimaryIsNotGranted() {
+    ReportBuilder woken = ReportBuilder.primary(Given.B).at(Given.at(new TimelineId(1), 700));
+    ReportBuilder down = ReportBuilder.primary(Given.A).status(PostgresStatus.STOPPED);
+
+    assertThat(refused(ViewBuilder.in(PAUSED).report(down).report(woken).build(), RESUME))
+        .isEqualTo(Kind.UNFIT);
+    assertThat(resuming(down.in(Given.next(Given.ON_A))).report(woken).decide())
+        .isEqualTo(hold(Reason.RESUMING));
   }
 
   @Test

@@ -3,6 +3,7 @@ package dev.regent.simulation.script;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.simulation.world.base.Nanos;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -55,5 +56,10 @@ class RegressionTest {
       })
   void aSeedOfTheFuzzCommandThatFailedOnceIsGood(long seed) {
     assertThat(Trial.ofSeed(seed, 60 * Nanos.SECOND).failure()).isEmpty();
+  }
+
+  @Test
+  void aResumeJustAfterADeposedPrimaryWokeLosesNothing() {
+    assertThat(Trial.ofSeed(2612261350L, 120 * Nanos.SECOND).failure()).isEmpty();
   }
 }
