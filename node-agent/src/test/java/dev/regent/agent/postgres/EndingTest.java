@@ -139,7 +139,8 @@ class EndingTest {
       TestNode.await(
           () -> processes.waitingForClients().isEmpty(),
           "no child waits for a client's first word");
-      assertThat(a.view().status()).isEqualTo(PostgresStatus.PRIMARY);
+      // The line in the log may be that of a question that was given up, with the next unanswered.
+      a.await(v -> v.status() == PostgresStatus.PRIMARY);
     }
   }
 
