@@ -1,7 +1,7 @@
 package dev.regent.controller.http;
 
+import dev.regent.protocol.Command;
 import dev.regent.protocol.DatabaseName;
-import dev.regent.protocol.message.Command;
 import dev.regent.protocol.message.CommandResult;
 import java.util.LinkedHashMap;
 import java.util.Optional;

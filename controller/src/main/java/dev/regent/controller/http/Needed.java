@@ -4,7 +4,7 @@ import akka.http.javadsl.model.HttpRequest;
 import dev.regent.config.settings.AccessRole;
 import dev.regent.controller.http.patroni.Probe;
 import dev.regent.controller.http.view.SettingsView;
-import dev.regent.protocol.message.Command;
+import dev.regent.protocol.Command;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;

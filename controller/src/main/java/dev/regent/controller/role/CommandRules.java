@@ -1,5 +1,6 @@
 package dev.regent.controller.role;
 
+import dev.regent.protocol.Command;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProtectionMode;
@@ -8,7 +9,6 @@ import dev.regent.protocol.Token;
 import dev.regent.protocol.Voter;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.RevokeReason;
-import dev.regent.protocol.message.Command;
 import dev.regent.protocol.message.CommandResult;
 import dev.regent.protocol.message.CommandResult.Kind;
 import dev.regent.protocol.message.Message;

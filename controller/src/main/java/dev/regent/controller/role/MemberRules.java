@@ -2,12 +2,12 @@ package dev.regent.controller.role;
 
 import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.controller.role.CommandRules.Verdict;
+import dev.regent.protocol.Command;
 import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTags;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.event.LedgerEvent;
-import dev.regent.protocol.message.Command;
 import dev.regent.protocol.message.CommandResult.Kind;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;

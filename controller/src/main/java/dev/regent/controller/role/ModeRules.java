@@ -1,9 +1,9 @@
 package dev.regent.controller.role;
 
 import dev.regent.controller.role.CommandRules.Verdict;
+import dev.regent.protocol.Command;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.event.LedgerEvent;
-import dev.regent.protocol.message.Command;
 import dev.regent.protocol.message.CommandResult.Kind;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;

@@ -2,10 +2,10 @@ package dev.regent.controller.role;
 
 import dev.regent.config.settings.ServerParameters;
 import dev.regent.controller.role.CommandRules.Verdict;
+import dev.regent.protocol.Command;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.event.LedgerEvent;
-import dev.regent.protocol.message.Command;
 import dev.regent.protocol.message.CommandResult.Kind;
 import dev.regent.protocol.state.Phase;
 import dev.regent.protocol.state.SettingsChange;

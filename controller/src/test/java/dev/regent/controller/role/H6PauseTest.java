@@ -7,6 +7,7 @@ import static dev.regent.controller.role.Outcome.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.regent.protocol.Command;
 import dev.regent.protocol.Invariants;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.Session;
@@ -16,7 +17,6 @@ import dev.regent.protocol.Token;
 import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.RevokeReason;
-import dev.regent.protocol.message.Command;
 import dev.regent.protocol.message.CommandResult.Kind;
 import dev.regent.protocol.message.Desired;
 import dev.regent.protocol.report.PostgresStatus;

@@ -4,6 +4,7 @@ import static dev.regent.controller.role.Outcome.accepted;
 import static dev.regent.controller.role.Outcome.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.protocol.Command;
 import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProtectionMode;
@@ -11,7 +12,6 @@ import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.Voter;
 import dev.regent.protocol.event.LedgerEvent;
-import dev.regent.protocol.message.Command;
 import dev.regent.protocol.message.CommandResult.Kind;
 import dev.regent.protocol.message.Message;
 import dev.regent.protocol.message.SlotReport;

@@ -2,9 +2,9 @@ package dev.regent.controller.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.protocol.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.RevokeReason;
-import dev.regent.protocol.message.Command;
 import dev.regent.protocol.message.CommandResult;
 
 /** What role tests say of decisions. */

@@ -6,13 +6,13 @@ import static dev.regent.controller.role.Outcome.hold;
 import static dev.regent.controller.role.Outcome.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.protocol.Command;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.event.GrantReason;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.RevokeReason;
-import dev.regent.protocol.message.Command;
 import dev.regent.protocol.message.CommandResult.Kind;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.state.Phase;

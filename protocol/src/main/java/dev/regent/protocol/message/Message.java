@@ -2,6 +2,7 @@ package dev.regent.protocol.message;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import dev.regent.protocol.Command;
 import dev.regent.protocol.FormationId;
 import dev.regent.protocol.Incarnation;
 import dev.regent.protocol.Member;

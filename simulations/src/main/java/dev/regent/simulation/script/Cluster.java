@@ -1,9 +1,9 @@
 package dev.regent.simulation.script;
 
+import dev.regent.protocol.Command;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
-import dev.regent.protocol.message.Command;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;
 import dev.regent.simulation.checks.Checks;

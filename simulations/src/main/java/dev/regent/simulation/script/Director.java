@@ -1,9 +1,9 @@
 package dev.regent.simulation.script;
 
+import dev.regent.protocol.Command;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.ProtectionMode;
-import dev.regent.protocol.message.Command;
 import dev.regent.simulation.scenario.Step;
 import dev.regent.simulation.scenario.Times;
 import dev.regent.simulation.scenario.Verb;

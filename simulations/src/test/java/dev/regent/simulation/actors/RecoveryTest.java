@@ -2,9 +2,9 @@ package dev.regent.simulation.actors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.protocol.Command;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.event.LedgerEvent;
-import dev.regent.protocol.message.Command;
 import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.world.base.Nanos;
 import java.time.Duration;

@@ -2,8 +2,8 @@ package dev.regent.controller.http.patroni;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.regent.controller.http.patroni.PatroniOrders.Parsed;
+import dev.regent.protocol.Command;
 import dev.regent.protocol.ProtectionMode;
-import dev.regent.protocol.message.Command;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package dev.regent.simulation.mutants.scene;
 
+import dev.regent.protocol.Command;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.event.LedgerEvent;
-import dev.regent.protocol.message.Command;
 import dev.regent.protocol.message.Envelope;
 import dev.regent.protocol.message.Message;
 import dev.regent.simulation.mutants.Directed;

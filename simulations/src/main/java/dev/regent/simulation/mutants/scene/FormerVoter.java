@@ -1,7 +1,7 @@
 package dev.regent.simulation.mutants.scene;
 
+import dev.regent.protocol.Command;
 import dev.regent.protocol.NodeId;
-import dev.regent.protocol.message.Command;
 import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.world.WorldSettings;

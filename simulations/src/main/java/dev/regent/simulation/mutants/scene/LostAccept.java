@@ -1,7 +1,7 @@
 package dev.regent.simulation.mutants.scene;
 
+import dev.regent.protocol.Command;
 import dev.regent.protocol.event.LedgerEvent;
-import dev.regent.protocol.message.Command;
 import dev.regent.protocol.message.Message;
 import dev.regent.protocol.state.Phase;
 import dev.regent.simulation.mutants.Directed;

@@ -2,8 +2,8 @@ package dev.regent.simulation.mutants.scene;
 
 import dev.regent.config.settings.LeaseTimings;
 import dev.regent.config.settings.Profile;
+import dev.regent.protocol.Command;
 import dev.regent.protocol.NodeId;
-import dev.regent.protocol.message.Command;
 import dev.regent.protocol.state.Phase;
 import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.script.Cluster;

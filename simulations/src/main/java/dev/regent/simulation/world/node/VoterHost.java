@@ -1,9 +1,9 @@
 package dev.regent.simulation.world.node;
 
 import dev.regent.controller.voter.VoterState;
+import dev.regent.protocol.Command;
 import dev.regent.protocol.FormationId;
 import dev.regent.protocol.NodeId;
-import dev.regent.protocol.message.Command;
 import dev.regent.protocol.message.Envelope;
 import java.util.List;
 import java.util.Optional;

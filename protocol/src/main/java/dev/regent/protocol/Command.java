@@ -1,11 +1,7 @@
-package dev.regent.protocol.message;
+package dev.regent.protocol;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import dev.regent.protocol.Format;
-import dev.regent.protocol.NodeId;
-import dev.regent.protocol.NodeTask;
-import dev.regent.protocol.ProtectionMode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
