@@ -3,6 +3,7 @@ package dev.regent.protocol;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -24,6 +25,11 @@ import java.util.SortedMap;
   @JsonSubTypes.Type(value = Command.RunTask.class, name = "run-task"),
   @JsonSubTypes.Type(value = Command.SetParameters.class, name = "set-parameters"),
   @JsonSubTypes.Type(value = Command.SetAccessRules.class, name = "set-access-rules"),
+  @JsonSubTypes.Type(value = Command.Schedule.class, name = "schedule"),
+  @JsonSubTypes.Type(value = Command.Cancel.class, name = "cancel"),
+  @JsonSubTypes.Type(value = Command.RecordHook.class, name = "record-hook"),
+  @JsonSubTypes.Type(value = Command.RecordFence.class, name = "record-fence"),
+  @JsonSubTypes.Type(value = Command.Once.class, name = "once"),
   @JsonSubTypes.Type(value = Command.Try.class, name = "try")
 })
 public sealed interface Command {
@@ -34,11 +40,13 @@ public sealed interface Command {
     return switch (this) {
       case SetNode set when set.follows().isPresent() || set.delay().isPresent() -> Format.CASCADES;
       case SetNode _, RunTask _, OfSettings _ -> Format.SETTINGS;
+      case Schedule _, Cancel _, RecordHook _ -> Format.SCHEDULE;
+      case Once once -> once.command().format();
       case Try tried -> Math.max(Format.SETTINGS, tried.command().format());
       case AddNode _, RemoveNode _, SetVote _ -> Format.MEMBERS;
       case SetMode _ -> Format.MODE_ORDERS;
       case Switchover _, Failover _, Pause _, Resume _ -> Format.FIRST;
-      case ConfirmFenced _, ConfirmVoterGone _ -> Format.FIRST;
+      case ConfirmFenced _, ConfirmVoterGone _, RecordFence _ -> Format.FIRST;
     };
   }
 
@@ -121,6 +129,36 @@ public sealed interface Command {
 
   /** Writes the access rules for all data nodes; without any, each node's own file counts. */
   record SetAccessRules(Optional<String> rules, String by) implements OfSettings {}
+
+  /** Has {@code command} given at that time, by the clock of whoever leads then. */
+  record Schedule(Command command, Instant at) implements Command {
+    @Override
+    public String by() {
+      return command.by();
+    }
+  }
+
+  /** Takes back what was scheduled by that entry. */
+  record Cancel(Revision operation, String by) implements Command {}
+
+  /** A daemon tells how a program of the operator's ended, for the history. */
+  record RecordHook(HookResult result) implements Command {
+    @Override
+    public String by() {
+      return result.node().name();
+    }
+  }
+
+  /** The fence program turned off the machine that held this token, and no later one (V1). */
+  record RecordFence(Token token, String by) implements Command {}
+
+  /** Is not carried out again while the ledger has a receipt of its key. */
+  record Once(Command command, IdempotencyKey key) implements Command {
+    @Override
+    public String by() {
+      return command.by();
+    }
+  }
 
   /** Says what the command would do, or why it would be refused, and changes nothing. */
   record Try(Command command) implements Command {

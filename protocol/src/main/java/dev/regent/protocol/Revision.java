@@ -1,5 +1,7 @@
 package dev.regent.protocol;
 
+import java.util.Optional;
+
 /** The place of one entry in the ledger: (term, index), ordered by term first (L2). */
 public record Revision(Term term, long index) implements Comparable<Revision> {
   /** Before every entry. */
@@ -7,6 +9,17 @@ public record Revision(Term term, long index) implements Comparable<Revision> {
 
   public Revision {
     Invariants.require(index >= 0, "index >= 0");
+  }
+
+  /** Reads {@code term.index}; empty for what has another form. */
+  public static Optional<Revision> parse(String text) {
+    int dot = text.indexOf('.');
+    return text.matches("[0-9]{1,18}\\.[0-9]{1,18}")
+        ? Optional.of(
+            new Revision(
+                new Term(Long.parseLong(text.substring(0, dot))),
+                Long.parseLong(text.substring(dot + 1))))
+        : Optional.empty();
   }
 
   /** The revision of the entry that a leader of {@code leading} proposes after this one. */

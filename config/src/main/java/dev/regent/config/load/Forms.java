@@ -70,6 +70,8 @@ final class Forms {
           PgBouncer.ALLOWED,
           new PgBouncer(new Endpoint("unknown", 6432), Optional.empty()),
           PgBouncer::parse);
+  static final Form<Endpoint> ENDPOINT =
+      new Form<>("HOST:PORT, as 10.0.1.1:7480", new Endpoint("unknown", 7480), Forms::endpoint);
   static final Form<String> PATH = Form.text("a path; ~ is not expanded", "/", Forms::isPath);
 
   static final Form<Integer> PORT = integer(1, 65535, Texts.PORT_ALLOWED);
@@ -160,5 +162,9 @@ final class Forms {
 
   private static boolean isControl(int character) {
     return Character.isISOControl(character);
+  }
+
+  private static Optional<Endpoint> endpoint(String text) {
+    return PgBouncer.parse(text).filter(one -> one.database().isEmpty()).map(PgBouncer::endpoint);
   }
 }

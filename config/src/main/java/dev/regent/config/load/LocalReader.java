@@ -1,8 +1,10 @@
 package dev.regent.config.load;
 
+import dev.regent.config.settings.Hooks;
 import dev.regent.config.settings.JournalSettings;
 import dev.regent.config.settings.LocalPostgres;
 import dev.regent.config.settings.LocalSettings;
+import dev.regent.config.settings.OtherCell;
 import dev.regent.config.settings.SecretFiles;
 import dev.regent.config.settings.WatchdogSettings;
 import java.util.List;
@@ -30,7 +32,17 @@ final class LocalReader {
         secrets(node, stateDirectory),
         node.value("aside-retention", Forms.DURATION),
         node.has("http-names") ? node.values("http-names", Forms.HOST) : List.of(),
-        node.path("on-role-change"));
+        new Hooks(
+            node.path("on-role-change"), node.path("pre-promote"), node.path("fence-program")),
+        node.has("other-cells") ? otherCells(node) : List.of());
+  }
+
+  private static List<OtherCell> otherCells(Section node) {
+    return node.elements("other-cells", Defaults.none(Schema.OTHER_CELL)).stream()
+        .map(cell ->
+            new OtherCell(
+                cell.value("name", Forms.CELL_NAME), cell.oneOrMore("nodes", Forms.ENDPOINT)))
+        .toList();
   }
 
   private List<LocalPostgres> servers(Section node) {

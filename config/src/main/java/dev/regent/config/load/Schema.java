@@ -63,10 +63,14 @@ record Schema(String where, String nameKey, List<String> keys) {
           "aside-retention",
           "http-names",
           "on-role-change",
+          "pre-promote",
+          "fence-program",
+          "other-cells",
           "journal",
           "watchdog",
           "secrets",
           "postgres");
+  static final Schema OTHER_CELL = element("regent.node.other-cells[]", List.of("name", "nodes"));
   static final Schema SQLITE = section("regent.node.journal", "kind", "file");
   static final Schema POSTGRESQL =
       section("regent.node.journal", "kind", "url", "user", "password-file");
@@ -105,6 +109,7 @@ record Schema(String where, String nameKey, List<String> keys) {
           VIP,
           TIMINGS,
           LOCAL,
+          OTHER_CELL,
           SQLITE,
           POSTGRESQL,
           WATCHDOG,

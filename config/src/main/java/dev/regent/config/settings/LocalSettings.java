@@ -19,7 +19,7 @@ import java.util.Optional;
  * @param logDirectory the daemon's, the guard's and PostgreSQL's logs
  * @param asideRetention how long a diverged data directory is kept aside (D1)
  * @param httpNames under which this node is asked over HTTP, beside those that the cell gives it
- * @param onRoleChange a program that is told which role this node's PostgreSQL has
+ * @param otherCells for the page of all cells
  */
 public record LocalSettings(
     NodeId self,
@@ -32,7 +32,8 @@ public record LocalSettings(
     SecretFiles secrets,
     Duration asideRetention,
     List<String> httpNames,
-    Optional<String> onRoleChange) {
+    Hooks hooks,
+    List<OtherCell> otherCells) {
   public LocalSettings {
     postgres =
         postgres.stream().sorted(Comparator.comparing(one -> one.database().name())).toList();

@@ -137,7 +137,9 @@ public final class DatabaseActor
   private void onStored(VoterStep step, Replica stored, MonotonicTime since) {
     shell.become(step.next(), stored);
     finish(step);
-    shell.isDue(new VoterInput.PersistTook(setup.clock().get().since(since)));
+    Duration took = setup.clock().get().since(since);
+    ports.view().measures().journal().add(took);
+    shell.isDue(new VoterInput.PersistTook(took));
     context.getSelf().tell(new DatabaseCommand.Due());
   }
 

@@ -16,6 +16,7 @@ public final class VoterView {
   private final AtomicReference<Snapshot> latest =
       new AtomicReference<>(new Snapshot.Down("starting"));
   private final List<Consumer<Snapshot>> subscribers = new CopyOnWriteArrayList<>();
+  private final Measures measures = new Measures();
 
   /** A voter's state, or why it has none. */
   public sealed interface Snapshot {
@@ -24,6 +25,11 @@ public final class VoterView {
 
     /** It does not; whatever it knew that is not in its journal is gone. */
     record Down(String why) implements Snapshot {}
+  }
+
+  /** Of all lives of the voter, and of its node's agent. */
+  public Measures measures() {
+    return measures;
   }
 
   /** What a voter is, now. */

@@ -3,9 +3,12 @@ package dev.regent.controller.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.regent.controller.http.view.DelayText;
+import dev.regent.controller.http.view.TimeText;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProtectionMode;
+import dev.regent.protocol.Revision;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -13,6 +16,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /** Takes fields out of a body and notes what is wrong with them, all of it, not only the first. */
@@ -136,6 +140,17 @@ final class BodyFields {
     return time;
   }
 
+  Optional<Instant> instant(String name) {
+    return parsed(name, TimeText::parse, TimeText.ALLOWED);
+  }
+
+  Revision revision(String name) {
+    if (field(name).isEmpty()) {
+      problems.add("field %s is missing".formatted(name));
+    }
+    return parsed(name, Revision::parse, "a revision as text, as 3.18").orElse(Revision.NONE);
+  }
+
   /** Who asks; in the ledger for good. */
   String by() {
     return caller.signed(
@@ -156,16 +171,17 @@ final class BodyFields {
   }
 
   private Optional<String> text(String name, Pattern allowed, String expected) {
+    return parsed(name, text -> Optional.of(text).filter(allowed.asMatchPredicate()), expected);
+  }
+
+  private <T> Optional<T> parsed(
+      String name, Function<String, Optional<T>> parser, String expected) {
     Optional<JsonNode> value = field(name);
-    Optional<String> text =
-        value
-            .filter(JsonNode::isTextual)
-            .map(JsonNode::textValue)
-            .filter(one -> allowed.matcher(one).matches());
-    if (value.isPresent() && text.isEmpty()) {
+    Optional<T> parsed = value.filter(JsonNode::isTextual).map(JsonNode::textValue).flatMap(parser);
+    if (value.isPresent() && parsed.isEmpty()) {
       problems.add("field %s is to be %s, got: %s".formatted(name, expected, value.get()));
     }
-    return text;
+    return parsed;
   }
 
   private Optional<JsonNode> field(String name) {

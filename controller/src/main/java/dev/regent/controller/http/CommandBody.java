@@ -52,7 +52,8 @@ final class CommandBody {
     REINIT("reinit"),
     RELOAD("reload"),
     SETTINGS("settings"),
-    ACCESS_RULES("access-rules");
+    ACCESS_RULES("access-rules"),
+    CANCEL("cancel");
 
     private final String path;
 
@@ -83,7 +84,9 @@ final class CommandBody {
   }
 
   private static Parsed read(Verb verb, BodyFields fields) {
-    Command wanted = command(verb, fields);
+    Command now = command(verb, fields);
+    Command wanted =
+        fields.instant("at").<Command>map(at -> new Command.Schedule(now, at)).orElse(now);
     Command command = fields.flag("dryRun") ? new Command.Try(wanted) : wanted;
     List<String> problems = fields.problems();
     return problems.isEmpty() ? new Parsed.Good(command) : new Parsed.Bad(problems);
@@ -98,6 +101,7 @@ final class CommandBody {
           new Command.Failover(
               fields.optionalNode("target"), fields.flag("acceptDataLoss"), fields.by());
       case PAUSE -> new Command.Pause(fields.by());
+      case CANCEL -> new Command.Cancel(fields.revision("operation"), fields.by());
       case RESUME -> new Command.Resume(fields.by());
       case CONFIRM_FENCED -> new Command.ConfirmFenced(fields.node("node"), fields.by());
       case CONFIRM_VOTER_GONE -> new Command.ConfirmVoterGone(fields.node("node"), fields.by());
@@ -144,8 +148,8 @@ final class CommandBody {
       case REMOVE_NODE -> new Command.RemoveNode(fields.node("node"), fields.by());
       case GIVE_VOTE -> new Command.SetVote(fields.node("node"), true, fields.by());
       case TAKE_VOTE -> new Command.SetVote(fields.node("node"), false, fields.by());
-      case SWITCHOVER, FAILOVER, PAUSE, RESUME, CONFIRM_FENCED, CONFIRM_VOTER_GONE ->
-          throw new IllegalArgumentException(verb + " is about the primary");
+      case SWITCHOVER, FAILOVER, PAUSE, RESUME, CONFIRM_FENCED, CONFIRM_VOTER_GONE, CANCEL ->
+          throw new IllegalArgumentException(verb + " changes no node");
     };
   }
 

@@ -3,18 +3,20 @@ package dev.regent.controller.http;
 import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
+import dev.regent.config.settings.AccessToken;
 import dev.regent.controller.http.view.HistoryViews;
 import dev.regent.controller.http.view.Quorum;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.DatabaseName;
+import dev.regent.protocol.IdempotencyKey;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.message.CommandResult;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,7 +27,6 @@ final class CommandRoute {
   private final DatabaseAccess access;
   private final HttpOptions options;
   private final CommandGate gate;
-  private final IdempotencyKeys keys = new IdempotencyKeys();
 
   CommandRoute(DatabaseAccess access, HttpOptions options, CommandGate gate) {
     this.access = access;
@@ -34,7 +35,8 @@ final class CommandRoute {
   }
 
   /** The body of a 202: committed, and where to see what becomes of it. */
-  record AcceptedView(boolean accepted, String revision, String status, String history) {}
+  record AcceptedView(
+      boolean accepted, String revision, String status, String history, String operation) {}
 
   /** The body of a 200: it was only tried, and this is what the history would say. */
   record PossibleView(boolean possible, String event, String details) {}
@@ -79,33 +81,30 @@ final class CommandRoute {
               .door()
               .refusal(caller, List.of(command))
               .<CompletionStage<HttpResponse>>map(CommandRoute::done)
-              .orElseGet(() -> ask(database, command, request));
+              .orElseGet(() -> ask(database, command, request, body));
     };
   }
 
   private CompletionStage<HttpResponse> ask(
-      DatabaseName database, Command command, HttpRequest request) {
-    Supplier<CompletionStage<CommandResult>> give =
-        () -> access.ask(database, command, options.commandTimeout());
-    Optional<String> key = request.getHeader(IdempotencyKeys.HEADER).map(HttpHeader::value);
-    if (key.isEmpty()) {
-      return whenDecided(database, command, give.get());
-    }
-    if (!IdempotencyKeys.isValid(key.get())) {
+      DatabaseName database, Command command, HttpRequest request, byte[] body) {
+    Optional<String> key = request.getHeader("Idempotency-Key").map(HttpHeader::value);
+    if (key.isPresent() && !key.get().matches("\\p{Graph}{1,255}")) {
       return done(
           Reply.error(400, "invalid", "an Idempotency-Key is 1 to 255 visible ASCII characters"));
     }
-    String taken = "this Idempotency-Key came with another command before; take a new one";
-    return keys.once(key.get(), database, command, give)
-        .map(result -> whenDecided(database, command, result))
-        .orElseGet(() -> done(Reply.error(422, "invalid", taken)));
-  }
-
-  private CompletionStage<HttpResponse> whenDecided(
-      DatabaseName database, Command command, CompletionStage<CommandResult> decided) {
-    return decided
+    String whole = Needed.segments(request) + new String(body, StandardCharsets.UTF_8);
+    Command given =
+        key.<Command>map(name ->
+                new Command.Once(command, new IdempotencyKey(digest(name), digest(name + whole))))
+            .orElse(command);
+    return access
+        .ask(database, given, options.commandTimeout())
         .thenApply(result -> answer(database, result))
         .exceptionally(failure -> failed(database, command, CommandGate.cause(failure)));
+  }
+
+  private static String digest(String text) {
+    return AccessToken.digest(text).substring(0, 16);
   }
 
   private HttpResponse answer(DatabaseName database, CommandResult result) {
@@ -114,7 +113,12 @@ final class CommandRoute {
       case CommandResult.Accepted accepted ->
           Reply.accepted(
               status,
-              new AcceptedView(true, accepted.revision().toString(), status, status + "/history"));
+              new AcceptedView(
+                  true,
+                  accepted.revision().toString(),
+                  status,
+                  status + "/history",
+                  status + "/operations/" + accepted.revision()));
       case CommandResult.Refused refused -> refused(refused);
       case CommandResult.Possible(var event) -> possible(database, event);
     };
@@ -135,6 +139,7 @@ final class CommandRoute {
       case UNKNOWN -> Reply.error(404, "unknown", refused.message());
       case CONFLICT -> Reply.error(409, "conflict", refused.message());
       case UNFIT -> Reply.error(412, "unfit", refused.message());
+      case KEY_USED -> Reply.error(422, "invalid", refused.message());
       case NO_QUORUM -> Reply.error(503, "no-quorum", refused.message());
     };
   }

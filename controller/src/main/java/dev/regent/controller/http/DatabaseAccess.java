@@ -1,5 +1,6 @@
 package dev.regent.controller.http;
 
+import dev.regent.controller.actor.Measures;
 import dev.regent.controller.actor.Milestones;
 import dev.regent.controller.http.patroni.Local;
 import dev.regent.controller.journal.HistoryPage;
@@ -54,6 +55,9 @@ public interface DatabaseAccess {
 
   /** What this node did for the last changes of the primary, oldest first. */
   List<Milestones.Reached> milestones(DatabaseName database);
+
+  /** What this node measured. */
+  Measures measures(DatabaseName database);
 
   /** The clock of {@link #view} and {@link #localReport}. */
   MonotonicTime now();

@@ -8,19 +8,18 @@ import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import dev.regent.controller.http.view.HistoryViews;
 import dev.regent.controller.http.view.MilestonesView;
+import dev.regent.controller.http.view.OperationView;
 import dev.regent.controller.http.view.SettingsView;
 import dev.regent.controller.http.view.StatusViews;
 import dev.regent.controller.http.view.SummaryView;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Revision;
-import dev.regent.protocol.Term;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 
 /** Regent's own API: everything below {@code /api/v1/databases}. Reads answer from this node. */
 final class DatabaseRoutes {
@@ -30,8 +29,6 @@ final class DatabaseRoutes {
   private static final String EVENTS = "events";
   private static final int HISTORY_DEFAULT = 50;
   private static final int HISTORY_MAX = 1000;
-  private static final Pattern REVISION = Pattern.compile("[0-9]{1,18}\\.[0-9]{1,18}");
-
   private static final ContentType EVENT_STREAM = ContentTypes.parse("text/event-stream");
 
   private final DatabaseAccess access;
@@ -56,6 +53,10 @@ final class DatabaseRoutes {
     return switch (segments.size()) {
       case 1 -> reading(request, () -> status(database.get()));
       case 2 -> action(request, database.get(), segments.get(1));
+      case 3 ->
+          segments.get(1).equals("operations")
+              ? reading(request, () -> operation(database.get(), segments.get(2)))
+              : done(unknownPath(request));
       default -> done(unknownPath(request));
     };
   }
@@ -125,11 +126,11 @@ final class DatabaseRoutes {
       return done(invalid("limit is a number from 1 to %d, got: %s".formatted(HISTORY_MAX, limit)));
     }
     Optional<String> from = request.getUri().query().get("from");
-    if (from.isPresent() && !REVISION.matcher(from.get()).matches()) {
+    if (from.isPresent() && from.flatMap(Revision::parse).isEmpty()) {
       return done(invalid("from is a revision, as 3.18, got: " + from.get()));
     }
     return access
-        .history(database, from.map(DatabaseRoutes::revision), Integer.parseInt(limit))
+        .history(database, from.flatMap(Revision::parse), Integer.parseInt(limit))
         .thenApply(page -> Reply.json(200, HistoryViews.of(voter.get(), access.now(), page)));
   }
 
@@ -148,7 +149,7 @@ final class DatabaseRoutes {
 
   private CompletionStage<HttpResponse> events(HttpRequest request, DatabaseName database) {
     Optional<String> last = request.getHeader("Last-Event-ID").map(HttpHeader::value);
-    if (last.isPresent() && !REVISION.matcher(last.get()).matches()) {
+    if (last.isPresent() && last.flatMap(Revision::parse).isEmpty()) {
       return done(invalid("Last-Event-ID is a revision, as 3.18, got: " + last.get()));
     }
     return done(
@@ -156,13 +157,29 @@ final class DatabaseRoutes {
             .withEntity(
                 HttpEntities.create(
                     EVENT_STREAM,
-                    EventFeed.of(access, options, database, last.map(DatabaseRoutes::revision)))));
+                    EventFeed.of(access, options, database, last.flatMap(Revision::parse)))));
   }
 
-  private static Revision revision(String text) {
-    int dot = text.indexOf('.');
-    return new Revision(
-        new Term(Long.parseLong(text.substring(0, dot))), Long.parseLong(text.substring(dot + 1)));
+  private CompletionStage<HttpResponse> operation(DatabaseName database, String id) {
+    Optional<Revision> wanted = Revision.parse(id);
+    Optional<Revision> newest =
+        access.view(database).map(voter -> voter.replica().acceptedRevision());
+    if (wanted.isEmpty()) {
+      return done(invalid("an operation is a revision, as 3.18, got: " + id));
+    }
+    if (newest.isEmpty()) {
+      return done(down(access, database));
+    }
+    int since = Math.clamp(newest.get().index() - wanted.get().index() + 1, 1, HISTORY_MAX);
+    String unknown =
+        "%s is not among this node's last %d entries; ask the leader, or read the history"
+            .formatted(id, HISTORY_MAX);
+    return access
+        .history(database, newest, since)
+        .thenApply(page ->
+            OperationView.of(wanted.get(), page.entries())
+                .map(view -> Reply.json(200, view))
+                .orElseGet(() -> Reply.error(404, "unknown", unknown)));
   }
 
   private static HttpResponse invalid(String message) {
@@ -178,7 +195,7 @@ final class DatabaseRoutes {
   }
 
   /** A path that is read only. */
-  private static CompletionStage<HttpResponse> reading(
+  static CompletionStage<HttpResponse> reading(
       HttpRequest request, Supplier<CompletionStage<HttpResponse>> answer) {
     return switch (request.method().name()) {
       case "GET", "HEAD" -> answer.get();

@@ -5,6 +5,7 @@ import akka.http.javadsl.model.HttpResponse;
 import akka.japi.function.Function;
 import akka.stream.Materializer;
 import dev.regent.config.settings.AccessRole;
+import dev.regent.controller.http.patroni.PatroniOrders;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -26,6 +27,7 @@ final class HttpApi implements Function<HttpRequest, CompletionStage<HttpRespons
   private final transient DatabaseRoutes databases;
   private final transient PatroniRoutes patroni;
   private final transient PageRoutes pages;
+  private final transient CellsRoute cells;
   private final transient Door door;
   private final transient Materializer materializer;
 
@@ -36,6 +38,7 @@ final class HttpApi implements Function<HttpRequest, CompletionStage<HttpRespons
         new PatroniRoutes(
             access, options, new PatroniCommands(access, options, gate, materializer));
     this.pages = new PageRoutes(access, options);
+    this.cells = new CellsRoute(options.cells(), access::now);
     this.door = options.door();
     this.materializer = materializer;
   }
@@ -61,6 +64,9 @@ final class HttpApi implements Function<HttpRequest, CompletionStage<HttpRespons
 
   private CompletionStage<HttpResponse> route(HttpRequest request) {
     List<String> segments = Needed.segments(request);
+    if (segments.equals(CellsRoute.PATH)) {
+      return DatabaseRoutes.reading(request, cells::answer);
+    }
     boolean own = segments.size() >= 3 && segments.subList(0, 3).equals(OWN);
     return own
         ? databases
@@ -79,7 +85,13 @@ final class HttpApi implements Function<HttpRequest, CompletionStage<HttpRespons
   }
 
   private void discardBody(HttpRequest request) {
-    if (!WITH_BODY.contains(request.method().name())) {
+    String method = request.method().name();
+    boolean wasRead =
+        WITH_BODY.contains(method)
+            || (method.equals("DELETE")
+                && PatroniOrders.Verb.of(method, String.join("/", Needed.segments(request)))
+                    .isPresent());
+    if (!wasRead) {
       request.discardEntityBytes(materializer);
     }
   }

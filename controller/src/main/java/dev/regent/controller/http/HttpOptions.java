@@ -3,11 +3,14 @@ package dev.regent.controller.http;
 import dev.regent.config.settings.CellSettings;
 import dev.regent.config.settings.LocalSettings;
 import dev.regent.config.settings.NodeSettings;
+import dev.regent.config.settings.OtherCell;
 import dev.regent.controller.tls.MemberTls;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.Invariants;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * How a node answers HTTP.
@@ -18,9 +21,15 @@ import java.util.function.Supplier;
  * @param version of this build
  * @param door who is let in, to what
  * @param names where the cell's nodes are, and under which names they are asked
+ * @param cells for the page of all cells, this one first
  */
 public record HttpOptions(
-    Endpoint listen, Duration commandTimeout, String version, Door door, ServedNames names) {
+    Endpoint listen,
+    Duration commandTimeout,
+    String version,
+    Door door,
+    ServedNames names,
+    List<OtherCell> cells) {
   /** Below Akka HTTP's own request timeout of 20 s, which would answer without saying anything. */
   private static final Duration LONGEST = Duration.ofSeconds(15);
 
@@ -34,7 +43,7 @@ public record HttpOptions(
   public static HttpOptions of(CellSettings cell, LocalSettings local) {
     NodeSettings self = cell.node(local.self()).orElseThrow();
     Door door = cell.security().isEmpty() ? new Door.Open() : new Door.Plain(self.httpsEndpoint());
-    return usual(self.httpEndpoint(), door, ServedNames.of(cell, local.httpNames()));
+    return usual(self.httpEndpoint(), door, cell, local);
   }
 
   /**
@@ -47,10 +56,17 @@ public record HttpOptions(
     return usual(
         cell.node(local.self()).orElseThrow().httpsEndpoint(),
         new Door.Keyed(tls, latest),
-        ServedNames.of(cell, local.httpNames()));
+        cell,
+        local);
   }
 
-  private static HttpOptions usual(Endpoint listen, Door door, ServedNames names) {
-    return new HttpOptions(listen, Duration.ofSeconds(5), BuildVersion.text(), door, names);
+  private static HttpOptions usual(
+      Endpoint listen, Door door, CellSettings cell, LocalSettings local) {
+    ServedNames names = ServedNames.of(cell, local.httpNames());
+    OtherCell own = new OtherCell(cell.name(), List.copyOf(names.nodes().values()));
+    List<OtherCell> cells =
+        Stream.concat(Stream.of(own), local.otherCells().stream().filter(one -> !one.equals(own)))
+            .toList();
+    return new HttpOptions(listen, Duration.ofSeconds(5), BuildVersion.text(), door, names, cells);
   }
 }

@@ -43,7 +43,8 @@ final class MetricsRoute {
     CompletableFuture<?>[] counted =
         nodes.stream().map(this::count).toArray(CompletableFuture<?>[]::new);
     return CompletableFuture.allOf(counted)
-        .thenApply(all -> Reply.text(PROMETHEUS, Metrics.of(nodes, memory, version)));
+        .thenApply(
+            all -> Reply.text(PROMETHEUS, Metrics.of(nodes, memory, version, access::measures)));
   }
 
   /** A journal that cannot be read is no reason to say nothing of the rest. */

@@ -54,16 +54,21 @@ final class Needed {
   static AccessRole by(Command command) {
     return switch (command) {
       case Command.Try(var wanted) -> by(wanted);
+      case Command.Once once -> by(once.command());
+      case Command.Schedule later -> by(later.command());
       case Command.Failover failover ->
           failover.acceptDataLoss() ? AccessRole.ADMIN : AccessRole.OPERATOR;
       case Command.Switchover _,
           Command.Pause _,
           Command.Resume _,
+          Command.Cancel _,
           Command.SetNode _,
           Command.RunTask _ ->
           AccessRole.OPERATOR;
       case Command.ConfirmFenced _,
           Command.ConfirmVoterGone _,
+          Command.RecordFence _,
+          Command.RecordHook _,
           Command.SetMode _,
           Command.AddNode _,
           Command.RemoveNode _,

@@ -70,8 +70,13 @@ final class PatroniCommands {
 
   private CompletionStage<HttpResponse> carryOut(
       Verb verb, DatabaseName database, Local node, List<Command> commands) {
+    boolean isForLater = commands.stream().anyMatch(Command.Schedule.class::isInstance);
+    String what = verb == Verb.RESTART ? "Restart" : "Switchover";
     return give(database, commands)
-        .thenCompose(result -> answer(verb, database, node, result))
+        .thenCompose(result ->
+            isForLater && result instanceof CommandResult.Accepted
+                ? done(text(202, what + " scheduled"))
+                : answer(verb, database, node, result))
         .exceptionally(failure -> text(503, verb + " status unknown"));
   }
 
@@ -115,6 +120,8 @@ final class PatroniCommands {
     return switch (verb) {
       case SWITCHOVER, FAILOVER -> until(database, revision, voter -> changed(verb, before, voter));
       case RESTART -> until(database, revision, PatroniCommands::restarted);
+      case CANCEL_SWITCHOVER -> done(text(200, "scheduled switchover deleted"));
+      case CANCEL_RESTART -> done(text(200, "scheduled restart deleted"));
       case RELOAD -> done(text(202, "reload scheduled"));
       case REINITIALIZE -> done(text(200, "reinitialize started"));
       case CONFIG ->
@@ -189,12 +196,12 @@ final class PatroniCommands {
   /** Patroni's: 412 when a precondition does not hold; a node's own orders fail with 503. */
   private static int code(Verb verb, CommandResult.Refused refused) {
     return switch (refused.kind()) {
-      case INVALID -> 400;
+      case INVALID, KEY_USED -> 400;
       case NO_QUORUM -> 503;
       case UNKNOWN, CONFLICT, UNFIT ->
           switch (verb) {
             case SWITCHOVER, FAILOVER -> 412;
-            case CONFIG -> 409;
+            case CONFIG, CANCEL_SWITCHOVER, CANCEL_RESTART -> 409;
             case RESTART, RELOAD, REINITIALIZE -> 503;
           };
     };

@@ -56,7 +56,8 @@ public final class Ballot {
         event,
         StateChange.apply(before.state(), revision, event),
         wall,
-        event instanceof LedgerEvent.LeaderElected ? turning(before) : before.turns());
+        event instanceof LedgerEvent.LeaderElected ? turning(before) : before.turns(),
+        before.receipts());
   }
 
   /** A term begins: the newest few are enough for whoever was away. */

@@ -48,6 +48,7 @@ public final class Genesis {
             Optional.of(ttl),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     return new Entry(
         REVISION,
@@ -55,6 +56,7 @@ public final class Genesis {
         new LedgerEvent.Genesis(formation, voters.voters()),
         state,
         Instant.EPOCH,
+        Optional.empty(),
         Optional.empty());
   }
 

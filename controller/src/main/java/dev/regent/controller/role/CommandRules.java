@@ -57,6 +57,13 @@ public final class CommandRules {
       case Command.OfMembers order -> MemberRules.decide(view, order);
       case Command.RunTask order -> TaskRules.decide(view, order);
       case Command.OfSettings order -> SettingsRules.decide(view, order);
+      case Command.Schedule order ->
+          ScheduleRules.schedule(view, LedgerEvent.CommandScheduled.of(order));
+      case Command.Cancel order -> ScheduleRules.cancel(view, order);
+      case Command.RecordHook hook ->
+          ScheduleRules.whenSettled(view, new LedgerEvent.HookRan(hook.result()));
+      case Command.RecordFence fence -> FenceRules.done(view, fence);
+      case Command.Once once -> decide(view, once.command());
       case Command.Try tried -> decide(view, tried.command());
     };
   }

@@ -1,6 +1,7 @@
 package dev.regent.controller.serialization;
 
 import dev.regent.controller.ledger.Replica;
+import dev.regent.protocol.Command;
 import dev.regent.protocol.Format;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.journal.JournalEvent;
@@ -35,6 +36,8 @@ final class FormatNeeds {
       case Message.Accept accept -> of(accept.entry());
       case Message.Form form -> of(form.genesis());
       case Message.Promise promise -> promise.accepted().map(FormatNeeds::of).orElse(Format.FIRST);
+      case Message.CommandRequest request when request.command() instanceof Command.RecordFence ->
+          Format.SCHEDULE;
       case Message.CommandRequest request -> request.command().format();
       case Instruction instruction -> of(instruction);
       case Message.CommandReply reply when reply.result() instanceof CommandResult.Possible ->

@@ -113,7 +113,9 @@ final class Leader {
           LedgerEvent.ModeOrdered _,
           LedgerEvent.ModeRelaxed _,
           LedgerEvent.OfMembers _,
-          LedgerEvent.OfSettings _ ->
+          LedgerEvent.OfSettings _,
+          LedgerEvent.OfSchedule _,
+          LedgerEvent.HookRan _ ->
           Optional.empty();
     };
   }

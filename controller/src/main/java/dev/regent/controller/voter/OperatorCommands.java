@@ -4,6 +4,7 @@ import dev.regent.controller.ledger.Leadership;
 import dev.regent.controller.role.CommandRules;
 import dev.regent.controller.role.RoleView;
 import dev.regent.protocol.Command;
+import dev.regent.protocol.IdempotencyKey;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
@@ -33,7 +34,8 @@ final class OperatorCommands {
   private static void forward(Turn turn, VoterState.Ask ask, Leadership.Following following) {
     boolean mine = ask.from().equals(turn.setup().self());
     if (mine && following.leader().isPresent() && Elections.isShielded(turn)) {
-      turn.send(following.leader().get(), new Message.CommandRequest(ask.id(), ask.command()));
+      turn.send(
+          following.leader().get(), new Message.CommandRequest(ask.id(), ask.command(), ask.key()));
     } else {
       noQuorum(turn, ask);
     }
@@ -53,12 +55,29 @@ final class OperatorCommands {
   /** Proposes the event of the oldest waiting command; refusals are answered on the way. */
   static boolean next(Turn turn, RoleView view) {
     for (VoterState.Ask ask : turn.asks()) {
+      Optional<CommandResult> before = ask.key().flatMap(key -> givenBefore(view, key));
+      if (before.isPresent()) {
+        drop(turn, ask);
+        answer(turn, ask, before.get());
+        continue;
+      }
       Optional<CommandRules.Verdict.Settled> verdict = verdict(turn, view, ask);
       if (verdict.isPresent() && carryOut(turn, ask, verdict.get())) {
         return true;
       }
     }
     return false;
+  }
+
+  private static Optional<CommandResult> givenBefore(RoleView view, IdempotencyKey key) {
+    return view.entry()
+        .receipt(key)
+        .map(receipt ->
+            receipt.key().equals(key)
+                ? new CommandResult.Accepted(receipt.revision())
+                : new CommandResult.Refused(
+                    CommandResult.Kind.KEY_USED,
+                    "this Idempotency-Key came with another command before; take a new one"));
   }
 
   /** Empty while data nodes look at the settings that it brings. */
@@ -86,7 +105,7 @@ final class OperatorCommands {
       }
       case CommandRules.Verdict.Do doIt -> {
         drop(turn, ask);
-        Proposals.propose(turn, doIt.event());
+        Proposals.propose(turn, doIt.event(), ask.key());
         turn.proposingFor(ask);
         yield true;
       }
@@ -108,7 +127,7 @@ final class OperatorCommands {
   private static CommandRules.Verdict decide(Turn turn, RoleView view, Command command) {
     List<NodeId> older = older(turn, command.format());
     return older.isEmpty()
-        ? CommandRules.decide(view, command)
+        ? ScheduleControl.past(turn, command).orElseGet(() -> CommandRules.decide(view, command))
         : new CommandRules.Verdict.Refuse(
             new CommandResult.Refused(
                 CommandResult.Kind.UNFIT,

@@ -32,6 +32,7 @@ final class RoleControl {
       return;
     }
     carryOut(turn, FailoverDecision.decide(view), view);
+    ScheduleControl.act(turn, view);
   }
 
   private static void carryOut(Turn turn, RoleDecision decision, RoleView view) {

@@ -116,8 +116,7 @@ public final class VoterRules {
       case Message.Release release -> LeaseControl.release(turn, envelope.from(), release);
       case Message.Report report -> Leader.reported(turn, report.report());
       case Message.CommandRequest asked ->
-          OperatorCommands.asked(
-              turn, VoterState.Ask.of(envelope.from(), asked.id(), asked.command()));
+          OperatorCommands.asked(turn, VoterState.Ask.of(envelope.from(), asked));
       case Message.CommandReply reply -> turn.effect(new Effect.Answer(reply.id(), reply.result()));
       case Message.SettingsTried tried -> SettingsTrial.answered(turn, tried);
       case Instruction _,

@@ -5,13 +5,16 @@ import dev.regent.controller.ledger.Leadership;
 import dev.regent.controller.ledger.Replica;
 import dev.regent.controller.role.LeaderMemory;
 import dev.regent.controller.role.Observations;
+import dev.regent.controller.role.RoleView;
 import dev.regent.protocol.Command;
+import dev.regent.protocol.IdempotencyKey;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.Term;
 import dev.regent.protocol.Voter;
 import dev.regent.protocol.journal.HighWaterMark;
+import dev.regent.protocol.message.Message;
 import dev.regent.protocol.message.SlotReport;
 import java.util.List;
 import java.util.Optional;
@@ -47,13 +50,20 @@ public record VoterState(
    *
    * @param trial the settings that it brings, while data nodes look at them (M14)
    */
-  public record Ask(NodeId from, long id, Command command, Optional<Trial> trial) {
+  public record Ask(
+      NodeId from, long id, Command command, Optional<IdempotencyKey> key, Optional<Trial> trial) {
     static Ask of(NodeId from, long id, Command command) {
-      return new Ask(from, id, command, Optional.empty());
+      return command instanceof Command.Once(var wanted, var key)
+          ? new Ask(from, id, wanted, Optional.of(key), Optional.empty())
+          : new Ask(from, id, command, Optional.empty(), Optional.empty());
+    }
+
+    static Ask of(NodeId from, Message.CommandRequest request) {
+      return new Ask(from, request.id(), request.command(), request.key(), Optional.empty());
     }
 
     Ask with(Trial next) {
-      return new Ask(from, id, command, Optional.of(next));
+      return new Ask(from, id, command, key, Optional.of(next));
     }
   }
 
@@ -123,5 +133,26 @@ public record VoterState(
   public Observations.ToldSlot toldSlot(MonotonicTime now) {
     return new Observations.ToldSlot(
         replica.signature(), replica.acceptedRevision(), slotReport(now));
+  }
+
+  /** What this leader sees, for who looks on; its contacts are all voters that it heard lately. */
+  public RoleView roleView(Leadership.Leading leading, MonotonicTime now) {
+    MonotonicTime oldest = now.minus(setup.election().electionTimeout());
+    List<NodeId> contacts =
+        leading.contacts().stream()
+            .filter(contact -> contact.beatSentAt().isAtLeast(oldest))
+            .map(contact -> contact.voter().node())
+            .sorted()
+            .toList();
+    return new RoleView(
+        setup.self(),
+        setup.database(),
+        setup.lease(),
+        setup.election(),
+        leading.committed(),
+        observations.with(toldSlot(now), now),
+        leaderMemory,
+        contacts,
+        now);
   }
 }

@@ -136,7 +136,10 @@ class BadRequestsTest {
       for (String value : IN_URL) {
         switch (parameter.get("in").asText()) {
           case "path" ->
-              send(operation.method(), operation.path().replace("{" + name + "}", value), "");
+              send(
+                  operation.method(),
+                  Operation.url(operation.path().replace("{" + name + "}", value)),
+                  "");
           case "query" -> send(operation.method(), operation.url() + "?" + name + "=" + value, "");
           default -> {}
         }

@@ -49,7 +49,8 @@ class CommandsTest {
     assertThat(answer.body())
         .isEqualTo(
             "{\"accepted\":true,\"revision\":\"3.18\",\"status\":\"/api/v1/databases/orders\","
-                + "\"history\":\"/api/v1/databases/orders/history\"}");
+                + "\"history\":\"/api/v1/databases/orders/history\","
+                + "\"operation\":\"/api/v1/databases/orders/operations/3.18\"}");
     assertThat(server.access.asked)
         .containsExactly(new Command.Switchover(Optional.of(Samples.B), false, "ann"));
   }
@@ -123,7 +124,7 @@ class CommandsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "switchover | {\"tagret\":\"b\"} | field tagret is not known here; known: by, dryRun,"
+        "switchover | {\"tagret\":\"b\"} | field tagret is not known here; known: at, by, dryRun,"
             + " immediate, target",
         "switchover | {\"acceptDataLoss\":true} | field acceptDataLoss is not known",
         "switchover | {\"target\":\"B 1\"} | field target is to be a node's name",

@@ -1,5 +1,6 @@
 package dev.regent.controller.http;
 
+import dev.regent.controller.actor.Measures;
 import dev.regent.controller.actor.Milestones;
 import dev.regent.controller.journal.HistoryPage;
 import dev.regent.controller.role.Observations;
@@ -35,6 +36,7 @@ final class FakeAccess implements DatabaseAccess {
   /** What a command changes before it is answered. */
   volatile Runnable whenAsked = () -> {};
 
+  final Measures measures = new Measures();
   final List<Command> asked = new ArrayList<>();
 
   @Override
@@ -93,5 +95,10 @@ final class FakeAccess implements DatabaseAccess {
   void become(VoterState next) {
     view = Optional.of(next);
     local = Optional.empty();
+  }
+
+  @Override
+  public Measures measures(DatabaseName database) {
+    return measures;
   }
 }

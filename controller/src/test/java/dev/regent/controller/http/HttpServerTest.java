@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.Invariants;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class HttpServerTest {
@@ -29,7 +30,8 @@ class HttpServerTest {
                 Duration.ofSeconds(16),
                 "1",
                 new Door.Open(),
-                Samples.NAMES))
+                Samples.NAMES,
+                List.of()))
         .isInstanceOf(Invariants.InvariantViolation.class)
         .hasMessageContaining("0..15 s");
   }

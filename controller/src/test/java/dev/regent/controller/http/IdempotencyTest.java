@@ -2,11 +2,12 @@ package dev.regent.controller.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.controller.http.RunningServer.Answer;
+import dev.regent.protocol.Command;
+import dev.regent.protocol.IdempotencyKey;
 import dev.regent.protocol.message.CommandResult;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -14,44 +15,36 @@ class IdempotencyTest {
   @AutoClose private final RunningServer server = new RunningServer();
 
   @Test
-  void aRetryGetsTheFirstAnswerAndDoesNothing() {
-    Answer first = post("switchover", "one");
+  void theLeaderCanTellARetryFromAnotherCommandUnderTheSameKey() {
+    IdempotencyKey first = key("switchover", "{}", "one");
 
-    assertThat(first.code()).isEqualTo(202);
-    assertThat(post("switchover", "one").body()).isEqualTo(first.body());
-    assertThat(post("pause", "one").code()).isEqualTo(422);
-    assertThat(post("pause", "no key").code()).isEqualTo(400);
-    assertThat(server.access.asked).hasSize(1);
+    assertThat(key("switchover", "{}", "one")).isEqualTo(first);
+    assertThat(key("switchover", "{}", "two").name()).isNotEqualTo(first.name());
+    assertThat(List.of(key("pause", "{}", "one"), key("switchover", "{\"target\":\"b\"}", "one")))
+        .allMatch(other -> other.name().equals(first.name()) && !other.equals(first));
   }
 
   @Test
-  void whatWasRefusedIsTriedAgainButNotWhatMayHaveBeenDone() {
+  void aKeyOfAnotherFormOrOfAnotherCommandIsRefused() {
+    assertThat(post("pause", "{}", "no key")).isEqualTo(400);
     server.access.result =
         CompletableFuture.completedFuture(
-            new CommandResult.Refused(CommandResult.Kind.UNFIT, "it lags"));
-    assertThat(post("switchover", "one").code()).isEqualTo(412);
-    server.access.result = CompletableFuture.failedFuture(new TimeoutException());
-
-    assertThat(post("switchover", "one").body()).contains("outcome-unknown");
-    assertThat(post("switchover", "one").body()).contains("outcome-unknown");
-    assertThat(server.access.asked).hasSize(2);
+            new CommandResult.Refused(CommandResult.Kind.KEY_USED, "used"));
+    assertThat(post("pause", "{}", "one")).isEqualTo(422);
   }
 
-  @Test
-  void onlyTheNewestKeysAreKept() {
-    for (int key = 0; key <= IdempotencyKeys.MOST; key++) {
-      post("pause", "key-" + key);
-    }
-
-    assertThat(post("resume", "key-1").code()).isEqualTo(422);
-    assertThat(post("resume", "key-0").code()).isEqualTo(202);
+  private IdempotencyKey key(String verb, String body, String key) {
+    assertThat(post(verb, body, key)).isEqualTo(202);
+    return ((Command.Once) server.access.asked.getLast()).key();
   }
 
-  private Answer post(String verb, String key) {
-    return server.send(
-        "POST",
-        "/api/v1/databases/orders/" + verb,
-        "{}",
-        Map.of("Content-Type", "application/json", "Idempotency-Key", key));
+  private int post(String verb, String body, String key) {
+    return server
+        .send(
+            "POST",
+            "/api/v1/databases/orders/" + verb,
+            body,
+            Map.of("Content-Type", "application/json", "Idempotency-Key", key))
+        .code();
   }
 }

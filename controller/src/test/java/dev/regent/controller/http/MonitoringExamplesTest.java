@@ -124,7 +124,8 @@ class MonitoringExamplesTest {
         event,
         made.state(),
         Instant.ofEpochMilli(millis),
-        made.turns());
+        made.turns(),
+        Optional.empty());
   }
 
   private static Set<String> metrics(String text) {

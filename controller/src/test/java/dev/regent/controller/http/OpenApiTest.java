@@ -51,7 +51,11 @@ class OpenApiTest {
     }
 
     String url() {
-      return path.replace("{database}", "orders");
+      return url(path);
+    }
+
+    static String url(String path) {
+      return path.replace("{database}", "orders").replace("{operation}", "3.17");
     }
   }
 
@@ -119,6 +123,10 @@ class OpenApiTest {
             body.isMissingNode() ? "" : body.get("example").toString(),
             body.isMissingNode() ? "" : "application/json");
 
+    if (operation.method().equals("DELETE")) {
+      assertThat(answer.body()).isEqualTo("none is scheduled");
+      return; // SteeringTest takes one back.
+    }
     assertThat(answer.code()).as(answer.body()).isIn(200, 202, 503);
     if (answer.header("Content-Type").startsWith("application/json")) {
       assertThat(problems(answerSchema(operation, answer.code()), answer.json())).isEmpty();

@@ -87,8 +87,7 @@ class PatroniCommandsTest {
       value = {
         "/switchover | {} | 400 | only from a specific leader",
         "/switchover | {\"leader\":\"b\"} | 412 | leader name does not match: a is the primary",
-        "/switchover | {\"leader\":\"a\",\"scheduled_at\":\"2030-01-01T00:00\"} | 400 | ask when it"
-            + " is time",
+        "/switchover | {\"leader\":\"a\",\"scheduled_at\":\"2030-01-01T00:00\"} | 422 | its zone",
         "/switchover | leader=a | 400 | the body is not JSON",
         "/failover | {} | 400 | only to a specific candidate",
         "/restart | {\"role\":\"replica\"} | 400 | role is not offered here",

@@ -15,6 +15,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 
 /** A real server on a free port, asked by a real client. */
@@ -54,7 +55,8 @@ final class RunningServer implements AutoCloseable {
   }
 
   RunningServer(Door door) {
-    options = new HttpOptions(address, Duration.ofMillis(700), "1.2.3", door, Samples.NAMES);
+    options =
+        new HttpOptions(address, Duration.ofMillis(700), "1.2.3", door, Samples.NAMES, List.of());
     binding = HttpServer.start(kit.system(), access, options).toCompletableFuture().join();
   }
 

@@ -104,11 +104,12 @@ final class Samples {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
   static Entry entry(Revision revision, LedgerEvent event, DatabaseState state) {
-    return new Entry(revision, Revision.NONE, event, state, AT, Optional.empty());
+    return new Entry(revision, Revision.NONE, event, state, AT, Optional.empty(), Optional.empty());
   }
 
   static VoterSetup setup(NodeId self) {
@@ -155,6 +156,7 @@ final class Samples {
             Optional.of(ttl),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     return voter(A, following(Optional.of(W), 100), then, observations);
   }
@@ -174,6 +176,7 @@ final class Samples {
             now.lastPromoted(),
             now.highestTimeline(),
             now.ttl(),
+            Optional.empty(),
             Optional.empty(),
             Optional.empty(),
             Optional.empty());

@@ -31,6 +31,7 @@ public final class Ledgers {
         like.event(),
         like.state(),
         like.at(),
+        Optional.empty(),
         Optional.empty());
   }
 

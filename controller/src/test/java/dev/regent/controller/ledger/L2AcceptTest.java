@@ -65,6 +65,7 @@ class L2AcceptTest {
             new LedgerEvent.LeaderElected(Given.W),
             mine.state(),
             mine.at(),
+            Optional.empty(),
             Optional.empty());
     assertThat(Acceptor.accept(REPLICA, other))
         .isEqualTo(new Acceptor.AcceptVerdict.Conflict(Given.REVISION));

@@ -43,8 +43,10 @@ final class Ledgers {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty()),
         Given.WALL,
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -74,6 +74,7 @@ class M5ElectorTest {
         new LedgerEvent.LeaderElected(Given.W),
         state,
         Given.WALL,
+        Optional.empty(),
         Optional.empty());
   }
 }

@@ -134,6 +134,7 @@ public final class Given {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -150,6 +151,7 @@ public final class Given {
         base.lastPromoted(),
         base.highestTimeline(),
         ttl,
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty());

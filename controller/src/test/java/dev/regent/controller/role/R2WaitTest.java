@@ -103,6 +103,7 @@ class R2WaitTest {
             new LedgerEvent.LeaderElected(Given.B),
             Given.state(Given.revoked()),
             Given.WALL,
+            Optional.empty(),
             Optional.empty());
     assertThat(asked.committing(elected, Given.NOW).round()).isEmpty();
   }

@@ -288,6 +288,7 @@ final class ViewBuilder {
         ttl,
         order,
         members,
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -304,6 +305,7 @@ final class ViewBuilder {
             new LedgerEvent.LeaderElected(self),
             state(),
             Given.WALL,
+            Optional.empty(),
             Optional.empty()),
         observations,
         leaderMemory,

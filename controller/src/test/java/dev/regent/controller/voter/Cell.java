@@ -12,6 +12,7 @@ import dev.regent.protocol.message.Message;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.state.DatabaseState;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -31,6 +32,7 @@ final class Cell {
   final SortedMap<NodeId, VoterState> voters = new TreeMap<>();
   final List<VoterStep> steps = new ArrayList<>();
   final List<Message> toAgents = new ArrayList<>();
+  Instant wall = Given.WALL;
   MonotonicTime now = Given.NOW;
   private final Deque<Envelope> wire = new ArrayDeque<>();
   private Predicate<Envelope> cut = envelope -> false;
@@ -60,7 +62,7 @@ final class Cell {
         ORDER,
         "hash",
         "machine of " + self,
-        List.of());
+        ORDER.stream().map(Given::member).toList());
   }
 
   void start(NodeId node, Replica journal, Incarnation fresh) {
@@ -84,7 +86,7 @@ final class Cell {
     if (steps.size() > STORM) {
       throw new AssertionError("no rest after " + STORM + " steps; next: " + input + " at " + node);
     }
-    VoterStep step = VoterRules.decide(of(node), input, now, Given.WALL);
+    VoterStep step = VoterRules.decide(of(node), input, now, wall);
     voters.put(node, step.next());
     steps.add(step);
     send(node, step.early());

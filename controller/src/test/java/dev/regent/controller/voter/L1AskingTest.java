@@ -134,6 +134,7 @@ class L1AskingTest {
             entry.event(),
             entry.state(),
             entry.at(),
+            Optional.empty(),
             Optional.empty());
     assertThat(Cell.sent(cell.tell(Given.W, Given.A, new Message.Accept(next))))
         .containsExactly(new Message.AcceptRefused(next.revision(), HIGHER));

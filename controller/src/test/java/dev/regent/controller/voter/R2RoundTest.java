@@ -239,7 +239,13 @@ class R2RoundTest {
 
   private static Entry with(Entry entry, LedgerEvent event) {
     return new Entry(
-        entry.revision(), entry.previous(), event, entry.state(), entry.at(), Optional.empty());
+        entry.revision(),
+        entry.previous(),
+        event,
+        entry.state(),
+        entry.at(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   /** a is the primary under the token of its grant, k = 0, and w hears it. */

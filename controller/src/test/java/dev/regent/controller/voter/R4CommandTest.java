@@ -29,7 +29,8 @@ class R4CommandTest {
   void aFollowerForwards() {
     Cell cell = Cell.formed();
     VoterStep asked = cell.give(Given.A, new VoterInput.Asked(7, GONE));
-    assertThat(Cell.sent(asked)).containsExactly(new Message.CommandRequest(7, GONE));
+    assertThat(Cell.sent(asked))
+        .containsExactly(new Message.CommandRequest(7, GONE, Optional.empty()));
     cell.steps.clear();
     cell.deliver();
     assertThat(refusals(cell, Given.A, 7)).containsExactly(Kind.UNFIT);
@@ -86,7 +87,8 @@ class R4CommandTest {
   @DisplayName("R4: a forwarded command is not forwarded again by one that leads no more")
   void aForwardedCommandIsNotForwardedAgain() {
     Cell cell = Cell.formed();
-    VoterStep step = cell.tell(Given.B, Given.A, new Message.CommandRequest(7, GONE));
+    VoterStep step =
+        cell.tell(Given.B, Given.A, new Message.CommandRequest(7, GONE, Optional.empty()));
     assertThat(Cell.sent(step))
         .singleElement()
         .isInstanceOfSatisfying(

@@ -202,6 +202,7 @@ class V3OpinionTest {
             ttl,
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     return new Replica(
         Given.B,
@@ -215,6 +216,7 @@ class V3OpinionTest {
                 new LedgerEvent.VoterReplaced(successor),
                 state,
                 Given.WALL,
+                Optional.empty(),
                 Optional.empty())),
         Optional.empty(),
         false);
@@ -252,6 +254,7 @@ class V3OpinionTest {
                 new LedgerEvent.LeaderElected(Given.W),
                 state,
                 Given.WALL,
+                Optional.empty(),
                 Optional.empty())),
         Optional.empty(),
         true);

@@ -92,6 +92,7 @@ class VoterMatrixTest {
             new LedgerEvent.LeaderElected(Given.B),
             mine.state(),
             mine.at(),
+            Optional.empty(),
             Optional.empty());
     assertThatThrownBy(() -> tell(state, Given.A, new Message.Accept(other)))
         .isInstanceOf(Invariants.InvariantViolation.class)
@@ -191,6 +192,7 @@ class VoterMatrixTest {
             new LedgerEvent.LeaderElected(Given.B),
             Given.state(Given.primary()),
             Given.WALL,
+            Optional.empty(),
             Optional.empty());
     return List.of(
         new Message.Hello(
@@ -237,7 +239,7 @@ class VoterMatrixTest {
             Optional.empty()),
         new Message.ReportRequest(Given.ON_A, revision, 1),
         new Message.Report(report),
-        new Message.CommandRequest(1, new Command.Pause("ann")),
+        new Message.CommandRequest(1, new Command.Pause("ann"), Optional.empty()),
         new Message.CommandReply(1, new CommandResult.Accepted(revision)),
         new Message.TrySettings(1, settings),
         new Message.SettingsTried(1, Given.A, List.of()));

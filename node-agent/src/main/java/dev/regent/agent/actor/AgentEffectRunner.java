@@ -10,6 +10,7 @@ import dev.regent.agent.holder.AgentState;
 import dev.regent.agent.holder.ApplyDelay;
 import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.protocol.Milestone;
+import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.message.Envelope;
@@ -61,7 +62,7 @@ final class AgentEffectRunner {
             .distinct()
             .forEach(node -> send(node, new Message.Report(report)));
       }
-      case AgentEffect.Arm arm -> arm(arm);
+      case AgentEffect.Arm arm -> arm(arm, state);
       case AgentEffect.MarkDead(var token) -> warnIfRefused(ports.guard().markDead(token));
       case AgentEffect.Obey(var instruction) -> {
         warnIfRefused(ports.guard().obey(instruction.revision()));
@@ -127,8 +128,10 @@ final class AgentEffectRunner {
                 message));
   }
 
-  private void arm(AgentEffect.Arm arm) {
+  private void arm(AgentEffect.Arm arm, AgentState state) {
     boolean accepted = ports.guard().arm(arm.token(), arm.deadline()) instanceof Guard.Answer.Done;
+    MonotonicTime asked = new MonotonicTime(state.lease().round().bootTimeNanos());
+    ports.measures().renewals().add(ports.clock().get().since(asked));
     context
         .getSelf()
         .tell(new AgentCommand.Input(new AgentInput.Armed(arm.token(), arm.deadline(), accepted)));
@@ -158,7 +161,9 @@ final class AgentEffectRunner {
   /** An engine that breaks its contract has still told nothing wrong: the job failed. */
   private JobResult outcome(Job job) {
     try {
-      return ports.engine().run(job);
+      Optional<JobResult> refusal =
+          job instanceof Job.Promote promote ? ports.gate().apply(promote) : Optional.empty();
+      return refusal.orElseGet(() -> ports.engine().run(job));
     } catch (Guard.GuardLost lost) {
       ports.lost().accept(String.valueOf(lost.getMessage()));
       return new JobResult.Failed("guard-lost", String.valueOf(lost.getMessage()), false);
@@ -187,6 +192,7 @@ final class AgentEffectRunner {
                   try {
                     warnIfRefused(ports.guard().dropVip());
                     boolean killed = ports.guard().kill(false) instanceof Guard.Answer.Done;
+                    ports.measures().fences().add(killed ? 1 : 0);
                     self.tell(new AgentCommand.Input(new AgentInput.Fenced(killed)));
                   } catch (Guard.GuardLost lost) {
                     ports.lost().accept(String.valueOf(lost.getMessage()));

@@ -1,16 +1,21 @@
 package dev.regent.agent.actor;
 
 import dev.regent.agent.engine.Engine;
+import dev.regent.agent.engine.Job;
+import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.guard.Guard;
 import dev.regent.agent.holder.AgentSetup;
+import dev.regent.controller.actor.Measures;
 import dev.regent.protocol.Milestone;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.message.Envelope;
 import dev.regent.protocol.report.NodeReport;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -24,6 +29,7 @@ import java.util.function.Supplier;
  * @param reports is shown every report
  * @param milestones takes what this node does for a change of the primary
  * @param lost is called when the guard is gone or serves another daemon: the daemon ends itself
+ * @param gate says why a promotion may not begin; may block
  */
 public record AgentPorts(
     AgentSetup setup,
@@ -37,4 +43,6 @@ public record AgentPorts(
     Supplier<OwnVoter> voter,
     Consumer<NodeReport> reports,
     BiConsumer<Milestone, Token> milestones,
-    Consumer<String> lost) {}
+    Consumer<String> lost,
+    Function<Job.Promote, Optional<JobResult>> gate,
+    Measures measures) {}

@@ -18,6 +18,9 @@ record Change(String name, String summary, String description, Goal goal, List<F
   static final Option DRY_RUN =
       Option.flag("--dry-run", "says what it would do, or why not, and changes nothing");
 
+  static final Option AT =
+      Option.value(
+          "--at", "TIME", "not now, but at 02:00, 2027-01-31T02:00 or 2027-01-31T02:00+01:00");
   static final Option YES = Option.flag("--yes", "does not ask first; a script is never asked");
 
   /** Stands for a value that is a number in the body, too. */
@@ -33,6 +36,9 @@ record Change(String name, String summary, String description, Goal goal, List<F
     List<Option> own = new ArrayList<>(fields.stream().map(Field::option).toList());
     if (asksFirst()) {
       own.add(YES);
+    }
+    if (!name.matches("failover|confirm-.*|cancel")) {
+      own.add(AT);
     }
     own.addAll(List.of(DRY_RUN, WAIT, NO_WAIT, TIMEOUT));
     return new Syntax(name, description, Shared.with(own.toArray(Option[]::new)));
@@ -61,6 +67,7 @@ record Change(String name, String summary, String description, Goal goal, List<F
         json.flag(field.name(), true);
       }
     }
+    When.of(arguments).ifPresent(at -> json.text("at", at.toString()));
     if (dryRun) {
       json.flag("dryRun", true);
     }
@@ -78,7 +85,9 @@ record Change(String name, String summary, String description, Goal goal, List<F
           "%s is %s, got: %s".formatted(TIMEOUT.name(), Amounts.DURATION_ALLOWED, timeout.get()));
     }
     Optional<String> odd =
-        odd(arguments, NUMBER, "[0-9]{1,4}").or(() -> odd(arguments, YES_NO, "yes|no"));
+        odd(arguments, NUMBER, "[0-9]{1,4}")
+            .or(() -> odd(arguments, YES_NO, "yes|no"))
+            .or(() -> When.problem(arguments));
     if (odd.isPresent()) {
       return odd;
     }

@@ -2,6 +2,7 @@ package dev.regent.agent.cli;
 
 import dev.regent.agent.cli.Outcome.End;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 
@@ -73,6 +74,10 @@ final class ChangeCommand extends Asking {
   private int accepted(
       Outcome outcome, Choice.Made.One database, ShownRevision revision, Json before) {
     Arguments arguments = outcome.request().arguments();
+    Optional<Instant> at = When.of(arguments);
+    if (at.isPresent()) {
+      return When.scheduled(outcome, at.get(), revision);
+    }
     if (arguments.has(Change.NO_WAIT.name()) || change.goal() == Goal.NONE) {
       return outcome.end(End.ACCEPTED, "accepted at revision " + revision);
     }

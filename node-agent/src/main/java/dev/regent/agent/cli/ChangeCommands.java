@@ -49,6 +49,8 @@ final class ChangeCommands {
           "confirmations",
           false);
 
+  private static final Field OPERATION =
+      new Field(Option.value("--operation", "ID", "as status names it"), "operation", true);
   private static final Field NEW_NODE = node("the new node, whose daemon runs");
   private static final Field OLD_NODE = node("the standby or witness that goes");
   private static final Field SOME_NODE = node("the node");
@@ -124,7 +126,13 @@ final class ChangeCommands {
             "ends a pause",
             "Regent takes the running PostgreSQL over again.",
             Goal.PRIMARY,
-            List.of()));
+            List.of()),
+        new Change(
+            "cancel",
+            "takes back a command that was given with --at",
+            "regent status lists the commands that wait for their time.",
+            Goal.NONE,
+            List.of(OPERATION)));
   }
 
   private static Stream<Change> protection() {

@@ -1,6 +1,7 @@
 package dev.regent.agent.cli;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +31,7 @@ final class RestartCommand extends Asking {
             "Restarts PostgreSQL: standbys first, then the primary after it handed over. Nothing"
                 + " is\n"
                 + "lost, and writes wait only for the switchover.",
-            Shared.with(NODE, PENDING, Change.DRY_RUN, LIMIT)),
+            Shared.with(NODE, PENDING, Change.AT, Change.DRY_RUN, LIMIT)),
         "restarts PostgreSQL, on all nodes without an outage");
   }
 
@@ -41,9 +42,12 @@ final class RestartCommand extends Asking {
       return "%s is %s, got: %s"
           .formatted(Change.TIMEOUT.name(), Amounts.DURATION_ALLOWED, timeout.get());
     }
+    if (arguments.has(Change.AT.name()) && !arguments.has(NODE.name())) {
+      return "--at needs --node: schedule each standby, the switchover and the rest by themselves";
+    }
     return arguments.has(NODE.name()) && arguments.has(PENDING.name())
         ? "give --node or --pending, not both"
-        : "";
+        : When.problem(arguments).orElse("");
   }
 
   @Override
@@ -103,6 +107,12 @@ final class RestartCommand extends Asking {
       JsonText body = new JsonText().text("by", outcome.request().terminal().person());
       if (step.verb().equals("restart")) {
         body.text("node", step.node());
+      }
+      Optional<Instant> at = When.of(arguments);
+      if (at.isPresent()) {
+        return new CommandCall(
+                outcome, path + "/restart", body.text("at", at.get().toString()).end())
+            .give(revision -> When.scheduled(outcome, at.get(), revision));
       }
       outcome.step(step.verb(), text(List.of(step)));
       if (step.verb().equals(SWITCHOVER)) {

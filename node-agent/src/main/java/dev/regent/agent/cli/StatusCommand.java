@@ -31,7 +31,12 @@ final class StatusCommand extends Asking {
     } else {
       List<String> ailing = ailing(request.nodes(), database, status.get().json());
       boolean colour = request.terminal().colour();
-      request.terminal().out().print(new StatusText(status.get().json(), ailing, colour).text());
+      request
+          .terminal()
+          .out()
+          .print(
+              new StatusText(status.get().json(), ailing, colour)
+                  .text(request.terminal().columns()));
       if (isOpen(status.get().node())) {
         request.terminal().out().println(OPEN);
       }

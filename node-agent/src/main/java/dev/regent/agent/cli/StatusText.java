@@ -28,11 +28,13 @@ final class StatusText {
     this.colour = colour;
   }
 
-  String text() {
+  /** The table of nodes loses its least needed columns until it is no wider than that. */
+  String text(int columns) {
     StringBuilder text = new StringBuilder();
     text.append(headline()).append('\n');
     text.append(facts()).append('\n');
-    text.append(nodes().text(colour)).append('\n');
+    text.append(nodes().within(columns, "ENDPOINT", "POSITION", "LEASE", "TL", "SEEN").text(colour))
+        .append('\n');
     text.append(voters().text(colour));
     remarks(text);
     return text.toString();
@@ -244,11 +246,25 @@ final class StatusText {
     }
     Optional<String> waiting = status.text("waitingForText");
     waiting.ifPresent(why -> text.append("\nwaiting: ").append(why).append('\n'));
+    lines(
+        text,
+        "scheduled",
+        status.objects("scheduled").stream().map(StatusText::scheduled).toList());
     lines(text, "not redundant", status.texts("notRedundantBecause"));
     lines(
         text,
         "problem",
         Stream.concat(status.texts("problems").stream(), ailing.stream()).toList());
+  }
+
+  private static String scheduled(Json one) {
+    return "%s%s at %s, operation %s, by %s"
+        .formatted(
+            one.shown("command"),
+            one.text("node").map(" (%s)"::formatted).orElse(""),
+            one.shown("at"),
+            one.shown("operation"),
+            one.shown("by"));
   }
 
   private void lines(StringBuilder text, String title, List<String> lines) {

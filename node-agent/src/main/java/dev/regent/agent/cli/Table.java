@@ -35,6 +35,19 @@ final class Table {
     rows.add(List.copyOf(cells));
   }
 
+  /** Takes these columns out, one after the other, as long as a line is too long. */
+  Table within(int columns, String... titles) {
+    for (String title : titles) {
+      if (text(false).lines().allMatch(line -> line.length() <= columns)) {
+        break;
+      }
+      int place = rows.getFirst().indexOf(new Cell(title, Ink.DIM));
+      rows.replaceAll(
+          row -> Stream.concat(row.stream().limit(place), row.stream().skip(place + 1L)).toList());
+    }
+    return this;
+  }
+
   /** All lines, each ended. */
   String text(boolean colour) {
     StringBuilder text = new StringBuilder();

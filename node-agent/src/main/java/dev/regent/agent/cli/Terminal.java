@@ -38,9 +38,22 @@ public record Terminal(
 
   /** See no-color.org; a console exists only when nothing is redirected. */
   private static boolean isColourful(Map<String, String> environment) {
-    return Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent()
+    return isTerminal()
         && environment.getOrDefault("NO_COLOR", "").isEmpty()
         && !environment.getOrDefault("TERM", "dumb").equals("dumb");
+  }
+
+  /** How wide a table may be: {@code COLUMNS}, or 80 on a terminal. A script gets every column. */
+  int columns() {
+    String said = environment.getOrDefault("COLUMNS", "");
+    if (!colour && !isTerminal()) {
+      return Integer.MAX_VALUE;
+    }
+    return said.matches("[0-9]{2,4}") ? Integer.parseInt(said) : 80;
+  }
+
+  private static boolean isTerminal() {
+    return Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
   }
 
   /** The same with another standard output. */

@@ -62,7 +62,8 @@ final class WatchCommand extends Asking {
       boolean colour = request.terminal().colour();
       String text =
           status
-              .map(known -> new StatusText(known, List.of(), colour).text())
+              .map(known ->
+                  new StatusText(known, List.of(), colour).text(request.terminal().columns()))
               .orElseGet(() -> "no node answers: " + request.nodes().failures() + "\n");
       print(HOME_AND_CLEAR + text + "%ns switchover   p %s   q quit%n".formatted(other));
     }

@@ -2,6 +2,7 @@ package dev.regent.agent.daemon;
 
 import akka.actor.typed.ActorSystem;
 import dev.regent.agent.clock.BootClock;
+import dev.regent.agent.hook.DatabaseHooks;
 import dev.regent.agent.postgres.DataPlace;
 import dev.regent.agent.process.Passage;
 import dev.regent.agent.process.Supervisor;
@@ -225,16 +226,17 @@ public final class Daemon implements AutoCloseable {
   }
 
   private void startAgents() {
-    var wiring =
-        new DataNode.AgentWiring(
-            settings.local().self(),
-            settings.local().stateDirectory(),
-            settings.local().onRoleChange(),
-            clock,
-            this::lost);
-    for (DataNode node : dataNodes) {
-      agents.add(node.start(cell, settings.cell(), wiring));
-      node.expireKept(settings.local().asideRetention());
+    var local = settings.local();
+    for (DatabaseSettings database : settings.cell().databases()) {
+      DatabaseHooks hooks = DatabaseHooks.start(local, database.name(), cell, clock::now);
+      var wiring =
+          new DataNode.AgentWiring(local.self(), local.stateDirectory(), hooks, clock, this::lost);
+      for (DataNode node : dataNodes) {
+        if (node.database().equals(database)) {
+          agents.add(node.start(cell, settings.cell(), wiring));
+          node.expireKept(local.asideRetention());
+        }
+      }
     }
   }
 

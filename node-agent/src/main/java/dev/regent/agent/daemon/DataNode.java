@@ -13,6 +13,7 @@ import dev.regent.agent.guard.GuardSettings;
 import dev.regent.agent.guard.client.GuardClient;
 import dev.regent.agent.guard.client.GuardLauncher;
 import dev.regent.agent.holder.AgentSetup;
+import dev.regent.agent.hook.DatabaseHooks;
 import dev.regent.agent.postgres.PostgresEngine;
 import dev.regent.agent.postgres.PostgresSettings;
 import dev.regent.config.load.LoadResult;
@@ -48,7 +49,6 @@ import org.slf4j.LoggerFactory;
  */
 final class DataNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DataNode.class);
-  private static final Duration HOOK_LIMIT = Duration.ofSeconds(30);
   private static final Duration EXPIRY_INTERVAL = Duration.ofHours(1);
 
   private final DatabaseSettings database;
@@ -92,7 +92,7 @@ final class DataNode implements AutoCloseable {
 
   /** Starts the agent; from here on the node takes part. */
   ActorSystem<AgentCommand> start(CellSystem cell, CellSettings settings, AgentWiring wiring) {
-    Optional<RoleHook> hook = wiring.onRoleChange().map(this::hook);
+    Consumer<NodeReport> hook = wiring.hooks().onRoleChange(engine.warnings());
     AgentPorts ports =
         new AgentPorts(
             new AgentSetup(wiring.self(), database, settings.lease(), settings.election()),
@@ -109,15 +109,20 @@ final class DataNode implements AutoCloseable {
             () -> OwnVoter.of(cell.view(database.name()).state()),
             report -> {
               latest.set(new Observations.Heard<>(report, wiring.clock().now()));
-              hook.ifPresent(one -> one.report(report));
+              hook.accept(report);
               engine.pgbouncers().report(report, database.vip().isPresent());
             },
             (milestone, token) -> cell.milestones(database.name()).add(milestone, token.revision()),
-            wiring.lost());
-    hook.ifPresent(one -> housekeeping.add(one.start()));
+            wiring.lost(),
+            wiring.hooks().gate(),
+            cell.view(database.name()).measures());
     database.vip().ifPresent(vip -> watch(vip, wiring.clock()));
     database.vip().ifPresent(vip -> serveReaders(vip, cell, wiring));
     guard.onLost(() -> wiring.lost().accept("the guard is gone or serves a newer daemon"));
+    return startActor(cell, ports);
+  }
+
+  private ActorSystem<AgentCommand> startActor(CellSystem cell, AgentPorts ports) {
     ActorSystem<AgentCommand> agent =
         ActorSystem.create(
             AgentActor.create(ports),
@@ -144,10 +149,6 @@ final class DataNode implements AutoCloseable {
         .equals(Optional.of(wiring.self()));
   }
 
-  private RoleHook hook(String program) {
-    return new RoleHook(Path.of(program), database.name(), engine.warnings(), HOOK_LIMIT);
-  }
-
   /**
    * A daemon that starts.
    *
@@ -159,7 +160,7 @@ final class DataNode implements AutoCloseable {
   record AgentWiring(
       NodeId self,
       String stateDirectory,
-      Optional<String> onRoleChange,
+      DatabaseHooks hooks,
       BootClock clock,
       Consumer<String> lost) {}
 

@@ -5,6 +5,7 @@ import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.CellSettings;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.controller.actor.CellSystem;
+import dev.regent.controller.actor.Measures;
 import dev.regent.controller.actor.Milestones;
 import dev.regent.controller.actor.VoterView;
 import dev.regent.controller.http.DatabaseAccess;
@@ -111,5 +112,10 @@ final class NodeAccess implements DatabaseAccess {
   @Override
   public MonotonicTime now() {
     return clock.now();
+  }
+
+  @Override
+  public Measures measures(DatabaseName database) {
+    return system.view(database).measures();
   }
 }

@@ -70,6 +70,9 @@ record CellText(List<PatroniMember> members, List<Witness> witnesses) {
         .ifPresent(mode -> line(text, "watchdog.mode = %s".formatted(quote(mode))));
     file.text("watchdog.device")
         .ifPresent(device -> line(text, "watchdog.device = %s".formatted(quote(device))));
+    file.text(KeyFates.PRE_PROMOTE)
+        .filter(KeyFates::isProgram)
+        .ifPresent(program -> line(text, "pre-promote = %s".formatted(quote(program))));
     file.text(KeyFates.ON_ROLE_CHANGE)
         .filter(KeyFates::isProgram)
         .ifPresent(program -> line(text, "on-role-change = %s".formatted(quote(program))));

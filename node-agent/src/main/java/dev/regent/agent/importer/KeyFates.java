@@ -15,6 +15,7 @@ import java.util.Optional;
 
 /** What becomes of each key of Patroni: the longest beginning of its path counts. */
 final class KeyFates {
+  static final String PRE_PROMOTE = "postgresql.pre_promote";
   static final String ON_ROLE_CHANGE = "postgresql.callbacks.on_role_change";
 
   private static final Map<String, KeyFate> KNOWN = new LinkedHashMap<>();
@@ -105,7 +106,7 @@ final class KeyFates {
     add("bootstrap.dcs.failsafe_mode", NEEDLESS, "without a majority nothing writes; see safety");
     add("postgresql.callbacks", LOST, "only on_role_change is called");
     add(ON_ROLE_CHANGE, TAKEN, "on-role-change: called with the same arguments");
-    add("postgresql.pre_promote", LOST, "no script is asked before a promotion");
+    add(PRE_PROMOTE, TAKEN, "pre-promote: it has 10 s");
     add("postgresql.before_stop", LOST, "no script is called before a stop");
     add("postgresql.proxy_address", LOST, "clients ask the primary's path, or use the VIP");
     add("tags", LOST, "Regent knows no such tag");
@@ -128,7 +129,7 @@ final class KeyFates {
         return ofSetting(path, path.substring(prefix.length()));
       }
     }
-    if (path.equals(ON_ROLE_CHANGE) && !isProgram(value)) {
+    if (List.of(ON_ROLE_CHANGE, PRE_PROMOTE).contains(path) && !isProgram(value)) {
       String why = "it has arguments; name a script that gives them as regent.node.on-role-change";
       return new KeyFate(path, LOST, why);
     }

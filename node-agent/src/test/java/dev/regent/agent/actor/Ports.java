@@ -8,6 +8,7 @@ import dev.regent.agent.holder.AgentState;
 import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.Profile;
+import dev.regent.controller.actor.Measures;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.MonotonicTime;
@@ -54,7 +55,9 @@ final class Ports {
         () -> OwnVoter.of(Optional.empty()),
         report -> {},
         (milestone, token) -> {},
-        why -> {});
+        why -> {},
+        _ -> Optional.empty(),
+        new Measures());
   }
 
   static AgentState state() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.URI;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -234,5 +235,20 @@ class StatusCommandTest {
     assertThat(run.code()).isEqualTo(ExitCodes.USAGE);
     assertThat(run.err())
         .contains("there is no database order (did you mean orders?); known: orders");
+  }
+
+  @Test
+  void forAPersonTheTableFitsEightyColumnsAndWhatWaitsIsBelow() {
+    String later =
+        """
+        {"scheduled":[{"operation":"3.9","at":"2027-01-31T01:00:00Z","command":"pause","by":"ann"}],
+        """;
+    Json status = Json.parse(later + SERVING.strip().substring(1)).orElseThrow();
+
+    String text = new StatusText(status, List.of(), false).text(80);
+
+    assertThat(text.lines()).allMatch(line -> line.length() <= 80);
+    assertThat(text)
+        .contains("POSITION", "scheduled: pause at 2027-01-31T01:00:00Z, operation 3.9");
   }
 }

@@ -57,7 +57,7 @@ class PatroniImportTest {
     assertThat(database.name().name()).isEqualTo("shop-main");
     assertThat(database.dataNodes()).allMatch(node -> node.endpoint().port() == 5433);
     assertThat(database.mode().name()).isEqualTo("AVAILABILITY");
-    assertThat(loaded.local().onRoleChange()).contains("/usr/local/bin/moved");
+    assertThat(loaded.local().hooks().onRoleChange()).contains("/usr/local/bin/moved");
     var postgres = loaded.local().postgres().getFirst();
     assertThat(postgres.dataDirectory()).isEqualTo("/srv/pg data");
     assertThat(postgres.binDirectory()).contains("/usr/lib/postgresql/17/bin");

@@ -2,13 +2,16 @@ package dev.regent.protocol.event;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import dev.regent.protocol.Command;
 import dev.regent.protocol.FormationId;
+import dev.regent.protocol.HookResult;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTags;
 import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.ProtectionMode;
+import dev.regent.protocol.Revision;
 import dev.regent.protocol.Session;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.SyncSet;
@@ -18,6 +21,7 @@ import dev.regent.protocol.Token;
 import dev.regent.protocol.Voter;
 import dev.regent.protocol.WalPosition;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -55,7 +59,10 @@ import java.util.SortedMap;
   @JsonSubTypes.Type(value = LedgerEvent.TaskOrdered.class, name = "task-ordered"),
   @JsonSubTypes.Type(value = LedgerEvent.TaskEnded.class, name = "task-ended"),
   @JsonSubTypes.Type(value = LedgerEvent.ParametersChanged.class, name = "parameters-changed"),
-  @JsonSubTypes.Type(value = LedgerEvent.AccessRulesChanged.class, name = "access-rules-changed")
+  @JsonSubTypes.Type(value = LedgerEvent.AccessRulesChanged.class, name = "access-rules-changed"),
+  @JsonSubTypes.Type(value = LedgerEvent.CommandScheduled.class, name = "command-scheduled"),
+  @JsonSubTypes.Type(value = LedgerEvent.ScheduleEnded.class, name = "schedule-ended"),
+  @JsonSubTypes.Type(value = LedgerEvent.HookRan.class, name = "hook-ran")
 })
 public sealed interface LedgerEvent {
   /** The first entry: a pure function of the confirmed vector and the settings hash (L6). */
@@ -197,6 +204,28 @@ public sealed interface LedgerEvent {
 
   /** A person wrote the access rules; without any, each node's own file counts. */
   record AccessRulesChanged(Optional<String> rules, String by) implements OfSettings {}
+
+  /** The commands for later change. */
+  sealed interface OfSchedule extends LedgerEvent {}
+
+  /** A person wants a command given at that time. */
+  record CommandScheduled(Command command, Instant at) implements OfSchedule {
+    /** As it was asked for. */
+    public static CommandScheduled of(Command.Schedule order) {
+      return new CommandScheduled(order.command(), order.at());
+    }
+  }
+
+  /**
+   * A command waits no more.
+   *
+   * @param given the entry that it became, if it was given
+   */
+  record ScheduleEnded(Revision operation, ScheduleEnd end, String why, Optional<Revision> given)
+      implements OfSchedule {}
+
+  /** A program of the operator's ended; for people, decides nothing. */
+  record HookRan(HookResult result) implements LedgerEvent {}
 
   /** What a candidate reported when a grant was decided. */
   record Candidate(NodeId node, WalPosition position, boolean eligible) {}

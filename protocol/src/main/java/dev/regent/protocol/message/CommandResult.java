@@ -38,6 +38,8 @@ public sealed interface CommandResult {
     /** The target is not fit: lagging, unreachable, unsafe: 412. */
     UNFIT,
     /** No majority, or no leader known: 503. */
-    NO_QUORUM
+    NO_QUORUM,
+    /** Its key came with another command before: 422. */
+    KEY_USED
   }
 }

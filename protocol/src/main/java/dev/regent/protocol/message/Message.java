@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.FormationId;
+import dev.regent.protocol.IdempotencyKey;
 import dev.regent.protocol.Incarnation;
 import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeId;
@@ -190,8 +191,12 @@ public sealed interface Message
   /** An agent tells of its node. */
   record Report(NodeReport report) implements Message {}
 
-  /** A person's command on its way to the leader. */
-  record CommandRequest(long id, Command command) implements Message {}
+  /**
+   * A person's command on its way to the leader. Its key travels beside it, so that a leader of an
+   * older release still takes it.
+   */
+  record CommandRequest(long id, Command command, Optional<IdempotencyKey> key)
+      implements Message {}
 
   /** The answer to a command, on its way back. */
   record CommandReply(long id, CommandResult result) implements Message {}

@@ -35,6 +35,8 @@ import java.util.function.Consumer;
  *     those of the formation's files hold (M8)
  * @param serverSettings PostgreSQL's settings for all data nodes; absent until somebody sets some
  *     (M14)
+ * @param schedule commands for later, the next first; absent until the ledger is in {@link
+ *     Format#SCHEDULE}
  */
 public record DatabaseState(
     FormationId formation,
@@ -49,7 +51,8 @@ public record DatabaseState(
     Optional<Duration> ttl,
     Optional<ModeOrder> order,
     Optional<List<Member>> members,
-    Optional<ServerSettings> serverSettings) {
+    Optional<ServerSettings> serverSettings,
+    Optional<List<Scheduled>> schedule) {
 
   /** The rule that the primary's PostgreSQL is to run at this revision. */
   public SyncRule syncRule() {
@@ -129,8 +132,16 @@ public record DatabaseState(
         || plan.filter(planned -> planned.target().contains(node)).isPresent();
   }
 
+  /** Commands for later, the next first. */
+  public List<Scheduled> scheduled() {
+    return schedule.orElse(List.of());
+  }
+
   /** The format that whoever is to read this state must know (M17). */
   public int format() {
+    if (schedule.isPresent()) {
+      return Format.SCHEDULE;
+    }
     boolean isCascade =
         members.stream()
             .flatMap(List::stream)
@@ -198,6 +209,10 @@ public record DatabaseState(
     return changed(draft -> draft.serverSettings = Optional.of(next));
   }
 
+  DatabaseState withSchedule(List<Scheduled> next) {
+    return changed(draft -> draft.schedule = Optional.of(List.copyOf(next)));
+  }
+
   private DatabaseState changed(Consumer<Draft> change) {
     Draft draft = new Draft(this);
     change.accept(draft);
@@ -219,6 +234,7 @@ public record DatabaseState(
     private Optional<ModeOrder> order;
     private Optional<List<Member>> members;
     private Optional<ServerSettings> serverSettings;
+    private Optional<List<Scheduled>> schedule;
 
     Draft(DatabaseState state) {
       formation = state.formation;
@@ -234,6 +250,7 @@ public record DatabaseState(
       order = state.order;
       members = state.members;
       serverSettings = state.serverSettings;
+      schedule = state.schedule;
     }
 
     DatabaseState state() {
@@ -250,7 +267,8 @@ public record DatabaseState(
           ttl,
           order,
           members,
-          serverSettings);
+          serverSettings,
+          schedule);
     }
   }
 }

@@ -42,6 +42,9 @@ public final class StateChange {
       case LedgerEvent.ModeOrdered ordered -> ModeChange.ordered(state, revision, ordered);
       case LedgerEvent.ModeRelaxed relaxed -> ModeChange.relaxed(state, relaxed);
       case LedgerEvent.OfMembers change -> members(state, revision, change);
+      case LedgerEvent.OfSchedule change -> ScheduleChange.changed(state, revision, change);
+      // The state names the format, and an older release cannot read this event.
+      case LedgerEvent.HookRan _ -> state.withSchedule(state.scheduled());
       case LedgerEvent.OfSettings change -> SettingsChange.changed(state, revision, change);
     };
   }

@@ -6,6 +6,7 @@ import dev.regent.agent.actor.AgentCommand;
 import dev.regent.agent.actor.AgentPorts;
 import dev.regent.agent.holder.AgentSetup;
 import dev.regent.agent.holder.AgentState;
+import dev.regent.controller.actor.Measures;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.message.Envelope;
 import dev.regent.protocol.report.NodeReport;
@@ -43,7 +44,9 @@ final class AgentShell implements AgentHost {
             around.voter(),
             this::reported,
             (milestone, token) -> {},
-            why -> lost(why, around));
+            why -> lost(why, around),
+            _ -> Optional.empty(),
+            new Measures());
     this.agent = VirtualSystem.start("agent-" + self, AgentActor.create(ports), process);
   }
 

@@ -84,7 +84,9 @@ public final class OnlyAsAuthorised implements Probe {
                       LedgerEvent.ModeOrdered _,
                       LedgerEvent.ModeRelaxed _,
                       LedgerEvent.OfMembers _,
-                      LedgerEvent.OfSettings _ ->
+                      LedgerEvent.OfSettings _,
+                      LedgerEvent.OfSchedule _,
+                      LedgerEvent.HookRan _ ->
                       false;
                 })
             .isPresent();

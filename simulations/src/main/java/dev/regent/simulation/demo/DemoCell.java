@@ -143,7 +143,7 @@ public final class DemoCell implements DrilledCell, AutoCloseable {
     return servers().stream().filter(one -> one.node().equals(node)).findFirst().orElseThrow();
   }
 
-  private void startNodes(Function<DemoNode, DaemonStart> commands) {
+  void startNodes(Function<DemoNode, DaemonStart> commands) {
     for (DemoNode node : plan.founders()) {
       start(node, commands.apply(node));
     }

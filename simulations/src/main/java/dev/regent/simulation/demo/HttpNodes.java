@@ -118,7 +118,7 @@ final class HttpNodes {
   /** Gives a command to one node; status 0 when it did not answer. */
   Answer ask(URI node, String command, Map<String, Object> fields) {
     ObjectNode body = MAPPER.valueToTree(fields);
-    body.put("by", "drill");
+    body.putIfAbsent("by", body.textNode("drill"));
     try {
       return post(node.resolve(DATABASE + "/" + command), body.toString());
     } catch (IOException noAnswer) {

@@ -51,7 +51,9 @@ enum Gate {
           LedgerEvent.ModeOrdered _,
           LedgerEvent.ModeRelaxed _,
           LedgerEvent.OfMembers _,
-          LedgerEvent.OfSettings _ ->
+          LedgerEvent.OfSettings _,
+          LedgerEvent.OfSchedule _,
+          LedgerEvent.HookRan _ ->
           NONE;
     };
   }

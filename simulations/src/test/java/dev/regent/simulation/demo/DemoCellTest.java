@@ -132,19 +132,19 @@ class DemoCellTest {
       browser.click("#plan", "Make %s the primary".formatted(second));
       browser.await("#answer", second + " is the primary");
       browser.await("#changes", second.name());
-      takePictures(browser);
+      browser.await("#answer", "Any one machine may fail now");
+      takePictures(browser, "live-page");
       assertPassed("postmaster-killed");
       browser.await("#answer", first + " is the primary");
     }
   }
 
-  private static void takePictures(Browser browser) throws Exception {
+  static void takePictures(Browser browser, String name) throws Exception {
     String directory = System.getProperty("regent.pictures", "");
     if (!directory.isEmpty()) {
-      browser.await("#answer", "Any one machine may fail now");
       for (int width : new int[] {1280, 390}) {
         for (String colours : List.of("light", "dark")) {
-          Path file = Path.of(directory, "live-page-%d-%s.png".formatted(width, colours));
+          Path file = Path.of(directory, "%s-%d-%s.png".formatted(name, width, colours));
           browser.picture(file, width, colours.equals("dark"));
         }
       }

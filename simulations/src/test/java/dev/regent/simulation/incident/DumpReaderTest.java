@@ -87,7 +87,11 @@ class DumpReaderTest {
   @Test
   void everyEventOfTheLedgerIsKnown() {
     List<String> events =
-        Stream.of(LedgerEvent.class, LedgerEvent.OfMembers.class, LedgerEvent.OfSettings.class)
+        Stream.of(
+                LedgerEvent.class,
+                LedgerEvent.OfMembers.class,
+                LedgerEvent.OfSettings.class,
+                LedgerEvent.OfSchedule.class)
             .flatMap(family -> Arrays.stream(family.getPermittedSubclasses()))
             .filter(Class::isRecord)
             .map(type -> type.getSimpleName().replaceAll("(?<!^)([A-Z])", "-$1"))

@@ -10,10 +10,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The body of {@code GET /cluster}, with Patroni's field names. Witnesses are left out. */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
-public record ClusterView(List<Member> members, String scope, Optional<Boolean> pause) {
+public record ClusterView(
+    List<Member> members,
+    String scope,
+    Optional<Boolean> pause,
+    @JsonProperty("scheduled_switchover") Optional<Map<String, String>> switchover) {
   private static final String UNKNOWN = "unknown";
 
   /**
@@ -36,7 +42,8 @@ public record ClusterView(List<Member> members, String scope, Optional<Boolean> 
       @JsonProperty("receive_lsn") Optional<String> receiveLsn,
       @JsonProperty("replay_lag") Optional<Object> replayLag,
       @JsonProperty("replay_lsn") Optional<String> replayLsn,
-      Optional<SortedMap<String, Object>> tags) {}
+      Optional<SortedMap<String, Object>> tags,
+      @JsonProperty("scheduled_restart") Optional<Map<String, String>> restart) {}
 
   /** The members as {@code status} shows them; {@code nodes} is where each answers HTTP. */
   public static ClusterView of(StatusView status, Map<NodeId, Endpoint> nodes) {
@@ -46,7 +53,19 @@ public record ClusterView(List<Member> members, String scope, Optional<Boolean> 
             .map(node -> member(node, status, nodes))
             .toList(),
         status.name(),
-        status.paused() ? Optional.of(true) : Optional.empty());
+        status.paused() ? Optional.of(true) : Optional.empty(),
+        scheduled(status, "switchover").findFirst().map(next -> switchover(next, status)));
+  }
+
+  private static Stream<StatusView.ScheduledView> scheduled(StatusView status, String command) {
+    return status.scheduled().stream().filter(one -> one.command().equals(command));
+  }
+
+  private static Map<String, String> switchover(StatusView.ScheduledView next, StatusView status) {
+    Map<String, String> fields = new TreeMap<>(Map.of("at", next.at()));
+    status.primary().ifPresent(node -> fields.put("from", node));
+    next.node().ifPresent(node -> fields.put("to", node));
+    return fields;
   }
 
   private static Member member(NodeView node, StatusView status, Map<NodeId, Endpoint> nodes) {
@@ -64,7 +83,11 @@ public record ClusterView(List<Member> members, String scope, Optional<Boolean> 
         ofReplica(leader, node.flushed()).map(Object::toString),
         ofReplica(leader, node.replayLagBytes()),
         ofReplica(leader, node.replayed()).map(Object::toString),
-        PatroniTags.of(node.tags(), node.follows()));
+        PatroniTags.of(node.tags(), node.follows()),
+        scheduled(status, "restart")
+            .filter(one -> one.node().equals(Optional.of(node.node())))
+            .findFirst()
+            .map(next -> Map.of("schedule", next.at())));
   }
 
   private static Optional<Object> ofReplica(boolean leader, Optional<?> value) {

@@ -1,5 +1,6 @@
 package dev.regent.controller.http.patroni;
 
+import dev.regent.controller.actor.Measures;
 import dev.regent.controller.http.view.StatusView;
 import dev.regent.controller.http.view.StatusView.NodeView;
 import dev.regent.controller.http.view.StatusViews;
@@ -8,7 +9,9 @@ import dev.regent.protocol.Lsn;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresView;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 
 /** The body of {@code GET /metrics}: Prometheus' text format, for all databases of a node. */
@@ -117,7 +120,11 @@ public final class Metrics {
   private Metrics() {}
 
   /** The numbers of {@code nodes}: this node, once for each database. */
-  public static String of(List<Local> nodes, MetricsMemory memory, String version) {
+  public static String of(
+      List<Local> nodes,
+      MetricsMemory memory,
+      String version,
+      Function<DatabaseName, Measures> measures) {
     List<Sample> samples =
         nodes.stream()
             .map(node -> new Sample(node, StatusViews.of(node.voter(), node.now())))
@@ -130,6 +137,10 @@ public final class Metrics {
     metrics.writeWarnings(samples);
     ChangeMetrics.write(
         metrics.text, samples.stream().map(sample -> changes(sample, memory)).toList());
+    Map<String, Measures> measured = new TreeMap<>();
+    samples.forEach(
+        one -> measured.put(one.labels(), measures.apply(new DatabaseName(one.status().name()))));
+    MeasuredMetrics.write(metrics.text, measured);
     PatroniMetrics.write(metrics.text, nodes);
     return metrics.text.toString();
   }

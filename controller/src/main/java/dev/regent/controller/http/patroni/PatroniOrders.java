@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import dev.regent.controller.http.view.TimeText;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTask;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
@@ -35,14 +37,26 @@ public final class PatroniOrders {
     RELOAD,
     REINITIALIZE,
     /** A change of what {@code GET /config} shows. */
-    CONFIG;
+    CONFIG,
+    /** {@code DELETE /switchover}. */
+    CANCEL_SWITCHOVER,
+    /** {@code DELETE /restart}. */
+    CANCEL_RESTART;
 
     /** The command of that path, which has no leading slash, if that method gives it. */
     public static Optional<Verb> of(String method, String path) {
       return Arrays.stream(values())
-          .filter(verb -> verb.name().equalsIgnoreCase(path))
-          .filter(verb -> method.equals(verb == CONFIG ? "PATCH" : "POST"))
+          .filter(verb -> verb.request().equalsIgnoreCase(method + " " + path))
           .findFirst();
+    }
+
+    private String request() {
+      return switch (this) {
+        case SWITCHOVER, FAILOVER, RESTART, RELOAD, REINITIALIZE -> "POST " + name();
+        case CONFIG -> "PATCH config";
+        case CANCEL_SWITCHOVER -> "DELETE switchover";
+        case CANCEL_RESTART -> "DELETE restart";
+      };
     }
   }
 
@@ -73,10 +87,13 @@ public final class PatroniOrders {
       case SWITCHOVER -> switchover(json, node, by);
       case FAILOVER -> failover(json, by);
       case RESTART ->
-          refused(json, "schedule", "role", "postgres_version", "restart_pending")
-              .orElseGet(() -> task(node, NodeTask.Kind.RESTART, by));
-      case RELOAD -> task(node, NodeTask.Kind.RELOAD, by);
-      case REINITIALIZE -> task(node, NodeTask.Kind.COPY, by);
+          refused(json, "role", "postgres_version", "restart_pending")
+              .orElseGet(() -> at(json, "schedule", task(node, NodeTask.Kind.RESTART, by)));
+      case RELOAD -> good(task(node, NodeTask.Kind.RELOAD, by));
+      case REINITIALIZE -> good(task(node, NodeTask.Kind.COPY, by));
+      case CANCEL_SWITCHOVER -> cancel(node, Command.Switchover.class::isInstance, by);
+      case CANCEL_RESTART ->
+          cancel(node, one -> one.equals(task(node, NodeTask.Kind.RESTART, one.by())), by);
       case CONFIG -> PatroniConfig.changes(json, ConfigView.of(node), by);
     };
   }
@@ -99,8 +116,7 @@ public final class PatroniOrders {
           "leader name does not match: %s is the primary"
               .formatted(present.map(NodeId::name).orElse("nobody")));
     }
-    return refused(json, "scheduled_at")
-        .orElseGet(() -> good(new Command.Switchover(name(json, "candidate"), false, by)));
+    return at(json, "scheduled_at", new Command.Switchover(name(json, "candidate"), false, by));
   }
 
   private static Parsed failover(JsonNode json, String by) {
@@ -112,8 +128,27 @@ public final class PatroniOrders {
         .orElseGet(() -> good(new Command.Failover(candidate, false, by)));
   }
 
-  private static Parsed task(Local node, NodeTask.Kind kind, String by) {
-    return good(new Command.RunTask(Optional.of(node.self()), kind, Optional.empty(), by));
+  private static Command task(Local node, NodeTask.Kind kind, String by) {
+    return new Command.RunTask(Optional.of(node.self()), kind, Optional.empty(), by);
+  }
+
+  private static Parsed at(JsonNode json, String field, Command command) {
+    if (!json.hasNonNull(field)) {
+      return good(command);
+    }
+    return TimeText.parse(json.get(field).asText())
+        .map(at -> good(new Command.Schedule(command, at)))
+        .orElseGet(() -> new Parsed.Bad(422, "%s is %s".formatted(field, TimeText.ALLOWED)));
+  }
+
+  private static Parsed cancel(Local node, Predicate<Command> which, String by) {
+    List<Command> all =
+        node.voter().replica().state().stream()
+            .flatMap(state -> state.scheduled().stream())
+            .filter(one -> which.test(one.command()))
+            .<Command>map(one -> new Command.Cancel(one.operation(), by))
+            .toList();
+    return all.isEmpty() ? new Parsed.Bad(404, "none is scheduled") : new Parsed.Good(all);
   }
 
   private static Parsed good(Command command) {

@@ -1,5 +1,6 @@
 package dev.regent.controller.http.view;
 
+import dev.regent.protocol.HookResult;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Session;
 import dev.regent.protocol.SyncSet;
@@ -37,6 +38,8 @@ final class EventTexts {
       case LedgerEvent.ModeRelaxed relaxed -> of(relaxed);
       case LedgerEvent.OfMembers change -> MemberTexts.of(change);
       case LedgerEvent.OfSettings change -> SettingsTexts.of(change);
+      case LedgerEvent.OfSchedule change -> ScheduleTexts.of(change);
+      case LedgerEvent.HookRan(var result) -> of(result);
     };
   }
 
@@ -201,6 +204,14 @@ final class EventTexts {
         "PostgreSQL waits for no standby any more",
         "performance is in force; what was acknowledged up to %s is still not to be lost"
             .formatted(relaxed.reached()));
+  }
+
+  private static EventText of(HookResult result) {
+    return EventText.about(
+        "hook-ran",
+        result.node(),
+        result.hook() + (result.succeeded() ? " succeeded" : " failed"),
+        result.outcome());
   }
 
   private static String sync(SyncSet sync) {

@@ -9,6 +9,7 @@ import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
+import java.util.Optional;
 
 /** Tells a replica's entries. */
 public final class HistoryViews {
@@ -46,7 +47,14 @@ public final class HistoryViews {
   /** What the history would say of an event that may come next. */
   public static EntryView planned(Entry now, LedgerEvent next) {
     return entry(
-        new Entry(now.revision(), now.previous(), next, now.state(), now.at(), now.turns()));
+        new Entry(
+            now.revision(),
+            now.previous(),
+            next,
+            now.state(),
+            now.at(),
+            now.turns(),
+            Optional.empty()));
   }
 
   /** One entry, as people read it. */

@@ -6,12 +6,9 @@ import dev.regent.controller.role.FailoverDecision;
 import dev.regent.controller.role.Observations;
 import dev.regent.controller.role.Reason;
 import dev.regent.controller.role.RoleDecision;
-import dev.regent.controller.role.RoleView;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.MonotonicTime;
-import dev.regent.protocol.NodeId;
 import dev.regent.protocol.report.NodeReport;
-import java.util.List;
 import java.util.Optional;
 
 /** Why a leader does nothing at the moment: its own decision, asked once more for people. */
@@ -25,25 +22,9 @@ final class Holding {
         || leading.pending().isPresent()) {
       return Optional.empty();
     }
-    return FailoverDecision.decide(view(voter, leading, now)) instanceof RoleDecision.Hold hold
+    return FailoverDecision.decide(voter.roleView(leading, now)) instanceof RoleDecision.Hold hold
         ? Optional.of(hold.reason())
         : Optional.empty();
-  }
-
-  private static RoleView view(VoterState voter, Leadership.Leading leading, MonotonicTime now) {
-    NodeId self = voter.setup().self();
-    List<NodeId> contacts =
-        leading.contacts().stream().map(contact -> contact.voter().node()).sorted().toList();
-    return new RoleView(
-        self,
-        voter.setup().database(),
-        voter.setup().lease(),
-        voter.setup().election(),
-        leading.committed(),
-        voter.observations().with(voter.toldSlot(now), now),
-        voter.leaderMemory(),
-        contacts,
-        now);
   }
 
   /** The reason as a sentence; how long a promotion takes is told as far as it is known. */

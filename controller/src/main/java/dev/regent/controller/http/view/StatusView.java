@@ -46,7 +46,12 @@ public record StatusView(
     List<String> problems,
     List<String> mayLackWrites,
     Optional<String> readersVip,
-    Optional<String> readersAt) {
+    Optional<String> readersAt,
+    List<ScheduledView> scheduled) {
+
+  /** A command that waits for its time; {@code node} is whom it names. */
+  public record ScheduledView(
+      String operation, String at, String command, Optional<String> node, String by) {}
 
   /**
    * S, k and the rule that PostgreSQL runs (S1).

@@ -25,9 +25,12 @@ public final class StatusViews {
 
   /** The status as {@code voter} knows it at {@code now}. */
   public static StatusView of(VoterState voter, MonotonicTime now) {
-    Optional<DatabaseState> state = voter.replica().state();
+    return of(voter, now, Quorum.of(voter, now), voter.replica().state());
+  }
+
+  private static StatusView of(
+      VoterState voter, MonotonicTime now, Quorum quorum, Optional<DatabaseState> state) {
     PhaseView phase = phase(state);
-    Quorum quorum = Quorum.of(voter, now);
     Optional<Reason> waiting = Holding.of(voter, now).filter(reason -> reason != Reason.STEADY);
     List<NodeView> nodes = NodeViews.of(voter, now);
     List<VoterHealth> voters = Roll.of(voter, now);
@@ -62,7 +65,8 @@ public final class StatusViews {
         problems(voter, nodes, Loss.survivors(voter, now), voters),
         names(Loss.survivors(voter, now)),
         readersVip(voter),
-        readersVip(voter).flatMap(_ -> ReadersSeat.of(quorum, nodes)));
+        readersVip(voter).flatMap(_ -> ReadersSeat.of(quorum, nodes)),
+        voter.replica().accepted().map(ScheduleTexts::waiting).orElse(List.of()));
   }
 
   private static Optional<String> readersVip(VoterState voter) {

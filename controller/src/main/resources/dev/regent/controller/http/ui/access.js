@@ -3,6 +3,8 @@
 
 import { el, show } from './dom.js';
 
+const PATIENCE_MS = 10000;
+
 let token = null;
 
 /** Whether the nodes want a token. Then this browser reaches the node of this page only. */
@@ -15,10 +17,11 @@ export function ask(url, options = {}) {
 
 /** The answer, once a token was given that counts; it is asked for in `place`. */
 export async function enter(url, place) {
-  let answer = await ask(url);
+  const look = () => ask(url, { signal: AbortSignal.timeout(PATIENCE_MS) });
+  let answer = await look();
   while (answer.status === 401) {
     token = await given(place, token !== null);
-    answer = await ask(url);
+    answer = await look();
   }
   return answer;
 }

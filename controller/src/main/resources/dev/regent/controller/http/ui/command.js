@@ -31,6 +31,13 @@ const PLANS = {
     ],
     against: status.quorum ? [] : ['this node knows no majority'],
   }),
+  cancel: (status, operation) => ({
+    title: 'Take the scheduled command back?',
+    go: 'Take it back',
+    body: { operation },
+    steps: [`Operation ${operation} will not be carried out.`],
+    against: [],
+  }),
   resume: () => ({
     title: 'Resume automatic role changes?',
     go: 'Resume',
@@ -56,11 +63,16 @@ export class Commands {
     return el('button', { type: 'button', class: quiet ? 'quiet' : null, click: () => this.#ask(verb, target) }, label);
   }
 
-  #ask(verb, target) {
+  async #ask(verb, target) {
     const status = this.#status();
     this.#open = { verb, target, primary: status.primary, paused: status.paused, said: null, busy: false };
     this.#draw();
     this.#dialog.showModal();
+    // Only advice: the leader judges the command itself once more.
+    const open = this.#open;
+    const said = await this.#send(verb, { ...PLANS[verb](status, target).body, dryRun: true });
+    open.said ??= said && `A dry run says: ${said}`;
+    this.refresh();
   }
 
   /** Somebody else may have been quicker, or the page may be an hour old. */
@@ -112,7 +124,7 @@ export class Commands {
       });
       return answer.ok ? null : (await answer.json()).message;
     } catch {
-      return 'No answer: it may still be carried out. Look at the history before you ask again.';
+      return body.dryRun ? null : 'No answer: it may still be carried out. Look at the history before you ask again.';
     }
   }
 }

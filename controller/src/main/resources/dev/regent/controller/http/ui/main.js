@@ -7,6 +7,7 @@ import { el, named, show } from './dom.js';
 import { Live } from './live.js';
 import { picture } from './picture.js';
 import { changesList, entriesTable } from './record.js';
+import { readParameters, settingsTable } from './settings.js';
 import { sight, heardOf } from './sight.js';
 import { changes, course, History, told, total } from './story.js';
 import { dayOf, list, sentence, span, time } from './words.js';
@@ -15,7 +16,7 @@ const HISTORY_FIRST = 200;
 
 const byId = (id) => document.getElementById(id);
 const history = new History();
-const state = { status: null, views: {}, lease: 0, suspectMs: 0, older: null };
+const state = { status: null, views: {}, lease: 0, suspectMs: 0, older: null, parameters: [] };
 let live;
 let commands;
 
@@ -36,6 +37,10 @@ function draw() {
     el('dd', {}, why),
   ]));
   show(byId('steer'), steer(status));
+  const later = status.scheduled ?? [];
+  byId('later').hidden = later.length === 0;
+  show(byId('later-list'), later.map(scheduled));
+  if (byId('settings').open) show(byId('settings-table'), settingsTable(status, state.parameters));
   drawSight();
   commands.refresh();
 }
@@ -92,6 +97,17 @@ function steer(status) {
     : [el('p', {}, 'On. A primary that dies is replaced.'), commands.button('pause', 'Pause…', null, true)];
 }
 
+function scheduled({ operation, at, command, node, by }) {
+  return el('li', {},
+    el('span', {}, el('b', {}, command, node ? ` (${node})` : ''), ` at ${time(new Date(at))} ${dayOf(new Date(at))}, asked by ${by}`),
+    commands.button('cancel', 'Take it back…', operation, true));
+}
+
+async function readSettings() {
+  if (byId('settings').open) state.parameters = await readParameters(live.url('/settings'));
+  draw();
+}
+
 function drawSight() {
   show(byId('sight'), sight(state.status, state.views, (node) => live.page(node)));
 }
@@ -124,6 +140,7 @@ const on = {
     history.add([entry]);
     // What the last leader had proposed may have become something else.
     if (entry.event === 'leader-elected') readHistory();
+    if (entry.event === 'parameters-changed') readSettings();
     drawHistory();
   },
   down({ message }) {
@@ -160,6 +177,7 @@ async function start() {
   commands = new Commands(live, () => state.status);
   byId('log').addEventListener('toggle', drawHistory);
   byId('older').addEventListener('click', () => readHistory(state.older));
+  byId('settings').addEventListener('toggle', readSettings);
   live.start();
 }
 

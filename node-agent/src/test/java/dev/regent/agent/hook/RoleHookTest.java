@@ -1,4 +1,4 @@
-package dev.regent.agent.daemon;
+package dev.regent.agent.hook;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -41,7 +41,12 @@ class RoleHookTest {
     Path program = directory.resolve("moved");
     Files.writeString(program, "#!/bin/sh\n" + script + "\n");
     Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
-    RoleHook hook = new RoleHook(program, new DatabaseName("orders"), warnings, limit);
+    RoleHook hook =
+        new RoleHook(
+            new HookProgram(
+                "on-role-change", program, limit, SESSION.node(), new DatabaseName("orders")),
+            warnings,
+            _ -> {});
     thread = Optional.of(hook.start());
     return hook;
   }

@@ -1,21 +1,15 @@
-package dev.regent.agent.daemon;
+package dev.regent.agent.hook;
 
 import dev.regent.agent.engine.Warnings;
-import dev.regent.protocol.DatabaseName;
+import dev.regent.protocol.HookResult;
 import dev.regent.protocol.report.NodeReport;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingDeque;
 import java.util.concurrent.LinkedBlockingDeque;
-import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.function.Consumer;
 
 /**
  * Tells a program of the operator's which role this node's server has, as Patroni's callback does.
@@ -24,13 +18,11 @@ import org.slf4j.LoggerFactory;
  * always told; one that was over before its turn came may be left out.
  */
 final class RoleHook {
-  private static final Logger LOG = LoggerFactory.getLogger(RoleHook.class);
   private static final String WARNING = "hook";
 
-  private final Path program;
-  private final DatabaseName database;
+  private final HookProgram program;
   private final Warnings warnings;
-  private final Duration limit;
+  private final Consumer<HookResult> history;
   private final BlockingDeque<Role> changes = new LinkedBlockingDeque<>();
   private Optional<Role> seen = Optional.empty();
 
@@ -41,21 +33,15 @@ final class RoleHook {
     STOPPED
   }
 
-  /**
-   * Of one server.
-   *
-   * @param limit after which the program is ended
-   */
-  RoleHook(Path program, DatabaseName database, Warnings warnings, Duration limit) {
+  RoleHook(HookProgram program, Warnings warnings, Consumer<HookResult> history) {
     this.program = program;
-    this.database = database;
     this.warnings = warnings;
-    this.limit = limit;
+    this.history = history;
   }
 
   /** Runs the program from now on. */
   Thread start() {
-    return Thread.ofPlatform().daemon().name("hook-" + database).start(this::run);
+    return Thread.ofPlatform().daemon().name("hook-" + program.database()).start(this::run);
   }
 
   /** Takes the agent's newest report; returns at once. */
@@ -87,8 +73,11 @@ final class RoleHook {
           next = changes.take();
         }
         if (!told.equals(Optional.of(next))) {
+          HookResult result = tell(next);
+          warnings.set(WARNING, Optional.of(result.outcome()).filter(_ -> !result.succeeded()));
+          // The first call is for a daemon's start, not for a change.
+          told.ifPresent(_ -> history.accept(result));
           told = Optional.of(next);
-          warnings.set(WARNING, tell(next));
         }
       }
     } catch (InterruptedException closed) {
@@ -96,37 +85,10 @@ final class RoleHook {
     }
   }
 
-  /** What went wrong, as a sentence. */
-  private Optional<String> tell(Role role) throws InterruptedException {
+  private HookResult tell(Role role) throws InterruptedException {
     // Callbacks that were written for Patroni compare with its word.
     String word = role == Role.STANDBY ? "replica" : role.name().toLowerCase(Locale.ROOT);
-    List<String> command = List.of(program.toString(), "on_role_change", word, database.name());
-    String words = String.join(" ", command);
-    try {
-      Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-      process.getOutputStream().close();
-      Thread reader = Thread.startVirtualThread(() -> log(process.getInputStream()));
-      if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
-        process.destroyForcibly();
-        return Optional.of("%s did not end within %d s".formatted(words, limit.toSeconds()));
-      }
-      reader.join(Duration.ofSeconds(1));
-      return process.exitValue() == 0
-          ? Optional.empty()
-          : Optional.of("%s ended with %d".formatted(words, process.exitValue()));
-    } catch (IOException failed) {
-      return Optional.of("%s did not start: %s".formatted(words, failed.getMessage()));
-    }
-  }
-
-  private void log(InputStream output) {
-    try (output) {
-      new String(output.readAllBytes(), StandardCharsets.UTF_8)
-          .lines()
-          .forEach(line -> LOG.info("{}: {}", program.getFileName(), line));
-    } catch (IOException ended) {
-      LOG.info("{}: no more output: {}", program.getFileName(), ended.getMessage());
-    }
+    return program.run(
+        List.of("on_role_change", word, program.database().name()), Map.of("REGENT_ROLE", word));
   }
 }

@@ -1,0 +1,17 @@
+package dev.regent.controller.actor;
+
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * What the actors of one database measure, since the daemon started. Any thread may add and read.
+ *
+ * @param journal how long an event took to be on disk
+ * @param renewals from asking for the lease until a majority gave it and the guard had it
+ * @param fences how often the agent killed its server to end its right to write (H2)
+ */
+public record Measures(Latencies journal, Latencies renewals, LongAdder fences) {
+  /** Nothing yet. */
+  public Measures() {
+    this(new Latencies(), new Latencies(), new LongAdder());
+  }
+}

@@ -1,0 +1,42 @@
+package dev.regent.controller.http.patroni;
+
+import dev.regent.controller.actor.Latencies;
+import dev.regent.controller.actor.Measures;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+
+/** How long the journal and the lease take, and how often the node fenced itself. */
+final class MeasuredMetrics {
+  private static final String JOURNAL = "regent_journal_write_seconds";
+  private static final String RENEWAL = "regent_lease_renewal_seconds";
+  private static final String FENCES = "regent_fences_total";
+
+  private MeasuredMetrics() {}
+
+  /** {@code measures} are by the labels of their database. */
+  static void write(Exposition text, Map<String, Measures> measures) {
+    text.head(JOURNAL, "histogram", "Until an event of the ledger was on disk here.");
+    measures.forEach((labels, one) -> histogram(text, JOURNAL, labels, one.journal().counts()));
+    text.head(RENEWAL, "histogram", "Until a majority renewed the lease that is held here.");
+    measures.forEach((labels, one) -> histogram(text, RENEWAL, labels, one.renewals().counts()));
+    text.head(
+        FENCES, "counter", "How often the agent here killed its server to end its right to write.");
+    measures.forEach((labels, one) -> text.sample(FENCES, labels, Optional.of(one.fences().sum())));
+  }
+
+  private static void histogram(
+      Exposition text, String name, String labels, Latencies.Counts counts) {
+    for (int i = 0; i < Latencies.BOUNDS.size(); i++) {
+      String bucket = "%s,le=\"%s\"".formatted(labels, seconds(Latencies.BOUNDS.get(i)));
+      text.sample(name + "_bucket", bucket, Optional.of(counts.within().get(i)));
+    }
+    text.sample(name + "_bucket", labels + ",le=\"+Inf\"", Optional.of(counts.count()));
+    text.sample(name + "_sum", labels, Optional.of(seconds(counts.sum())));
+    text.sample(name + "_count", labels, Optional.of(counts.count()));
+  }
+
+  private static double seconds(Duration time) {
+    return time.toNanos() / 1e9;
+  }
+}

@@ -1,0 +1,74 @@
+package dev.regent.controller.http.view;
+
+import dev.regent.protocol.Command;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.NodeTask;
+import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.journal.Entry;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/** Scheduled commands in words. */
+final class ScheduleTexts {
+  private ScheduleTexts() {}
+
+  static EventText of(LedgerEvent.OfSchedule event) {
+    return switch (event) {
+      case LedgerEvent.CommandScheduled(var command, var at) ->
+          EventText.general(
+              "command-scheduled",
+              "asked by " + command.by(),
+              "%s%s at %s"
+                  .formatted(verb(command), node(command).map(" (%s)"::formatted).orElse(""), at));
+      case LedgerEvent.ScheduleEnded ended ->
+          EventText.general(
+                  "schedule-ended",
+                  ended.why(),
+                  "operation %s was %s%s"
+                      .formatted(
+                          ended.operation(),
+                          Words.of(ended.end()),
+                          ended.given().map(" as %s"::formatted).orElse("")))
+              .because(ended.end());
+    };
+  }
+
+  /** Those that have not been given yet, the next first. */
+  static List<StatusView.ScheduledView> waiting(Entry entry) {
+    return entry.state().scheduled().stream()
+        .filter(one -> entry.receipt(one.key()).isEmpty())
+        .map(one ->
+            new StatusView.ScheduledView(
+                one.operation().toString(),
+                one.at().toString(),
+                verb(one.command()),
+                node(one.command()).map(NodeId::name),
+                one.command().by()))
+        .toList();
+  }
+
+  /** As in the API and on the command line. */
+  private static String verb(Command command) {
+    return switch (command) {
+      case Command.SetVote vote -> vote.votes() ? "give-vote" : "take-vote";
+      case Command.RunTask task ->
+          task.kind() == NodeTask.Kind.COPY ? "reinit" : Words.of(task.kind());
+      case Command _ ->
+          command
+              .getClass()
+              .getSimpleName()
+              .replaceAll("(?<=.)(?=[A-Z])", "-")
+              .toLowerCase(Locale.ROOT);
+    };
+  }
+
+  private static Optional<NodeId> node(Command command) {
+    return switch (command) {
+      case Command.Switchover switchover -> switchover.target();
+      case Command.OfMembers order -> Optional.of(order.node());
+      case Command.RunTask task -> task.node();
+      case Command _ -> Optional.empty();
+    };
+  }
+}

@@ -1,0 +1,98 @@
+package dev.regent.controller.role;
+
+import dev.regent.controller.role.CommandRules.Verdict;
+import dev.regent.protocol.Command;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.NodeTask;
+import dev.regent.protocol.Revision;
+import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.event.ScheduleEnd;
+import dev.regent.protocol.message.CommandResult.Kind;
+import dev.regent.protocol.state.Phase;
+import dev.regent.protocol.state.Promotion;
+import dev.regent.protocol.state.Scheduled;
+import java.util.List;
+import java.util.Optional;
+
+/** What may be scheduled or cancelled, and whether it is still wanted at its time. */
+public final class ScheduleRules {
+  /** Every entry carries them all. */
+  private static final int MOST = 8;
+
+  private ScheduleRules() {}
+
+  /** No change of the primary is under way, which another entry would hold up. */
+  public static boolean isSettled(RoleView view) {
+    return view.state().phase() instanceof Phase.Primary
+        || view.state().phase() instanceof Phase.Paused;
+  }
+
+  static Verdict whenSettled(RoleView view, LedgerEvent event) {
+    return isSettled(view)
+        ? new Verdict.Do(event)
+        : CommandRules.conflict(view, "wait until a primary serves");
+  }
+
+  /** Only what waiting does not mend is refused now. */
+  static Verdict schedule(RoleView view, LedgerEvent.CommandScheduled wanted) {
+    if (!canWait(wanted.command())) {
+      return CommandRules.refuse(
+          Kind.INVALID,
+          "a failover, a confirmation, settings and a cancellation cannot be scheduled");
+    }
+    if (CommandRules.decide(view, wanted.command()) instanceof Verdict.Refuse refuse
+        && List.of(Kind.INVALID, Kind.UNKNOWN).contains(refuse.refusal().kind())) {
+      return refuse;
+    }
+    return view.state().scheduled().size() < MOST
+        ? whenSettled(view, wanted)
+        : CommandRules.refuse(Kind.CONFLICT, MOST + " commands are scheduled already; cancel one");
+  }
+
+  private static boolean canWait(Command command) {
+    return switch (command) {
+      case Command.Switchover _, Command.Pause _, Command.Resume _ -> true;
+      case Command.SetMode _, Command.OfMembers _, Command.RunTask _ -> true;
+      case Command.Failover _, Command.ConfirmFenced _, Command.ConfirmVoterGone _ -> false;
+      case Command.OfSettings _, Command.RecordHook _, Command.RecordFence _ -> false;
+      case Command.Schedule _, Command.Cancel _, Command.Once _, Command.Try _ -> false;
+    };
+  }
+
+  static Verdict cancel(RoleView view, Command.Cancel cancel) {
+    List<Revision> waiting =
+        view.state().scheduled().stream()
+            .filter(one -> view.entry().receipt(one.key()).isEmpty())
+            .map(Scheduled::operation)
+            .toList();
+    return waiting.contains(cancel.operation())
+        ? whenSettled(
+            view,
+            new LedgerEvent.ScheduleEnded(
+                cancel.operation(),
+                ScheduleEnd.CANCELLED,
+                "asked by " + cancel.by(),
+                Optional.empty()))
+        : CommandRules.refuse(
+            Kind.UNKNOWN,
+            "operation %s does not wait for its time; those that do: %s"
+                .formatted(cancel.operation(), waiting));
+  }
+
+  /** The verdict on a command whose time has come. A new primary was not meant by it. */
+  public static Verdict due(RoleView view, Scheduled scheduled) {
+    Optional<NodeId> primary = view.state().lastPromoted().map(Promotion::node);
+    boolean stopsPrimary =
+        switch (scheduled.command()) {
+          case Command.Switchover switchover -> switchover.target().isEmpty();
+          case Command.RunTask task ->
+              task.kind() == NodeTask.Kind.RESTART && task.node().equals(primary);
+          case Command _ -> false;
+        };
+    return stopsPrimary && !primary.equals(scheduled.primary())
+        ? CommandRules.refuse(
+            Kind.CONFLICT,
+            "it would stop a node that has become the primary since it was scheduled")
+        : CommandRules.decide(view, scheduled.command());
+  }
+}

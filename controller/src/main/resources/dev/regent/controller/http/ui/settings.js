@@ -1,0 +1,31 @@
+// What is in force: the protection, the members, and PostgreSQL's settings for all nodes.
+
+import { ask } from './access.js';
+import { el } from './dom.js';
+
+/** As names and values. They may hold passwords, so a secured cell tells them to administrators only. */
+export async function readParameters(url) {
+  try {
+    const body = await (await ask(url)).json();
+    const rows = Object.entries(body.parameters ?? { PostgreSQL: body.message });
+    return rows.length ? rows : [['PostgreSQL', "as each node's own files say"]];
+  } catch {
+    return [['PostgreSQL', 'no answer']];
+  }
+}
+
+export function settingsTable(status, parameters) {
+  const member = ({ node, role, priority, tags }) => [
+    role,
+    status.voters.some((voter) => voter.node === node) ? 'votes' : 'no vote',
+    ...(priority === null ? [] : [`priority ${priority}`]),
+    ...tags,
+  ].join(', ');
+  const rows = [
+    ['mode', status.mode],
+    ['confirmations', `${status.sync.wantedConfirmations}`],
+    ...status.nodes.map((node) => [`node ${node.node}`, member(node)]),
+    ...parameters,
+  ];
+  return el('tbody', {}, rows.map(([name, value]) => el('tr', {}, el('th', { scope: 'row' }, name), el('td', {}, value))));
+}

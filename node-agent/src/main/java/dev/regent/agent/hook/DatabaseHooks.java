@@ -1,0 +1,103 @@
+package dev.regent.agent.hook;
+
+import dev.regent.agent.engine.Job;
+import dev.regent.agent.engine.JobResult;
+import dev.regent.agent.engine.Warnings;
+import dev.regent.config.settings.LocalSettings;
+import dev.regent.controller.actor.CellSystem;
+import dev.regent.controller.actor.VoterView;
+import dev.regent.protocol.Command;
+import dev.regent.protocol.DatabaseName;
+import dev.regent.protocol.MonotonicTime;
+import dev.regent.protocol.journal.Entry;
+import dev.regent.protocol.message.CommandResult;
+import dev.regent.protocol.report.NodeReport;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The hooks of one database on this node. Without programs it runs nothing. */
+public final class DatabaseHooks {
+  private static final Logger LOG = LoggerFactory.getLogger(DatabaseHooks.class);
+  private static final Duration LIMIT = Duration.ofSeconds(30);
+
+  /** Nobody serves meanwhile. */
+  private static final Duration GATE_LIMIT = Duration.ofSeconds(10);
+
+  private static final Duration ANSWER = Duration.ofSeconds(5);
+
+  private final LocalSettings local;
+  private final DatabaseName database;
+  private final CellSystem cell;
+  private final HookHistory history = new HookHistory(this::ask);
+
+  private DatabaseHooks(LocalSettings local, DatabaseName database, CellSystem cell) {
+    this.local = local;
+    this.database = database;
+    this.cell = cell;
+  }
+
+  /** Starts what every node has, a witness too; it ends with the process. */
+  public static DatabaseHooks start(
+      LocalSettings local, DatabaseName database, CellSystem cell, Supplier<MonotonicTime> clock) {
+    DatabaseHooks hooks = new DatabaseHooks(local, database, cell);
+    Thread.ofVirtual().name("hook-history").start(hooks.history);
+    local.hooks().fence().ifPresent(file -> hooks.fenceBy(file, clock));
+    return hooks;
+  }
+
+  private void fenceBy(String file, Supplier<MonotonicTime> clock) {
+    FenceHook hook = new FenceHook(program("fence-program", file, LIMIT), this::ask, history);
+    cell.view(database)
+        .subscribe(snapshot -> {
+          if (snapshot instanceof VoterView.Snapshot.Up(var voter)) {
+            hook.see(voter, clock.get());
+          }
+        });
+  }
+
+  /** Starts {@code on-role-change}; what comes back takes the agent's reports and never blocks. */
+  public Consumer<NodeReport> onRoleChange(Warnings warnings) {
+    Optional<RoleHook> hook =
+        local
+            .hooks()
+            .onRoleChange()
+            .map(file -> new RoleHook(program("on-role-change", file, LIMIT), warnings, history));
+    hook.ifPresent(RoleHook::start);
+    return report -> hook.ifPresent(one -> one.report(report));
+  }
+
+  /** Says why a promotion may not begin; blocks while {@code pre-promote} runs. */
+  public Function<Job.Promote, Optional<JobResult>> gate() {
+    Optional<PromotionGate> gate =
+        local
+            .hooks()
+            .prePromote()
+            .map(file ->
+                new PromotionGate(program("pre-promote", file, GATE_LIMIT), this::newest, history));
+    return job -> gate.flatMap(one -> one.refusal(job));
+  }
+
+  private Optional<Entry> newest() {
+    return cell.view(database).state().flatMap(voter -> voter.replica().accepted());
+  }
+
+  private HookProgram program(String hook, String file, Duration limit) {
+    return new HookProgram(hook, Path.of(file), limit, local.self(), database);
+  }
+
+  private Optional<CommandResult> ask(Command command) {
+    try {
+      return Optional.of(cell.ask(database, command, ANSWER).toCompletableFuture().join());
+    } catch (CompletionException noAnswer) {
+      LOG.warn("the history may lack {}: {}", command, noAnswer.getMessage());
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,68 @@
+package dev.regent.agent.hook;
+
+import dev.regent.controller.ledger.Leadership;
+import dev.regent.controller.role.FenceRules;
+import dev.regent.controller.voter.VoterState;
+import dev.regent.protocol.Command;
+import dev.regent.protocol.HookResult;
+import dev.regent.protocol.MonotonicTime;
+import dev.regent.protocol.Token;
+import dev.regent.protocol.message.CommandResult;
+import dev.regent.protocol.state.Phase;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Runs the fence program while this node leads, once for each token that {@link FenceRules} names.
+ */
+final class FenceHook {
+  private final HookProgram program;
+  private final Function<Command, Optional<CommandResult>> leader;
+  private final Consumer<HookResult> history;
+  private volatile Optional<Token> tried = Optional.empty();
+
+  FenceHook(
+      HookProgram program,
+      Function<Command, Optional<CommandResult>> leader,
+      Consumer<HookResult> history) {
+    this.program = program;
+    this.leader = leader;
+    this.history = history;
+  }
+
+  /** Takes each state of the voter, on its actor's thread; returns at once. */
+  void see(VoterState voter, MonotonicTime now) {
+    if (voter.leadership() instanceof Leadership.Leading leading
+        && leading.active()
+        && leading.pending().isEmpty()
+        && leading.committed().state().phase() instanceof Phase.Revoked revoked
+        && !tried.equals(Optional.of(revoked.token()))
+        && FenceRules.isWanted(voter.roleView(leading, now), revoked)) {
+      tried = Optional.of(revoked.token());
+      Thread.ofPlatform().daemon().name("fence-program").start(() -> fence(revoked));
+    }
+  }
+
+  private void fence(Phase.Revoked revoked) {
+    String node = revoked.holder().node().name();
+    try {
+      HookResult result =
+          program.run(
+              List.of(node),
+              Map.of(
+                  "REGENT_OLD_PRIMARY", node, "REGENT_FENCING_TOKEN", revoked.token().toString()));
+      if (result.succeeded()) {
+        // Refused when the lease has run out meanwhile, which is as good.
+        var _ =
+            leader.apply(
+                new Command.RecordFence(revoked.token(), "the fence program of " + program.self()));
+      }
+      history.accept(result);
+    } catch (InterruptedException closed) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

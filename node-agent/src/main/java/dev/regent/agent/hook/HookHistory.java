@@ -1,0 +1,65 @@
+package dev.regent.agent.hook;
+
+import dev.regent.protocol.Command;
+import dev.regent.protocol.HookResult;
+import dev.regent.protocol.message.CommandResult;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Brings results of hooks into the ledger, once no change of the primary is under way. */
+final class HookHistory implements Consumer<HookResult>, Runnable {
+  private static final Logger LOG = LoggerFactory.getLogger(HookHistory.class);
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final int WAITING_MOST = 16;
+
+  private final BlockingQueue<HookResult> waiting = new ArrayBlockingQueue<>(WAITING_MOST);
+  private final Function<Command, Optional<CommandResult>> leader;
+
+  /** {@code leader} answers with nothing when the outcome is not known. */
+  HookHistory(Function<Command, Optional<CommandResult>> leader) {
+    this.leader = leader;
+  }
+
+  /** Returns at once. */
+  @Override
+  public void accept(HookResult result) {
+    if (!waiting.offer(result)) {
+      LOG.warn("not in the history, since too many wait: {}", result.outcome());
+    }
+  }
+
+  @Override
+  public void run() {
+    try {
+      while (true) {
+        HookResult next = waiting.take();
+        do {
+          // Also before the first try: a new primary has the ledger's attention first.
+          Thread.sleep(PAUSE);
+        } while (isTooEarly(next));
+      }
+    } catch (InterruptedException closed) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private boolean isTooEarly(HookResult result) {
+    Optional<CommandResult> answer = leader.apply(new Command.RecordHook(result));
+    if (answer.isEmpty() || !(answer.get() instanceof CommandResult.Refused refused)) {
+      return false;
+    }
+    // Waiting for the last node of an older release would close the way back at the end of an
+    // upgrade.
+    if (refused.kind() == CommandResult.Kind.UNFIT) {
+      LOG.warn("not in the history: {}: {}", result.outcome(), refused.message());
+      return false;
+    }
+    return true;
+  }
+}

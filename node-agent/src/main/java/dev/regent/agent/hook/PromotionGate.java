@@ -1,0 +1,86 @@
+package dev.regent.agent.hook;
+
+import dev.regent.agent.engine.Job;
+import dev.regent.agent.engine.JobResult;
+import dev.regent.protocol.HookResult;
+import dev.regent.protocol.Revision;
+import dev.regent.protocol.Token;
+import dev.regent.protocol.journal.Entry;
+import dev.regent.protocol.state.Promotion;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Asks the {@code pre-promote} program before this node takes over from another one.
+ *
+ * <p>It runs under the lease while the server is still in recovery, as part of a job: a fence does
+ * not wait for it. The last primary is not asked, so that it can always go on.
+ */
+final class PromotionGate {
+  private final HookProgram program;
+  private final Supplier<Optional<Entry>> ledger;
+  private final Consumer<HookResult> history;
+  private Optional<Token> passed = Optional.empty();
+
+  /** Whose successor this node was refused to be, last. */
+  private Optional<Token> refusedAfter = Optional.empty();
+
+  PromotionGate(
+      HookProgram program, Supplier<Optional<Entry>> ledger, Consumer<HookResult> history) {
+    this.program = program;
+    this.ledger = ledger;
+    this.history = history;
+  }
+
+  /** Why the promotion may not begin; empty when it may. */
+  synchronized Optional<JobResult> refusal(Job.Promote job) {
+    // The entry before a grant names the last primary too, and the grant may still be on its way to
+    // this disk.
+    Optional<Entry> known =
+        ledger
+            .get()
+            .filter(entry -> entry.revision().index() + 1 >= job.token().revision().index());
+    Optional<Promotion> last = known.flatMap(entry -> entry.state().lastPromoted());
+    boolean takesOver =
+        known.isEmpty() || last.filter(one -> !one.node().equals(program.self())).isPresent();
+    return takesOver && !passed.equals(Optional.of(job.token()))
+        ? ask(job.token(), last)
+        : Optional.empty();
+  }
+
+  /**
+   * The first refusal ends the grant, so another node gets it. If none can, asking again is better
+   * than a new grant each time, which takes a timeline (S5).
+   */
+  private Optional<JobResult> ask(Token token, Optional<Promotion> last) {
+    Token after = last.map(Promotion::token).orElse(new Token(Revision.NONE));
+    try {
+      HookResult result =
+          program.run(
+              List.of(),
+              Map.of(
+                  "REGENT_OLD_PRIMARY",
+                  last.map(one -> one.node().name()).orElse(""),
+                  "REGENT_FENCING_TOKEN",
+                  token.toString()));
+      boolean isAgain = refusedAfter.equals(Optional.of(after));
+      if (result.succeeded() || !isAgain) {
+        history.accept(result);
+      }
+      if (result.succeeded()) {
+        passed = Optional.of(token);
+        return Optional.empty();
+      }
+      refusedAfter = Optional.of(after);
+      return Optional.of(
+          new JobResult.Failed("pre-promote", "not promoted: " + result.outcome(), isAgain));
+    } catch (InterruptedException cancelled) {
+      Thread.currentThread().interrupt();
+      return Optional.of(
+          new JobResult.Failed("cancelled", "cancelled while pre-promote ran", true));
+    }
+  }
+}

@@ -1,0 +1,199 @@
+package dev.regent.simulation.demo;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.regent.protocol.NodeId;
+import dev.regent.simulation.drill.Answer;
+import dev.regent.simulation.drill.Await;
+import dev.regent.simulation.drill.CellStatus;
+import dev.regent.simulation.drill.RedundancyWatch;
+import dev.regent.simulation.drill.Server;
+import dev.regent.simulation.drill.Signals;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/** Hooks, commands for later and the pages that show them, on a real cell. */
+@Tag("process")
+@ResourceLock("real nodes")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class SteeringTest {
+  private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final NodeId WITNESS = new NodeId("w");
+
+  @AutoClose private final HttpClient client = HttpClient.newHttpClient();
+  private DemoCell cell;
+  private Path files;
+  private NodeId primary;
+  private NodeId standby;
+
+  @BeforeAll
+  void start(@TempDir Path directory) throws IOException {
+    files = directory;
+    Path hook =
+        Files.writeString(
+            files.resolve("hook"),
+            """
+            #!/bin/sh
+            cd "$(dirname "$0")"
+            echo "$REGENT_HOOK old=$REGENT_OLD_PRIMARY ($*) on $REGENT_NODE" >> calls
+            test ! -e "$REGENT_HOOK-fails"
+            """);
+    assertThat(hook.toFile().setExecutable(true)).isTrue();
+    cell = new DemoCell(DemoCellTest.plan(directory), _ -> {});
+    new DemoFiles(cell.plan()).write();
+    String more =
+        """
+        regent.node {
+          on-role-change = "%1$s", pre-promote = "%1$s", fence-program = "%1$s"
+          other-cells = [{name = billing, nodes = "%2$s"}]
+        }
+        """
+            .formatted(hook, cell.servers().getFirst().endpoint());
+    for (DemoNode node : cell.plan().nodes()) {
+      Files.writeString(node.files().configuration(), more, StandardOpenOption.APPEND);
+    }
+    cell.startNodes(_ -> DaemonCommand.own(Optional.empty()));
+    cell.awaitReady();
+  }
+
+  @AfterAll
+  void stop() throws IOException {
+    cell.close();
+    new DemoFiles(cell.plan()).clear();
+  }
+
+  @BeforeEach
+  void calm() {
+    RedundancyWatch.awaitCalm(cell, LIMIT);
+    primary = Await.some(LIMIT, "a primary", () -> cell.status().flatMap(CellStatus::primary));
+    standby =
+        cell.servers().stream()
+            .map(Server::node)
+            .filter(one -> !one.equals(primary))
+            .findFirst()
+            .orElseThrow();
+  }
+
+  @Test
+  void aSwitchoverThatTheGateRefusesFailsAndTheOldPrimaryGoesOn() throws IOException {
+    Path refusal = Files.createFile(files.resolve("pre-promote-fails"));
+    try {
+      awaitState(cell.switchover(standby), "failed");
+    } finally {
+      Files.delete(refusal);
+    }
+    awaitHistory("pre-promote failed");
+    assertThat(cell.status().flatMap(CellStatus::primary)).contains(primary);
+  }
+
+  @Test
+  void aScheduledSwitchoverComesAtItsTime() throws IOException {
+    Instant at = Instant.now().plusSeconds(5);
+
+    awaitState(cell.ask(WITNESS, "switchover", Map.of("at", at.toString())), "done");
+
+    assertThat(Instant.now()).isAfter(at);
+    assertThat(files.resolve("calls"))
+        .content()
+        .contains("pre-promote old=%s () on %s".formatted(primary, standby));
+    awaitHistory("on-role-change succeeded");
+    assertThat(send(standby, "GET /metrics", ""))
+        .containsPattern("regent_journal_write_seconds_count\\S+ [1-9]")
+        .containsPattern("regent_lease_renewal_seconds_count\\S+ [1-9]");
+  }
+
+  @Test
+  void aSilentPrimaryIsFencedAndThePageSaysThatItIsGone(@TempDir Path profile) throws Exception {
+    assumeTrue(Browser.isHere(), "chromium is needed");
+    try (Browser browser = Browser.open(profile, url(WITNESS, "/ui/cells.html"))) {
+      browser.await("#cells", "Any one machine may fail");
+      browser.await("#cells tbody tr", "No node answers");
+      Signals.killNode(cell, primary);
+      awaitHistory("fence-program succeeded");
+      browser.await("#cells", "One more failure may stop writes");
+      DemoCellTest.takePictures(browser, "all-cells");
+      browser.value("document.querySelector('#cells a').click()");
+      browser.await("#cell .silent", primary.name());
+    } finally {
+      cell.control(primary).release();
+    }
+    assertThat(files.resolve("calls"))
+        .content()
+        .containsOnlyOnce("fence-program old=%1$s (%1$s)".formatted(primary));
+  }
+
+  @Test
+  void whatIsScheduledIsSeenAndTakenBackByPageAndPatronisPaths(@TempDir Path profile)
+      throws Exception {
+    assumeTrue(Browser.isHere(), "chromium is needed");
+    String at = Instant.now().plus(Duration.ofDays(1)).toString();
+    String order = "{\"leader\":\"%s\",\"scheduled_at\":\"%s\"}".formatted(primary, at);
+    assertThat(send(standby, "POST /switchover", order)).isEqualTo("Switchover scheduled");
+    awaitText("/cluster", "scheduled_switchover");
+    assertThat(send(WITNESS, "DELETE /switchover", "")).isEqualTo("scheduled switchover deleted");
+
+    Answer pause = cell.ask(primary, "pause", Map.of("at", at, "by", "<i>ann</i>"));
+    try (Browser browser = Browser.open(profile, url(WITNESS, "/ui/"))) {
+      browser.await("#later", "asked by <i>ann</i>");
+      browser.value("document.querySelector('#settings').open = true");
+      browser.await("#settings", "witness, votes");
+      browser.click("#later", "Take it back");
+      browser.click("#plan", "Take it back");
+      awaitState(pause, "cancelled");
+    }
+  }
+
+  private void awaitState(Answer accepted, String state) throws IOException {
+    assertThat(accepted.isAccepted()).as(accepted.text()).isTrue();
+    awaitText(
+        new ObjectMapper().readTree(accepted.text()).get("operation").asText(),
+        "\"state\":\"" + state);
+  }
+
+  private void awaitHistory(String text) {
+    awaitText("/api/v1/databases/%s/history".formatted(DemoPlan.DATABASE), text);
+  }
+
+  private void awaitText(String path, String text) {
+    Await.until(
+        LIMIT, path + " has " + text, () -> send(WITNESS, "GET " + path, "").contains(text));
+  }
+
+  private URI url(NodeId node, String path) {
+    return cell.plan().node(node).http().resolve(path);
+  }
+
+  private String send(NodeId node, String line, String body) {
+    String[] parts = line.split(" ", 2);
+    var request =
+        HttpRequest.newBuilder(url(node, parts[1]))
+            .timeout(LIMIT)
+            .method(parts[0], HttpRequest.BodyPublishers.ofString(body));
+    return client
+        .sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
+        .thenApply(HttpResponse::body)
+        .exceptionally(Throwable::toString)
+        .join();
+  }
+}
