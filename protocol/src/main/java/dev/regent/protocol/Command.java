@@ -29,6 +29,7 @@ import java.util.SortedMap;
   @JsonSubTypes.Type(value = Command.Cancel.class, name = "cancel"),
   @JsonSubTypes.Type(value = Command.RecordHook.class, name = "record-hook"),
   @JsonSubTypes.Type(value = Command.RecordFence.class, name = "record-fence"),
+  @JsonSubTypes.Type(value = Command.Signed.class, name = "signed"),
   @JsonSubTypes.Type(value = Command.Once.class, name = "once"),
   @JsonSubTypes.Type(value = Command.Try.class, name = "try")
 })
@@ -40,7 +41,7 @@ public sealed interface Command {
     return switch (this) {
       case SetNode set when set.follows().isPresent() || set.delay().isPresent() -> Format.CASCADES;
       case SetNode _, RunTask _, OfSettings _ -> Format.SETTINGS;
-      case Schedule _, Cancel _, RecordHook _ -> Format.SCHEDULE;
+      case Schedule _, Cancel _, RecordHook _, Signed _ -> Format.SCHEDULE;
       case Once once -> once.command().format();
       case Try tried -> Math.max(Format.SETTINGS, tried.command().format());
       case AddNode _, RemoveNode _, SetVote _ -> Format.MEMBERS;
@@ -125,10 +126,34 @@ public sealed interface Command {
 
   /** Sets parameters, and takes others back. */
   record SetParameters(SortedMap<String, String> set, List<String> reset, String by)
-      implements OfSettings {}
+      implements OfSettings {
+    /** Without what may hold passwords. */
+    @Override
+    public String toString() {
+      return "SetParameters[%s, reset=%s, by=%s]".formatted(set.keySet(), reset, by);
+    }
+  }
 
   /** Writes the access rules for all data nodes; without any, each node's own file counts. */
-  record SetAccessRules(Optional<String> rules, String by) implements OfSettings {}
+  record SetAccessRules(Optional<String> rules, String by) implements OfSettings {
+    /** Without what may hold passwords. */
+    @Override
+    public String toString() {
+      return "SetAccessRules[by=%s]".formatted(by);
+    }
+  }
+
+  /**
+   * A change of settings, with all of them as a data node signed them.
+   *
+   * @param after its {@code since} is that of the ledger's settings which that node saw
+   */
+  record Signed(OfSettings change, ServerSettings after) implements Command {
+    @Override
+    public String by() {
+      return change.by();
+    }
+  }
 
   /** Has {@code command} given at that time, by the clock of whoever leads then. */
   record Schedule(Command command, Instant at) implements Command {

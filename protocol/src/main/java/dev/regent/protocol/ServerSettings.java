@@ -11,9 +11,37 @@ import java.util.SortedMap;
  * @param since the entry that changed them last
  * @param parameters by name, as they are written in postgresql.conf but without quotes
  * @param accessRules lines as in pg_hba.conf; without them each node's own file counts
+ * @param signature of a data node, in a cell with an authority
  */
 public record ServerSettings(
-    Revision since, SortedMap<String, String> parameters, Optional<String> accessRules) {
+    Revision since,
+    SortedMap<String, String> parameters,
+    Optional<String> accessRules,
+    Optional<Signature> signature) {
+  /**
+   * A data node's word that an administrator wanted exactly these.
+   *
+   * @param number rises with each order; 0 for one that is only tried
+   */
+  public record Signature(long number, String value) {}
+
+  /** Without a signature. */
+  public ServerSettings(
+      Revision since, SortedMap<String, String> parameters, Optional<String> accessRules) {
+    this(since, parameters, accessRules, Optional.empty());
+  }
+
+  /** The same as of another entry. */
+  public ServerSettings at(Revision revision) {
+    return new ServerSettings(revision, parameters, accessRules, signature);
+  }
+
+  /** Without values and rules, which may hold passwords. */
+  @Override
+  public String toString() {
+    return "ServerSettings[%s, %s]".formatted(since, parameters.keySet());
+  }
+
   /** Nothing is set. */
   public static final ServerSettings NONE =
       new ServerSettings(Revision.NONE, Collections.emptySortedMap(), Optional.empty());

@@ -7,6 +7,7 @@ import dev.regent.config.settings.CellSettings;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.LocalRules;
 import dev.regent.config.settings.NodeSettings;
+import dev.regent.config.settings.PostgresTls;
 import dev.regent.protocol.KeyDigest;
 import dev.regent.protocol.NodeId;
 import java.util.List;
@@ -72,7 +73,13 @@ final class CellReader {
     named(section, "keys", Forms.KEY, keys::put);
     TreeMap<String, AccessToken> tokens = new TreeMap<>();
     named(section, "tokens", Forms.TOKEN, (name, token) -> tokens.put(name.name(), token));
-    return new CellSecurity(keys, tokens);
+    TreeMap<String, AccessToken> clients = new TreeMap<>();
+    named(section, "clients", Forms.TOKEN, (name, client) -> clients.put(name.name(), client));
+    return new CellSecurity(
+        keys,
+        tokens,
+        clients,
+        section.optional("postgres-tls", Forms.POSTGRES_TLS).orElse(PostgresTls.OFF));
   }
 
   /** People's names have the form of nodes' names. */

@@ -53,6 +53,6 @@ record Form<T>(String allowed, T placeholder, Function<String, Optional<T>> pars
   }
 
   static String word(Enum<?> constant) {
-    return constant.name().toLowerCase(Locale.ROOT);
+    return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 }

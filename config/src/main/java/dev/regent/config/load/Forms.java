@@ -9,6 +9,7 @@ import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.config.settings.LeaseTimingRules;
 import dev.regent.config.settings.NodeRole;
 import dev.regent.config.settings.PgBouncer;
+import dev.regent.config.settings.PostgresTls;
 import dev.regent.config.settings.Texts;
 import dev.regent.config.settings.WatchdogSettings;
 import dev.regent.protocol.DatabaseName;
@@ -43,6 +44,7 @@ final class Forms {
           "reader, operator or admin, then 64 hexadecimal digits, as \"regent token\" prints them",
           new AccessToken(AccessRole.READER, "0".repeat(64)),
           AccessToken::parse);
+  static final Form<PostgresTls> POSTGRES_TLS = Form.word(PostgresTls.values());
   static final Form<NodeRole> ROLE = Form.word(NodeRole.values());
   static final Form<ProtectionMode> MODE = Form.word(ProtectionMode.values());
   static final Form<WatchdogSettings.Mode> WATCHDOG = Form.word(WatchdogSettings.Mode.values());

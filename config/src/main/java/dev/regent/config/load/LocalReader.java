@@ -32,6 +32,7 @@ final class LocalReader {
         secrets(node, stateDirectory),
         node.value("aside-retention", Forms.DURATION),
         node.has("http-names") ? node.values("http-names", Forms.HOST) : List.of(),
+        node.path("https-certificate"),
         new Hooks(
             node.path("on-role-change"), node.path("pre-promote"), node.path("fence-program")),
         node.has("other-cells") ? otherCells(node) : List.of());

@@ -30,7 +30,8 @@ record Schema(String where, String nameKey, List<String> keys) {
           "guard-budget");
   static final Schema ELECTION =
       section("regent.cell.election", "beat-interval", "election-timeout", "stagger");
-  static final Schema SECURITY = section("regent.cell.security", "keys", "tokens");
+  static final Schema SECURITY =
+      section("regent.cell.security", "keys", "tokens", "clients", "postgres-tls");
   static final Schema DATABASE =
       element(
           "regent.cell.databases[]",
@@ -62,6 +63,7 @@ record Schema(String where, String nameKey, List<String> keys) {
           "log-directory",
           "aside-retention",
           "http-names",
+          "https-certificate",
           "on-role-change",
           "pre-promote",
           "fence-program",

@@ -14,12 +14,27 @@ import java.util.TreeMap;
  * <p><b>Invariants.</b> Those of {@link SecurityRules}, as part of a cell.
  *
  * @param tokens by the name of whoever has it, as the history shows it
+ * @param clients the same for client certificates, each known by the digest of its public key
  */
 public record CellSecurity(
-    SortedMap<NodeId, KeyDigest> keys, SortedMap<String, AccessToken> tokens) {
+    SortedMap<NodeId, KeyDigest> keys,
+    SortedMap<String, AccessToken> tokens,
+    SortedMap<String, AccessToken> clients,
+    PostgresTls postgresTls) {
   public CellSecurity {
     keys = Collections.unmodifiableSortedMap(new TreeMap<>(keys));
     tokens = Collections.unmodifiableSortedMap(new TreeMap<>(tokens));
+    clients = Collections.unmodifiableSortedMap(new TreeMap<>(clients));
+  }
+
+  /** Without an authority and client certificates. */
+  public CellSecurity(SortedMap<NodeId, KeyDigest> keys, SortedMap<String, AccessToken> tokens) {
+    this(keys, tokens, new TreeMap<>(), PostgresTls.OFF);
+  }
+
+  /** Whether data nodes have an authority, which signs certificates and PostgreSQL's settings. */
+  public boolean hasAuthority() {
+    return postgresTls != PostgresTls.OFF;
   }
 
   /** The key of that node. */

@@ -19,6 +19,8 @@ import java.util.Optional;
  * @param logDirectory the daemon's, the guard's and PostgreSQL's logs
  * @param asideRetention how long a diverged data directory is kept aside (D1)
  * @param httpNames under which this node is asked over HTTP, beside those that the cell gives it
+ * @param httpsCertificate a file with a chain of certificates, and their key unless it is the
+ *     node's
  * @param otherCells for the page of all cells
  */
 public record LocalSettings(
@@ -32,6 +34,7 @@ public record LocalSettings(
     SecretFiles secrets,
     Duration asideRetention,
     List<String> httpNames,
+    Optional<String> httpsCertificate,
     Hooks hooks,
     List<OtherCell> otherCells) {
   public LocalSettings {

@@ -7,6 +7,7 @@ import akka.http.javadsl.model.headers.RawHeader;
 import akka.http.javadsl.model.headers.TlsSessionInfo;
 import dev.regent.config.settings.AccessRole;
 import dev.regent.config.settings.AccessToken;
+import dev.regent.config.settings.CellSecurity;
 import dev.regent.config.settings.CellSettings;
 import dev.regent.config.settings.NodeRole;
 import dev.regent.controller.tls.MemberTls;
@@ -16,7 +17,9 @@ import dev.regent.protocol.NodeId;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -44,7 +47,7 @@ public sealed interface Door {
 
     /** By the better of what is shown. */
     private Caller known(HttpRequest request) {
-      return Stream.of(byKey(request), byToken(request))
+      return Stream.of(byKey(request), byCertificate(request), byToken(request))
           .flatMap(Optional::stream)
           .max(Comparator.comparing(caller -> caller.role().orElseThrow()))
           .orElse(Caller.NOBODY);
@@ -69,12 +72,22 @@ public sealed interface Door {
           .map(HttpHeader::value)
           .filter(value -> value.toLowerCase(Locale.ROOT).startsWith(BEARER))
           .map(value -> AccessToken.digest(value.substring(BEARER.length()).strip()))
-          .flatMap(digest ->
-              cell.get().security().stream()
-                  .flatMap(security -> security.tokens().entrySet().stream())
-                  .filter(known -> known.getValue().digest().equals(digest))
-                  .findFirst())
-          .map(known -> caller(known.getValue().role(), "the token of " + known.getKey()));
+          .flatMap(digest -> listed(CellSecurity::tokens, digest, "the token of "));
+    }
+
+    private Optional<Caller> byCertificate(HttpRequest request) {
+      return request
+          .getHeader(TlsSessionInfo.class)
+          .flatMap(info -> MemberTls.shown(info.getSession()))
+          .flatMap(key -> listed(CellSecurity::clients, key.hex(), "the certificate of "));
+    }
+
+    private Optional<Caller> listed(
+        Function<CellSecurity, Map<String, AccessToken>> list, String digest, String proof) {
+      return cell.get().security().map(list).orElse(Map.of()).entrySet().stream()
+          .filter(known -> known.getValue().digest().equals(digest))
+          .findFirst()
+          .map(known -> caller(known.getValue().role(), proof + known.getKey()));
     }
 
     private static Caller caller(AccessRole role, String proof) {

@@ -1,26 +1,55 @@
 package dev.regent.controller.http;
 
+import akka.Done;
+import akka.NotUsed;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
-import akka.http.javadsl.ConnectionContext;
 import akka.http.javadsl.Http;
-import akka.http.javadsl.ServerBinding;
-import akka.http.javadsl.ServerBuilder;
+import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.Uri;
 import akka.http.javadsl.model.headers.Host;
 import akka.http.javadsl.settings.ServerSettings;
 import akka.stream.ActorMaterializer;
 import akka.stream.ActorMaterializerSettings;
+import akka.stream.Attributes;
+import akka.stream.KillSwitches;
 import akka.stream.Materializer;
+import akka.stream.SharedKillSwitch;
+import akka.stream.StreamTcpException;
 import akka.stream.SystemMaterializer;
-import dev.regent.controller.tls.MemberTls;
+import akka.stream.TLSClosing;
+import akka.stream.TLSProtocol;
+import akka.stream.javadsl.BidiFlow;
+import akka.stream.javadsl.Flow;
+import akka.stream.javadsl.Keep;
+import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.TLS;
+import akka.stream.javadsl.TLSPlacebo;
+import akka.stream.javadsl.Tcp;
+import akka.util.ByteString;
 import dev.regent.protocol.Endpoint;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import scala.concurrent.duration.FiniteDuration;
 
 /** Binds the HTTP server of a node. */
 public final class HttpServer {
   private static final String DISPATCHER = "regent-https-dispatcher";
+  private static final Duration IDLE = Duration.ofMinutes(1);
+
+  /** As in Akka HTTP's own server: the end of a connection does not overtake its last answer. */
+  private static final Attributes ANSWERS_FIRST =
+      Attributes.apply(
+          new Attributes.CancellationStrategy(
+              Attributes.cancellationStrategyAfterDelay(
+                  FiniteDuration.create(100, TimeUnit.MILLISECONDS),
+                  Attributes.cancellationStrategyFailStage())));
 
   private HttpServer() {}
 
@@ -46,23 +75,64 @@ public final class HttpServer {
   }
 
   /** Starts to answer; the stage fails with {@link CannotListen}. */
-  public static CompletionStage<ServerBinding> start(
+  public static CompletionStage<Tcp.ServerBinding> start(
       ActorSystem<?> system, DatabaseAccess access, HttpOptions options) {
-    Materializer materializer = SystemMaterializer.get(system).materializer();
-    ServerBuilder plain =
-        Http.get(system)
-            .newServerAt(options.listen().host(), options.listen().port())
-            .adaptSettings(HttpServer::forEveryClient);
-    ServerBuilder server =
-        options.door() instanceof Door.Keyed keyed ? keyed(plain, keyed.tls(), system) : plain;
-    return server
-        .bind(new HttpApi(access, options, materializer))
-        .handle((binding, failure) -> {
-          if (failure != null) {
-            throw new CompletionException(new CannotListen(options.listen(), failure));
-          }
-          return binding;
+    Materializer usual = SystemMaterializer.get(system).materializer();
+    Materializer materializer = options.door() instanceof Door.Keyed ? apart(system) : usual;
+    ServerSettings settings = forEveryClient(ServerSettings.create(Adapter.toClassic(system)));
+    Flow<ByteString, ByteString, NotUsed> conversation =
+        Flow.<HttpRequest>create()
+            .mapAsync(1, new HttpApi(access, options, usual))
+            .join(Http.get(system).serverLayer(settings).atop(transport(options.door())));
+    OpenConnections connections = new OpenConnections();
+    return Tcp.get(system)
+        .bind(
+            options.listen().host(),
+            options.listen().port(),
+            settings.getBacklog(),
+            List.of(),
+            true,
+            Optional.of(IDLE))
+        .to(
+            Sink.foreach(connection ->
+                connection.handleWith(
+                    counted(connection, conversation, connections), materializer)))
+        .run(materializer)
+        .exceptionally(failure -> {
+          throw new CompletionException(new CannotListen(options.listen(), failure));
         });
+  }
+
+  /** Akka's own limit makes new clients wait, health checks too; this one cuts old ones off. */
+  private static Flow<ByteString, ByteString, ?> counted(
+      Tcp.IncomingConnection connection,
+      Flow<ByteString, ByteString, NotUsed> conversation,
+      OpenConnections connections) {
+    InetAddress from = connection.remoteAddress().getAddress();
+    SharedKillSwitch cut = KillSwitches.shared("connection");
+    Runnable close = () -> cut.abort(new StreamTcpException("too many connections"));
+    connections.opened(from, close);
+    Flow<ByteString, ByteString, CompletionStage<Done>> half =
+        Flow.<ByteString>create().via(cut.<ByteString>flow()).watchTermination(Keep.right());
+    return half.via(conversation)
+        .viaMat(
+            half,
+            (in, out) ->
+                CompletableFuture.allOf(in.toCompletableFuture(), out.toCompletableFuture())
+                    .whenComplete((_, _) -> connections.closed(from, close)))
+        .addAttributes(ANSWERS_FIRST);
+  }
+
+  private static BidiFlow<
+          TLSProtocol.SslTlsOutbound, ByteString, ByteString, TLSProtocol.SslTlsInbound, NotUsed>
+      transport(Door door) {
+    return door instanceof Door.Keyed keyed
+        ? TLS.create(keyed.tls()::calledByAnybody, TLSClosing.eagerClose())
+        : BidiFlow
+            .<TLSProtocol.SslTlsOutbound, TLSProtocol.SslTlsOutbound, TLSProtocol.SessionBytes,
+                TLSProtocol.SslTlsInbound>
+                fromFunctions(out -> out, in -> in)
+            .atop(TLSPlacebo.getInstance());
   }
 
   /**
@@ -71,16 +141,10 @@ public final class HttpServer {
    */
   // Akka has no other way to name a materializer's dispatcher.
   @SuppressWarnings("deprecation")
-  private static ServerBuilder keyed(ServerBuilder plain, MemberTls tls, ActorSystem<?> system) {
+  private static Materializer apart(ActorSystem<?> system) {
     akka.actor.ActorSystem classic = Adapter.toClassic(system);
-    return plain
-        .enableHttps(ConnectionContext.httpsServer(tls::calledByAnybody))
-        .adaptSettings(settings ->
-            settings.withParserSettings(
-                settings.getParserSettings().withIncludeTlsSessionInfoHeader(true)))
-        .withMaterializer(
-            ActorMaterializer.create(
-                ActorMaterializerSettings.create(classic).withDispatcher(DISPATCHER), classic));
+    return ActorMaterializer.create(
+        ActorMaterializerSettings.create(classic).withDispatcher(DISPATCHER), classic);
   }
 
   /**
@@ -90,6 +154,10 @@ public final class HttpServer {
   private static ServerSettings forEveryClient(ServerSettings usual) {
     return usual
         .withDefaultHostHeader(Host.create("localhost"))
-        .withParserSettings(usual.getParserSettings().withUriParsingMode(Uri.RELAXED));
+        .withParserSettings(
+            usual
+                .getParserSettings()
+                .withUriParsingMode(Uri.RELAXED)
+                .withIncludeTlsSessionInfoHeader(true));
   }
 }

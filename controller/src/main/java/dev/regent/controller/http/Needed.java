@@ -74,6 +74,7 @@ final class Needed {
           Command.RemoveNode _,
           Command.SetVote _,
           Command.SetParameters _,
+          Command.Signed _,
           Command.SetAccessRules _ ->
           AccessRole.ADMIN;
     };

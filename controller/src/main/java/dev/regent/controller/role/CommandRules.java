@@ -59,6 +59,7 @@ public final class CommandRules {
       case Command.OfSettings order -> SettingsRules.decide(view, order);
       case Command.Schedule order ->
           ScheduleRules.schedule(view, LedgerEvent.CommandScheduled.of(order));
+      case Command.Signed order -> SettingsRules.decide(view, order);
       case Command.Cancel order -> ScheduleRules.cancel(view, order);
       case Command.RecordHook hook ->
           ScheduleRules.whenSettled(view, new LedgerEvent.HookRan(hook.result()));

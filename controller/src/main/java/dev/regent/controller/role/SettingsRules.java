@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
  * What becomes of an order for PostgreSQL's settings on all data nodes: M14. What breaks a promise
  * is refused here; what else a server would not take, each data node says before anything changes.
  */
-final class SettingsRules {
+public final class SettingsRules {
   private static final Pattern NAME =
       Pattern.compile("[A-Za-z_][A-Za-z0-9_$]*(\\.[A-Za-z0-9_$]+)?");
 
@@ -38,12 +38,29 @@ final class SettingsRules {
       case Command.SetAccessRules set ->
           set.rules().equals(before.accessRules())
               ? CommandRules.refuse(Kind.CONFLICT, "these access rules are in force already")
-              : ask(view, new LedgerEvent.AccessRulesChanged(set.rules(), set.by()));
+              : ask(view, event(set));
     };
   }
 
-  private static LedgerEvent.OfSettings event(Command.SetParameters set) {
-    return new LedgerEvent.ParametersChanged(caseless(set.set()), lower(set.reset()), set.by());
+  /** Signed settings replace all, so they must not undo a change that their signer did not see. */
+  static Verdict decide(RoleView view, Command.Signed order) {
+    Revision since = view.state().serverSettings().orElse(ServerSettings.NONE).since();
+    if (!since.equals(order.after().since())) {
+      return CommandRules.refuse(Kind.CONFLICT, "the settings changed meanwhile; ask again");
+    }
+    Verdict verdict = decide(view, order.change());
+    return verdict instanceof Verdict.AskNodes
+        ? ask(view, new LedgerEvent.SettingsSigned(event(order.change()), order.after()))
+        : verdict;
+  }
+
+  /** What an order is in the ledger. */
+  public static LedgerEvent.OfSettings event(Command.OfSettings order) {
+    return switch (order) {
+      case Command.SetParameters set ->
+          new LedgerEvent.ParametersChanged(caseless(set.set()), lower(set.reset()), set.by());
+      case Command.SetAccessRules set -> new LedgerEvent.AccessRulesChanged(set.rules(), set.by());
+    };
   }
 
   private static Verdict ask(RoleView view, LedgerEvent.OfSettings event) {

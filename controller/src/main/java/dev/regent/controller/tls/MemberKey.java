@@ -1,7 +1,6 @@
 package dev.regent.controller.tls;
 
 import dev.regent.protocol.KeyDigest;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
@@ -9,14 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.MessageDigest;
 import java.security.PrivateKey;
 import java.security.PublicKey;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.security.spec.PKCS8EncodedKeySpec;
-import java.util.Base64;
 import java.util.HexFormat;
 
 /**
@@ -29,8 +24,6 @@ public record MemberKey(PrivateKey secret, X509Certificate certificate) {
   public static final String FILE = "node-key.pem";
 
   static final String ALGORITHM = "EC";
-  private static final String SECRET = "PRIVATE KEY";
-  private static final String CERTIFICATE = "CERTIFICATE";
 
   /**
    * Reads what {@link KeyMaker} made.
@@ -39,20 +32,14 @@ public record MemberKey(PrivateKey secret, X509Certificate certificate) {
    */
   public static MemberKey read(Path file) throws IOException {
     try {
-      String text = Files.readString(file, StandardCharsets.US_ASCII);
-      return new MemberKey(
-          KeyFactory.getInstance(ALGORITHM)
-              .generatePrivate(new PKCS8EncodedKeySpec(part(text, SECRET))),
-          (X509Certificate)
-              CertificateFactory.getInstance("X.509")
-                  .generateCertificate(new ByteArrayInputStream(part(text, CERTIFICATE))));
+      return parse(Files.readString(file, StandardCharsets.US_ASCII));
     } catch (NoSuchFileException missing) {
       throw new IOException(
           file + " is missing, the key of this machine: make it with \"regent key\"", missing);
     } catch (AccessDeniedException denied) {
       throw new IOException(
           file + " is the key of this machine, and not yours to read: try again as root", denied);
-    } catch (IOException | GeneralSecurityException | IllegalArgumentException damaged) {
+    } catch (IOException damaged) {
       throw new IOException(
           file
               + " is no key of a node: move it away, and make another one with"
@@ -61,24 +48,13 @@ public record MemberKey(PrivateKey secret, X509Certificate certificate) {
     }
   }
 
-  private static byte[] part(String text, String name) throws IOException {
-    String begin = "-----BEGIN %s-----".formatted(name);
-    int start = text.indexOf(begin);
-    int end = text.indexOf("-----END %s-----".formatted(name));
-    if (start < 0 || end < start) {
-      throw new IOException("there is no " + name);
-    }
-    return Base64.getMimeDecoder().decode(text.substring(start + begin.length(), end));
+  static MemberKey parse(String text) throws IOException {
+    return new MemberKey(Pem.secret(text, ALGORITHM), Pem.certificates(text).getFirst());
   }
 
-  /** The content of its file. */
-  String text() throws GeneralSecurityException {
-    return part(SECRET, secret.getEncoded()) + part(CERTIFICATE, certificate.getEncoded());
-  }
-
-  private static String part(String name, byte[] content) {
-    String lines = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(content);
-    return "-----BEGIN %s-----\n%s\n-----END %s-----\n".formatted(name, lines, name);
+  /** The content of its file, the secret included. */
+  public String text() {
+    return Pem.text(secret) + Pem.text(certificate);
   }
 
   /** The name by which the other nodes know it. */
@@ -86,7 +62,8 @@ public record MemberKey(PrivateKey secret, X509Certificate certificate) {
     return digest(certificate.getPublicKey());
   }
 
-  static KeyDigest digest(PublicKey key) {
+  /** The name by which a configuration knows that key. */
+  public static KeyDigest digest(PublicKey key) {
     try {
       MessageDigest hash = MessageDigest.getInstance("SHA-256");
       return new KeyDigest(HexFormat.of().formatHex(hash.digest(key.getEncoded())));

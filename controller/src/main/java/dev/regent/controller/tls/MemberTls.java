@@ -5,13 +5,13 @@ import dev.regent.protocol.KeyDigest;
 import dev.regent.protocol.NodeId;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
-import java.security.cert.Certificate;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -36,6 +36,8 @@ public final class MemberTls {
   private final NodeId self;
   private final Supplier<CellSecurity> security;
   private final SSLContext called;
+  private final MemberKey own;
+  private volatile SSLContext https;
   private final Function<NodeId, SSLContext> maker;
   private final Map<NodeId, SSLContext> calling = new ConcurrentHashMap<>();
 
@@ -46,6 +48,8 @@ public final class MemberTls {
     this.security = security;
     this.called =
         context(own, () -> List.copyOf(security.get().keys().values()), "Somebody who called");
+    this.own = own;
+    this.https = forHttps(new OwnKey(own));
     this.maker =
         node -> context(own, () -> security.get().key(node).stream().toList(), "Node " + node);
   }
@@ -119,10 +123,33 @@ public final class MemberTls {
 
   /** For one that calls and may show no key: then {@link #caller} is empty. */
   public SSLEngine calledByAnybody() {
-    SSLEngine engine = called.createSSLEngine();
+    SSLEngine engine = https.createSSLEngine();
     engine.setUseClientMode(false);
     engine.setWantClientAuth(true);
     return versioned(engine);
+  }
+
+  MemberKey own() {
+    return own;
+  }
+
+  /** What {@link #calledByAnybody} shows from now on. */
+  void show(OwnKey keys) {
+    https = forHttps(keys);
+  }
+
+  /** Clients' certificates count here alone, never between nodes. */
+  private SSLContext forHttps(OwnKey keys) {
+    Supplier<List<KeyDigest>> known =
+        () ->
+            Stream.concat(
+                    security.get().keys().values().stream(),
+                    security.get().clients().values().stream()
+                        .map(client -> new KeyDigest(client.digest())))
+                .toList();
+    return context(
+        new KeyManager[] {keys},
+        new KnownKeys(known, key -> refusals.refused("Somebody who called", key)));
   }
 
   /** To call that node. */
@@ -151,13 +178,18 @@ public final class MemberTls {
 
   /** The node whose key the other side has; empty when it showed none. */
   public Optional<NodeId> caller(SSLSession session) {
+    return shown(session)
+        .flatMap(key ->
+            security.get().keys().entrySet().stream()
+                .filter(entry -> entry.getValue().equals(key))
+                .map(Map.Entry::getKey)
+                .findFirst());
+  }
+
+  /** The key that the other side has proven to have. */
+  public static Optional<KeyDigest> shown(SSLSession session) {
     try {
-      Certificate[] shown = session.getPeerCertificates();
-      KeyDigest key = MemberKey.digest(shown[0].getPublicKey());
-      return security.get().keys().entrySet().stream()
-          .filter(entry -> entry.getValue().equals(key))
-          .map(Map.Entry::getKey)
-          .findFirst();
+      return Optional.of(MemberKey.digest(session.getPeerCertificates()[0].getPublicKey()));
     } catch (SSLPeerUnverifiedException nothingShown) {
       return Optional.empty();
     }

@@ -1,21 +1,34 @@
 package dev.regent.controller.tls;
 
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.security.Principal;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import javax.net.ssl.ExtendedSSLSession;
+import javax.net.ssl.SNIServerName;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
-/** Shows the one key that there is to whoever asks, whomever that one trusts. */
+/** Shows the node's key to whoever asks, whomever that one trusts; under some names another. */
 final class OwnKey extends X509ExtendedKeyManager {
-  private static final String ALIAS = "own";
+  private static final String ALIAS = "own key";
 
-  private final MemberKey key;
+  private final ShownKey key;
+  private final Map<String, ShownKey> byName;
 
   OwnKey(MemberKey key) {
+    this(ShownKey.of(key), Map.of());
+  }
+
+  /** {@code byName} is by the name that a client asks for (SNI), in small letters. */
+  OwnKey(ShownKey key, Map<String, ShownKey> byName) {
     this.key = key;
+    this.byName = byName;
   }
 
   @Override
@@ -43,27 +56,37 @@ final class OwnKey extends X509ExtendedKeyManager {
   @Override
   public @Nullable String chooseServerAlias(
       String type, Principal @Nullable [] issuers, @Nullable Socket socket) {
-    return isOurs(type);
+    return ofType(ALIAS, type);
   }
 
   @Override
   public @Nullable String chooseEngineServerAlias(
       String type, Principal @Nullable [] issuers, @Nullable SSLEngine engine) {
-    return isOurs(type);
+    List<SNIServerName> asked =
+        engine != null && engine.getHandshakeSession() instanceof ExtendedSSLSession session
+            ? session.getRequestedServerNames()
+            : List.of();
+    return ofType(
+        asked.stream()
+            .map(name ->
+                new String(name.getEncoded(), StandardCharsets.US_ASCII).toLowerCase(Locale.ROOT))
+            .findFirst()
+            .orElse(ALIAS),
+        type);
   }
 
   /** A server is asked for a key of each type in turn. */
-  private @Nullable String isOurs(String type) {
-    return type.startsWith(MemberKey.ALGORITHM) ? ALIAS : null;
+  private @Nullable String ofType(String alias, String type) {
+    return type.startsWith(getPrivateKey(alias).getAlgorithm()) ? alias : null;
   }
 
   @Override
   public X509Certificate[] getCertificateChain(String alias) {
-    return new X509Certificate[] {key.certificate()};
+    return byName.getOrDefault(alias, key).chain().toArray(X509Certificate[]::new);
   }
 
   @Override
   public PrivateKey getPrivateKey(String alias) {
-    return key.secret();
+    return byName.getOrDefault(alias, key).secret();
   }
 }

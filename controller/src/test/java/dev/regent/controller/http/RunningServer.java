@@ -1,7 +1,7 @@
 package dev.regent.controller.http;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
-import akka.http.javadsl.ServerBinding;
+import akka.stream.javadsl.Tcp.ServerBinding;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
@@ -104,7 +104,7 @@ final class RunningServer implements AutoCloseable {
   @Override
   public void close() {
     client.close();
-    binding.terminate(Duration.ofSeconds(3)).toCompletableFuture().join();
+    binding.unbind().toCompletableFuture().join();
     kit.shutdownTestKit();
   }
 

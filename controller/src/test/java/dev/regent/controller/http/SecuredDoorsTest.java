@@ -11,6 +11,7 @@ import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.NodeRole;
 import dev.regent.config.settings.NodeSettings;
+import dev.regent.config.settings.PostgresTls;
 import dev.regent.config.settings.Profile;
 import dev.regent.controller.tls.KeyMaker;
 import dev.regent.controller.tls.MemberKey;
@@ -22,9 +23,11 @@ import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.message.CommandResult;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -56,6 +59,8 @@ class SecuredDoorsTest {
           DATABASE,
           DATABASE + "/history",
           DATABASE + "/milestones",
+          DATABASE + "/operations/3.17",
+          "/api/v1/cells",
           "/cluster",
           "/config",
           "/history",
@@ -112,7 +117,13 @@ class SecuredDoorsTest {
       KEYS.put(node, MemberKey.read(directory.resolve(node.name())));
       digests.put(node, key(node).digest());
     }
-    cell = new CellSecurity(digests, new TreeMap<>());
+    KeyMaker.make(directory.resolve("client"), Samples.B);
+    var client =
+        new AccessToken(
+            AccessRole.OPERATOR, MemberKey.read(directory.resolve("client")).digest().hex());
+    cell =
+        new CellSecurity(
+            digests, new TreeMap<>(TOKENS), new TreeMap<>(Map.of("carl", client)), PostgresTls.OFF);
     plain = new RunningServer(new Door.Plain(new Endpoint("10.0.0.1", 7481)));
     keyed =
         new RunningServer(
@@ -147,7 +158,11 @@ class SecuredDoorsTest {
   private static MemberTls tls(NodeId node, MemberKey key) throws IOException {
     TreeMap<NodeId, KeyDigest> keys = new TreeMap<>(cell.keys());
     keys.put(node, key.digest());
-    return MemberTls.of(node, key, () -> new CellSecurity(keys, cell.tokens()), (who, shown) -> {});
+    return MemberTls.of(
+        node,
+        key,
+        () -> new CellSecurity(keys, cell.tokens(), cell.clients(), PostgresTls.OFF),
+        (who, shown) -> {});
   }
 
   private static CellSettings settings() {
@@ -157,7 +172,7 @@ class SecuredDoorsTest {
         Profile.DEFAULT.lease(),
         Profile.DEFAULT.election(),
         List.of(database()),
-        Optional.of(new CellSecurity(cell.keys(), new TreeMap<>(TOKENS))));
+        Optional.of(cell));
   }
 
   private static DatabaseSettings database() {
@@ -195,7 +210,8 @@ class SecuredDoorsTest {
     Stream<String> own =
         Arrays.stream(CommandBody.Verb.values())
             .map(verb -> DATABASE + "/" + verb.name().toLowerCase(Locale.ROOT).replace('_', '-'));
-    return Stream.concat(own, Stream.of("/switchover", "/failover", "/restart", "/reinitialize"))
+    return Stream.concat(
+            own, Stream.of("/switchover", "/failover", "/restart", "/reload", "/reinitialize"))
         .toList();
   }
 
@@ -207,7 +223,7 @@ class SecuredDoorsTest {
       assertThat(asker.ask("POST", path, "{}")).as(path).isEqualTo(code);
     }
     assertThat(asker.ask("PATCH", "/config", "{\"pause\":true}")).isEqualTo(code);
-    assertThat(asker.ask("DELETE", "/primary", "")).isEqualTo(code);
+    assertThat(asker.ask("DELETE", "/switchover", "")).isEqualTo(code);
     assertThat(keyed.access.asked).isEmpty();
   }
 
@@ -284,6 +300,7 @@ class SecuredDoorsTest {
     assertThat(otto.order("failover", "{\"acceptDataLoss\":true,\"dryRun\":true}")).isEqualTo(403);
     assertThat(otto.order("confirm-fenced", "{\"node\":\"a\"}")).isEqualTo(403);
     assertThat(otto.order("add-node", "{\"node\":\"c\"}")).isEqualTo(403);
+    assertThat(otto.order("set-mode", "{\"at\":\"2030-01-01T00:00Z\"}")).isEqualTo(403);
     assertThat(otto.order("access-rules", "{\"rules\":\"local all all trust\"}")).isEqualTo(403);
     String program = "{\"postgresql\":{\"parameters\":{\"archive_command\":\"true\"}}}";
     assertThat(otto.ask("PATCH", "/config", program)).isEqualTo(403);
@@ -303,5 +320,50 @@ class SecuredDoorsTest {
     KeyMaker.make(file, Samples.B);
     Asker stranger = asker(tls(Samples.B, MemberKey.read(file)).socketsTo(Samples.A));
     assertThatThrownBy(() -> stranger.get("/primary")).isInstanceOf(IOException.class);
+  }
+
+  @Test
+  void aListedClientCertificateHasItsRoleAndItsDigestIsNoToken() throws IOException {
+    MemberKey key = MemberKey.read(directory.resolve("client"));
+    Asker carl = asker(tls(Samples.B, key).socketsTo(Samples.A));
+
+    assertThat(carl.order("pause", "{}")).isEqualTo(202);
+    assertThat(carl.get(DATABASE + "/settings")).isEqualTo(403);
+    assertThat(nobody().with(key.digest().hex()).get(DATABASE)).isEqualTo(401);
+    assertThat(keyed.access.asked)
+        .containsExactly(new Command.Pause(SOMEBODY + "certificate of carl"));
+  }
+
+  @Test
+  void clientsThatNeverFinishAreCutOffAndKeepNobodyOut() throws IOException {
+    for (RunningServer server : List.of(plain, keyed)) {
+      List<Socket> slow = new ArrayList<>();
+      try {
+        for (int i = 0; i < 2 * OpenConnections.MOST; i++) {
+          slow.add(
+              new Socket(
+                  server.address.host(),
+                  server.address.port(),
+                  InetAddress.ofLiteral("127.0.0." + (2 + i % 8)),
+                  0));
+        }
+        assertThat(new RawRequests(plain.address).code("GET /patroni HTTP/1.0")).isEqualTo(200);
+        assertThat(nobody().get("/patroni")).isEqualTo(200);
+        slow.getFirst().setSoTimeout(20_000);
+        assertThatThrownBy(() -> slow.getFirst().getInputStream().read())
+            .hasMessageContaining("reset");
+      } finally {
+        for (Socket one : slow) {
+          one.close();
+        }
+      }
+    }
+  }
+
+  @Test
+  void headersHaveALimit() {
+    assertThat(
+            new RawRequests(plain.address).code("GET /patroni HTTP/1.0", "X: " + "x".repeat(9000)))
+        .isEqualTo(431);
   }
 }

@@ -95,7 +95,7 @@ final class Addresses {
         .orElseGet(() -> parse("the default", List.of(DEFAULT)));
   }
 
-  private static Found configured(String source, Path file, Terminal terminal) {
+  static Found configured(String source, Path file, Terminal terminal) {
     return HttpAddresses.read(file)
         .map(Addresses::open)
         .orElseGet(() -> whole(source, file, terminal));

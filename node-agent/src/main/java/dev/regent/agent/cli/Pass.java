@@ -2,6 +2,7 @@ package dev.regent.agent.cli;
 
 import dev.regent.agent.daemon.NodeKey;
 import dev.regent.config.load.LoadResult;
+import dev.regent.config.settings.NodeRole;
 import dev.regent.config.settings.NodeSettings;
 import dev.regent.controller.tls.MemberTls;
 import java.io.IOException;
@@ -35,7 +36,11 @@ record Pass(Optional<MemberTls> key, Optional<String> token) {
               + " ~/.config/regent/token, or in the file that %s names;".formatted(ENVIRONMENT)
               + " an admin makes one with regent token");
     }
-    return new Pass(isRoots ? NodeKey.tls(settings, (who, key) -> {}) : Optional.empty(), token);
+    // A data node's key may do everything.
+    boolean needsToken = !isRoots || settings.local().postgres().isEmpty();
+    return new Pass(
+        isRoots ? NodeKey.tls(settings, (who, key) -> {}) : Optional.empty(),
+        token.filter(_ -> needsToken));
   }
 
   private static Optional<String> token(Terminal terminal) throws IOException {
@@ -48,10 +53,16 @@ record Pass(Optional<MemberTls> key, Optional<String> token) {
     return Files.exists(usual) ? Optional.of(Files.readString(usual).strip()) : Optional.empty();
   }
 
-  /** How to speak to each node, by its address; each is known by its key. */
+  /**
+   * How to speak to each node, by its address; each is known by its key. A witness is shown no
+   * token: stolen, it could use that.
+   */
   Map<URI, SSLSocketFactory> ways(LoadResult.Loaded settings) {
     Map<URI, SSLSocketFactory> ways = new LinkedHashMap<>();
     for (NodeSettings node : settings.cell().nodes()) {
+      if (token.isPresent() && node.role() == NodeRole.WITNESS) {
+        continue;
+      }
       ways.put(
           URI.create("https://" + node.httpsEndpoint()),
           key.map(own -> own.socketsTo(node.id()))

@@ -35,7 +35,7 @@ final class SetupCommand extends ParsedCommand {
   private static final Option VIP_OPTION =
       Option.value(
           "--vip", "ADDRESS", "always on the primary, as 10.0.0.100/24; none: clients know both");
-  private static final Option TOKEN =
+  static final Option TOKEN =
       Option.value("--token-file", "FILE", "holds the token; default: it is asked for");
   private static final Option NAME =
       Option.value("--name", "NODE", "this machine's node; default: as the host is called");
@@ -172,18 +172,7 @@ final class SetupCommand extends ParsedCommand {
   private void join(OwnMachine own, SetupFiles files, Arguments arguments, Terminal terminal)
       throws SetupRefused, IOException, Answers.Missing {
     String first = arguments.value(JOIN.name()).orElseThrow();
-    Optional<String> file = arguments.value(TOKEN.name());
-    String text =
-        file.isPresent()
-            ? Files.readString(terminal.directory().resolve(file.get()))
-            : answers.ask("Paste what %s shows for this machine:".formatted(first), terminal);
-    JoinToken token =
-        JoinToken.parse(text)
-            .orElseThrow(() ->
-                new Answers.Missing(
-                    "that is no token; %s shows one for each machine, from data- or witness- to"
-                            .formatted(first)
-                        + " its end"));
+    JoinToken token = token(first, answers, arguments, terminal);
     if (token.role() == NodeRole.DATA) {
       clear(arguments, terminal);
     }
@@ -241,5 +230,20 @@ final class SetupCommand extends ParsedCommand {
     }
     terminal.out().println("started; regent status shows how the cell gets on");
     return ExitCodes.OK;
+  }
+
+  static JoinToken token(String first, Answers answers, Arguments arguments, Terminal terminal)
+      throws IOException, Answers.Missing {
+    Optional<String> file = arguments.value(TOKEN.name());
+    String text =
+        file.isPresent()
+            ? Files.readString(terminal.directory().resolve(file.get()))
+            : answers.ask("Paste what %s shows for this machine:".formatted(first), terminal);
+    return JoinToken.parse(text)
+        .orElseThrow(() ->
+            new Answers.Missing(
+                "that is no token; %s shows one for each machine, from data- or witness- to"
+                        .formatted(first)
+                    + " its end"));
   }
 }

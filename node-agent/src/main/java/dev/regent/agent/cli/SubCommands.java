@@ -28,6 +28,7 @@ final class SubCommands {
     own.add(SettingsCommands.parameters());
     own.add(SettingsCommands.accessRules());
     own.add(new InviteCommand());
+    own.add(new SecurityCommand(Answers.ofProcess()));
     own.add(new KeyCommand());
     own.add(new TokenCommand());
     own.add(new DoctorCommand());

@@ -2,6 +2,12 @@ package dev.regent.agent.cli;
 
 import dev.regent.config.settings.AccessRole;
 import dev.regent.config.settings.AccessToken;
+import dev.regent.controller.tls.MemberKey;
+import dev.regent.controller.tls.Pem;
+import dev.regent.protocol.KeyDigest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -20,6 +26,9 @@ final class TokenCommand extends ParsedCommand {
           "--role",
           "ROLE",
           "reader: sees the status; operator: also runs the database, losing nothing; admin: all");
+  private static final Option CERTIFICATE =
+      Option.value(
+          "--certificate", "FILE", "no token: prints the line for this client certificate");
   private static final Syntax SYNTAX =
       new Syntax(
           "token",
@@ -28,7 +37,7 @@ final class TokenCommand extends ParsedCommand {
           token, which is kept nowhere, and the line that lets it in: for cell.conf on all nodes,
           under regent.cell.security.tokens. Without the line it is worth nothing.\
           """,
-          List.of(ROLE),
+          List.of(ROLE, CERTIFICATE),
           "NAME");
 
   TokenCommand() {
@@ -47,6 +56,11 @@ final class TokenCommand extends ParsedCommand {
     if (role.isEmpty()) {
       return usageError("--role is one of " + roles(), terminal);
     }
+    Optional<Path> certificate =
+        arguments.value(CERTIFICATE.name()).map(terminal.directory()::resolve);
+    if (certificate.isPresent()) {
+      return client(names.getFirst(), role.get(), certificate.get(), terminal);
+    }
     byte[] secret = new byte[BYTES];
     new SecureRandom().nextBytes(secret);
     String token = HexFormat.of().formatHex(secret);
@@ -58,6 +72,19 @@ final class TokenCommand extends ParsedCommand {
         .out()
         .printf("%s = \"%s\"%n", name, new AccessToken(role.get(), AccessToken.digest(token)));
     return ExitCodes.OK;
+  }
+
+  private int client(String name, AccessRole role, Path file, Terminal terminal) {
+    try {
+      KeyDigest key =
+          MemberKey.digest(Pem.certificates(Files.readString(file)).getFirst().getPublicKey());
+      terminal.err().println("For cell.conf on all nodes, under regent.cell.security.clients:");
+      terminal.out().printf("%s = \"%s\"%n", name, new AccessToken(role, key.hex()));
+      return ExitCodes.OK;
+    } catch (IOException unusable) {
+      return usageError(
+          "%s is no certificate in PEM: %s".formatted(file, unusable.getMessage()), terminal);
+    }
   }
 
   private static Optional<AccessRole> role(String word) {

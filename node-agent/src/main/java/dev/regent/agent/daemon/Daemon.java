@@ -147,7 +147,7 @@ public final class Daemon implements AutoCloseable {
   }
 
   private List<DataNode> openDataNodes() {
-    var start = new DataNode.Start(started, clock);
+    var start = new DataNode.Start(started, clock, latest);
     List<DataNode> opened = new ArrayList<>();
     try {
       for (DatabaseSettings database : settings.cell().databases()) {
@@ -243,12 +243,11 @@ public final class Daemon implements AutoCloseable {
   private void checkDisk() {
     var local = settings.local();
     List<Path> needed = List.of(Path.of(local.stateDirectory()), Path.of(local.runDirectory()));
-    new DiskCheck(needed)
-        .start(found ->
-            settings
-                .cell()
-                .databases()
-                .forEach(database -> cell.tell(database.name(), DiskCheck.CODE, found)));
+    new DiskCheck(needed).start(found -> tell(DiskCheck.CODE, found));
+  }
+
+  private void tell(String code, Optional<String> found) {
+    settings.cell().databases().forEach(database -> cell.tell(database.name(), code, found));
   }
 
   /** H3: a daemon without its guard may not act; its supervisor starts the next one. */
@@ -265,7 +264,7 @@ public final class Daemon implements AutoCloseable {
    * HTTP follows the voters' ActorSystem. A port that is taken refuses a node that has nothing to
    * lose yet; one whose PostgreSQL runs goes on without, and tries again.
    */
-  private void serveHttp() {
+  private void serveHttp() throws Refused {
     List<HttpService> services =
         Stream.concat(
                 Stream.of(HttpOptions.of(settings.cell(), settings.local())),
@@ -280,6 +279,7 @@ public final class Daemon implements AutoCloseable {
     }
     if (tls.isPresent()) {
       latest.watch();
+      CertificateWatch.start(settings, tls.get(), found -> tell(CertificateWatch.WARNING, found));
     }
   }
 

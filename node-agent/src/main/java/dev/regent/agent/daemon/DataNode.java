@@ -16,6 +16,7 @@ import dev.regent.agent.holder.AgentSetup;
 import dev.regent.agent.hook.DatabaseHooks;
 import dev.regent.agent.postgres.PostgresEngine;
 import dev.regent.agent.postgres.PostgresSettings;
+import dev.regent.agent.postgres.SignedSettings;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.CellSettings;
 import dev.regent.config.settings.DatabaseSettings;
@@ -38,6 +39,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,7 +77,7 @@ final class DataNode implements AutoCloseable {
     DirectoryLock lock = DirectoryLock.of(data);
     try {
       LocalServer server = new LocalServer(settings, database, postgres);
-      PostgresSettings engineSettings = server.engine();
+      PostgresSettings engineSettings = server.engine(start.latest());
       GuardSettings guardSettings = server.guard();
       server.requireNoStranger();
       GuardClient guard =
@@ -154,7 +156,8 @@ final class DataNode implements AutoCloseable {
    *
    * @param cell this node's part of it, once that is up
    */
-  record Start(CompletableFuture<CellSystem> cell, BootClock clock) {}
+  record Start(
+      CompletableFuture<CellSystem> cell, BootClock clock, Supplier<CellSettings> latest) {}
 
   /** What an agent's actor needs of its daemon. */
   record AgentWiring(
@@ -205,6 +208,11 @@ final class DataNode implements AutoCloseable {
   /** The agent's last report, for the health paths. */
   Optional<Observations.Heard<NodeReport>> report() {
     return Optional.ofNullable(latest.get());
+  }
+
+  /** Empty in a cell without an authority. */
+  Optional<SignedSettings> signedSettings() {
+    return engine.signedSettings();
   }
 
   /** Whether PostgreSQL was running when this daemon took the guard over. */

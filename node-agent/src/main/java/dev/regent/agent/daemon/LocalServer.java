@@ -5,18 +5,25 @@ import dev.regent.agent.guard.GuardSettings;
 import dev.regent.agent.postgres.DataPlace;
 import dev.regent.agent.postgres.PgBouncers;
 import dev.regent.agent.postgres.PostgresSettings;
+import dev.regent.agent.postgres.ServerSecurity;
 import dev.regent.config.load.LoadResult;
+import dev.regent.config.settings.CellSettings;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.LeaseTimings;
 import dev.regent.config.settings.LocalPostgres;
 import dev.regent.config.settings.LocalSettings;
+import dev.regent.config.settings.VipSettings;
 import dev.regent.config.settings.WatchdogSettings;
+import dev.regent.controller.tls.Authority;
+import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** What a node's configuration says of one of its servers, for engine and guard. */
 public record LocalServer(
@@ -60,6 +67,11 @@ public record LocalServer(
    * @throws Refused when programs or password files are missing
    */
   public PostgresSettings engine() throws Refused {
+    return engine(settings::cell);
+  }
+
+  /** The same for who outlives changes of the file; {@code latest} must not block. */
+  PostgresSettings engine(Supplier<CellSettings> latest) throws Refused {
     LocalSettings local = settings.local();
     Map<String, String> extra = new TreeMap<>();
     postgres.extra().forEach(setting -> extra.put(setting.name(), setting.value()));
@@ -83,7 +95,28 @@ public record LocalServer(
         settings.cell().lease().ttl(),
         pgbouncers(),
         postgres.copyProgram().map(Path::of),
-        extra);
+        extra,
+        SecretStore.authority(settings).map(authority -> security(authority, latest)));
+  }
+
+  private ServerSecurity security(Authority authority, Supplier<CellSettings> latest) {
+    Stream<String> vips =
+        database.vip().stream()
+            .flatMap(vip -> Stream.concat(vip.addresses().stream(), vip.readers().stream()))
+            .map(VipSettings::host);
+    String host = database.dataNode(settings.local().self()).orElseThrow().endpoint().host();
+    return new ServerSecurity(
+        settings.cell().security().orElseThrow().postgresTls(),
+        authority,
+        Path.of(settings.local().stateDirectory(), database.name().name()),
+        Stream.concat(Stream.of(host), vips).toList(),
+        endpoint -> isOfDataNode(latest.get(), endpoint));
+  }
+
+  private boolean isOfDataNode(CellSettings cell, Endpoint endpoint) {
+    return cell.database(database.name()).stream()
+        .flatMap(one -> one.dataNodes().stream())
+        .anyMatch(node -> node.endpoint().equals(endpoint));
   }
 
   private PgBouncers.Access pgbouncers() throws Refused {

@@ -2,6 +2,7 @@ package dev.regent.agent.daemon;
 
 import dev.regent.agent.clock.BootClock;
 import dev.regent.config.load.LoadResult;
+import dev.regent.config.settings.CellSecurity;
 import dev.regent.config.settings.CellSettings;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.controller.actor.CellSystem;
@@ -18,9 +19,13 @@ import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Revision;
+import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.message.CommandResult;
 import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.state.DatabaseState;
+import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -78,20 +83,62 @@ final class NodeAccess implements DatabaseAccess {
 
   @Override
   public Optional<Observations.Heard<NodeReport>> localReport(DatabaseName database) {
-    return dataNodes.stream()
-        .filter(node -> node.database().name().equals(database))
-        .findFirst()
-        .flatMap(DataNode::report);
+    return dataNode(database).flatMap(DataNode::report);
+  }
+
+  private Optional<DataNode> dataNode(DatabaseName database) {
+    return dataNodes.stream().filter(node -> node.database().name().equals(database)).findFirst();
   }
 
   @Override
   public CompletionStage<CommandResult> ask(
       DatabaseName database, Command command, Duration timeout) {
-    return view(database).isPresent()
-        ? system.ask(database, command, timeout)
-        : CompletableFuture.completedFuture(
-            new CommandResult.Refused(
-                CommandResult.Kind.NO_QUORUM, "not taken: " + downReason(database)));
+    if (view(database).isEmpty()) {
+      return notTaken(downReason(database));
+    }
+    if (cell.security().filter(CellSecurity::hasAuthority).isEmpty()) {
+      return system.ask(database, command, timeout);
+    }
+    return CompletableFuture.completedFuture(command)
+        .thenComposeAsync(
+            _ -> {
+              try {
+                return system.ask(
+                    database, signed(database, command, Optional.of(Instant.now())), timeout);
+              } catch (IOException unable) {
+                return notTaken(
+                    "%s cannot sign settings, ask a data node that can: %s"
+                        .formatted(self, unable.getMessage()));
+              }
+            },
+            blocking);
+  }
+
+  /** Clients go on to another node after this kind. */
+  private static CompletionStage<CommandResult> notTaken(String why) {
+    return CompletableFuture.completedFuture(
+        new CommandResult.Refused(CommandResult.Kind.NO_QUORUM, "not taken: " + why));
+  }
+
+  private Command signed(DatabaseName database, Command command, Optional<Instant> now)
+      throws IOException {
+    return switch (command) {
+      case Command.Once(var wanted, var key) ->
+          new Command.Once(signed(database, wanted, now), key);
+      case Command.Try(var wanted) -> new Command.Try(signed(database, wanted, Optional.empty()));
+      case Command.OfSettings change ->
+          dataNode(database)
+              .flatMap(DataNode::signedSettings)
+              .orElseThrow(() -> new IOException("it is a witness"))
+              .sign(
+                  change,
+                  view(database)
+                      .flatMap(voter -> voter.replica().state())
+                      .flatMap(DatabaseState::serverSettings)
+                      .orElse(ServerSettings.NONE),
+                  now);
+      case Command _ -> command;
+    };
   }
 
   @Override

@@ -1,12 +1,16 @@
 package dev.regent.agent.daemon;
 
 import dev.regent.agent.postgres.RolePasswords;
+import dev.regent.config.load.LoadResult;
+import dev.regent.config.settings.CellSecurity;
 import dev.regent.config.settings.SecretFiles;
+import dev.regent.controller.tls.Authority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Reads the passwords of Regent's roles; equal on all data nodes, so never invented here. */
@@ -50,6 +54,23 @@ public final class SecretStore {
               + " PgBouncer's auth_file has for the user regent_pgbouncer");
     }
     return values.getFirst();
+  }
+
+  /**
+   * The cell's authority; empty on a witness, and in a cell without one.
+   *
+   * @throws Refused when a data node lacks it
+   */
+  public static Optional<Authority> authority(LoadResult.Loaded settings) throws Refused {
+    if (settings.local().postgres().isEmpty()
+        || settings.cell().security().filter(CellSecurity::hasAuthority).isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(Authority.read(Path.of(settings.local().secrets().directory())));
+    } catch (IOException unusable) {
+      throw new Refused(String.valueOf(unusable.getMessage()), unusable);
+    }
   }
 
   private static void readOne(String file, List<String> values, List<String> missing) {

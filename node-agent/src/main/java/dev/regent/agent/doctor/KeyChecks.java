@@ -1,6 +1,8 @@
 package dev.regent.agent.doctor;
 
 import dev.regent.agent.daemon.NodeKey;
+import dev.regent.agent.daemon.Refused;
+import dev.regent.agent.daemon.SecretStore;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.NodeSettings;
 import dev.regent.controller.tls.MemberTls;
@@ -37,6 +39,12 @@ final class KeyChecks {
       NodeSettings self = settings.cell().node(settings.local().self()).orElseThrow();
       List<Diagnosis> findings = new ArrayList<>();
       findings.add(Diagnosis.ok(OWN, "this machine's is the one in regent.cell.security.keys"));
+      SecretStore.authority(settings)
+          .ifPresent(authority ->
+              findings.add(
+                  Diagnosis.ok(
+                      "authority",
+                      "%s, which all data nodes have to say".formatted(authority.key().digest()))));
       settings.cell().nodes().stream()
           .filter(node -> !node.equals(self))
           .parallel()
@@ -44,7 +52,7 @@ final class KeyChecks {
           .flatMap(Optional::stream)
           .forEachOrdered(findings::add);
       return List.copyOf(findings);
-    } catch (IOException unusable) {
+    } catch (IOException | Refused unusable) {
       return List.of(Diagnosis.bad(OWN, String.valueOf(unusable.getMessage())));
     }
   }

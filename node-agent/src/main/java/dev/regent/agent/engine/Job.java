@@ -10,10 +10,17 @@ import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.message.Remedy;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** One thing that the agent asks of the engine. Each is idempotent. */
 public sealed interface Job {
+  /** The servers that it streams or copies from. */
+  default List<Upstream> sources() {
+    return List.of();
+  }
+
   /** Creates the database here: initdb in a side directory, roles, standby.signal, then rename. */
   record Bootstrap() implements Job {}
 
@@ -39,6 +46,11 @@ public sealed interface Job {
    */
   record Follow(Upstream upstream, Remedy remedy, boolean readers, Optional<Upstream> through)
       implements Job {
+    @Override
+    public List<Upstream> sources() {
+      return Stream.concat(Stream.of(upstream), through.stream()).toList();
+    }
+
     /** Straight from the primary. */
     public Follow(Upstream upstream, Remedy remedy, boolean readers) {
       this(upstream, remedy, readers, Optional.empty());
@@ -94,7 +106,12 @@ public sealed interface Job {
    *
    * @param source a standby to copy from; without one the upstream
    */
-  record CopyAnew(Revision ordered, Follow follow, Optional<Upstream> source) implements Ordered {}
+  record CopyAnew(Revision ordered, Follow follow, Optional<Upstream> source) implements Ordered {
+    @Override
+    public List<Upstream> sources() {
+      return Stream.concat(follow.sources().stream(), source.stream()).toList();
+    }
+  }
 
   /** Has the server read its configuration files. */
   record Reload(Revision ordered) implements Ordered {}

@@ -62,7 +62,7 @@ final class ConfigFiles {
   }
 
   /** Returns whether the file was another one, as a server has that an older release started. */
-  boolean writeSettings(int major) throws IOException {
+  synchronized boolean writeSettings(int major) throws IOException {
     return files.writeIfDifferent(layout.config(), text(major, layout.sharedSettings()));
   }
 
@@ -141,7 +141,8 @@ final class ConfigFiles {
     return "host=%s port=%d user=%s passfile='%s' connect_timeout=2"
             .formatted(upstream.endpoint().host(), upstream.endpoint().port(), role, passfile)
         + " keepalives_idle=2 keepalives_interval=1 keepalives_count=3 tcp_user_timeout="
-        + settings.leaseTtl().toMillis();
+        + settings.leaseTtl().toMillis()
+        + new ServerTls(settings).conninfo();
   }
 
   /** Helpers and walreceivers read the passwords from it. */
@@ -175,6 +176,8 @@ final class ConfigFiles {
     String kept =
         Files.readAllLines(auto).stream()
             .filter(line -> !ServerParameters.isOwned(line.split("=", 2)[0].strip()))
+            .filter(
+                line -> !new ServerTls(settings).fixed().containsKey(line.split("=", 2)[0].strip()))
             .map(line -> line + "\n")
             .collect(Collectors.joining());
     files.writeIfDifferent(auto, kept);
@@ -184,7 +187,7 @@ final class ConfigFiles {
     return "'" + value.replace("\\", "\\\\").replace("'", "''") + "'";
   }
 
-  private static String unquote(String value) {
+  static String unquote(String value) {
     if (value.length() < 2 || !value.startsWith("'")) {
       return value;
     }

@@ -62,7 +62,9 @@ final class HandBack {
     plain.computeIfPresent(
         "primary_conninfo",
         (_, conninfo) ->
-            conninfo.replaceFirst("passfile='(\\\\.|[^'\\\\])*'", "")
+            conninfo
+                    .replaceAll(ServerTls.IN_CONNINFO, "")
+                    .replaceFirst("passfile='(\\\\.|[^'\\\\])*'", "")
                 + " password='"
                 + password
                 + "'");

@@ -58,6 +58,8 @@ public final class PostgresEngine implements Engine {
     this.delay = new DelayedReplay(server);
     this.cascading = new Cascading(server, directory);
     this.judge = new SettingsJudge(server, rules);
+    ServerTls tls = new ServerTls(server.settings());
+    Checks.Check stream = _ -> unlessBusy(() -> tls.renewStream(server));
     this.checks =
         new Checks(
             server,
@@ -68,6 +70,8 @@ public final class PostgresEngine implements Engine {
                 shared.oncePer(5),
                 delay.oncePer(5),
                 this::cascade,
+                tls.check(server).oncePer(5),
+                stream.oncePer(5),
                 new PendingRestart(server).oncePer(2),
                 _ -> server.addresses().refresh(server.warnings()),
                 new SettingsCheck(server).oncePer(10),
@@ -108,6 +112,11 @@ public final class PostgresEngine implements Engine {
     return server.warnings();
   }
 
+  /** Empty in a cell without an authority. */
+  public Optional<SignedSettings> signedSettings() {
+    return shared.signed();
+  }
+
   /** Those before this server, who have to be told when it serves. */
   public PgBouncers pgbouncers() {
     return pgbouncers;
@@ -132,7 +141,8 @@ public final class PostgresEngine implements Engine {
 
   @Override
   public List<String> problemsOf(ServerSettings settings) {
-    return judge.problems(settings);
+    List<String> refusals = shared.refusals(settings);
+    return refusals.isEmpty() ? judge.problems(settings) : refusals;
   }
 
   @Override
@@ -210,6 +220,9 @@ public final class PostgresEngine implements Engine {
   }
 
   private JobResult carryOut(Job job) throws JobFailed, IOException {
+    for (Job.Upstream source : job.sources()) {
+      server.sessions().requireTrusted(source.endpoint());
+    }
     return switch (job) {
       case Job.Bootstrap() -> done(new Bootstrap(server)::run);
       case Job.Start() -> done(starter()::startAlone);

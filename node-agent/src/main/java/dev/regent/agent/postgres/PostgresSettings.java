@@ -51,7 +51,8 @@ public record PostgresSettings(
     Duration leaseTtl,
     PgBouncers.Access pgbouncers,
     Optional<Path> copyProgram,
-    Map<String, String> extraSettings) {
+    Map<String, String> extraSettings,
+    Optional<ServerSecurity> security) {
 
   /** Another data node. */
   public record Peer(NodeId node, Endpoint endpoint) {}
@@ -69,6 +70,11 @@ public record PostgresSettings(
     Map<String, String> caseless = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     caseless.putAll(extraSettings);
     extraSettings = caseless;
+  }
+
+  /** Whether a server there may be told passwords, and be copied. */
+  boolean trusts(Endpoint server) {
+    return security.stream().allMatch(known -> known.isDataNode().test(server));
   }
 
   public String program(String name) {

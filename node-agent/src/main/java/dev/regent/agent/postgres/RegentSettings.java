@@ -63,6 +63,8 @@ final class RegentSettings {
     Layout layout = Layout.of(settings);
     Map<String, String> own = own(settings, major);
     StringBuilder text = new StringBuilder("# Written by Regent at every start.\n");
+    ServerTls tls = new ServerTls(settings);
+    tls.defaults().forEach((key, value) -> line(text, key, value));
     text.append("include_if_exists = ").append(path(layout.data().resolve("postgresql.conf")));
     text.append("\n\n# Regent\n");
     own.forEach((key, value) -> line(text, key, value));
@@ -77,6 +79,7 @@ final class RegentSettings {
       }
       line(text, entry.getKey(), entry.getValue());
     }
+    tls.fixed().forEach((key, value) -> line(text, key, value));
     text.append("\ninclude = ").append(path(layout.dynamic())).append('\n');
     line(text, DelayedReplay.SETTING, "0");
     text.append("include_if_exists = ").append(path(layout.delay())).append('\n');

@@ -47,6 +47,7 @@ record ServerContext(
     addresses.begin();
     ConfigFiles config = new ConfigFiles(settings, files, addresses);
     config.writePassfile();
+    new ServerTls(settings).writeFiles(files);
     AtomicLong deaths = new AtomicLong();
     guard.onPostgresGone(deaths::incrementAndGet);
     return new ServerContext(

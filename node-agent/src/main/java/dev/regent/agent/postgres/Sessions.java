@@ -119,6 +119,15 @@ final class Sessions implements AutoCloseable {
     return properties;
   }
 
+  void requireTrusted(Endpoint endpoint) throws JobFailed {
+    if (!settings.trusts(endpoint)) {
+      throw JobFailed.retry(
+          "unknown-server",
+          "%s is none of the data-nodes in the cell.conf of %s; if it is one, write it there"
+              .formatted(endpoint, settings.node()));
+    }
+  }
+
   /** An ordinary session of a server, in one of its databases. */
   SqlSession in(Endpoint endpoint, String database) throws JobFailed {
     return open(endpoint, database, new Properties());
@@ -141,6 +150,10 @@ final class Sessions implements AutoCloseable {
     properties.setProperty("tcpKeepAlive", "true");
     properties.setProperty("sslmode", "disable");
     properties.setProperty("gssEncMode", "disable");
+    if (!endpoint.equals(own())) {
+      requireTrusted(endpoint);
+      properties.putAll(new ServerTls(settings).properties());
+    }
     String host = endpoint.host().contains(":") ? "[" + endpoint.host() + "]" : endpoint.host();
     String url =
         "jdbc:postgresql://"

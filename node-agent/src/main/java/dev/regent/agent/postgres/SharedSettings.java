@@ -1,9 +1,13 @@
 package dev.regent.agent.postgres;
 
+import dev.regent.protocol.Revision;
 import dev.regent.protocol.ServerSettings;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,15 +22,44 @@ final class SharedSettings implements Checks.Check {
   private static final String HEAD =
       "# Written by Regent for the whole database; to change it: regent settings, regent hba\n";
 
+  private static final String UNSIGNED =
+      "the ledger has settings that no data node signed, or older ones, and they are not used;"
+          + " see regent explain unsigned-settings";
   private static final Duration STEP = Duration.ofMillis(10);
   private static final Duration LIMIT = Duration.ofSeconds(2);
 
   private final ServerContext server;
+  private final Optional<SignedSettings> signed;
   private volatile Optional<ServerSettings> wanted = Optional.empty();
   private boolean needsReload;
 
   SharedSettings(ServerContext server) {
     this.server = server;
+    this.signed =
+        server
+            .settings()
+            .security()
+            .map(security ->
+                new SignedSettings(server.settings().database(), security, server.layout()));
+  }
+
+  Optional<SignedSettings> signed() {
+    return signed;
+  }
+
+  /** Why the server is not even shown these: judging them loads what they name. */
+  List<String> refusals(ServerSettings settings) {
+    if (signed.filter(one -> !one.isSigned(settings)).isPresent()) {
+      return List.of("they are not signed by this node's authority.pem");
+    }
+    var before = wanted.orElse(ServerSettings.NONE).parameters().entrySet();
+    return settings.parameters().entrySet().stream()
+        .filter(one ->
+            new ServerTls(server.settings()).fixed().containsKey(one.getKey())
+                && !before.contains(one))
+        .map(one ->
+            one.getKey() + " is Regent's; a certificate of your own needs postgres-tls = require")
+        .toList();
   }
 
   /** Returns at once. */
@@ -66,12 +99,28 @@ final class SharedSettings implements Checks.Check {
 
   private synchronized void write() throws IOException {
     Layout layout = server.layout();
-    if (wanted.isEmpty() || DurableFiles.read(layout.owner()).isEmpty()) {
+    Optional<ServerSettings> told = wanted;
+    Optional<ServerSettings> counts = signed.isPresent() ? signed.get().admit(told) : told;
+    if (DurableFiles.read(layout.owner()).isEmpty()) {
       return;
     }
-    needsReload |= server.files().writeIfDifferent(layout.sharedSettings(), text(wanted.get()));
+    if (counts.isPresent()) {
+      write(counts.get());
+    }
+    if (signed.isPresent() && told.isPresent()) {
+      ServerSettings here = written(layout);
+      boolean differ =
+          !here.parameters().equals(told.get().parameters())
+              || !here.accessRules().equals(told.get().accessRules());
+      server.warnings().set("unsigned-settings", Optional.of(UNSIGNED).filter(_ -> differ));
+    }
+  }
+
+  private void write(ServerSettings settings) throws IOException {
+    Layout layout = server.layout();
+    needsReload |= server.files().writeIfDifferent(layout.sharedSettings(), text(settings));
     needsReload |= server.config().writeSettings(Versions.of(layout.data()));
-    if (writeRules(wanted.get().accessRules())) {
+    if (writeRules(settings.accessRules())) {
       // Every data node has judged them before they were agreed on.
       server.config().access().keep(server.config().access().written());
       needsReload |= server.config().access().refresh();
@@ -85,6 +134,25 @@ final class SharedSettings implements Checks.Check {
     }
     server.files().delete(layout.sharedRules());
     return false;
+  }
+
+  /** Those in a data directory. */
+  static ServerSettings written(Layout layout) throws IOException {
+    if (DurableFiles.read(layout.owner()).isEmpty()) {
+      throw new IOException("it has no copy of the database yet");
+    }
+    SortedMap<String, String> parameters = new TreeMap<>();
+    DurableFiles.read(layout.sharedSettings())
+        .orElse("")
+        .lines()
+        .map(line -> line.split(" = ", 2))
+        .filter(parts -> parts.length == 2)
+        .forEach(parts -> parameters.put(parts[0], ConfigFiles.unquote(parts[1])));
+    return new ServerSettings(
+        Revision.NONE,
+        parameters,
+        DurableFiles.read(layout.sharedRules())
+            .map(text -> text.replaceFirst(".*\n", "").replaceFirst("\n\\z", "")));
   }
 
   static String text(ServerSettings settings) {

@@ -71,6 +71,9 @@ record CellDraft(DatabaseName database, Optional<String> vip, List<CellMachine> 
     %s
       }
 
+      # Replication, rewinds and copies go by TLS, with certificates of the cell's own authority.
+      security.postgres-tls = verify-full
+
       databases = [
         {
     %s    }

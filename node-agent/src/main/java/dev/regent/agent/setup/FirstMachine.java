@@ -1,6 +1,7 @@
 package dev.regent.agent.setup;
 
 import dev.regent.config.settings.NodeRole;
+import dev.regent.controller.tls.Authority;
 import dev.regent.controller.tls.MemberKey;
 import dev.regent.protocol.DatabaseName;
 import java.io.IOException;
@@ -60,8 +61,12 @@ public record FirstMachine(
             say)) {
       show.accept(tokens);
       CellDraft cell = gathering.await(new CellDraft(database, vip, List.of(self)));
-      List<String> passwords = Stream.generate(() -> password(random)).limit(3).toList();
-      Offer offer = new Offer(database, cell.text(), passwords, false);
+      List<String> secrets =
+          Stream.concat(
+                  Stream.generate(() -> password(random)).limit(3),
+                  Stream.of(Authority.make(files.state()).key().text()))
+              .toList();
+      Offer offer = new Offer(database, cell.text(), secrets, false);
       prepare(gathering.guests(), offer, server);
     }
   }
@@ -111,7 +116,8 @@ public record FirstMachine(
         : Optional.of("on %s: %s".formatted(own.name(), String.join("\n", problems)));
   }
 
-  private static String answer(Guest guest, Offer offer) {
+  /** A witness is told no secret. */
+  static String answer(Guest guest, Offer offer) {
     boolean isWitness = guest.machine().role() == NodeRole.WITNESS;
     try {
       return guest.prepare(

@@ -88,7 +88,10 @@ public record InvitingMachine(
     }
     try {
       RolePasswords all = SecretStore.read(settings.local().secrets());
-      return List.of(all.superuser(), all.replication(), all.rewind());
+      return Stream.concat(
+              Stream.of(all.superuser(), all.replication(), all.rewind()),
+              SecretStore.authority(settings).map(authority -> authority.key().text()).stream())
+          .toList();
     } catch (Refused missing) {
       throw new SetupRefused(
           "only a data node can invite another one, since it has the passwords of the database: "

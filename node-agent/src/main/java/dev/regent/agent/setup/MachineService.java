@@ -14,10 +14,19 @@ import java.util.List;
 public record MachineService(Path root) {
   /** Starts the node, now and at each boot; gives whether there is a systemd to do that. */
   public boolean start() throws IOException {
+    return run(List.of("systemctl", "enable", "--now", "regent"));
+  }
+
+  /** Restarts the daemon, and not its PostgreSQL; gives whether there is a systemd to do that. */
+  public boolean restart() throws IOException {
+    return run(List.of("systemctl", "restart", "regent"));
+  }
+
+  private boolean run(List<String> command) throws IOException {
     if (!Files.isDirectory(root.resolve("run/systemd/system"))) {
       return false;
     }
-    Commands.run(List.of("systemctl", "enable", "--now", "regent"));
+    Commands.run(command);
     return true;
   }
 }

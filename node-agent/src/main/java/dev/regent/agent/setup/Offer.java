@@ -11,19 +11,20 @@ import java.util.List;
  * What a machine needs to take part.
  *
  * @param cell the shared file
- * @param passwords of Regent's roles in PostgreSQL, in the order of {@link SetupFiles}; none for a
- *     witness, which must not know them
+ * @param secrets the passwords of Regent's roles in PostgreSQL, in the order of {@link SetupFiles},
+ *     and after them the cell's authority if it has one; none for a witness, which must not know
+ *     them
  * @param running whether the cell runs already, and its nodes have to learn of the machine first
  */
-record Offer(DatabaseName database, String cell, List<String> passwords, boolean running) {
-  private static final int MOST_PASSWORDS = 3;
+record Offer(DatabaseName database, String cell, List<String> secrets, boolean running) {
+  private static final int MOST_SECRETS = 4;
 
   void write(DataOutputStream out) throws IOException {
     out.writeUTF(database.name());
     out.writeUTF(cell);
-    out.writeByte(passwords.size());
-    for (String password : passwords) {
-      out.writeUTF(password);
+    out.writeByte(secrets.size());
+    for (String secret : secrets) {
+      out.writeUTF(secret);
     }
     out.writeBoolean(running);
   }
@@ -32,17 +33,17 @@ record Offer(DatabaseName database, String cell, List<String> passwords, boolean
     DatabaseName database = new DatabaseName(in.readUTF());
     String cell = in.readUTF();
     int count = in.readByte();
-    if (count < 0 || count > MOST_PASSWORDS) {
-      throw new IOException("an offer has up to %d passwords".formatted(MOST_PASSWORDS));
+    if (count < 0 || count > MOST_SECRETS) {
+      throw new IOException("an offer has up to %d secrets".formatted(MOST_SECRETS));
     }
-    List<String> passwords = new ArrayList<>();
+    List<String> secrets = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      passwords.add(in.readUTF());
+      secrets.add(in.readUTF());
     }
-    return new Offer(database, cell, List.copyOf(passwords), in.readBoolean());
+    return new Offer(database, cell, List.copyOf(secrets), in.readBoolean());
   }
 
-  /** Without the passwords. */
+  /** Without the secrets. */
   @Override
   public String toString() {
     return "Offer[%s]".formatted(database);

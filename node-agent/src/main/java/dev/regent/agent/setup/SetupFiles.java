@@ -5,6 +5,7 @@ import dev.regent.agent.doctor.Diagnosis;
 import dev.regent.agent.doctor.Doctor;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
+import dev.regent.controller.tls.Authority;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.NodeId;
 import java.io.IOException;
@@ -74,13 +75,16 @@ public record SetupFiles(Path node, Path state, Path root) {
     try {
       Files.createDirectories(node.toAbsolutePath().getParent());
       Files.createDirectories(state);
-      if (!offer.passwords().isEmpty()) {
+      if (!offer.secrets().isEmpty()) {
         Files.createDirectory(secrets(), OWN_DIRECTORY);
         for (int i = 0; i < ROLES.size(); i++) {
           Path file = secrets().resolve(ROLES.get(i) + ".password");
           Files.createFile(file, OWN_FILE);
-          Files.writeString(file, offer.passwords().get(i) + "\n");
+          Files.writeString(file, offer.secrets().get(i) + "\n");
         }
+      }
+      if (offer.secrets().size() > ROLES.size()) {
+        Authority.parse(offer.secrets().getLast()).write(secrets());
       }
       Files.writeString(cell(), offer.cell(), StandardOpenOption.CREATE_NEW);
       Files.writeString(node, text(self, offer.database(), server), StandardOpenOption.CREATE_NEW);
@@ -129,6 +133,7 @@ public record SetupFiles(Path node, Path state, Path root) {
     for (String role : ROLES) {
       Files.deleteIfExists(secrets().resolve(role + ".password"));
     }
+    Files.deleteIfExists(secrets().resolve(Authority.FILE));
     Files.deleteIfExists(secrets());
   }
 

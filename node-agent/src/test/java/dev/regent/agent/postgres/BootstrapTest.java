@@ -97,7 +97,8 @@ class BootstrapTest {
               settings.leaseTtl(),
               PgBouncers.Access.NONE,
               Optional.empty(),
-              settings.extraSettings());
+              settings.extraSettings(),
+              Optional.empty());
       ServerContext server = ServerContext.create(nobody, cluster.get(0).guard, System::nanoTime);
       new Bootstrap(server).run();
       assertThat(Files.getOwner(place.resolve("data/PG_VERSION")).getName()).isEqualTo("nobody");

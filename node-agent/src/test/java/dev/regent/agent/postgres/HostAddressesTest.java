@@ -112,6 +112,7 @@ class HostAddressesTest {
         Duration.ofSeconds(4),
         PgBouncers.Access.NONE,
         Optional.empty(),
-        Map.of());
+        Map.of(),
+        Optional.empty());
   }
 }

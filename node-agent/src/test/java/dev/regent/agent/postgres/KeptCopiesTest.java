@@ -54,7 +54,8 @@ class KeptCopiesTest {
         Duration.ofSeconds(3),
         PgBouncers.Access.NONE,
         Optional.empty(),
-        Map.of());
+        Map.of(),
+        Optional.empty());
   }
 
   @Test

@@ -3,6 +3,8 @@ package dev.regent.agent.postgres;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.engine.Observation;
+import dev.regent.config.settings.PostgresTls;
+import dev.regent.controller.tls.Authority;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.Lsn;
@@ -69,13 +71,30 @@ final class TestNode implements AutoCloseable {
                 "shared_buffers", "16MB",
                 "max_connections", "20",
                 "fsync", "on",
-                "wal_level", place.walLevel()));
+                "wal_level", place.walLevel()),
+            Optional.empty());
     this.guard = new DirectGuard(Layout.of(settings));
     this.engine = PostgresEngine.open(settings, guard, System::nanoTime);
   }
 
   /** As a daemon whose file names a program for copies. */
   void copyBy(Path program) throws IOException {
+    reopen(Optional.of(program), Optional.empty());
+  }
+
+  /** As a daemon of a cell with that authority, whose file names this node's peers. */
+  void secure(PostgresTls tls, Authority authority) throws IOException {
+    Predicate<Endpoint> known =
+        other -> settings.peers().stream().anyMatch(peer -> peer.endpoint().equals(other));
+    reopen(
+        Optional.empty(),
+        Optional.of(
+            new ServerSecurity(
+                tls, authority, root.resolve("state"), List.of(endpoint.host()), known)));
+  }
+
+  private void reopen(Optional<Path> program, Optional<ServerSecurity> security)
+      throws IOException {
     engine.close();
     PostgresSettings with =
         new PostgresSettings(
@@ -92,8 +111,9 @@ final class TestNode implements AutoCloseable {
             settings.mode(),
             settings.leaseTtl(),
             settings.pgbouncers(),
-            Optional.of(program),
-            settings.extraSettings());
+            program,
+            settings.extraSettings(),
+            security);
     engine = PostgresEngine.open(with, guard, System::nanoTime);
   }
 

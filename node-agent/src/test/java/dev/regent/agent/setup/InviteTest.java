@@ -7,6 +7,7 @@ import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.NodeRole;
+import dev.regent.controller.tls.Authority;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.KeyDigest;
 import dev.regent.protocol.NodeId;
@@ -42,7 +43,12 @@ class InviteTest {
         new CellDraft(ORDERS, Optional.empty(), List.of(a))
             .with(machine(NodeRole.DATA, "b", "127.0.67.2"))
             .with(machine(NodeRole.WITNESS, "w", "127.0.67.3"));
-    Offer offer = new Offer(ORDERS, cell.text(), List.of("one", "two", "three"), true);
+    Offer offer =
+        new Offer(
+            ORDERS,
+            cell.text(),
+            List.of("one", "two", "three", Authority.make(directory).key().text()),
+            true);
     assertThat(files("a").write(new NodeId("a"), offer, Optional.of(own("a").server(ORDERS))))
         .isEmpty();
   }

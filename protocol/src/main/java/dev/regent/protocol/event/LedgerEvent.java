@@ -12,6 +12,7 @@ import dev.regent.protocol.NodeTags;
 import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.Revision;
+import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.Session;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.SyncSet;
@@ -62,6 +63,7 @@ import java.util.SortedMap;
   @JsonSubTypes.Type(value = LedgerEvent.AccessRulesChanged.class, name = "access-rules-changed"),
   @JsonSubTypes.Type(value = LedgerEvent.CommandScheduled.class, name = "command-scheduled"),
   @JsonSubTypes.Type(value = LedgerEvent.ScheduleEnded.class, name = "schedule-ended"),
+  @JsonSubTypes.Type(value = LedgerEvent.SettingsSigned.class, name = "settings-signed"),
   @JsonSubTypes.Type(value = LedgerEvent.HookRan.class, name = "hook-ran")
 })
 public sealed interface LedgerEvent {
@@ -200,10 +202,25 @@ public sealed interface LedgerEvent {
 
   /** A person set some of PostgreSQL's parameters, and took others back. */
   record ParametersChanged(SortedMap<String, String> set, List<String> reset, String by)
-      implements OfSettings {}
+      implements OfSettings {
+    /** Without what may hold passwords. */
+    @Override
+    public String toString() {
+      return "ParametersChanged[%s, reset=%s, by=%s]".formatted(set.keySet(), reset, by);
+    }
+  }
 
   /** A person wrote the access rules; without any, each node's own file counts. */
-  record AccessRulesChanged(Optional<String> rules, String by) implements OfSettings {}
+  record AccessRulesChanged(Optional<String> rules, String by) implements OfSettings {
+    /** Without what may hold passwords. */
+    @Override
+    public String toString() {
+      return "AccessRulesChanged[by=%s]".formatted(by);
+    }
+  }
+
+  /** Either of them, with the signed settings that replace whatever the ledger had. */
+  record SettingsSigned(OfSettings change, ServerSettings after) implements OfSettings {}
 
   /** The commands for later change. */
   sealed interface OfSchedule extends LedgerEvent {}

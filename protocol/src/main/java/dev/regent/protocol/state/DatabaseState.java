@@ -35,7 +35,7 @@ import java.util.function.Consumer;
  *     those of the formation's files hold (M8)
  * @param serverSettings PostgreSQL's settings for all data nodes; absent until somebody sets some
  *     (M14)
- * @param schedule commands for later, the next first; absent until the ledger is in {@link
+ * @param schedule commands for later, the next first; absent until an event needs {@link
  *     Format#SCHEDULE}
  */
 public record DatabaseState(
@@ -139,7 +139,7 @@ public record DatabaseState(
 
   /** The format that whoever is to read this state must know (M17). */
   public int format() {
-    if (schedule.isPresent()) {
+    if (schedule.isPresent() || serverSettings.flatMap(ServerSettings::signature).isPresent()) {
       return Format.SCHEDULE;
     }
     boolean isCascade =

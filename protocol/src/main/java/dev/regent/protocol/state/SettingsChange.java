@@ -13,8 +13,14 @@ public final class SettingsChange {
   /** What {@code change} makes of the settings of {@code state}, without any limit. */
   public static ServerSettings after(
       DatabaseState state, Revision revision, LedgerEvent.OfSettings change) {
-    ServerSettings before = state.serverSettings().orElse(ServerSettings.NONE);
+    return after(state.serverSettings().orElse(ServerSettings.NONE), revision, change);
+  }
+
+  /** The same of any settings. */
+  public static ServerSettings after(
+      ServerSettings before, Revision revision, LedgerEvent.OfSettings change) {
     return switch (change) {
+      case LedgerEvent.SettingsSigned signed -> signed.after().at(revision);
       case LedgerEvent.ParametersChanged changed -> {
         TreeMap<String, String> parameters = new TreeMap<>(before.parameters());
         parameters.keySet().removeAll(changed.reset());

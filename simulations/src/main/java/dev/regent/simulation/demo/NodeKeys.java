@@ -1,6 +1,7 @@
 package dev.regent.simulation.demo;
 
 import dev.regent.config.settings.CellSecurity;
+import dev.regent.controller.tls.Authority;
 import dev.regent.controller.tls.KeyMaker;
 import dev.regent.controller.tls.MemberKey;
 import dev.regent.controller.tls.MemberTls;
@@ -8,6 +9,7 @@ import dev.regent.protocol.KeyDigest;
 import dev.regent.protocol.NodeId;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -22,6 +24,9 @@ record NodeKeys(DemoPlan plan) {
 
   /** Makes those that are not there. */
   void make() throws IOException {
+    if (!Files.exists(plan.secrets().resolve(Authority.FILE))) {
+      Authority.make(plan.secrets()).write(plan.secrets());
+    }
     for (DemoNode node : plan.founders()) {
       KeyMaker.make(file(node), node.id());
     }
@@ -31,7 +36,9 @@ record NodeKeys(DemoPlan plan) {
   String text() throws IOException {
     return digests().entrySet().stream()
         .map(entry -> "    %s = \"%s\"%n".formatted(entry.getKey(), entry.getValue().hex()))
-        .collect(Collectors.joining("", "  security.keys {\n", "  }\n"));
+        .collect(
+            Collectors.joining(
+                "", "  security.keys {\n", "  }\n  security.postgres-tls = verify-full\n"));
   }
 
   private SortedMap<NodeId, KeyDigest> digests() throws IOException {

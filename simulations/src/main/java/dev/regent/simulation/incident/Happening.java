@@ -37,7 +37,10 @@ enum Happening {
   TASK_ORDERED,
   TASK_ENDED,
   PARAMETERS_CHANGED,
-  ACCESS_RULES_CHANGED;
+  ACCESS_RULES_CHANGED,
+  COMMAND_SCHEDULED,
+  SCHEDULE_ENDED,
+  HOOK_RAN;
 
   String text() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -94,6 +94,8 @@ class DumpReaderTest {
                 LedgerEvent.OfSchedule.class)
             .flatMap(family -> Arrays.stream(family.getPermittedSubclasses()))
             .filter(Class::isRecord)
+            // The history names the change that it carries.
+            .filter(type -> type != LedgerEvent.SettingsSigned.class)
             .map(type -> type.getSimpleName().replaceAll("(?<!^)([A-Z])", "-$1"))
             .map(name -> name.toLowerCase(Locale.ROOT))
             .toList();

@@ -3,13 +3,18 @@ package dev.regent.controller.http.view;
 import dev.regent.protocol.event.LedgerEvent;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** Says in plain words how PostgreSQL's settings changed. */
 final class SettingsTexts {
+  /** Readers see the history. Commands and the settings of extensions may hold passwords. */
+  private static final Pattern SECRET = Pattern.compile("command|conninfo|[.]");
+
   private SettingsTexts() {}
 
   static EventText of(LedgerEvent.OfSettings change) {
     return switch (change) {
+      case LedgerEvent.SettingsSigned signed -> of(signed.change());
       case LedgerEvent.ParametersChanged changed ->
           EventText.general("parameters-changed", "asked by " + changed.by(), parameters(changed));
       case LedgerEvent.AccessRulesChanged(var rules, var by) ->
@@ -26,7 +31,10 @@ final class SettingsTexts {
 
   private static String parameters(LedgerEvent.ParametersChanged changed) {
     List<String> parts = new ArrayList<>();
-    changed.set().forEach((name, value) -> parts.add("%s = '%s'".formatted(name, value)));
+    changed
+        .set()
+        .forEach((name, value) ->
+            parts.add("%s = '%s'".formatted(name, SECRET.matcher(name).find() ? "***" : value)));
     changed.reset().forEach(name -> parts.add(name + " as each data node has it"));
     return "on all data nodes: " + String.join(", ", parts);
   }

@@ -1,0 +1,51 @@
+package dev.regent.controller.http;
+
+import java.net.InetAddress;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * The connections of one port, so that clients who hold many, or are slow, keep nobody out.
+ *
+ * <p><b>Guarantees.</b> A new connection is always taken. Above a limit the oldest one of the
+ * address that has most is closed instead.
+ */
+final class OpenConnections {
+  /** Each takes its buffers from a small heap. */
+  static final int MOST = 128;
+
+  static final int MOST_OF_AN_ADDRESS = 48;
+
+  private final Map<InetAddress, Deque<Runnable>> open = new HashMap<>();
+  private int count;
+
+  /** {@code close} ends this connection, and must not block. */
+  synchronized void opened(InetAddress from, Runnable close) {
+    Deque<Runnable> own = open.computeIfAbsent(from, _ -> new ArrayDeque<>());
+    own.addLast(close);
+    count++;
+    if (own.size() > MOST_OF_AN_ADDRESS || count > MOST) {
+      var most =
+          open.entrySet().stream()
+              .filter(one -> !one.getValue().getFirst().equals(close))
+              .max(Comparator.comparingInt(one -> one.getValue().size()))
+              .orElseThrow();
+      Runnable oldest = most.getValue().getFirst();
+      closed(most.getKey(), oldest);
+      oldest.run();
+    }
+  }
+
+  synchronized void closed(InetAddress from, Runnable close) {
+    Deque<Runnable> own = open.get(from);
+    if (own != null && own.remove(close)) {
+      count--;
+      if (own.isEmpty()) {
+        open.remove(from);
+      }
+    }
+  }
+}

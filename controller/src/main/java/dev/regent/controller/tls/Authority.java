@@ -1,0 +1,153 @@
+package dev.regent.controller.tls;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.Signature;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The key that all data nodes of a cell have, and no witness: it signs their certificates and
+ * PostgreSQL's settings.
+ */
+public record Authority(MemberKey key) {
+  /** Among a data node's secrets. */
+  public static final String FILE = "authority.pem";
+
+  private static final String SIGNATURE = "SHA256withECDSA";
+  private static final String ALIAS = "authority";
+
+  /** A new one; {@code scratch} is a directory for a moment's files. */
+  public static Authority make(Path scratch) throws IOException {
+    try (Keytool keytool = Keytool.beside(scratch.resolve(FILE))) {
+      // Clients of several cells tell their authorities apart by name.
+      return new Authority(
+          keytool.generate(
+              "Regent " + UUID.randomUUID(),
+              List.of(
+                  "-ext", "bc:c=ca:true,pathlen:0", "-ext", "ku:c=keyCertSign,digitalSignature")));
+    }
+  }
+
+  /**
+   * Reads the one in that directory.
+   *
+   * @throws IOException with a sentence for people
+   */
+  public static Authority read(Path secrets) throws IOException {
+    Path file = secrets.resolve(FILE);
+    try {
+      return parse(Files.readString(file));
+    } catch (IOException unusable) {
+      throw new IOException(
+          "%s is missing, damaged or not yours to read: as root, copy it from another data node"
+              .formatted(file),
+          unusable);
+    }
+  }
+
+  /** From the text of its key. */
+  public static Authority parse(String text) throws IOException {
+    return new Authority(MemberKey.parse(text));
+  }
+
+  /** Puts it into that directory, for its owner alone. */
+  public void write(Path secrets) throws IOException {
+    try (Keytool keytool = Keytool.beside(secrets.resolve(FILE))) {
+      keytool.keep(secrets.resolve(FILE), key.text());
+    }
+  }
+
+  /** What clients trust, in PEM; nothing in it is secret. */
+  public String certificate() {
+    return Pem.text(key.certificate());
+  }
+
+  /**
+   * Sees that {@code file} has a key of its own and a certificate for these names that never ends.
+   */
+  public void issueForEver(Path file, List<String> names) throws IOException {
+    if (!isIssued(file, names)) {
+      try (Keytool keytool = Keytool.beside(file)) {
+        keytool.put(Map.of(ALIAS, key));
+        List<String> more =
+            Stream.concat(Stream.of("-signer", ALIAS), extensions(names).stream()).toList();
+        keytool.keep(file, head(names) + keytool.generate("PostgreSQL", more).text());
+      }
+    }
+  }
+
+  /** Writes a certificate for a node's own key, from yesterday for so many days. */
+  void issue(Path file, List<String> names, MemberKey node, int days) throws IOException {
+    try (Keytool keytool = Keytool.beside(file)) {
+      keytool.put(Map.of(ALIAS, key, "node", node));
+      keytool.run(List.of("-certreq", "-alias", "node", "-file", "request"), List.of());
+      String said =
+          keytool.run(
+              List.of(
+                  "-gencert",
+                  "-rfc",
+                  "-alias",
+                  ALIAS,
+                  "-infile",
+                  "request",
+                  "-startdate",
+                  "-1d",
+                  "-validity",
+                  "" + days),
+              extensions(names));
+      keytool.keep(file, head(names) + Pem.text(Pem.certificates(said).getFirst()));
+    }
+  }
+
+  boolean isIssued(Path file, List<String> names) throws IOException {
+    return Files.exists(file) && Files.readString(file).startsWith(head(names));
+  }
+
+  private String head(List<String> names) {
+    return "# Made by Regent for %s, with the authority %s\n".formatted(names, key.digest());
+  }
+
+  /** libpq before 15 looks for an address among the names. */
+  private static List<String> extensions(List<String> names) {
+    Stream<String> asNames = names.stream().filter(name -> !name.contains(":")).map("dns:"::concat);
+    Stream<String> asAddresses =
+        names.stream().filter(name -> name.matches("[0-9.]+|.*:.*")).map("ip:"::concat);
+    return List.of(
+        "-ext",
+        "eku=serverAuth",
+        "-ext",
+        Stream.concat(asNames, asAddresses).collect(Collectors.joining(",", "san=", "")));
+  }
+
+  /** The signature of a text, in base64. */
+  public String sign(String text) {
+    try {
+      Signature signature = Signature.getInstance(SIGNATURE);
+      signature.initSign(key.secret());
+      signature.update(text.getBytes(StandardCharsets.UTF_8));
+      return Base64.getEncoder().encodeToString(signature.sign());
+    } catch (GeneralSecurityException impossible) {
+      throw new IllegalStateException("the key was read as an elliptic one", impossible);
+    }
+  }
+
+  /** Whether {@link #sign} gave that for this text. */
+  public boolean hasSigned(String text, String shown) {
+    try {
+      Signature signature = Signature.getInstance(SIGNATURE);
+      signature.initVerify(key.certificate().getPublicKey());
+      signature.update(text.getBytes(StandardCharsets.UTF_8));
+      return signature.verify(Base64.getDecoder().decode(shown));
+    } catch (GeneralSecurityException | IllegalArgumentException noSignature) {
+      return false;
+    }
+  }
+}

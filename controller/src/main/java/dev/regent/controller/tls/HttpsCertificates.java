@@ -1,0 +1,109 @@
+package dev.regent.controller.tls;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The certificates that browsers and other clients see at a node's port for commands.
+ *
+ * <p><b>Guarantees.</b> Under its host of the configuration a node always shows its own key, by
+ * which the command line knows it whatever the dates say. What cannot be read or made leaves the
+ * last certificate in use.
+ */
+public final class HttpsCertificates {
+  private static final int DAYS = 90;
+  private static final Duration NOTICE = Duration.ofDays(30);
+
+  private final MemberTls tls;
+  private final Sources sources;
+  private ShownKey own;
+  private Optional<ShownKey> given = Optional.empty();
+  private List<ShownKey> shown = List.of();
+
+  /**
+   * Where they come from.
+   *
+   * @param issued where the authority's certificate is kept
+   * @param names that it is for
+   * @param given the operator's file
+   * @param outside names under which a certificate for another key may be shown
+   */
+  public record Sources(
+      Optional<Authority> authority,
+      Path issued,
+      List<String> names,
+      Optional<Path> given,
+      List<String> outside) {}
+
+  /** Until the first {@link #refresh} the node shows the certificate that it signed itself. */
+  public HttpsCertificates(MemberTls tls, Sources sources) {
+    this.tls = tls;
+    this.sources = sources;
+    this.own = ShownKey.of(tls.own());
+  }
+
+  /** Renews and reads them, which may take seconds; gives what a person has to mend. */
+  public Optional<String> refresh(Instant now) {
+    Optional<String> ofAuthority = sources.authority().flatMap(authority -> renew(authority, now));
+    Optional<String> ofFile = sources.given().flatMap(file -> read(file, now));
+    List<ShownKey> next = List.of(given.filter(this::isForOwnKey).orElse(own), given.orElse(own));
+    if (!next.equals(shown)) {
+      shown = next;
+      Map<String, ShownKey> byName = new TreeMap<>();
+      sources.outside().forEach(name -> byName.put(name.toLowerCase(Locale.ROOT), next.getLast()));
+      tls.show(new OwnKey(next.getFirst(), byName));
+    }
+    return ofFile.or(() -> ofAuthority);
+  }
+
+  private boolean isForOwnKey(ShownKey key) {
+    return key.secret().equals(tls.own().secret());
+  }
+
+  private Optional<String> renew(Authority authority, Instant now) {
+    try {
+      if (!isGood(authority, now)) {
+        authority.issue(sources.issued(), sources.names(), tls.own(), DAYS);
+      }
+      own = ShownKey.read(sources.issued(), tls.own());
+      return Optional.empty();
+    } catch (IOException failed) {
+      return Optional.of("%s is not renewed: %s".formatted(sources.issued(), failed.getMessage()));
+    }
+  }
+
+  private boolean isGood(Authority authority, Instant now) {
+    try {
+      return authority.isIssued(sources.issued(), sources.names())
+          && ShownKey.read(sources.issued(), tls.own()).lasts(now, NOTICE);
+    } catch (IOException damagedOrOfAnEarlierKey) {
+      return false;
+    }
+  }
+
+  private Optional<String> read(Path file, Instant now) {
+    try {
+      ShownKey key = ShownKey.read(file, tls.own());
+      given = Optional.of(key);
+      if (!isForOwnKey(key) && sources.outside().isEmpty()) {
+        return Optional.of(file + " is shown to nobody: put its name into regent.node.http-names");
+      }
+      return key.lasts(now, NOTICE)
+          ? Optional.empty()
+          : Optional.of(
+              "%s ends %s, or has not begun; put a new certificate there"
+                  .formatted(file, key.end()));
+    } catch (IOException unusable) {
+      return Optional.of(
+          "%s cannot be used, so the last certificate stays: %s"
+              .formatted(file, unusable.getMessage()));
+    }
+  }
+}

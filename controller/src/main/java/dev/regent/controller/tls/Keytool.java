@@ -1,0 +1,139 @@
+package dev.regent.controller.tls;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/**
+ * One use of {@code keytool}, which every Java runtime has: the platform has no interface that
+ * signs a certificate.
+ *
+ * @param directory nobody else gets into it, and it is gone with {@link #close}
+ */
+record Keytool(Path directory) implements AutoCloseable {
+  /** From 1970 until the end of 9999, in every time zone; X.509 knows no later day. */
+  static final List<String> FOR_EVER =
+      List.of("-startdate", "1970/01/01 00:00:00", "-validity", "2932895");
+
+  /** The store wants one. It guards nothing: the directory does. */
+  private static final String PASSWORD = "for a moment";
+
+  static Keytool beside(Path file) throws IOException {
+    return new Keytool(
+        Files.createTempDirectory(
+            Objects.requireNonNull(file.toAbsolutePath().getParent()),
+            ".key",
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"))));
+  }
+
+  private Path store() {
+    return directory.resolve("store");
+  }
+
+  /** Begins with these keys, by their aliases. */
+  void put(Map<String, MemberKey> keys) throws IOException {
+    try (OutputStream out = Files.newOutputStream(store())) {
+      KeyStore store = KeyStore.getInstance("PKCS12");
+      store.load(null, null);
+      for (var key : keys.entrySet()) {
+        store.setKeyEntry(
+            key.getKey(),
+            key.getValue().secret(),
+            PASSWORD.toCharArray(),
+            new X509Certificate[] {key.getValue().certificate()});
+      }
+      store.store(out, PASSWORD.toCharArray());
+    } catch (GeneralSecurityException unusable) {
+      throw new IOException("keytool cannot be given a key: " + unusable, unusable);
+    }
+  }
+
+  /** A new key on P-256, with a certificate that never ends. */
+  MemberKey generate(String name, List<String> more) throws IOException {
+    run(
+        List.of(
+            "-genkeypair",
+            "-alias",
+            "new",
+            "-keyalg",
+            MemberKey.ALGORITHM,
+            "-groupname",
+            "secp256r1",
+            "-sigalg",
+            "SHA256withECDSA",
+            "-dname",
+            "CN=" + name),
+        Stream.concat(FOR_EVER.stream(), more.stream()).toList());
+    try {
+      KeyStore keys = KeyStore.getInstance(store().toFile(), PASSWORD.toCharArray());
+      return new MemberKey(
+          (PrivateKey) keys.getKey("new", PASSWORD.toCharArray()),
+          (X509Certificate) keys.getCertificate("new"));
+    } catch (GeneralSecurityException unreadable) {
+      throw new IOException("what keytool made cannot be read: " + unreadable, unreadable);
+    }
+  }
+
+  /** Gives what it printed. */
+  String run(List<String> arguments, List<String> more) throws IOException {
+    String program = Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
+    List<String> usual =
+        List.of(
+            program,
+            "-J-XX:TieredStopAtLevel=1",
+            "-storetype",
+            "PKCS12",
+            "-storepass",
+            PASSWORD,
+            "-keystore",
+            store().toString());
+    Process keytool =
+        new ProcessBuilder(Stream.of(usual, arguments, more).flatMap(List::stream).toList())
+            .directory(directory.toFile())
+            .redirectErrorStream(true)
+            .start();
+    keytool.getOutputStream().close();
+    String said = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    if (keytool.onExit().join().exitValue() != 0) {
+      throw new IOException("keytool could not make a certificate: " + said.strip());
+    }
+    return said;
+  }
+
+  /** Puts a file in its place, whole, for the owner of its directory alone. */
+  void keep(Path file, String text) throws IOException {
+    Path draft =
+        Files.writeString(
+            directory.resolve("draft"),
+            text,
+            StandardOpenOption.CREATE_NEW,
+            StandardOpenOption.SYNC);
+    Files.setPosixFilePermissions(draft, PosixFilePermissions.fromString("rw-------"));
+    // The daemon need not run as whoever gives this command.
+    Files.setOwner(draft, Files.getOwner(Objects.requireNonNull(directory.getParent())));
+    Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      for (Path file : files.toList()) {
+        Files.delete(file);
+      }
+    }
+    Files.delete(directory);
+  }
+}

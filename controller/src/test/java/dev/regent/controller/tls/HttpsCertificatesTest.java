@@ -1,0 +1,109 @@
+package dev.regent.controller.tls;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.regent.config.settings.CellSecurity;
+import dev.regent.protocol.NodeId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.TrustManagerFactory;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Judged as any client would: by the platform's own rules for authorities and names. */
+class HttpsCertificatesTest {
+  private static final NodeId A = new NodeId("a");
+  private static final String HOST = "10.0.0.1";
+  private static final String OUTSIDE = "db.example.org";
+
+  @TempDir Path directory;
+  private MemberTls tls;
+  private Authority authority;
+
+  @BeforeEach
+  void make() throws IOException {
+    KeyMaker.make(directory.resolve("key"), A);
+    MemberKey key = MemberKey.read(directory.resolve("key"));
+    var cell = new CellSecurity(new TreeMap<>(Map.of(A, key.digest())), new TreeMap<>());
+    tls = MemberTls.of(A, key, () -> cell, (_, _) -> {});
+    authority = Authority.make(directory);
+  }
+
+  @Test
+  void theAuthoritysIsForTheNodesKeyAndRenewedAMonthBeforeItEnds() throws Exception {
+    HttpsCertificates certificates = of(Optional.of(authority), Optional.empty());
+    assertThat(certificates.refresh(Instant.now())).isEmpty();
+    X509Certificate first = verified(HOST);
+    assertThat(MemberKey.digest(first.getPublicKey())).isEqualTo(tls.own().digest());
+    assertThatThrownBy(() -> verified("other.example.org")).isInstanceOf(SSLException.class);
+
+    certificates.refresh(inDays(58));
+    assertThat(verified(OUTSIDE)).isEqualTo(first);
+    certificates.refresh(inDays(60));
+    assertThat(verified(OUTSIDE)).isNotEqualTo(first);
+  }
+
+  @Test
+  void aCompanysIsReadAgainWarnedOfAndOutlivesADamagedFile() throws Exception {
+    Path file = directory.resolve("company.pem");
+    authority.issueForEver(file, List.of(OUTSIDE));
+    HttpsCertificates certificates = of(Optional.empty(), Optional.of(file));
+    assertThat(certificates.refresh(Instant.now())).isEmpty();
+    X509Certificate first = verified(OUTSIDE);
+    Handshake.between(tls.calling(A), tls.calledByAnybody());
+
+    for (String damaged : List.of("", Pem.text(first) + Pem.text(tls.own().secret()))) {
+      Files.writeString(file, damaged);
+      assertThat(certificates.refresh(Instant.now()).orElseThrow()).contains("cannot be used");
+      assertThat(verified(OUTSIDE)).isEqualTo(first);
+    }
+
+    authority.issue(file, List.of(HOST), tls.own(), 40);
+    assertThat(certificates.refresh(inDays(8))).isEmpty();
+    assertThat(certificates.refresh(inDays(10)).orElseThrow()).contains("company.pem ends");
+    assertThat(verified(HOST)).isNotEqualTo(first);
+  }
+
+  private static Instant inDays(int days) {
+    return Instant.now().plus(Duration.ofDays(days));
+  }
+
+  private HttpsCertificates of(Optional<Authority> own, Optional<Path> given) {
+    return new HttpsCertificates(
+        tls,
+        new HttpsCertificates.Sources(
+            own, directory.resolve("https.pem"), List.of(HOST, OUTSIDE), given, List.of(OUTSIDE)));
+  }
+
+  private X509Certificate verified(String host) throws Exception {
+    KeyStore roots = KeyStore.getInstance("PKCS12");
+    roots.load(null, null);
+    roots.setCertificateEntry("root", authority.key().certificate());
+    TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+    trust.init(roots);
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(null, trust.getTrustManagers(), null);
+    SSLEngine client = context.createSSLEngine(host, 7481);
+    client.setUseClientMode(true);
+    SSLParameters parameters = client.getSSLParameters();
+    parameters.setEndpointIdentificationAlgorithm("HTTPS");
+    client.setSSLParameters(parameters);
+    Handshake.between(client, tls.calledByAnybody());
+    return (X509Certificate) client.getSession().getPeerCertificates()[0];
+  }
+}

@@ -1,0 +1,92 @@
+package dev.regent.agent.cli;
+
+import dev.regent.agent.setup.Securing;
+import dev.regent.agent.setup.SetupRefused;
+import dev.regent.config.settings.CellSettings;
+import dev.regent.config.settings.DatabaseSettings;
+import dev.regent.protocol.DatabaseName;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A pause of all databases of a cell, for a restart of all its daemons. Those that a person paused
+ * stay so.
+ */
+final class CellPause implements Securing.Pause {
+  private static final Duration LIMIT = Duration.ofMinutes(10);
+
+  private final Path file;
+  private final CellSettings cell;
+  private final Terminal terminal;
+  private final List<DatabaseName> paused = new ArrayList<>();
+
+  CellPause(Path file, CellSettings cell, Terminal terminal) {
+    this.file = file;
+    this.cell = cell;
+    this.terminal = terminal;
+  }
+
+  @Override
+  public void begin() throws SetupRefused {
+    for (DatabaseSettings database : cell.databases()) {
+      if (nodes().read(path(database.name())).filter(read -> read.json().is("paused")).isEmpty()) {
+        give("pause", database.name());
+        paused.add(database.name());
+      }
+      awaitAll(database.name());
+    }
+  }
+
+  /** Resumes once all nodes are heard, by whatever the file says by now. */
+  void end() throws SetupRefused {
+    for (DatabaseName database : paused) {
+      awaitAll(database);
+      give("resume", database);
+    }
+  }
+
+  private void awaitAll(DatabaseName database) throws SetupRefused {
+    Nodes nodes = nodes();
+    long end = terminal.nanoTime().getAsLong() + LIMIT.toNanos();
+    while (!areAllPaused(nodes.readAll(path(database)))) {
+      if (terminal.nanoTime().getAsLong() > end || !Wait.pause()) {
+        throw new SetupRefused(
+            "%s stays paused: a node does not answer; regent doctor there, then regent resume"
+                .formatted(database));
+      }
+    }
+  }
+
+  private static boolean areAllPaused(List<Nodes.Read> answers) {
+    return !answers.isEmpty()
+        && answers.stream()
+            .allMatch(read ->
+                read.quorum()
+                    && read.json().objects("nodes").size() <= answers.size()
+                    && read.json().objects("nodes").stream()
+                        .allMatch(node ->
+                            node.shown("role").equals("witness")
+                                || (node.is("reportFresh") && node.is("agentPaused"))));
+  }
+
+  private static String path(DatabaseName database) {
+    return Nodes.BASE + "/" + database;
+  }
+
+  private Nodes nodes() throws SetupRefused {
+    return switch (Addresses.configured(file.toString(), file, terminal)) {
+      case Addresses.Found.Good good -> new Nodes(good.http(), good.nodes());
+      case Addresses.Found.Bad bad -> throw new SetupRefused(bad.message());
+    };
+  }
+
+  private void give(String command, DatabaseName database) throws SetupRefused {
+    List<String> words = List.of("--config", file.toString(), "--database", database.name());
+    if (SubCommands.all().find(command).orElseThrow().run(words, terminal) != ExitCodes.OK) {
+      throw new SetupRefused(
+          "regent %s failed for %s; see regent status".formatted(command, database));
+    }
+  }
+}

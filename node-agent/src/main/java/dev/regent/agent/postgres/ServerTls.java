@@ -1,0 +1,154 @@
+package dev.regent.agent.postgres;
+
+import dev.regent.config.settings.PostgresTls;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Matcher;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * TLS of this node's server, and of its connections to those of the other data nodes.
+ *
+ * <p><b>Guarantees.</b> No date counts. The files lie outside the data directory, which copies
+ * replace.
+ */
+record ServerTls(PostgresSettings settings) {
+  /** Where the parameters of {@link #conninfo} are in a connection string. */
+  static final String IN_CONNINFO = " (ssl[a-z]+|channel_binding)='(\\\\.|[^'\\\\])*'";
+
+  private static final Logger LOG = LoggerFactory.getLogger(ServerTls.class);
+  private static final String OWN = "server.pem";
+  private static final String AUTHORITY = "authority.crt";
+
+  private PostgresTls mode() {
+    return settings.security().map(ServerSecurity::tls).orElse(PostgresTls.OFF);
+  }
+
+  private String file(String name) {
+    return settings.runDirectory().resolve(name).toString();
+  }
+
+  /** Gives PostgreSQL's user its key and the authority's certificate. */
+  void writeFiles(DurableFiles files) throws IOException {
+    if (settings.security().isEmpty()) {
+      return;
+    }
+    ServerSecurity security = settings.security().get();
+    Path kept = Files.createDirectories(security.state()).resolve(OWN);
+    try {
+      security.authority().issueForEver(kept, security.names());
+    } catch (IOException failed) {
+      if (!Files.exists(kept)) {
+        throw failed;
+      }
+      LOG.warn("PostgreSQL keeps its last certificate: {}", failed.getMessage());
+    }
+    files.writeIfDifferent(Path.of(file(OWN)), Files.readString(kept));
+    files.writeIfDifferent(Path.of(file(AUTHORITY)), security.authority().certificate());
+  }
+
+  /** Settings that every other one overrides; {@code server.crt} is PostgreSQL's own default. */
+  Map<String, String> defaults() {
+    return mode() == PostgresTls.OFF || Files.exists(settings.dataDirectory().resolve("server.crt"))
+        ? Map.of()
+        : serving();
+  }
+
+  /** Settings that nothing overrides: with another certificate no standby would stream. */
+  Map<String, String> fixed() {
+    return mode() == PostgresTls.VERIFY_FULL ? serving() : Map.of();
+  }
+
+  private Map<String, String> serving() {
+    return new TreeMap<>(
+        Map.of("ssl", "on", "ssl_cert_file", file(OWN), "ssl_key_file", file(OWN)));
+  }
+
+  /** For libpq. Files that are not there keep it from those in its user's home. */
+  String conninfo() {
+    Map<String, String> all = new TreeMap<>(connection("channel_binding"));
+    if (!all.isEmpty()) {
+      List.of("sslrootcert", "sslcrl", "sslcert")
+          .forEach(name -> all.putIfAbsent(name, file("none")));
+    }
+    return all.entrySet().stream()
+        .map(one ->
+            " %s='%s'"
+                .formatted(one.getKey(), one.getValue().replace("\\", "\\\\").replace("'", "\\'")))
+        .collect(Collectors.joining());
+  }
+
+  /** For pgjdbc. */
+  Map<String, String> properties() {
+    return mode() == PostgresTls.OFFER ? Map.of("sslmode", "prefer") : connection("channelBinding");
+  }
+
+  private Map<String, String> connection(String binding) {
+    return switch (mode()) {
+      case OFF, OFFER -> Map.of();
+      case REQUIRE -> Map.of("sslmode", "require", binding, "require");
+      case VERIFY_FULL ->
+          Map.of("sslmode", "verify-full", binding, "require", "sslrootcert", file(AUTHORITY));
+    };
+  }
+
+  /** Brings it to a server that ran before, and takes back what ALTER SYSTEM did against it. */
+  Checks.Check check(ServerContext server) {
+    // The files may be new, and a server reads them at a reload only.
+    AtomicBoolean isFirst = new AtomicBoolean(true);
+    return session -> {
+      if (mode() != PostgresTls.OFF) {
+        check(server, session, isFirst.get());
+        isFirst.set(false);
+      }
+    };
+  }
+
+  private void check(ServerContext server, SqlSession session, boolean isFirst)
+      throws JobFailed, IOException {
+    boolean changed =
+        server.config().writeSettings(Versions.of(settings.dataDirectory())) || isFirst;
+    for (var wanted : fixed().entrySet()) {
+      if (!session.value("SHOW " + wanted.getKey()).equals(wanted.getValue())) {
+        LOG.warn("setting={} is Regent's under postgres-tls = verify-full", wanted.getKey());
+        session.run("ALTER SYSTEM RESET " + wanted.getKey());
+        changed = true;
+      }
+    }
+    if (changed) {
+      session.run("SELECT pg_reload_conf()");
+    }
+    boolean isOff = !changed && session.value("SHOW ssl").equals("off");
+    server
+        .warnings()
+        .set(
+            "postgres-tls",
+            Optional.of("PostgreSQL speaks no TLS; take ssl = off out of its settings")
+                .filter(_ -> isOff));
+  }
+
+  /**
+   * A standby that streams since another mode connects anew. Only while no job runs: a cut stays
+   * (S2).
+   */
+  void renewStream(ServerContext server) throws JobFailed, IOException {
+    ConfigFiles.Dynamic now = server.config().dynamic();
+    String wanted =
+        now.conninfo()
+            .replaceAll(IN_CONNINFO, "")
+            .replaceFirst("(?= application_name=)", Matcher.quoteReplacement(conninfo()));
+    if (now.conninfo().contains(server.layout().passfile().toString())
+        && !wanted.equals(now.conninfo())) {
+      server.config().writeDynamic(new ConfigFiles.Dynamic(wanted, now.slot(), now.syncNames()));
+      server.reloadSeen();
+    }
+  }
+}

@@ -1,0 +1,101 @@
+package dev.regent.agent.setup;
+
+import dev.regent.agent.daemon.NodeKey;
+import dev.regent.config.load.ConfigLoader;
+import dev.regent.config.load.LoadResult;
+import dev.regent.config.settings.NodeSettings;
+import dev.regent.controller.tls.Authority;
+import dev.regent.controller.tls.KeyMaker;
+import dev.regent.controller.tls.MemberKey;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+
+/**
+ * A node of an open cell, whose files are to be those of a secured one. Its daemon reads them at
+ * its next start.
+ */
+final class OpenNode implements Visit.Part {
+  private final Path node;
+  private final LoadResult.Loaded settings;
+  private final Path file;
+  private final Path before;
+  private boolean hasWrittenAuthority;
+
+  OpenNode(Path node, LoadResult.Loaded settings) throws SetupRefused {
+    if (settings.cell().security().isPresent()) {
+      throw new SetupRefused("this machine has regent.cell.security already; see regent doctor");
+    }
+    this.node = node;
+    this.settings = settings;
+    this.file =
+        Files.exists(node.resolveSibling(CellFile.NAME))
+            ? node.resolveSibling(CellFile.NAME)
+            : node;
+    this.before = file.resolveSibling(file.getFileName() + ".open");
+  }
+
+  NodeSettings self() {
+    return settings.cell().node(settings.local().self()).orElseThrow();
+  }
+
+  Path secrets() {
+    return Path.of(settings.local().secrets().directory());
+  }
+
+  MemberKey key() throws IOException {
+    KeyMaker.make(NodeKey.file(settings.local()), self().id());
+    return MemberKey.read(NodeKey.file(settings.local()));
+  }
+
+  @Override
+  public CellMachine describe(InetAddress own) throws IOException {
+    return new CellMachine(self().role(), self().id(), self().host(), "", 0, key().digest());
+  }
+
+  @Override
+  public String prepare(Offer offer) {
+    try {
+      Files.copy(
+          file, before, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.COPY_ATTRIBUTES);
+      try {
+        write(offer);
+        return Guest.READY;
+      } catch (IOException failed) {
+        undo();
+        throw failed;
+      }
+    } catch (IOException failed) {
+      return "%s is not changed: %s".formatted(file, failed.getMessage());
+    }
+  }
+
+  private void write(Offer offer) throws IOException {
+    for (String authority : offer.secrets()) {
+      if (!Files.exists(secrets().resolve(Authority.FILE))) {
+        Authority.parse(authority).write(Files.createDirectories(secrets()));
+        hasWrittenAuthority = true;
+      } else if (!Authority.read(secrets()).key().text().equals(authority)) {
+        throw new IOException(
+            "%s has another %s; move it away".formatted(secrets(), Authority.FILE));
+      }
+    }
+    new CellFile(file, Files.readString(file) + offer.cell()).write();
+    switch (ConfigLoader.load(node)) {
+      case LoadResult.Invalid invalid -> throw new IOException(invalid.message());
+      case LoadResult.Loaded loaded when loaded.cell().security().isEmpty() ->
+          throw new IOException(node + " does not include it");
+      case LoadResult.Loaded _ -> {}
+    }
+  }
+
+  @Override
+  public void undo() throws IOException {
+    Files.move(before, file, StandardCopyOption.ATOMIC_MOVE);
+    if (hasWrittenAuthority) {
+      Files.delete(secrets().resolve(Authority.FILE));
+    }
+  }
+}

@@ -1,0 +1,118 @@
+package dev.regent.agent.setup;
+
+import dev.regent.config.load.LoadResult;
+import dev.regent.config.settings.NodeRole;
+import dev.regent.controller.tls.Authority;
+import dev.regent.controller.tls.MemberKey;
+import dev.regent.protocol.DatabaseName;
+import dev.regent.protocol.NodeId;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/**
+ * Gives the nodes of an open cell their keys, and the data nodes an authority.
+ *
+ * <p><b>Guarantees.</b> No file changes before all nodes are there and role changes are paused. If
+ * one cannot take part, all files are as before.
+ *
+ * @param node this node's own file
+ * @param say takes lines for people
+ */
+public record Securing(Path node, LoadResult.Loaded settings, Consumer<String> say) {
+  /** Nodes with and without keys do not hear each other, so nothing may depend on that. */
+  public interface Pause {
+    /** Returns when every agent obeys it. */
+    void begin() throws SetupRefused;
+  }
+
+  /** On each other node; returns when its daemon is to be restarted. */
+  public void join(String first, JoinToken token) throws SetupRefused, IOException {
+    OpenNode own = new OpenNode(node, settings);
+    own.key();
+    new Visit(own, say).run(first, token, Optional.of(InetAddress.getByName(own.self().host())));
+  }
+
+  /** On one data node; returns when its daemon is to be restarted. */
+  public void lead(BiConsumer<NodeId, JoinToken> show, Pause pause)
+      throws SetupRefused, IOException, InterruptedException {
+    OpenNode own = new OpenNode(node, settings);
+    if (own.self().role() != NodeRole.DATA) {
+      throw new SetupRefused("begin on a data node: a witness must not have the authority");
+    }
+    MemberKey key = own.key();
+    Map<NodeId, JoinToken> tokens = new TreeMap<>();
+    settings.cell().nodes().stream()
+        .filter(one -> !one.equals(own.self()))
+        .forEach(one ->
+            tokens.put(one.id(), JoinToken.make(one.role(), key.digest(), new SecureRandom())));
+    var address = new InetSocketAddress(own.self().host(), InvitingMachine.PORT);
+    var invitation =
+        new Gathering.Invitation(List.copyOf(tokens.values()), InvitingMachine.LIFETIME);
+    try (Gathering gathering = Gathering.at(address, key, invitation, say)) {
+      tokens.forEach(show);
+      DatabaseName database = settings.cell().databases().getFirst().name();
+      CellDraft cell =
+          gathering.await(
+              new CellDraft(
+                  database, Optional.empty(), List.of(own.describe(address.getAddress()))));
+      Offer offer = new Offer(database, section(cell), List.of(authority(own).key().text()), false);
+      pause.begin();
+      prepare(own, gathering.guests(), offer);
+    }
+  }
+
+  private Authority authority(OpenNode own) throws IOException {
+    return Files.exists(own.secrets().resolve(Authority.FILE))
+        ? Authority.read(own.secrets())
+        : Authority.make(Path.of(settings.local().stateDirectory()));
+  }
+
+  private String section(CellDraft cell) throws SetupRefused {
+    StringBuilder keys = new StringBuilder();
+    for (CellMachine machine : cell.machines()) {
+      if (settings
+          .cell()
+          .node(machine.name())
+          .filter(one -> one.role() == machine.role())
+          .isEmpty()) {
+        throw new SetupRefused(
+            machine.name() + " is no such node of this cell; nothing was changed");
+      }
+      keys.append("    %s = \"%s\"\n".formatted(machine.name(), machine.key().hex()));
+    }
+    return "\nregent.cell.security {\n  keys {\n%s  }\n  postgres-tls = offer\n}\n".formatted(keys);
+  }
+
+  /** Guests who are not told to start take their files back when the gathering ends. */
+  private void prepare(OpenNode own, List<Guest> guests, Offer offer) throws SetupRefused {
+    for (Guest guest : guests) {
+      requireReady(guest.machine().name(), FirstMachine.answer(guest, offer));
+    }
+    requireReady(own.self().id(), own.prepare(offer));
+    for (Guest guest : guests) {
+      try {
+        guest.start();
+      } catch (IOException gone) {
+        say.accept(
+            "%s went away at the last moment; write its files by hand: docs/security.md"
+                .formatted(guest.machine().name()));
+      }
+    }
+  }
+
+  private static void requireReady(NodeId node, String answer) throws SetupRefused {
+    if (!answer.equals(Guest.READY)) {
+      throw new SetupRefused("on %s: %s; the cell is open as before".formatted(node, answer));
+    }
+  }
+}

@@ -1,0 +1,230 @@
+package dev.regent.simulation.demo;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.regent.protocol.NodeId;
+import dev.regent.simulation.drill.Await;
+import dev.regent.simulation.drill.Server;
+import dev.regent.simulation.drill.Signals;
+import dev.regent.simulation.drill.Sql;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/**
+ * An open cell is secured while it serves, by the commands of the manual, and then outlives wrong
+ * clocks.
+ */
+@Tag("process")
+@ResourceLock("real nodes")
+class SecuringTest {
+  private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final NodeId A = new NodeId("a");
+  private static final NodeId B = new NodeId("b");
+  private static final NodeId W = new NodeId("w");
+  private static final DaemonCommand DAEMON = DaemonCommand.own(Optional.empty());
+  private static final Path DATEFUDGE = Path.of("/usr/bin/datefudge");
+  private static final String HIDDEN = "not-for-readers";
+
+  @TempDir Path directory;
+  private DemoCell cell;
+  private final List<Process> commands = new ArrayList<>();
+
+  @BeforeEach
+  void plan() throws IOException {
+    cell = new DemoCell(DemoCellTest.plan(directory), _ -> {});
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    commands.forEach(Process::destroyForcibly);
+    cell.close();
+    new DemoFiles(cell.plan()).clear();
+  }
+
+  @Test
+  void withoutAnOutageAndWhateverTheClocksSay() throws Exception {
+    cell.start(false, DAEMON);
+    cell.awaitReady();
+    regent("settings", "set", "work_mem=5MB");
+    try (Sql session = Sql.at(server(A), cell.superuser(), Sql.Patience.LONG)) {
+      enable();
+      session.run("CREATE TABLE kept AS SELECT 1 AS one");
+    }
+    assertThat(cell.ask(A, "pause", Map.of()).status()).isEqualTo(403);
+    regent("settings", "set", "archive_command=true " + HIDDEN);
+    awaitAnswer(
+        B, "SELECT count(*) FROM pg_file_settings WHERE sourcefile LIKE '%regent_settings%'", "2");
+
+    assumeTrue(Files.exists(DATEFUDGE), "datefudge is needed");
+    restartWithWrongClocks();
+    NodeId primary = awaitRedundant();
+    NodeId standby = primary.equals(A) ? B : A;
+    Signals.killPostmaster(server(primary));
+    awaitAnswer(standby, "SELECT one FROM kept WHERE NOT pg_is_in_recovery()", "1");
+    awaitAnswer(
+        primary,
+        "SELECT status FROM pg_stat_wal_receiver WHERE conninfo ~ 'verify-full'",
+        "streaming");
+    assertThat(awaitRedundant()).isEqualTo(standby);
+    assertThat(regent("status")).contains("company.pem ends").doesNotContain("no data node signed");
+    assertNoSecretIsShown();
+  }
+
+  private void enable() throws Exception {
+    Path said = directory.resolve("first");
+    Process first = start(A, said, "security", "enable");
+    for (NodeId node : List.of(B, W)) {
+      Pattern shown = Pattern.compile("On %s:\\n.*\\n.*\\n +(\\S+)\\n".formatted(node));
+      String token =
+          Await.some(
+              LIMIT,
+              "a token",
+              () -> shown.matcher(read(said)).results().map(it -> it.group(1)).findAny());
+      Path file = Files.writeString(directory.resolve("token-" + node), token);
+      start(
+          node,
+          directory.resolve(node.name()),
+          "security",
+          "enable",
+          "--join",
+          cell.plan().node(A).address(),
+          "--token-file",
+          file.toString());
+    }
+    Await.until(
+        LIMIT, "the files are written", () -> !first.isAlive() || read(said).contains("Restart"));
+    cell.nodes().forEach(node -> cell.restart(node, DAEMON));
+    Await.until(LIMIT, "it ends", () -> !first.isAlive());
+    assertThat(read(said)).contains("Secured.");
+  }
+
+  /** a is a year ahead, the others a year behind; both data nodes show a certificate of today's. */
+  private void restartWithWrongClocks() throws IOException {
+    for (DemoNode node : cell.plan().nodes()) {
+      String more = "regent.cell.security.postgres-tls = verify-full\n";
+      if (!node.witness()) {
+        Path issued = node.files().state().resolve("https.pem");
+        Await.until(LIMIT, "a certificate", () -> Files.exists(issued));
+        more +=
+            "regent.node.https-certificate = \"%s\"\n"
+                .formatted(Files.copy(issued, issued.resolveSibling("company.pem")));
+      }
+      Files.writeString(node.files().configuration(), more, StandardOpenOption.APPEND);
+    }
+    cell.nodes().forEach(node -> Signals.killNode(cell, node));
+    cell.nodes().forEach(node -> cell.restart(node, SecuringTest::withWrongClock));
+    String days = "SELECT round(extract(epoch FROM now() - '%s') / 86400)".formatted(Instant.now());
+    awaitAnswer(A, days, "365");
+    awaitAnswer(B, days, "-365");
+  }
+
+  private static Process withWrongClock(DemoNode node) throws IOException {
+    ProcessBuilder daemon =
+        process(DaemonCommand.daemon(node.files().configuration()), node.files().daemonLog());
+    daemon
+        .command()
+        .addAll(
+            0, List.of(DATEFUDGE.toString(), node.id().equals(A) ? "365 days" : "365 days ago"));
+    return daemon.start();
+  }
+
+  private void assertNoSecretIsShown() throws Exception {
+    StringBuilder shown =
+        new StringBuilder(regent("history", "--limit", "100") + regent("status", "--json"));
+    assertThat(shown).contains("archive_command = '***'", "with the key of a");
+    cell.plan().nodes().forEach(node -> shown.append(read(node.files().daemonLog())));
+    assertThat(shown.indexOf(HIDDEN)).isNegative();
+    cell.logs().stream().filter(Files::isRegularFile).forEach(log -> shown.append(read(log)));
+    ProcessHandle.allProcesses().forEach(one -> shown.append(one.info().commandLine()));
+    try (Stream<Path> secrets = Files.list(cell.plan().secrets())) {
+      assertThat(secrets)
+          .isNotEmpty()
+          .noneMatch(file ->
+              read(file).lines().anyMatch(line -> line.length() > 15 && shown.indexOf(line) >= 0));
+    }
+  }
+
+  private NodeId awaitRedundant() {
+    Pattern redundant = Pattern.compile("(\\w) is the primary, redundant");
+    return Await.some(
+        LIMIT,
+        "redundant",
+        () ->
+            redundant
+                .matcher(regent("status"))
+                .results()
+                .map(it -> new NodeId(it.group(1)))
+                .findAny());
+  }
+
+  private void awaitAnswer(NodeId node, String question, String wanted) {
+    Await.until(
+        LIMIT,
+        "%s on %s".formatted(question, node),
+        () -> {
+          try (Sql sql = Sql.open(server(node).endpoint(), cell.superuser(), Sql.Patience.LONG)) {
+            return sql.value(question).equals(wanted);
+          } catch (SQLException notYet) {
+            return false;
+          }
+        });
+  }
+
+  private Server server(NodeId node) {
+    return cell.servers().stream().filter(one -> one.node().equals(node)).findFirst().orElseThrow();
+  }
+
+  /** What it says to root on a. */
+  private String regent(String... words) {
+    Path said = directory.resolve("said-" + commands.size());
+    start(A, said, words).onExit().join();
+    return read(said);
+  }
+
+  private Process start(NodeId node, Path output, String... words) {
+    List<String> main =
+        new ArrayList<>(DaemonCommand.daemon(cell.plan().node(node).files().configuration()));
+    main.remove("node");
+    main.addAll(1, List.of(words));
+    try {
+      commands.add(process(main, output).start());
+      return commands.getLast();
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
+  }
+
+  private static ProcessBuilder process(List<String> main, Path output) {
+    return new ProcessBuilder(new ArrayList<>(DAEMON.of(Optional.empty(), List.of(), main)))
+        .redirectErrorStream(true)
+        .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));
+  }
+
+  private static String read(Path file) {
+    try {
+      return Files.readString(file, StandardCharsets.ISO_8859_1);
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
+    }
+  }
+}
