@@ -22,7 +22,7 @@ interface EnvelopeSender {
    * Envelopes that share one bundle at most: of the largest, a promise with its entry, all fit into
    * one frame (regent-akka.conf).
    */
-  int MOST = 24;
+  int MOST = 16;
 
   void send(Envelope envelope);
 

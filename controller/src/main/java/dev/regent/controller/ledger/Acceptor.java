@@ -74,7 +74,7 @@ public final class Acceptor {
   public static AcceptVerdict accept(Replica replica, Entry entry) {
     Revision accepted = replica.acceptedRevision();
     if (replica.isFormed() && entry.revision().equals(accepted)) {
-      return entry.equals(replica.accepted().get())
+      return entry.isSameAs(replica.accepted().get())
           ? new AcceptVerdict.Again()
           : new AcceptVerdict.Conflict(accepted);
     }

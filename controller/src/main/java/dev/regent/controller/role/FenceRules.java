@@ -20,9 +20,23 @@ public final class FenceRules {
    */
   public static boolean isWanted(RoleView view, Phase.Revoked revoked) {
     NodeId holder = revoked.holder().node();
-    boolean isHeard = holder.equals(view.self()) || view.contacts().contains(holder);
+    boolean isHeard =
+        holder.equals(view.self())
+            || view.contacts().contains(holder)
+            || view.observations()
+                .report(holder)
+                .filter(report -> report.isWithin(view.election().electionTimeout(), view.now()))
+                .isPresent();
+    // A new leader has heard only those who elected it.
+    boolean hasListened =
+        view.now()
+            .isAtLeast(
+                view.leaderMemory()
+                    .leadingSince()
+                    .plus(view.election().beatInterval().multipliedBy(2)));
     return revoked.reason() == RevokeReason.SILENT
         && !revoked.fenced()
+        && hasListened
         && !isHeard
         && Candidates.isAnybodyFit(view, holder);
   }

@@ -27,6 +27,20 @@ final class PromotionDecision {
     if (promoted.isPresent()) {
       return accept(view, granted, promoted.get());
     }
+    // A gate may refuse every standby in turn; the last promoted node has none.
+    Optional<NodeId> instead =
+        report
+            .flatMap(NodeReport::problem)
+            .filter(problem ->
+                problem.revision().equals(view.revision())
+                    && problem.code().equals(NodeReport.Problem.GATE))
+            .flatMap(_ -> lastPromoted(view, granted))
+            .map(back -> back.session().node());
+    if (instead.isPresent()) {
+      return new RoleDecision.Propose(
+          new LedgerEvent.PrimaryRevoked(
+              granted.token(), RevokeReason.PROMOTION_FAILED, instead, false));
+    }
     boolean failed =
         report
             .flatMap(NodeReport::problem)
@@ -49,15 +63,20 @@ final class PromotionDecision {
             .filter(report -> report.postgres().status() == PostgresStatus.STANDBY)
             .filter(report -> !Backlog.takesAtMost(another, report));
     return holder.isPresent()
-        && view.state()
-            .lastPromoted()
-            .filter(last -> !last.node().equals(granted.holder().node()))
-            .flatMap(last -> view.fresh(last.node()))
-            .filter(report -> Candidates.isFit(report) && Candidates.isOurs(report, view.state()))
-            .filter(report -> Candidates.isLastPromoted(view, report))
+        && lastPromoted(view, granted)
             .filter(report -> report.postgres().unreplayed() <= Backlog.MUCH_BYTES)
             .filter(back -> rank(back).compareTo(rank(holder.get())) >= 0)
             .isPresent();
+  }
+
+  /** Its report, if it is another node and a candidate. */
+  private static Optional<NodeReport> lastPromoted(RoleView view, Phase.Granted granted) {
+    return view.state()
+        .lastPromoted()
+        .filter(last -> !last.node().equals(granted.holder().node()))
+        .flatMap(last -> view.fresh(last.node()))
+        .filter(report -> Candidates.isFit(report) && Candidates.isOurs(report, view.state()))
+        .filter(report -> Candidates.isLastPromoted(view, report));
   }
 
   private static WalPosition rank(NodeReport report) {

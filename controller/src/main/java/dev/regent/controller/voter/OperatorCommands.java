@@ -4,6 +4,7 @@ import dev.regent.controller.ledger.Leadership;
 import dev.regent.controller.role.CommandRules;
 import dev.regent.controller.role.RoleView;
 import dev.regent.protocol.Command;
+import dev.regent.protocol.Format;
 import dev.regent.protocol.IdempotencyKey;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.event.LedgerEvent;
@@ -142,9 +143,12 @@ final class OperatorCommands {
    */
   private static List<NodeId> older(Turn turn, int format) {
     Leadership.Leading leading = (Leadership.Leading) turn.leadership();
+    // A hook's result comes unasked, so it must not leave a node without a vote behind either.
+    List<NodeId> readers =
+        format < Format.SCHEDULE ? turn.setup().others() : turn.setup().audience();
     return leading.committed().state().format() >= format
         ? List.of()
-        : turn.setup().others().stream()
+        : readers.stream()
             .filter(node ->
                 leading.contact(node).filter(contact -> contact.format() >= format).isEmpty())
             .toList();

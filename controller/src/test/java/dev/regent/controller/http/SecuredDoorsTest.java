@@ -366,4 +366,14 @@ class SecuredDoorsTest {
             new RawRequests(plain.address).code("GET /patroni HTTP/1.0", "X: " + "x".repeat(9000)))
         .isEqualTo(431);
   }
+
+  @Test
+  void anOperatorMayDoWhatTheManualLists() throws IOException {
+    for (String verb : List.of("switchover", "resume", "reload")) {
+      assertThat(nobody().with("o").order(verb, "{}")).as(verb).isEqualTo(202);
+    }
+    for (String verb : List.of("restart", "reinit", "set-node")) {
+      assertThat(nobody().with("o").order(verb, "{\"node\":\"b\"}")).as(verb).isEqualTo(202);
+    }
+  }
 }

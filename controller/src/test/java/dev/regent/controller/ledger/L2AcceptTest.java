@@ -3,6 +3,7 @@ package dev.regent.controller.ledger;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.controller.role.Given;
+import dev.regent.protocol.IdempotencyKey;
 import dev.regent.protocol.Term;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
@@ -73,5 +74,14 @@ class L2AcceptTest {
 
   private static Acceptor.AcceptVerdict store(Entry entry) {
     return new Acceptor.AcceptVerdict.Store(List.of(new JournalEvent.EntryAccepted(entry)));
+  }
+
+  @Test
+  @DisplayName("L2: what an older release stored without its receipts is acked again")
+  void receiptsAreNoConflict() {
+    Entry stored = REPLICA.accepted().orElseThrow();
+
+    assertThat(Acceptor.accept(REPLICA, stored.withReceipt(new IdempotencyKey("one", ""))))
+        .isEqualTo(new Acceptor.AcceptVerdict.Again());
   }
 }

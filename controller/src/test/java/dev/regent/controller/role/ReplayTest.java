@@ -177,4 +177,15 @@ class ReplayTest {
   private static ReportBuilder at(NodeId node, long end) {
     return ReportBuilder.standby(node).at(Given.at(Given.TL2, end));
   }
+
+  @Test
+  @DisplayName("a gate that refuses is asked again only until the last promoted is back")
+  void theLastPromotedGoesOnWhereAGateRefuses() {
+    ReportBuilder refused = at(Given.B, END).refusedByGate();
+
+    assertThat(promoting(refused).decide()).isEqualTo(hold(Reason.PROMOTING));
+    assertThat(proposed(promoting(refused).report(at(Given.A, END)).decide()))
+        .extracting("preferred")
+        .isEqualTo(Optional.of(Given.A));
+  }
 }

@@ -247,4 +247,10 @@ public final class ReportBuilder {
         taskDone,
         Optional.empty());
   }
+
+  public ReportBuilder refusedByGate() {
+    problem =
+        Optional.of(new NodeReport.Problem(Given.REVISION, NodeReport.Problem.GATE, "no", true));
+    return this;
+  }
 }

@@ -43,6 +43,11 @@ class V1FenceTest {
     assertThat(FenceRules.isWanted(view().build(), SILENT)).isTrue();
     assertThat(FenceRules.isWanted(view().sync(SyncSet.ALONE).build(), SILENT)).isFalse();
     assertThat(FenceRules.isWanted(view().contacts(Given.A).build(), SILENT)).isFalse();
+    assertThat(FenceRules.isWanted(view().report(ReportBuilder.standby(Given.A)).build(), SILENT))
+        .isFalse();
+    assertThat(
+            FenceRules.isWanted(view().leaderMemory(LeaderMemory.since(Given.NOW)).build(), SILENT))
+        .isFalse();
     assertThat(FenceRules.isWanted(view().leader(Given.A).build(), SILENT)).isFalse();
     assertThat(FenceRules.isWanted(view().build(), revoked(RevokeReason.SWITCHOVER))).isFalse();
   }

@@ -20,6 +20,7 @@ final class CellPause implements Securing.Pause {
   private final Path file;
   private final CellSettings cell;
   private final Terminal terminal;
+  private final List<DatabaseName> held = new ArrayList<>();
   private final List<DatabaseName> paused = new ArrayList<>();
 
   CellPause(Path file, CellSettings cell, Terminal terminal) {
@@ -35,15 +36,18 @@ final class CellPause implements Securing.Pause {
         give("pause", database.name());
         paused.add(database.name());
       }
+      held.add(database.name());
       awaitAll(database.name());
     }
   }
 
   /** Resumes once all nodes are heard, by whatever the file says by now. */
   void end() throws SetupRefused {
-    for (DatabaseName database : paused) {
+    for (DatabaseName database : held) {
       awaitAll(database);
-      give("resume", database);
+      if (paused.contains(database)) {
+        give("resume", database);
+      }
     }
   }
 

@@ -16,14 +16,17 @@ import java.net.InetAddress;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 
 /** {@code regent setup}: three machines become a secured cell. */
 final class SetupCommand extends ParsedCommand {
   private static final Path ROOT = Path.of("/");
   private static final Path STATE = Path.of("/var/lib/regent");
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final int POSTGRESQL = 5432;
   private static final String NONE = "none";
   private static final Pattern VIP = Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}/\\d{1,2}");
@@ -228,8 +231,35 @@ final class SetupCommand extends ParsedCommand {
               files.node());
       return ExitCodes.OK;
     }
-    terminal.out().println("started; regent status shows how the cell gets on");
+    terminal.out().println("started; waiting for a primary");
+    terminal
+        .out()
+        .println(
+            awaitPrimary(files.node(), terminal)
+                .map(
+                    "%s is the primary. Next: regent status, and regent hba edit for clients"
+                        ::formatted)
+                .orElse("no primary yet; regent explain says what the cell waits for"));
     return ExitCodes.OK;
+  }
+
+  private static Optional<String> awaitPrimary(Path file, Terminal terminal) {
+    Optional<String> primary = Optional.empty();
+    if (Addresses.configured(file.toString(), file, terminal)
+        instanceof Addresses.Found.Good found) {
+      Nodes nodes = new Nodes(found.http(), found.nodes());
+      long end = terminal.nanoTime().getAsLong() + PATIENCE.toNanos();
+      while (primary.isEmpty() && terminal.nanoTime().getAsLong() < end) {
+        // Each question costs the daemons a handshake, while they are busy starting.
+        LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
+        primary =
+            nodes.read(Nodes.BASE).stream()
+                .flatMap(read -> read.json().objects("databases").stream())
+                .flatMap(one -> one.text("primary").stream())
+                .findFirst();
+      }
+    }
+    return primary;
   }
 
   static JoinToken token(String first, Answers answers, Arguments arguments, Terminal terminal)

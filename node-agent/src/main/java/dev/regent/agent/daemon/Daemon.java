@@ -278,7 +278,7 @@ public final class Daemon implements AutoCloseable {
       services.forEach(HttpService::requireFirst);
     }
     if (tls.isPresent()) {
-      latest.watch();
+      latest.watch(found -> tell(LiveCell.WARNING, found));
       CertificateWatch.start(settings, tls.get(), found -> tell(CertificateWatch.WARNING, found));
     }
   }

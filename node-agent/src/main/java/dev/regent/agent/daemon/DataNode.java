@@ -83,6 +83,9 @@ final class DataNode implements AutoCloseable {
       GuardClient guard =
           GuardLauncher.attach(
               guardSettings, LOG::info, new DownReport(database, start.cell(), start.clock()::now));
+      if (engineSettings.security().isEmpty()) {
+        SignedSettings.setAside(guardSettings.stateDirectory());
+      }
       PostgresEngine engine =
           PostgresEngine.open(engineSettings, guard, () -> start.clock().now().nanos());
       engine.warnings().set("guard", GuardLauncher.warning(guardSettings));

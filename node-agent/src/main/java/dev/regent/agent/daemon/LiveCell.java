@@ -5,6 +5,8 @@ import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.CellSettings;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,6 +20,8 @@ import org.slf4j.LoggerFactory;
  * counts.
  */
 final class LiveCell implements Supplier<CellSettings> {
+  static final String WARNING = "configuration";
+
   private static final Logger LOG = LoggerFactory.getLogger(LiveCell.class);
   private static final Duration INTERVAL = Duration.ofSeconds(5);
 
@@ -40,8 +44,8 @@ final class LiveCell implements Supplier<CellSettings> {
     return known;
   }
 
-  /** Looks every few seconds, until interrupted. */
-  Thread watch() {
+  /** Looks every few seconds, until interrupted; {@code found} takes what is to be mended. */
+  Thread watch(Consumer<Optional<String>> found) {
     return Thread.ofPlatform()
         .daemon()
         .name("live-cell")
@@ -50,6 +54,10 @@ final class LiveCell implements Supplier<CellSettings> {
             while (true) {
               Thread.sleep(INTERVAL);
               look();
+              found.accept(
+                  Optional.of(complaint)
+                      .filter(why -> !why.isEmpty())
+                      .map("keys and tokens from before still count: "::concat));
             }
           } catch (InterruptedException stop) {
             Thread.currentThread().interrupt();

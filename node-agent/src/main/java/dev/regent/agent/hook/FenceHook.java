@@ -6,6 +6,7 @@ import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.HookResult;
 import dev.regent.protocol.MonotonicTime;
+import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.message.CommandResult;
 import dev.regent.protocol.state.Phase;
@@ -23,6 +24,9 @@ final class FenceHook {
   private final Function<Command, Optional<CommandResult>> leader;
   private final Consumer<HookResult> history;
   private volatile Optional<Token> tried = Optional.empty();
+  private volatile Optional<Running> running = Optional.empty();
+
+  private record Running(NodeId node, Thread thread) {}
 
   FenceHook(
       HookProgram program,
@@ -35,6 +39,12 @@ final class FenceHook {
 
   /** Takes each state of the voter, on its actor's thread; returns at once. */
   void see(VoterState voter, MonotonicTime now) {
+    running
+        .filter(one -> isBack(one.node(), voter, now))
+        .ifPresent(one -> {
+          one.thread().interrupt();
+          running = Optional.empty();
+        });
     if (voter.leadership() instanceof Leadership.Leading leading
         && leading.active()
         && leading.pending().isEmpty()
@@ -42,8 +52,21 @@ final class FenceHook {
         && !tried.equals(Optional.of(revoked.token()))
         && FenceRules.isWanted(voter.roleView(leading, now), revoked)) {
       tried = Optional.of(revoked.token());
-      Thread.ofPlatform().daemon().name("fence-program").start(() -> fence(revoked));
+      running =
+          Optional.of(
+              new Running(
+                  revoked.holder().node(),
+                  Thread.ofPlatform().daemon().name("fence-program").start(() -> fence(revoked))));
     }
+  }
+
+  /** It may be the next primary then. */
+  private static boolean isBack(NodeId node, VoterState voter, MonotonicTime now) {
+    return voter
+        .observations()
+        .report(node)
+        .filter(report -> report.isWithin(voter.setup().election().electionTimeout(), now))
+        .isPresent();
   }
 
   private void fence(Phase.Revoked revoked) {
@@ -61,7 +84,13 @@ final class FenceHook {
                 new Command.RecordFence(revoked.token(), "the fence program of " + program.self()));
       }
       history.accept(result);
-    } catch (InterruptedException closed) {
+    } catch (InterruptedException back) {
+      history.accept(
+          new HookResult(
+              program.self(),
+              program.hook(),
+              false,
+              "killed, since %s is heard again".formatted(node)));
       Thread.currentThread().interrupt();
     }
   }

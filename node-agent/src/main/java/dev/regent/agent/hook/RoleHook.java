@@ -66,6 +66,7 @@ final class RoleHook {
 
   private void run() {
     Optional<Role> told = Optional.empty();
+    boolean hasRun = false;
     try {
       while (true) {
         Role next = changes.take();
@@ -75,8 +76,11 @@ final class RoleHook {
         if (!told.equals(Optional.of(next))) {
           HookResult result = tell(next);
           warnings.set(WARNING, Optional.of(result.outcome()).filter(_ -> !result.succeeded()));
-          // The first call is for a daemon's start, not for a change.
-          told.ifPresent(_ -> history.accept(result));
+          // Until the server has run once, calls are for a daemon's start, not for a change.
+          if (hasRun) {
+            history.accept(result);
+          }
+          hasRun |= next != Role.STOPPED;
           told = Optional.of(next);
         }
       }

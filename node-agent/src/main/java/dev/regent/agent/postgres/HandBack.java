@@ -33,6 +33,7 @@ final class HandBack {
     values.keySet().removeIf(ServerParameters::isOwned);
     values.put("port", Integer.toString(settings.endpoint().port()));
     values.put("listen_addresses", settings.extraSettings().getOrDefault("listen_addresses", "*"));
+    new ServerTls(settings).handBack(files).forEach(values::putIfAbsent);
     if (!writable) {
       values.putAll(following());
     }

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,11 +56,31 @@ record ServerTls(PostgresSettings settings) {
     files.writeIfDifferent(Path.of(file(AUTHORITY)), security.authority().certificate());
   }
 
-  /** Settings that every other one overrides; {@code server.crt} is PostgreSQL's own default. */
+  /** Settings that every other one overrides. */
   Map<String, String> defaults() {
-    return mode() == PostgresTls.OFF || Files.exists(settings.dataDirectory().resolve("server.crt"))
+    return mode() == PostgresTls.OFF || usual().stream().anyMatch(Files::exists)
         ? Map.of()
         : serving();
+  }
+
+  /** Where PostgreSQL looks by default. */
+  private List<Path> usual() {
+    return Stream.of("server.crt", "server.key").map(settings.dataDirectory()::resolve).toList();
+  }
+
+  /**
+   * Leaves the certificate with a server that goes on without Regent; gives its settings for that.
+   */
+  Map<String, String> handBack(DurableFiles files) throws IOException {
+    Optional<Path> kept =
+        settings.security().map(one -> one.state().resolve(OWN)).filter(Files::exists);
+    if (defaults().isEmpty() || kept.isEmpty()) {
+      return Map.of();
+    }
+    for (Path file : usual()) {
+      files.write(file, Files.readString(kept.get()));
+    }
+    return Map.of("ssl", "on");
   }
 
   /** Settings that nothing overrides: with another certificate no standby would stream. */
@@ -131,8 +152,7 @@ record ServerTls(PostgresSettings settings) {
         .warnings()
         .set(
             "postgres-tls",
-            Optional.of("PostgreSQL speaks no TLS; take ssl = off out of its settings")
-                .filter(_ -> isOff));
+            Optional.of("PostgreSQL speaks no TLS; set ssl = on").filter(_ -> isOff));
   }
 
   /**

@@ -8,8 +8,10 @@ import dev.regent.protocol.Revision;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.state.SettingsChange;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.List;
@@ -28,7 +30,7 @@ import java.util.stream.Stream;
  */
 public final class SignedSettings {
   private static final ObjectMapper MAPPER = new ObjectMapper();
-  private static final String FILE = "signed-settings.json";
+  private static final String FILE = "signed-settings-";
 
   private final DatabaseName database;
   private final ServerSecurity security;
@@ -38,6 +40,15 @@ public final class SignedSettings {
     this.database = database;
     this.security = security;
     this.layout = layout;
+  }
+
+  /** Without an authority settings change unsigned, so what was kept must not count again later. */
+  public static void setAside(Path state) throws IOException {
+    try (DirectoryStream<Path> kept = Files.newDirectoryStream(state, FILE + "*.json")) {
+      for (Path file : kept) {
+        Files.move(file, Path.of(file + ".old"), StandardCopyOption.REPLACE_EXISTING);
+      }
+    }
   }
 
   /** What is signed, and kept; {@code rules} has one text or none. */
@@ -85,7 +96,8 @@ public final class SignedSettings {
   }
 
   private Optional<Content> newest(Optional<ServerSettings> told) throws IOException {
-    Path file = security.state().resolve(FILE);
+    Path file =
+        security.state().resolve(FILE + security.authority().key().digest().hex() + ".json");
     Optional<Content> kept =
         Files.exists(file)
             ? Optional.of(MAPPER.readValue(file.toFile(), Content.class))
@@ -96,7 +108,7 @@ public final class SignedSettings {
       return kept;
     }
     Content next = content(number, told.orElseThrow());
-    Path draft = Files.createTempFile(security.state(), FILE, "");
+    Path draft = Files.createTempFile(security.state(), "draft", "");
     Files.write(draft, MAPPER.writeValueAsBytes(next), StandardOpenOption.SYNC);
     DurableFiles.rename(draft, file);
     return Optional.of(next);

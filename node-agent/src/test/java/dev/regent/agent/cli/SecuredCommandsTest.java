@@ -2,17 +2,21 @@ package dev.regent.agent.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.config.load.ConfigLoader;
+import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.AccessToken;
 import dev.regent.controller.tls.KeyMaker;
 import dev.regent.controller.tls.MemberKey;
 import dev.regent.protocol.KeyDigest;
 import dev.regent.protocol.NodeId;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -126,5 +130,28 @@ class SecuredCommandsTest {
         .isEqualTo("ann = \"operator %s\"".formatted(AccessToken.digest(lines.getFirst())));
     assertThat(Cli.run("token", "ann").err()).contains("reader, operator, admin");
     assertThat(Cli.run("token", "--role", "admin").err()).contains("name who is to have it");
+  }
+
+  @Test
+  void aWitnessIsShownNoToken() {
+    var settings = (LoadResult.Loaded) ConfigLoader.load(directory.resolve("node.conf"));
+
+    assertThat(new Pass(Optional.empty(), Optional.of("secret")).ways(settings).keySet())
+        .extracting(URI::getHost)
+        .containsExactly("127.0.0.1", "127.0.78.2");
+  }
+
+  @Test
+  void aClientCertificateIsListedByItsKey() throws IOException {
+    assertThat(
+            Cli.run(
+                    "token",
+                    "ann",
+                    "--role",
+                    "reader",
+                    "--certificate",
+                    keys.resolve("a").toString())
+                .out())
+        .isEqualTo("ann = \"reader %s\"%n", key("a").digest());
   }
 }

@@ -6,6 +6,7 @@ import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.config.settings.PostgresTls;
 import dev.regent.controller.tls.Authority;
+import dev.regent.controller.tls.Pem;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
@@ -13,10 +14,12 @@ import dev.regent.protocol.Revision;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.message.Remedy;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -61,6 +64,7 @@ class ServerSecurityTest {
       b.secure(PostgresTls.REQUIRE, ours);
       b.follow(a, Remedy.NONE);
       awaitAnswer(a, BY_TLS, "t");
+      assertThat(b.query("SHOW primary_conninfo")).contains("channel_binding='require'");
       a.secure(PostgresTls.VERIFY_FULL, ours);
       b.secure(PostgresTls.VERIFY_FULL, ours);
       a.await(_ -> b.run(follow) instanceof JobResult.Done);
@@ -74,7 +78,7 @@ class ServerSecurityTest {
 
   @Test
   void neitherAStrangerIsFollowedNorTlsSwitchedOff() throws Exception {
-    try (TestCluster cluster = new TestCluster("a")) {
+    try (TestCluster cluster = new TestCluster("a", "b")) {
       TestNode a = primary(cluster);
       Job.Upstream own = a.upstream();
       var stranger =
@@ -86,6 +90,18 @@ class ServerSecurityTest {
               own.promotedAt());
       StandbyTest.assertRefused(
           a.run(new Job.Follow(stranger, Remedy.NONE, true)), "unknown-server");
+      var known =
+          new Job.Upstream(
+              own.node(),
+              cluster.get(1).settings.endpoint(),
+              own.systemId(),
+              own.timeline(),
+              own.promotedAt());
+      StandbyTest.assertRefused(
+          a.run(
+              new Job.CopyAnew(
+                  a.next(), new Job.Follow(known, Remedy.NONE, true), Optional.of(stranger))),
+          "unknown-server");
 
       try (Connection admin = a.admin()) {
         admin.createStatement().execute("ALTER SYSTEM SET ssl = off");
@@ -135,6 +151,43 @@ class ServerSecurityTest {
       ServerSettings next = sign(a, "jit", "off", unsigned);
       assertThat(next.parameters()).isEqualTo(Map.of("work_mem", "6MB", "jit", "off"));
       assertThat(next.accessRules()).isEmpty();
+    }
+  }
+
+  @Test
+  void aServerKeepsACertificateOfItsOwnAndSettingsFromAnOpenTime() throws Exception {
+    try (TestCluster cluster = new TestCluster("a")) {
+      TestNode a = primary(cluster);
+      Path data = a.settings.dataDirectory();
+      String pem = Files.readString(a.settings.runDirectory().resolve("server.pem"));
+      Pem.certificates(pem)
+          .getFirst()
+          .checkValidity(Date.from(Instant.parse("1970-01-02T00:00:00Z")));
+      Pem.certificates(pem)
+          .getFirst()
+          .checkValidity(Date.from(Instant.parse("9999-12-01T00:00:00Z")));
+      a.engine.use(sign(a, "work_mem", "5MB", ServerSettings.NONE));
+      awaitAnswer(a, "SHOW work_mem", "5MB");
+
+      a.restartEngine();
+      SignedSettings.setAside(data.resolveSibling("state"));
+      DurableFiles files = DurableFiles.forUser(a.settings.osUser());
+      files.write(data.resolve("server.key"), pem);
+      files.write(data.resolve("company.crt"), pem);
+      a.engine.use(
+          new ServerSettings(
+              Revision.NONE,
+              new TreeMap<>(Map.of("ssl", "on", "ssl_cert_file", "company.crt")),
+              Optional.empty()));
+      awaitAnswer(a, "SHOW work_mem", "4MB");
+      a.secure(PostgresTls.REQUIRE, ours);
+      a.must(new Job.Restart(a.next()));
+      a.must(new Job.Start());
+
+      assertThat(a.query("SHOW ssl_cert_file")).isEqualTo("company.crt");
+      assertThat(a.query("SHOW ssl_key_file")).isEqualTo("server.key");
+      assertThat(sign(a, "jit", "off", ServerSettings.NONE).parameters())
+          .containsOnlyKeys("jit", "ssl", "ssl_cert_file");
     }
   }
 

@@ -114,6 +114,7 @@ class SetupTest {
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(secret("b"))))
         .isEqualTo("rw-------");
     assertThat(secret("w").getParent()).as("a witness knows no password").doesNotExist();
+    assertThat(result(join("c", 4, token(NodeRole.DATA)))).contains("cannot be reached");
     assertThat(result(join("b", 2, token(NodeRole.DATA))))
         .contains("has been set up", "node.conf is there");
   }

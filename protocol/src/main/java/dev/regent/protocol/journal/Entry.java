@@ -66,4 +66,9 @@ public record Entry(
             .filter(committed::isAbove)
             .isPresent();
   }
+
+  /** L2: equal but for the receipts, which an older release drops from what it stores. */
+  public boolean isSameAs(Entry other) {
+    return other.equals(new Entry(revision, previous, event, state, at, turns, other.receipts));
+  }
 }

@@ -73,7 +73,10 @@ public record NodeReport(
   public record Stopped(Token token, Lsn shutdownCheckpointEnd) {}
 
   /** What keeps the agent from reaching the state of its Instruction. */
-  public record Problem(Revision revision, String code, String message, boolean retry) {}
+  public record Problem(Revision revision, String code, String message, boolean retry) {
+    /** The code of a promotion that the operator's gate refused. */
+    public static final String GATE = "pre-promote";
+  }
 
   /**
    * Something that will do harm later, as access rules that no server would take. The agent goes

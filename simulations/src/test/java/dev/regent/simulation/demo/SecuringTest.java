@@ -3,6 +3,8 @@ package dev.regent.simulation.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.regent.controller.tls.Authority;
+import dev.regent.controller.tls.MemberKey;
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.drill.Await;
 import dev.regent.simulation.drill.Server;
@@ -71,9 +73,10 @@ class SecuringTest {
       session.run("CREATE TABLE kept AS SELECT 1 AS one");
     }
     assertThat(cell.ask(A, "pause", Map.of()).status()).isEqualTo(403);
-    regent("settings", "set", "archive_command=true " + HIDDEN);
+    assertWitnessTakesNoSettings();
+    regent("settings", "set", "archive_command=true " + HIDDEN, "my.key=" + HIDDEN);
     awaitAnswer(
-        B, "SELECT count(*) FROM pg_file_settings WHERE sourcefile LIKE '%regent_settings%'", "2");
+        B, "SELECT count(*) FROM pg_file_settings WHERE sourcefile LIKE '%regent_settings%'", "3");
 
     assumeTrue(Files.exists(DATEFUDGE), "datefudge is needed");
     restartWithWrongClocks();
@@ -88,6 +91,16 @@ class SecuringTest {
     assertThat(awaitRedundant()).isEqualTo(standby);
     assertThat(regent("status")).contains("company.pem ends").doesNotContain("no data node signed");
     assertNoSecretIsShown();
+    goBack();
+  }
+
+  private void assertWitnessTakesNoSettings() {
+    DemoPlan secured = cell.plan().withKeys();
+    var answer =
+        new HttpNodes(secured)
+            .ask(secured.api(secured.node(W)), "settings", Map.of("reset", List.of("work_mem")));
+    assertThat(answer.status()).isEqualTo(503);
+    assertThat(answer.text()).contains("it is a witness");
   }
 
   private void enable() throws Exception {
@@ -115,14 +128,17 @@ class SecuringTest {
         LIMIT, "the files are written", () -> !first.isAlive() || read(said).contains("Restart"));
     cell.nodes().forEach(node -> cell.restart(node, DAEMON));
     Await.until(LIMIT, "it ends", () -> !first.isAlive());
-    assertThat(read(said)).contains("Secured.");
+    assertThat(read(said)).containsSubsequence("paused", "Restart", "Secured.");
   }
 
-  /** a is a year ahead, the others a year behind; both data nodes show a certificate of today's. */
+  /**
+   * a is a year ahead, so that the certificate which it is given has ended; the others are a year
+   * behind.
+   */
   private void restartWithWrongClocks() throws IOException {
     for (DemoNode node : cell.plan().nodes()) {
       String more = "regent.cell.security.postgres-tls = verify-full\n";
-      if (!node.witness()) {
+      if (node.id().equals(A)) {
         Path issued = node.files().state().resolve("https.pem");
         Await.until(LIMIT, "a certificate", () -> Files.exists(issued));
         more +=
@@ -131,11 +147,41 @@ class SecuringTest {
       }
       Files.writeString(node.files().configuration(), more, StandardOpenOption.APPEND);
     }
+    replaceKeys();
     cell.nodes().forEach(node -> Signals.killNode(cell, node));
     cell.nodes().forEach(node -> cell.restart(node, SecuringTest::withWrongClock));
     String days = "SELECT round(extract(epoch FROM now() - '%s') / 86400)".formatted(Instant.now());
     awaitAnswer(A, days, "365");
     awaitAnswer(B, days, "-365");
+  }
+
+  /** As after a theft: another authority, and another key for b. */
+  private void replaceKeys() throws IOException {
+    String before = regent("security", "authority");
+    Files.delete(cell.plan().secrets().resolve(Authority.FILE));
+    assertThat(regent("security", "authority", "--create"))
+        .contains("BEGIN CERTIFICATE")
+        .doesNotContain("PRIVATE")
+        .isNotEqualTo(before);
+    Path key = cell.plan().node(B).files().state().resolve(MemberKey.FILE);
+
+    Files.delete(key);
+    start(B, directory.resolve("key"), "key").onExit().join();
+    for (DemoNode node : cell.plan().nodes()) {
+      Files.writeString(
+          node.files().configuration(),
+          "regent.cell.security.keys.b = \"%s\"\n".formatted(MemberKey.read(key).digest()),
+          StandardOpenOption.APPEND);
+    }
+  }
+
+  private void goBack() throws IOException {
+    assertThat(regent("pause")).contains("until resume");
+    // These nodes share one cell.conf; SecuringFilesTest looks at each machine's cell.conf.open.
+    new DemoFiles(cell.plan()).write();
+    cell.nodes().forEach(node -> cell.restart(node, DAEMON));
+    Await.until(LIMIT, "resumed without a key", () -> cell.ask(W, "resume", Map.of()).isAccepted());
+    cell.awaitReady();
   }
 
   private static Process withWrongClock(DemoNode node) throws IOException {

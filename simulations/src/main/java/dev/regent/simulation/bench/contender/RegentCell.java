@@ -24,7 +24,9 @@ final class RegentCell implements Contender {
 
   RegentCell(Stage stage, Level level, Replicated mode) {
     this.stage = stage;
-    this.cell = new DemoCell(stage.plan(terms(level, mode)), said -> {});
+    DemoPlan plan = stage.plan(terms(level, mode));
+    boolean secured = System.getenv().containsKey("REGENT_BENCH_SECURED");
+    this.cell = new DemoCell(secured ? plan.withKeys() : plan, said -> {});
   }
 
   private static DemoPlan.Terms terms(Level level, Replicated mode) {

@@ -1,0 +1,98 @@
+package dev.regent.agent.setup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.regent.config.load.ConfigLoader;
+import dev.regent.config.load.LoadResult;
+import dev.regent.controller.tls.Authority;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What {@code regent security enable} writes on three machines, and what it takes back. */
+@Tag("process")
+class SecuringFilesTest {
+  private static final String CELL =
+      """
+      regent.cell {
+        name = shop
+        nodes = [{ name = a, role = data, host = 127.0.68.1 }
+          { name = b, role = data, host = 127.0.68.2 }
+          { name = w, role = witness, host = 127.0.68.3 }]
+        databases = [{ name = orders, voters = [a, b, w], data-nodes = [{ node = a }, { node = b }]
+          vip { address = "192.0.2.100/24", device = eth0 } }]
+      }
+      """;
+  private static final List<String> NODES = List.of("a", "b", "w");
+
+  @TempDir Path directory;
+
+  @Test
+  void allOrNoneAndNoAuthorityForTheWitness() throws Exception {
+    for (String name : NODES) {
+      Files.createDirectories(file(name, "state/secrets"));
+      Files.writeString(file(name, "cell.conf"), CELL);
+      String server =
+          name.equals("w") ? "" : "postgres = [{ database = orders, data-directory = data }]";
+      Files.writeString(
+          file(name, "node.conf"),
+          "include \"cell.conf\"\nregent.self = %s\nregent.node { state-directory = state\n%s }"
+              .formatted(name, server));
+    }
+    // The first machine writes last, and cannot.
+    Path obstacle = Files.createDirectory(file("a", ".cell.conf.new"));
+    assertThatThrownBy(this::enable).hasMessageContaining("open as before");
+    assertOpen();
+    assertThat(NODES).noneMatch(this::hasAuthority);
+
+    Files.delete(obstacle);
+    enable();
+
+    assertThat(NODES).filteredOn(this::hasAuthority).containsExactly("a", "b");
+    assertThat(NODES)
+        .allSatisfy(name -> {
+          assertThat(on(name).settings().cell().security())
+              .isPresent()
+              .isEqualTo(on("a").settings().cell().security());
+          assertThat(file(name, "cell.conf.open")).hasContent(CELL);
+        });
+  }
+
+  private void enable() throws Exception {
+    try (ExecutorService others = Executors.newCachedThreadPool()) {
+      on("a")
+          .lead(
+              (node, token) -> {
+                var _ =
+                    others.submit(() -> {
+                      on(node.name()).join("127.0.68.1", token);
+                      return node;
+                    });
+              },
+              this::assertOpen);
+    }
+  }
+
+  private void assertOpen() {
+    NODES.forEach(name -> assertThat(file(name, "cell.conf")).hasContent(CELL));
+  }
+
+  private boolean hasAuthority(String name) {
+    return Files.exists(file(name, "state/secrets").resolve(Authority.FILE));
+  }
+
+  private Securing on(String name) {
+    Path node = file(name, "node.conf");
+    return new Securing(node, (LoadResult.Loaded) ConfigLoader.load(node), _ -> {});
+  }
+
+  private Path file(String node, String name) {
+    return directory.resolve(node).resolve(name);
+  }
+}
