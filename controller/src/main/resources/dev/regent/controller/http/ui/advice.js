@@ -23,7 +23,7 @@ function judged(status, node, standbys) {
     return { safe: false, why: `Wait: ${status.notRedundantBecause.join('; ')}.` };
   }
   if (node.role === 'primary') {
-    return { safe: true, why: `It hands over to ${list(standbys)} as it goes down. Writes pause for about half a second.` };
+    return { safe: true, why: `It hands over to node ${list(standbys)} as it goes down. Writes pause for about half a second.` };
   }
   return node.role === 'witness'
     ? { safe: true, why: 'Clients notice nothing.' }

@@ -99,7 +99,7 @@ function steer(status) {
 
 function scheduled({ operation, at, command, node, by }) {
   return el('li', {},
-    el('span', {}, el('b', {}, command, node ? ` (${node})` : ''), ` at ${time(new Date(at))} ${dayOf(new Date(at))}, asked by ${by}`),
+    el('span', {}, el('b', {}, command, node ? ` ${command === 'switchover' ? 'to' : 'of'} ${node}` : ''), ` at ${time(new Date(at))} ${dayOf(new Date(at))}, asked by ${by}`),
     commands.button('cancel', 'Take it back…', operation, true));
 }
 

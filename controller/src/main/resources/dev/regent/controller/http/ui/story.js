@@ -115,7 +115,7 @@ export function told(change) {
   if (kind === 'restart') return to ? named`PostgreSQL died on ${from} and was restarted there.` : named`PostgreSQL died on ${from} and is being restarted.`;
   const cause = CAUSES[reason]?.(from) ?? [...named`${from} lost its role: `, sentence(why)];
   if (!to) return [...cause, ' A successor is sought.'];
-  return [...cause, ...(to === from ? [' It was made primary again.'] : named` ${to} took over.`)];
+  return [...cause, ...(to === from ? [' It was made primary again.'] : named` Then ${to} took over.`)];
 }
 
 const CAUSES = {
