@@ -30,6 +30,7 @@ import java.util.SortedMap;
   @JsonSubTypes.Type(value = Command.RecordHook.class, name = "record-hook"),
   @JsonSubTypes.Type(value = Command.RecordFence.class, name = "record-fence"),
   @JsonSubTypes.Type(value = Command.Signed.class, name = "signed"),
+  @JsonSubTypes.Type(value = Command.RecordSite.class, name = "record-site"),
   @JsonSubTypes.Type(value = Command.Once.class, name = "once"),
   @JsonSubTypes.Type(value = Command.Try.class, name = "try")
 })
@@ -41,7 +42,7 @@ public sealed interface Command {
     return switch (this) {
       case SetNode set when set.follows().isPresent() || set.delay().isPresent() -> Format.CASCADES;
       case SetNode _, RunTask _, OfSettings _ -> Format.SETTINGS;
-      case Schedule _, Cancel _, RecordHook _, Signed _ -> Format.SCHEDULE;
+      case Schedule _, Cancel _, RecordHook _, Signed _, RecordSite _ -> Format.SCHEDULE;
       case Once once -> once.command().format();
       case Try tried -> Math.max(Format.SETTINGS, tried.command().format());
       case AddNode _, RemoveNode _, SetVote _ -> Format.MEMBERS;
@@ -176,6 +177,9 @@ public sealed interface Command {
 
   /** The fence program turned off the machine that held this token, and no later one (V1). */
   record RecordFence(Token token, String by) implements Command {}
+
+  /** A daemon whose file names a second site tells what it heard from there, if anything. */
+  record RecordSite(Optional<SiteReport> report, String by) implements Command {}
 
   /** Is not carried out again while the ledger has a receipt of its key. */
   record Once(Command command, IdempotencyKey key) implements Command {

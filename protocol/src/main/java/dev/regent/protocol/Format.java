@@ -21,7 +21,7 @@ public final class Format {
   /** Standbys that follow another one, or apply late: nobody may count on them (S1, S2). */
   public static final int CASCADES = 5;
 
-  /** Commands for later, results of hooks, and signed settings. */
+  /** Commands for later, results of hooks, signed settings, and a second site. */
   public static final int SCHEDULE = 6;
 
   /** The newest that this release reads. */

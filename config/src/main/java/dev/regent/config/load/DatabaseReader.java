@@ -4,6 +4,7 @@ import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.NodeSettings;
 import dev.regent.config.settings.RoleTimings;
+import dev.regent.config.settings.SiteSettings;
 import dev.regent.config.settings.VipSettings;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
@@ -33,7 +34,8 @@ final class DatabaseReader {
             .map(this::dataNode)
             .toList(),
         vip(database),
-        timings(database.section("timings", defaults.profile(profile, Schema.TIMINGS, "timings"))));
+        timings(database.section("timings", defaults.profile(profile, Schema.TIMINGS, "timings"))),
+        site(database));
   }
 
   /** A copy is where its node is, unless it says otherwise. */
@@ -49,6 +51,22 @@ final class DatabaseReader {
 
   private Optional<String> hostOf(NodeId id) {
     return nodes.stream().filter(node -> node.id().equals(id)).map(NodeSettings::host).findFirst();
+  }
+
+  private Optional<SiteSettings> site(Section database) {
+    if (!database.has("site")) {
+      return Optional.empty();
+    }
+    Section site = database.section("site", Defaults.none(Schema.SITE));
+    List<DataNodeSettings> others =
+        site.elements("other-nodes", defaults.element(Schema.OTHER_NODE, "data-node")).stream()
+            .map(one ->
+                new DataNodeSettings(
+                    one.value("node", Forms.NODE),
+                    new Endpoint(one.value("host", Forms.HOST), one.value("port", Forms.PORT)),
+                    0))
+            .toList();
+    return Optional.of(new SiteSettings(site.value("number", Forms.SITE), others));
   }
 
   private static Optional<VipSettings> vip(Section database) {

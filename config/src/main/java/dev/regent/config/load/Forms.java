@@ -77,6 +77,7 @@ final class Forms {
   static final Form<String> PATH = Form.text("a path; ~ is not expanded", "/", Forms::isPath);
 
   static final Form<Integer> PORT = integer(1, 65535, Texts.PORT_ALLOWED);
+  static final Form<Integer> SITE = integer(1, 2, "1 or 2");
   static final Form<Integer> PRIORITY =
       integer(0, DataNodeSettings.HIGHEST_PRIORITY, "a whole number from 0 to 1000");
   static final Form<Integer> CONFIRMATIONS = integer(1, 8, "a whole number from 1 to 8");

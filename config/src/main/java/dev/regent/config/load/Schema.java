@@ -43,9 +43,13 @@ record Schema(String where, String nameKey, List<String> keys) {
               "max-lag",
               "data-nodes",
               "vip",
+              "site",
               "timings"));
   static final Schema DATA_NODE =
       element("regent.cell.databases[].data-nodes[]", List.of("node", "host", "port", "priority"));
+  static final Schema SITE = section("regent.cell.databases[].site", "number", "other-nodes");
+  static final Schema OTHER_NODE =
+      element("regent.cell.databases[].site.other-nodes[]", List.of("node", "host", "port"));
   static final Schema VIP = section("regent.cell.databases[].vip", "address", "device", "readers");
   static final Schema TIMINGS =
       section(
@@ -112,6 +116,8 @@ record Schema(String where, String nameKey, List<String> keys) {
           TIMINGS,
           LOCAL,
           OTHER_CELL,
+          SITE,
+          OTHER_NODE,
           SQLITE,
           POSTGRESQL,
           WATCHDOG,

@@ -3,6 +3,7 @@ package dev.regent.config.settings;
 import dev.regent.protocol.NodeId;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -32,8 +33,24 @@ final class DatabaseRules {
             atLeastOneDataNode(database),
             eachDataNodeOnce(database),
             dataNodesAreDataNodes(database, nodes),
+            otherSiteHasOtherNames(database, nodes),
             confirmationsAreReachable(database))
         .flatMap(List::stream)
+        .toList();
+  }
+
+  /** A standby of the same name would confirm commits, and use a slot, in place of one here. */
+  private static List<Violation> otherSiteHasOtherNames(
+      DatabaseSettings database, List<NodeSettings> nodes) {
+    Set<String> taken = new TreeSet<>(nodes.stream().map(node -> node.id().slotPart()).toList());
+    return database.site().stream()
+        .flatMap(site -> site.otherNodes().stream())
+        .filter(other -> !taken.add(other.node().slotPart()))
+        .map(other ->
+            new Violation(
+                List.of(Keys.database(database.name(), "site")),
+                "there are two nodes " + other.node(),
+                "names that differ from all others at both sites"))
         .toList();
   }
 

@@ -28,7 +28,8 @@ public record DatabaseSettings(
     long maxLagBytes,
     List<DataNodeSettings> dataNodes,
     Optional<VipSettings> vip,
-    RoleTimings timings) {
+    RoleTimings timings,
+    Optional<SiteSettings> site) {
   public DatabaseSettings {
     voters = voters.stream().sorted().toList();
     dataNodes = dataNodes.stream().sorted(Comparator.comparing(DataNodeSettings::node)).toList();
@@ -39,7 +40,7 @@ public record DatabaseSettings(
   /** The same database with the nodes that its ledger names by now. */
   public DatabaseSettings with(List<NodeId> voting, List<DataNodeSettings> copies) {
     return new DatabaseSettings(
-        name, voting, mode, confirmations, maxLagBytes, copies, vip, timings);
+        name, voting, mode, confirmations, maxLagBytes, copies, vip, timings, site);
   }
 
   /** Voters and data nodes: all that have the ledger. */
@@ -48,6 +49,18 @@ public record DatabaseSettings(
         .distinct()
         .sorted()
         .toList();
+  }
+
+  /** The data nodes of this cell, and those of the other site. */
+  public List<DataNodeSettings> servers() {
+    return site.map(one -> Stream.concat(dataNodes.stream(), one.otherNodes().stream()).toList())
+        .orElse(dataNodes);
+  }
+
+  /** The data node of that name, at either site. */
+  public Optional<DataNodeSettings> server(NodeId node) {
+    return dataNode(node)
+        .or(() -> servers().stream().filter(one -> one.node().equals(node)).findFirst());
   }
 
   public boolean isVoter(NodeId node) {

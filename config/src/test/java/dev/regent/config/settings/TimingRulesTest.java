@@ -74,7 +74,8 @@ class TimingRulesTest {
         0,
         List.of(),
         Optional.empty(),
-        timings);
+        timings,
+        Optional.empty());
   }
 
   private static Duration millis(int millis) {

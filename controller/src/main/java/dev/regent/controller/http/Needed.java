@@ -75,6 +75,7 @@ final class Needed {
           Command.SetVote _,
           Command.SetParameters _,
           Command.Signed _,
+          Command.RecordSite _,
           Command.SetAccessRules _ ->
           AccessRole.ADMIN;
     };

@@ -48,6 +48,9 @@ public final class CommandRules {
   public static Verdict decide(RoleView view, Command command) {
     return switch (command) {
       case Command.Switchover switchover -> switchover(view, switchover);
+      case Command.Failover failover when view.state().phase() instanceof Phase.Standby ->
+          SiteRules.force(view, failover);
+      case Command.RecordSite told -> SiteRules.heard(view, told);
       case Command.Failover failover -> failover(view, failover);
       case Command.Pause pause -> pause(view, pause);
       case Command.Resume resume -> resume(view);
@@ -73,7 +76,17 @@ public final class CommandRules {
     if (!(view.state().phase() instanceof Phase.Primary primary)) {
       return conflict(view, "a switchover needs a serving primary");
     }
-    NodeId holder = primary.holder().node();
+    if (switchover
+        .target()
+        .flatMap(view.settings()::server)
+        .filter(target -> SiteRules.isElsewhere(view, target.node()))
+        .isPresent()) {
+      return SiteRules.switchover(view, primary, switchover);
+    }
+    return switchover(view, switchover, primary.holder().node());
+  }
+
+  private static Verdict switchover(RoleView view, Command.Switchover switchover, NodeId holder) {
     Optional<NodeId> target = switchover.target().or(() -> fittest(view, holder));
     if (target.isEmpty()) {
       return refuse(Kind.UNFIT, "no standby is fit to take over; see status for what each lacks");
@@ -225,6 +238,7 @@ public final class CommandRules {
       case Phase.Primary primary -> new Verdict.Do(new LedgerEvent.Paused(pause.by()));
       case Phase.Resuming resuming -> new Verdict.Do(new LedgerEvent.Paused(pause.by()));
       case Phase.Paused paused -> conflict(view, "it is paused already");
+      case Phase.Standby _ -> conflict(view, "the other site has the primary");
       case Phase.Vacant vacant -> conflict(view, "nothing runs yet");
       case Phase.Bootstrapping running -> conflict(view, "wait until the database is created");
       case Phase.Granted granted -> conflict(view, "wait until the promotion is finished");
@@ -272,7 +286,8 @@ public final class CommandRules {
       case Phase.Resuming resuming when resuming.holder().node().equals(node) ->
           Optional.of(resuming.token());
       case Phase.Revoked _, Phase.Resuming _ -> Optional.empty();
-      case Phase.Vacant _, Phase.Bootstrapping _, Phase.Paused _ -> Optional.empty();
+      case Phase.Vacant _, Phase.Standby _, Phase.Bootstrapping _, Phase.Paused _ ->
+          Optional.empty();
       case Phase.Granted _, Phase.Primary _, Phase.SwitchingOver _ -> Optional.empty();
     };
   }

@@ -28,6 +28,7 @@ public final class FailoverDecision {
       case Phase.Primary primary -> whilePrimary(view, primary);
       case Phase.SwitchingOver switching -> whileSwitching(view, switching);
       case Phase.Revoked revoked -> GrantDecision.decide(view, revoked);
+      case Phase.Standby _ -> SiteRules.whileStandby(view);
       case Phase.Paused paused -> new RoleDecision.Hold(Reason.PAUSED);
       case Phase.Resuming resuming -> PauseDecision.whileResuming(view, resuming);
     };

@@ -17,6 +17,9 @@ final class FirstGrant {
   private FirstGrant() {}
 
   static RoleDecision decide(RoleView view) {
+    if (view.settings().site().isPresent()) {
+      return new RoleDecision.Hold(Reason.WAITING_FOR_ALL_DATA_NODES);
+    }
     List<NodeReport> reports = new ArrayList<>();
     for (NodeId node : view.dataNodes()) {
       Optional<NodeReport> report = view.fresh(node);
@@ -91,7 +94,7 @@ final class FirstGrant {
         .orElseGet(() -> new RoleDecision.Hold(Reason.BOOTSTRAPPING));
   }
 
-  private static RoleDecision grant(RoleView view, NodeReport chosen, List<NodeReport> among) {
+  static RoleDecision grant(RoleView view, NodeReport chosen, List<NodeReport> among) {
     SystemId systemId = chosen.postgres().systemId().orElseThrow();
     return new RoleDecision.Propose(
         new LedgerEvent.PrimaryGranted(

@@ -105,7 +105,9 @@ final class GrantDecision {
       return answers;
     }
     if (view.state().lastPromoted().isEmpty()) {
-      return neverPromoted(view, revoked, answers);
+      return neverPromoted(view, revoked, answers).stream()
+          .filter(report -> SiteRules.hasAll(view, report) && !SiteRules.isAbandoned(view, report))
+          .toList();
     }
     if (view.state().mode() == ProtectionMode.PERFORMANCE) {
       return answers.stream()

@@ -51,6 +51,7 @@ public final class Instructions {
           revoked.holder().node().equals(node)
               ? new Desired.Yield(revoked.token())
               : new Desired.Stand();
+      case Phase.Standby standby -> SiteRules.desired(state, standby, node);
       case Phase.Paused paused -> new Desired.Pause(revision);
       case Phase.Resuming resuming ->
           resuming.holder().equals(session)
@@ -73,7 +74,7 @@ public final class Instructions {
     return state.tags(node).maintenance()
         && !isHolder
         && !state.countsOn(node)
-        && state.phase().leasable().isPresent();
+        && (state.phase().leasable().isPresent() || state.phase() instanceof Phase.Standby);
   }
 
   /**

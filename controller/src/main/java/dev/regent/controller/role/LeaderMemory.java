@@ -70,6 +70,7 @@ public record LeaderMemory(
           case LedgerEvent.ModeRelaxed relaxed -> false;
           case LedgerEvent.OfMembers change -> false;
           case LedgerEvent.OfSettings change -> false;
+          case LedgerEvent.SiteChanged changed -> !changed.site().isActive();
           case LedgerEvent.OfSchedule _, LedgerEvent.HookRan _ -> false;
           case LedgerEvent.Genesis _,
               LedgerEvent.BootstrapStarted _,

@@ -24,6 +24,8 @@ public enum Reason {
   CANDIDATES_LAG,
   /** The old primary has not stopped yet, or the target lacks its last WAL (R3). */
   SWITCHING_OVER,
+  /** It is this site's turn, and no node has the end of the other one's WAL (X2). */
+  WAITING_FOR_LAST_WAL,
   /** A committed pause: no role change (H6). */
   PAUSED,
   /** The holder has not reported lease and armed guard yet (H6). */

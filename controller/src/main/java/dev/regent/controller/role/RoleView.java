@@ -131,6 +131,10 @@ public record RoleView(
                 highest, observations.report(node).get().what().postgres().flushed().timeline());
       }
     }
-    return highest.next();
+    TimelineId next = highest.next();
+    // X4: the other site may promote at the same time.
+    return state().site().filter(site -> !site.owns(next.number())).isPresent()
+        ? next.next()
+        : next;
   }
 }

@@ -54,7 +54,11 @@ public final class ScheduleRules {
       case Command.Switchover _, Command.Pause _, Command.Resume _ -> true;
       case Command.SetMode _, Command.OfMembers _, Command.RunTask _ -> true;
       case Command.Failover _, Command.ConfirmFenced _, Command.ConfirmVoterGone _ -> false;
-      case Command.OfSettings _, Command.Signed _, Command.RecordHook _, Command.RecordFence _ ->
+      case Command.OfSettings _,
+          Command.Signed _,
+          Command.RecordSite _,
+          Command.RecordHook _,
+          Command.RecordFence _ ->
           false;
       case Command.Schedule _, Command.Cancel _, Command.Once _, Command.Try _ -> false;
     };

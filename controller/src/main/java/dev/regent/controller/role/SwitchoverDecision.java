@@ -1,5 +1,6 @@
 package dev.regent.controller.role;
 
+import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.RevokeReason;
 import dev.regent.protocol.report.NodeReport;
@@ -15,6 +16,10 @@ final class SwitchoverDecision {
     Optional<NodeReport> primary = view.fresh(switching.holder());
     Optional<NodeReport.Stopped> stopped =
         primary.flatMap(NodeReport::stopped).filter(stop -> stop.token().equals(switching.token()));
+    if (stopped.isPresent() && SiteRules.isElsewhere(view, switching.target())) {
+      return SiteRules.handOver(
+          view, new WalPosition(switching.timeline(), stopped.get().shutdownCheckpointEnd()));
+    }
     if (stopped.isPresent() && hasAll(view, switching, stopped.get())) {
       return new RoleDecision.Propose(
           new LedgerEvent.PrimaryRevoked(
@@ -59,7 +64,9 @@ final class SwitchoverDecision {
             .map(known -> known.code() + ": " + known.message());
     Duration bound = view.settings().timings().switchoverStopTimeout().multipliedBy(2);
     boolean overdue = outage(view, primary).compareTo(bound) > 0;
-    if (problem.isEmpty() && view.fresh(switching.target()).isEmpty()) {
+    if (problem.isEmpty()
+        && !SiteRules.isElsewhere(view, switching.target())
+        && view.fresh(switching.target()).isEmpty()) {
       return Optional.of(
           "no report from %s within %s".formatted(switching.target(), view.lease().suspectTime()));
     }

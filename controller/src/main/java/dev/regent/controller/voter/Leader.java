@@ -115,6 +115,7 @@ final class Leader {
           LedgerEvent.OfMembers _,
           LedgerEvent.OfSettings _,
           LedgerEvent.OfSchedule _,
+          LedgerEvent.SiteChanged _,
           LedgerEvent.HookRan _ ->
           Optional.empty();
     };

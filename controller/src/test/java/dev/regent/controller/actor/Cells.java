@@ -59,7 +59,8 @@ final class Cells {
             new DataNodeSettings(A, new Endpoint("127.0.77.1", 5432), 100),
             new DataNodeSettings(B, new Endpoint("127.0.77.2", 5432), 100)),
         Optional.empty(),
-        Profile.DEFAULT.roles());
+        Profile.DEFAULT.roles(),
+        Optional.empty());
   }
 
   static VoterSetup setup(NodeId self) {

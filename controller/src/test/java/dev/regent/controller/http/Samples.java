@@ -105,6 +105,7 @@ final class Samples {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -125,7 +126,8 @@ final class Samples {
                 new DataNodeSettings(A, new Endpoint("10.0.0.1", 5432), 100),
                 new DataNodeSettings(B, new Endpoint("10.0.0.2", 5432), 100)),
             Optional.empty(),
-            Profile.DEFAULT.roles()),
+            Profile.DEFAULT.roles(),
+            Optional.empty()),
         Profile.DEFAULT.lease(),
         Profile.DEFAULT.election(),
         List.of(W, A, B),
@@ -157,6 +159,7 @@ final class Samples {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     return voter(A, following(Optional.of(W), 100), then, observations);
   }
@@ -176,6 +179,7 @@ final class Samples {
             now.lastPromoted(),
             now.highestTimeline(),
             now.ttl(),
+            Optional.empty(),
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),

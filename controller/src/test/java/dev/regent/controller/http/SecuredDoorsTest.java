@@ -186,7 +186,8 @@ class SecuredDoorsTest {
             .map(node -> new DataNodeSettings(node, new Endpoint(node.name(), 5432), 100))
             .toList(),
         Optional.empty(),
-        Profile.DEFAULT.roles());
+        Profile.DEFAULT.roles(),
+        Optional.empty());
   }
 
   private static NodeSettings settings(NodeId node) {

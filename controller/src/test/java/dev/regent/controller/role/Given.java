@@ -135,6 +135,7 @@ public final class Given {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -151,6 +152,7 @@ public final class Given {
         base.lastPromoted(),
         base.highestTimeline(),
         ttl,
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
@@ -221,7 +223,8 @@ public final class Given {
             .map(node -> new DataNodeSettings(node, new Endpoint("10.0.0.1", 5432), 100))
             .toList(),
         Optional.empty(),
-        Profile.DEFAULT.roles());
+        Profile.DEFAULT.roles(),
+        Optional.empty());
   }
 
   /** The same, with a higher priority for the node. */
@@ -237,7 +240,8 @@ public final class Given {
                 data.node().equals(node) ? new DataNodeSettings(node, data.endpoint(), 200) : data)
             .toList(),
         equal.vip(),
-        equal.timings());
+        equal.timings(),
+        Optional.empty());
   }
 
   static Command maintenance(NodeId node) {

@@ -7,6 +7,7 @@ import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.Session;
+import dev.regent.protocol.SiteState;
 import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.message.SlotReport;
@@ -122,6 +123,7 @@ class RoleMatrixTest {
   private static void walk(Check check) {
     List<Phase> phases = new ArrayList<>(Given.phases());
     phases.add(new Phase.Bootstrapping(Given.B));
+    phases.add(new Phase.Standby(Optional.of(Given.T1), Optional.of(Given.A)));
     for (Phase phase : phases) {
       for (ProtectionMode mode : ProtectionMode.values()) {
         for (SyncSet sync : List.of(SyncSet.ALONE, Given.sync(1, Given.B))) {
@@ -151,6 +153,13 @@ class RoleMatrixTest {
   }
 
   private static ViewBuilder view(Phase phase, Kind kind) {
+    if (phase instanceof Phase.Standby) {
+      // It has no S, so that dimension is whose turn it is.
+      return ViewBuilder.vacant()
+          .phase(phase)
+          .mode(kind.mode())
+          .site(SiteState.first(2, kind.sync().isAlone()));
+    }
     ViewBuilder view =
         phase instanceof Phase.Vacant || phase instanceof Phase.Bootstrapping
             ? ViewBuilder.vacant().phase(phase)

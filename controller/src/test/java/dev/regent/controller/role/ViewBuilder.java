@@ -7,6 +7,7 @@ import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.Revision;
+import dev.regent.protocol.SiteState;
 import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.TimelineId;
@@ -38,6 +39,7 @@ final class ViewBuilder {
   /** Settings are checked by regular expressions: too slow for a matrix. */
   private static final Map<String, DatabaseSettings> SETTINGS = new ConcurrentHashMap<>();
 
+  private Optional<SiteState> site = Optional.empty();
   private Phase phase;
   private NodeId self = Given.W;
   private ProtectionMode mode = ProtectionMode.AVAILABILITY;
@@ -79,6 +81,11 @@ final class ViewBuilder {
 
   static MonotonicTime ago(Duration age) {
     return Given.NOW.minus(age);
+  }
+
+  ViewBuilder site(SiteState next) {
+    site = Optional.of(next);
+    return this;
   }
 
   ViewBuilder phase(Phase next) {
@@ -270,7 +277,8 @@ final class ViewBuilder {
             timings.standbyGrace(),
             timings.restartDeadline(),
             restartFirst,
-            timings.candidateWait()));
+            timings.candidateWait()),
+        Optional.empty());
   }
 
   DatabaseState state() {
@@ -289,7 +297,8 @@ final class ViewBuilder {
         order,
         members,
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        site);
   }
 
   RoleView build() {

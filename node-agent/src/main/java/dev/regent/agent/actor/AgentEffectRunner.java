@@ -101,7 +101,7 @@ final class AgentEffectRunner {
   }
 
   private static List<DataNodeSettings> dataNodes(AgentState state) {
-    return state.setup().database().dataNodes();
+    return state.setup().database().servers();
   }
 
   void forget(long number) {

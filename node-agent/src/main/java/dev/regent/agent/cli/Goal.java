@@ -94,6 +94,9 @@ enum Goal {
   }
 
   private static Progress switched(Json before, Optional<String> target, Json now) {
+    if (now.text("upstream").isPresent()) {
+      return new Progress.Reached(now.shown("upstream") + " is the primary, at the other site");
+    }
     if (!serves(now)) {
       return new Progress.Going();
     }

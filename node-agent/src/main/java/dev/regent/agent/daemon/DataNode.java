@@ -123,6 +123,10 @@ final class DataNode implements AutoCloseable {
             cell.view(database.name()).measures());
     database.vip().ifPresent(vip -> watch(vip, wiring.clock()));
     database.vip().ifPresent(vip -> serveReaders(vip, cell, wiring));
+    database
+        .site()
+        .map(new SiteWatch(database, cell, engine, wiring)::start)
+        .ifPresent(housekeeping::addAll);
     guard.onLost(() -> wiring.lost().accept("the guard is gone or serves a newer daemon"));
     return startActor(cell, ports);
   }

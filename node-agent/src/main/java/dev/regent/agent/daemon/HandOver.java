@@ -108,7 +108,12 @@ final class HandOver {
       case Phase.Primary _ -> endIf(begun.isEmpty() || now.own() == Own.FOLLOWS);
       case Phase.SwitchingOver switching -> endIf(!switching.holder().node().equals(self));
       case Phase.Revoked _, Phase.Granted _ -> endIf(begun.isEmpty());
-      case Phase.Vacant _, Phase.Bootstrapping _, Phase.Paused _, Phase.Resuming _ -> Next.END;
+      case Phase.Vacant _,
+          Phase.Standby _,
+          Phase.Bootstrapping _,
+          Phase.Paused _,
+          Phase.Resuming _ ->
+          Next.END;
     };
   }
 

@@ -81,7 +81,7 @@ public record LocalServer(
         database.name(),
         self,
         database.dataNode(self).orElseThrow().endpoint(),
-        database.dataNodes().stream()
+        database.servers().stream()
             .filter(node -> !node.node().equals(self))
             .map(node -> new PostgresSettings.Peer(node.node(), node.endpoint()))
             .toList(),
@@ -115,7 +115,7 @@ public record LocalServer(
 
   private boolean isOfDataNode(CellSettings cell, Endpoint endpoint) {
     return cell.database(database.name()).stream()
-        .flatMap(one -> one.dataNodes().stream())
+        .flatMap(one -> one.servers().stream())
         .anyMatch(node -> node.endpoint().equals(endpoint));
   }
 

@@ -40,6 +40,7 @@ final class Plan {
       case Desired.HandOff handOff -> handOff(turn, handOff);
       case Desired.Yield yield -> stand(turn);
       case Desired.Stand stand -> stand(turn);
+      case Desired.Follow follow when !isKnown(turn, follow) -> inRecovery(turn);
       case Desired.Follow follow -> followPrimary(turn, follow);
       case Desired.Pause pause -> Optional.empty();
       case Desired.Resume resume -> Optional.empty();
@@ -307,12 +308,17 @@ final class Plan {
     return turn.facts().observed().filter(Observation::appliesFirst).isPresent();
   }
 
+  /** Only this node's file says where the other site's nodes are. */
+  static boolean isKnown(AgentTurn turn, Desired.Follow follow) {
+    return turn.setup().database().server(follow.primary().node()).isPresent();
+  }
+
   static Job.Follow follow(AgentTurn turn, Desired.Follow follow) {
     Promotion primary = follow.primary();
     Job.Upstream upstream =
         new Job.Upstream(
             primary.node(),
-            turn.setup().database().dataNode(primary.node()).orElseThrow().endpoint(),
+            turn.setup().database().server(primary.node()).orElseThrow().endpoint(),
             follow.systemId(),
             primary.timeline(),
             primary.endOfRecovery());

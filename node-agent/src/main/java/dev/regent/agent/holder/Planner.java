@@ -81,7 +81,10 @@ final class Planner {
     return switch (job) {
       case Job.Follow follow ->
           desired
-              .filter(d -> d instanceof Desired.Follow f && Plan.follow(turn, f).equals(follow))
+              .filter(d ->
+                  d instanceof Desired.Follow f
+                      && Plan.isKnown(turn, f)
+                      && Plan.follow(turn, f).equals(follow))
               .isPresent();
       case Job.Replay replay -> desired.filter(Desired.Lead.class::isInstance).isPresent();
       case Job.Promote promote ->

@@ -117,6 +117,11 @@ public final class PostgresEngine implements Engine {
     return shared.signed();
   }
 
+  /** A new one, for its caller to close. */
+  public SiteLine siteLine() {
+    return new SiteLine(server.sessions());
+  }
+
   /** Those before this server, who have to be told when it serves. */
   public PgBouncers pgbouncers() {
     return pgbouncers;

@@ -36,7 +36,8 @@ final class Ports {
               0,
               List.of(new DataNodeSettings(SESSION.node(), new Endpoint("10.0.0.1", 5432), 100)),
               Optional.empty(),
-              Profile.DEFAULT.roles()),
+              Profile.DEFAULT.roles(),
+              Optional.empty()),
           Profile.DEFAULT.lease(),
           Profile.DEFAULT.election());
 

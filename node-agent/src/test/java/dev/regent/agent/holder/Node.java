@@ -111,7 +111,8 @@ final class Node {
                 new DataNodeSettings(B, new Endpoint("10.0.0.2", 5432), 100),
                 new DataNodeSettings(C, new Endpoint("10.0.0.3", 5432), 100)),
             Optional.of(VipSettings.of("10.0.0.9/24", "eth0")),
-            Profile.DEFAULT.roles()),
+            Profile.DEFAULT.roles(),
+            Optional.empty()),
         LEASE,
         Profile.DEFAULT.election());
   }

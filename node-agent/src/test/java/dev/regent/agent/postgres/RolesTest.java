@@ -23,10 +23,13 @@ class RolesTest {
       a.becomeFirstPrimary();
       a.await(view -> view.status() == PostgresStatus.PRIMARY);
       try (Connection client = a.client()) {
+        // At once: the agent would mend a part, and say so before it has seen the rest.
+        client.setAutoCommit(false);
         client.createStatement().execute("ALTER ROLE regent PASSWORD 'other'");
         client.createStatement().execute("ALTER ROLE regent_repl NOREPLICATION VALID UNTIL 'now'");
         client.createStatement().execute("DROP OWNED BY regent_rewind");
         client.createStatement().execute("DROP ROLE regent_rewind");
+        client.commit();
       }
       TestNode.await(() -> isIn(a), "the password of the file");
       TestNode.await(() -> warnings(a).contains("somebody changed Regent's roles"), "said");

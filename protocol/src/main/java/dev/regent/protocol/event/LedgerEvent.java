@@ -14,6 +14,7 @@ import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.Session;
+import dev.regent.protocol.SiteState;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.SystemId;
@@ -64,6 +65,7 @@ import java.util.SortedMap;
   @JsonSubTypes.Type(value = LedgerEvent.CommandScheduled.class, name = "command-scheduled"),
   @JsonSubTypes.Type(value = LedgerEvent.ScheduleEnded.class, name = "schedule-ended"),
   @JsonSubTypes.Type(value = LedgerEvent.SettingsSigned.class, name = "settings-signed"),
+  @JsonSubTypes.Type(value = LedgerEvent.SiteChanged.class, name = "site-changed"),
   @JsonSubTypes.Type(value = LedgerEvent.HookRan.class, name = "hook-ran")
 })
 public sealed interface LedgerEvent {
@@ -243,6 +245,12 @@ public sealed interface LedgerEvent {
 
   /** A program of the operator's ended; for people, decides nothing. */
   record HookRan(HookResult result) implements LedgerEvent {}
+
+  /**
+   * Another site is active, or has another primary; a site that is not active has no token (X1).
+   */
+  record SiteChanged(SiteState site, Optional<SystemId> systemId, String why)
+      implements LedgerEvent {}
 
   /** What a candidate reported when a grant was decided. */
   record Candidate(NodeId node, WalPosition position, boolean eligible) {}

@@ -89,6 +89,9 @@ public record NodeReport(
     /** The code of whatever this node needs for a change of roles and cannot write. */
     public static final String NOT_WRITABLE = "not-writable";
 
+    /** The code of a second site that does not answer, or does not fit. */
+    public static final String OTHER_SITE = "other-site";
+
     /** The code of whatever would keep clients away from this copy if it became the primary. */
     public static final String CANNOT_SERVE = "cannot-serve";
   }

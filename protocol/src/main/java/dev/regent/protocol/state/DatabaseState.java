@@ -8,6 +8,7 @@ import dev.regent.protocol.NodeTags;
 import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.ServerSettings;
+import dev.regent.protocol.SiteState;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.SystemId;
@@ -37,6 +38,7 @@ import java.util.function.Consumer;
  *     (M14)
  * @param schedule commands for later, the next first; absent until an event needs {@link
  *     Format#SCHEDULE}
+ * @param site absent without a second site
  */
 public record DatabaseState(
     FormationId formation,
@@ -52,7 +54,8 @@ public record DatabaseState(
     Optional<ModeOrder> order,
     Optional<List<Member>> members,
     Optional<ServerSettings> serverSettings,
-    Optional<List<Scheduled>> schedule) {
+    Optional<List<Scheduled>> schedule,
+    Optional<SiteState> site) {
 
   /** The rule that the primary's PostgreSQL is to run at this revision. */
   public SyncRule syncRule() {
@@ -139,7 +142,9 @@ public record DatabaseState(
 
   /** The format that whoever is to read this state must know (M17). */
   public int format() {
-    if (schedule.isPresent() || serverSettings.flatMap(ServerSettings::signature).isPresent()) {
+    if (schedule.isPresent()
+        || site.isPresent()
+        || serverSettings.flatMap(ServerSettings::signature).isPresent()) {
       return Format.SCHEDULE;
     }
     boolean isCascade =
@@ -209,6 +214,14 @@ public record DatabaseState(
     return changed(draft -> draft.serverSettings = Optional.of(next));
   }
 
+  DatabaseState with(SiteState next) {
+    return changed(draft -> draft.site = Optional.of(next));
+  }
+
+  DatabaseState neverPromoted() {
+    return changed(draft -> draft.lastPromoted = Optional.empty());
+  }
+
   DatabaseState withSchedule(List<Scheduled> next) {
     return changed(draft -> draft.schedule = Optional.of(List.copyOf(next)));
   }
@@ -235,6 +248,7 @@ public record DatabaseState(
     private Optional<List<Member>> members;
     private Optional<ServerSettings> serverSettings;
     private Optional<List<Scheduled>> schedule;
+    private Optional<SiteState> site;
 
     Draft(DatabaseState state) {
       formation = state.formation;
@@ -251,6 +265,7 @@ public record DatabaseState(
       members = state.members;
       serverSettings = state.serverSettings;
       schedule = state.schedule;
+      site = state.site;
     }
 
     DatabaseState state() {
@@ -268,7 +283,8 @@ public record DatabaseState(
           order,
           members,
           serverSettings,
-          schedule);
+          schedule,
+          site);
     }
   }
 }

@@ -19,7 +19,8 @@ import java.util.Optional;
   @JsonSubTypes.Type(value = Phase.SwitchingOver.class, name = "switching-over"),
   @JsonSubTypes.Type(value = Phase.Revoked.class, name = "revoked"),
   @JsonSubTypes.Type(value = Phase.Paused.class, name = "paused"),
-  @JsonSubTypes.Type(value = Phase.Resuming.class, name = "resuming")
+  @JsonSubTypes.Type(value = Phase.Resuming.class, name = "resuming"),
+  @JsonSubTypes.Type(value = Phase.Standby.class, name = "standby")
 })
 public sealed interface Phase {
   /** Formed; nothing was ever granted. */
@@ -68,6 +69,13 @@ public sealed interface Phase {
   /** The holder takes the lease, arms its guard and reports; PostgreSQL runs or not (H6). */
   record Resuming(Token token, Session holder) implements Phase {}
 
+  /**
+   * The other site has the primary, or this one is about to take over from it (X1).
+   *
+   * @param token the last one here, which {@code holder} is to give back (V4)
+   */
+  record Standby(Optional<Token> token, Optional<NodeId> holder) implements Phase {}
+
   /** The token under which somebody may hold the lease now (V2). */
   default Optional<Token> leasable() {
     return switch (this) {
@@ -77,7 +85,7 @@ public sealed interface Phase {
       case Primary primary -> Optional.of(primary.token());
       case SwitchingOver switching -> Optional.of(switching.token());
       case Revoked revoked -> Optional.empty();
-      case Paused paused -> Optional.empty();
+      case Paused _, Standby _ -> Optional.empty();
       case Resuming resuming -> Optional.of(resuming.token());
     };
   }
@@ -91,7 +99,7 @@ public sealed interface Phase {
       case Primary primary -> Optional.of(primary.holder());
       case SwitchingOver switching -> Optional.of(switching.holder());
       case Revoked revoked -> Optional.of(revoked.holder());
-      case Paused paused -> Optional.empty();
+      case Paused _, Standby _ -> Optional.empty();
       case Resuming resuming -> Optional.of(resuming.holder());
     };
   }

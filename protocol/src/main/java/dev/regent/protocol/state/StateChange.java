@@ -3,6 +3,7 @@ package dev.regent.protocol.state;
 import dev.regent.protocol.Invariants;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.Session;
+import dev.regent.protocol.SiteState;
 import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.Token;
@@ -42,6 +43,7 @@ public final class StateChange {
       case LedgerEvent.ModeOrdered ordered -> ModeChange.ordered(state, revision, ordered);
       case LedgerEvent.ModeRelaxed relaxed -> ModeChange.relaxed(state, relaxed);
       case LedgerEvent.OfMembers change -> members(state, revision, change);
+      case LedgerEvent.SiteChanged changed -> SiteChange.changed(state, changed);
       case LedgerEvent.OfSchedule change -> ScheduleChange.changed(state, revision, change);
       // The state names the format, and an older release cannot read this event.
       case LedgerEvent.HookRan _ -> state.withSchedule(state.scheduled());
@@ -79,6 +81,8 @@ public final class StateChange {
       DatabaseState state, Revision revision, LedgerEvent.PrimaryGranted granted) {
     Invariants.require(
         state.phase().leasable().isEmpty(), "a grant follows the end of the last one (R4)");
+    Invariants.require(
+        state.site().stream().allMatch(SiteState::isActive), "only the active site grants (X1)");
     Invariants.require(
         granted.timeline().compareTo(state.highestTimeline()) > 0,
         "a grant reserves a timeline above all (S5)");

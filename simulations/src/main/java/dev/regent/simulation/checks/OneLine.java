@@ -106,7 +106,7 @@ public final class OneLine implements Probe {
               case Phase.Granted granted -> granted.timeline().equals(timeline);
               case Phase.Primary primary -> primary.timeline().equals(timeline);
               case Phase.SwitchingOver switching -> switching.timeline().equals(timeline);
-              case Phase.Vacant _, Phase.Bootstrapping _, Phase.Revoked _ -> false;
+              case Phase.Vacant _, Phase.Standby _, Phase.Bootstrapping _, Phase.Revoked _ -> false;
               case Phase.Paused _, Phase.Resuming _ -> false;
             })
         .findFirst()

@@ -86,6 +86,7 @@ public final class OnlyAsAuthorised implements Probe {
                       LedgerEvent.OfMembers _,
                       LedgerEvent.OfSettings _,
                       LedgerEvent.OfSchedule _,
+                      LedgerEvent.SiteChanged _,
                       LedgerEvent.HookRan _ ->
                       false;
                 })

@@ -150,7 +150,7 @@ public final class PromiseKept implements Inspector {
                   .lastPromoted()
                   .filter(promotion -> promotion.timeline().equals(server.timeline()))
                   .isPresent();
-      case Phase.Vacant _, Phase.Bootstrapping _, Phase.Paused _ -> false;
+      case Phase.Vacant _, Phase.Standby _, Phase.Bootstrapping _, Phase.Paused _ -> false;
     };
   }
 

@@ -114,7 +114,7 @@ final class DumpReader {
           case MEMBERS_RECORDED, NODE_ADDED, VOTE_ORDERED, NODE_LEAVING, NODE_REMOVED -> List.of();
           case VOTER_ADDED, VOTERS_SETTLED, VOTER_REMOVED, NODE_TAGGED -> List.of();
           case TASK_ORDERED, TASK_ENDED, PARAMETERS_CHANGED, ACCESS_RULES_CHANGED -> List.of();
-          case COMMAND_SCHEDULED, HOOK_RAN -> List.of();
+          case COMMAND_SCHEDULED, SITE_CHANGED, HOOK_RAN -> List.of();
           case SCHEDULE_ENDED -> List.of("given", "cancelled", "dropped");
         };
     boolean isKnown = reason.map(known::contains).orElse(known.isEmpty());

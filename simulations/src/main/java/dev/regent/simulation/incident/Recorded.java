@@ -82,7 +82,8 @@ record Recorded(List<Transition> formed, String primary, List<Moment> moments, i
       case MEMBERS_RECORDED, NODE_ADDED, VOTE_ORDERED, NODE_LEAVING, NODE_REMOVED -> true;
       case VOTER_ADDED, VOTERS_SETTLED, VOTER_REMOVED, NODE_TAGGED -> true;
       case TASK_ORDERED, TASK_ENDED, PARAMETERS_CHANGED, ACCESS_RULES_CHANGED -> true;
-      case COMMAND_SCHEDULED, SCHEDULE_ENDED, HOOK_RAN -> first.phase().equals("primary");
+      case COMMAND_SCHEDULED, SITE_CHANGED, SCHEDULE_ENDED, HOOK_RAN ->
+          first.phase().equals("primary");
       case LEADER_ELECTED -> first.phase().equals("primary");
       case GENESIS, BOOTSTRAP_STARTED, PRIMARY_GRANTED, PROMOTED, PRIMARY_FENCED -> false;
       case SWITCHOVER_ABORTED, RESUME_REQUESTED, RESUMED -> false;
@@ -123,7 +124,7 @@ record Recorded(List<Transition> formed, String primary, List<Moment> moments, i
       case NODE_REMOVED, VOTER_ADDED, VOTERS_SETTLED, VOTER_REMOVED -> Optional.empty();
       case NODE_TAGGED, TASK_ORDERED, TASK_ENDED -> Optional.empty();
       case PARAMETERS_CHANGED, ACCESS_RULES_CHANGED -> Optional.empty();
-      case COMMAND_SCHEDULED, SCHEDULE_ENDED, HOOK_RAN -> Optional.empty();
+      case COMMAND_SCHEDULED, SITE_CHANGED, SCHEDULE_ENDED, HOOK_RAN -> Optional.empty();
     };
   }
 }

@@ -98,7 +98,7 @@ final class Translation {
           case MEMBERS_RECORDED, NODE_ADDED, VOTE_ORDERED, NODE_LEAVING, NODE_REMOVED -> List.of();
           case VOTER_ADDED, VOTERS_SETTLED, VOTER_REMOVED, NODE_TAGGED -> List.of();
           case TASK_ORDERED, TASK_ENDED, PARAMETERS_CHANGED, ACCESS_RULES_CHANGED -> List.of();
-          case COMMAND_SCHEDULED, SCHEDULE_ENDED, HOOK_RAN -> List.of();
+          case COMMAND_SCHEDULED, SITE_CHANGED, SCHEDULE_ENDED, HOOK_RAN -> List.of();
         };
     return alive.stream()
         .filter(node -> away.containsKey(node))
@@ -166,7 +166,8 @@ final class Translation {
           remark(moment, "the replay's cell has the voters that it ended with");
       case NODE_TAGGED, TASK_ORDERED, TASK_ENDED, PARAMETERS_CHANGED, ACCESS_RULES_CHANGED ->
           remark(moment, "no part of the replay: it is about PostgreSQL on single nodes");
-      case COMMAND_SCHEDULED, SCHEDULE_ENDED, HOOK_RAN -> remark(moment, "it changes no role");
+      case COMMAND_SCHEDULED, SITE_CHANGED, SCHEDULE_ENDED, HOOK_RAN ->
+          remark(moment, "no part of the replay");
       case VOTER_REPLACED -> replaced(moment);
       case PAUSED -> cause(moment, step(moment, Duration.ZERO, Verb.PAUSE));
       case RESUME_REQUESTED -> cause(moment, step(moment, Duration.ZERO, Verb.RESUME));

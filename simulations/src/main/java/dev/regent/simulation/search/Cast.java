@@ -53,7 +53,8 @@ final class Cast {
               .map(node -> new DataNodeSettings(node, new Endpoint(node.name(), 5432), 100))
               .toList(),
           Optional.empty(),
-          new RoleTimings(LONG, LONG, LONG, Duration.ZERO, LONG));
+          new RoleTimings(LONG, LONG, LONG, Duration.ZERO, LONG),
+          Optional.empty());
 
   private Cast() {}
 

@@ -53,6 +53,7 @@ enum Gate {
           LedgerEvent.OfMembers _,
           LedgerEvent.OfSettings _,
           LedgerEvent.OfSchedule _,
+          LedgerEvent.SiteChanged _,
           LedgerEvent.HookRan _ ->
           NONE;
     };

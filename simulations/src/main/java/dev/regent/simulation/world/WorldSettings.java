@@ -188,7 +188,8 @@ public record WorldSettings(
                 node -> new DataNodeSettings(node, new Endpoint(node.name(), 5432), priority(node)))
             .toList(),
         Optional.of(VipSettings.of("10.0.0.100/24", "eth0")),
-        profile.roles());
+        profile.roles(),
+        Optional.empty());
   }
 
   private int priority(NodeId node) {

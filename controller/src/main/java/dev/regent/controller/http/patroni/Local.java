@@ -73,7 +73,8 @@ public record Local(
     return switch (phase) {
       case Phase.Paused paused -> paused.primary();
       case Phase.Resuming resuming -> Optional.of(resuming.holder().node());
-      case Phase.Vacant _, Phase.Bootstrapping _, Phase.Granted _ -> Optional.empty();
+      case Phase.Vacant _, Phase.Standby _, Phase.Bootstrapping _, Phase.Granted _ ->
+          Optional.empty();
       case Phase.Primary _, Phase.SwitchingOver _, Phase.Revoked _ -> Optional.empty();
     };
   }

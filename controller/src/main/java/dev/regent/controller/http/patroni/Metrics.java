@@ -50,6 +50,10 @@ public final class Metrics {
               "regent_redundant",
               "One more failure would be survived.",
               s -> s.status().redundant()),
+          flag(
+              "regent_standby_site",
+              "The other site has the primary.",
+              s -> s.status().phase().equals("standby")),
           flag("regent_paused", "Role changes are paused.", s -> s.status().paused()),
           flag(
               "regent_settled",

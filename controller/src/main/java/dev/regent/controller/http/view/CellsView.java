@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 public record CellsView(List<Row> cells) {
   private static final Pattern FLAG =
       Pattern.compile(
-          "(?m)^regent_(quorum|primary|redundant|paused)"
+          "(?m)^regent_(quorum|primary|redundant|paused|standby_site)"
               + "\\{database=\"([^\"]+)\",node=\"([^\"]+)\"} ([01])$");
 
   /**
@@ -93,7 +93,7 @@ public record CellsView(List<Row> cells) {
     if (current.isEmpty()) {
       return "no-majority";
     }
-    if (!serves) {
+    if (!serves && set(current, "standby_site").findAny().isEmpty()) {
       return "no-primary";
     }
     if (set(current, "paused").findAny().isPresent()) {

@@ -3,6 +3,7 @@ package dev.regent.controller.http.view;
 import dev.regent.protocol.HookResult;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Session;
+import dev.regent.protocol.SiteState;
 import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.Voter;
 import dev.regent.protocol.event.LedgerEvent;
@@ -39,6 +40,8 @@ final class EventTexts {
       case LedgerEvent.OfMembers change -> MemberTexts.of(change);
       case LedgerEvent.OfSettings change -> SettingsTexts.of(change);
       case LedgerEvent.OfSchedule change -> ScheduleTexts.of(change);
+      case LedgerEvent.SiteChanged changed ->
+          EventText.general("site-changed", changed.why(), text(changed.site()));
       case LedgerEvent.HookRan(var result) -> of(result);
     };
   }
@@ -212,6 +215,13 @@ final class EventTexts {
         result.node(),
         result.hook() + (result.succeeded() ? " succeeded" : " failed"),
         result.outcome());
+  }
+
+  private static String text(SiteState site) {
+    return "in epoch %d this site is %s"
+            .formatted(site.epoch(), site.isActive() ? "active" : "a standby")
+        + site.upstream().map(primary -> "; it follows " + primary.node()).orElse("")
+        + site.handOver().map("; handed over at %s"::formatted).orElse("");
   }
 
   private static String sync(SyncSet sync) {

@@ -63,6 +63,7 @@ final class Holding {
       case CANDIDATES_LAG -> "every candidate lacks more than the permitted lag";
       case SWITCHING_OVER ->
           "the old primary has not stopped yet, or the target has not received its last WAL";
+      case WAITING_FOR_LAST_WAL -> "no node here has all that the other site wrote";
       case PAUSED -> "paused: resume goes on";
       case RESUMING -> "the primary has not taken its lease and armed its guard yet";
     };

@@ -3,6 +3,8 @@ package dev.regent.controller.http.view;
 import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Revision;
+import dev.regent.protocol.SiteReport;
+import dev.regent.protocol.SiteState;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.ScheduleEnd;
 import dev.regent.protocol.journal.Entry;
@@ -80,7 +82,7 @@ public record OperationView(String operation, String state, List<HistoryView.Ent
     return switch (begun.event()) {
       case LedgerEvent.SwitchoverStarted started -> serves(Optional.of(started.target()), now);
       case LedgerEvent.PrimaryRevoked revoked -> serves(revoked.preferred(), now);
-      case LedgerEvent.PrimaryFenced _, LedgerEvent.ResumeRequested _ ->
+      case LedgerEvent.PrimaryFenced _, LedgerEvent.SiteChanged _, LedgerEvent.ResumeRequested _ ->
           serves(Optional.empty(), now);
       case LedgerEvent.ModeOrdered order ->
           state(now.wantedMode() == order.mode(), now.mode() == order.mode());
@@ -129,6 +131,11 @@ public record OperationView(String operation, String state, List<HistoryView.Ent
   }
 
   private static State serves(Optional<NodeId> wanted, DatabaseState now) {
+    Optional<NodeId> elsewhere =
+        now.site().flatMap(SiteState::upstream).map(SiteReport.Primary::node);
+    if (elsewhere.isPresent()) {
+      return state(elsewhere.equals(wanted), true);
+    }
     return now.phase() instanceof Phase.Primary primary
         ? state(wanted.stream().allMatch(primary.holder().node()::equals), true)
         : state(!(now.phase() instanceof Phase.Paused), false);

@@ -45,6 +45,8 @@ public record PhaseView(
     Optional<NodeId> nobody = Optional.empty();
     return switch (phase) {
       case Phase.Vacant() -> new Roles("vacant", nobody, nobody, "no node was ever made primary");
+      case Phase.Standby _ ->
+          new Roles("standby", nobody, nobody, "this site is a standby of the other one");
       case Phase.Bootstrapping(var node) ->
           new Roles("bootstrapping", nobody, Optional.of(node), node + " creates the database");
       case Phase.Granted granted -> new Roles("granted", nobody, holder, text(granted));

@@ -12,6 +12,7 @@ import dev.regent.protocol.state.Phase;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Whether one more failure of any node would be survived with a writable primary: one primary that
@@ -25,6 +26,16 @@ final class Redundancy {
   /** What is missing, as sentences; empty when redundant. */
   static List<String> missing(VoterState voter, List<NodeView> nodes, List<VoterHealth> voters) {
     Optional<DatabaseState> state = voter.replica().state();
+    Optional<String> upstream = StatusViews.upstream(state);
+    if (upstream.isPresent()) {
+      Stream<String> apart =
+          nodes.stream()
+              .filter(node -> !node.role().equals("witness"))
+              .filter(node -> !node.reportFresh() || !isFollowing(node, upstream.get()))
+              .map(node ->
+                  "standby %s does not stream from %s".formatted(node.node(), upstream.get()));
+      return Stream.concat(apart, ofVoters(nodes, voters)).toList();
+    }
     if (state.isEmpty() || !(state.get().phase() instanceof Phase.Primary primary)) {
       return List.of("there is no settled primary");
     }
@@ -42,11 +53,15 @@ final class Redundancy {
     }
     ofSync(voter, state.get()).ifPresent(missing::add);
     nobodyElse(voter, state.get(), primary.holder().node()).ifPresent(missing::add);
-    voters.stream()
-        .filter(one -> !isSilent(nodes, one.voter()))
-        .flatMap(one -> one.unable().map(why -> "voter %s %s".formatted(one.voter(), why)).stream())
-        .forEach(missing::add);
+    ofVoters(nodes, voters).forEach(missing::add);
     return List.copyOf(missing);
+  }
+
+  private static Stream<String> ofVoters(List<NodeView> nodes, List<VoterHealth> voters) {
+    return voters.stream()
+        .filter(one -> !isSilent(nodes, one.voter()))
+        .flatMap(
+            one -> one.unable().map(why -> "voter %s %s".formatted(one.voter(), why)).stream());
   }
 
   private static Optional<String> nobodyElse(

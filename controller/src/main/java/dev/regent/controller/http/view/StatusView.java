@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param waitingFor what the leader waits for; null on other nodes
  * @param timeline of the last promotion
  * @param mayLackWrites standbys that a failover promotes only if somebody accepts the loss
+ * @param upstream the other site's primary, while this site follows it
  * @param readersVip the address for readers; {@code readersAt}: the node that is to have it
  */
 public record StatusView(
@@ -47,7 +48,8 @@ public record StatusView(
     List<String> mayLackWrites,
     Optional<String> readersVip,
     Optional<String> readersAt,
-    List<ScheduledView> scheduled) {
+    List<ScheduledView> scheduled,
+    Optional<String> upstream) {
 
   /** A command that waits for its time; {@code node} is whom it names. */
   public record ScheduledView(

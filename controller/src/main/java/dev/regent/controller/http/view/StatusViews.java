@@ -9,6 +9,7 @@ import dev.regent.controller.voter.Roll;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.SiteState;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.message.VoterHealth;
@@ -66,7 +67,15 @@ public final class StatusViews {
         names(Loss.survivors(voter, now)),
         readersVip(voter),
         readersVip(voter).flatMap(_ -> ReadersSeat.of(quorum, nodes)),
-        voter.replica().accepted().map(ScheduleTexts::waiting).orElse(List.of()));
+        voter.replica().accepted().map(ScheduleTexts::waiting).orElse(List.of()),
+        upstream(state));
+  }
+
+  static Optional<String> upstream(Optional<DatabaseState> state) {
+    return state
+        .flatMap(DatabaseState::site)
+        .flatMap(SiteState::upstream)
+        .map(primary -> primary.node().name());
   }
 
   private static Optional<String> readersVip(VoterState voter) {

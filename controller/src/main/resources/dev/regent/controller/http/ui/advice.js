@@ -25,6 +25,7 @@ function judged(status, node, standbys) {
   if (node.role === 'primary') {
     return { safe: true, why: `It hands over to node ${list(standbys)} as it goes down. Writes pause for about half a second.` };
   }
+  if (status.upstream) return { safe: true, why: 'Writes go to the other site, and do not wait for it.' };
   return node.role === 'witness'
     ? { safe: true, why: 'Clients notice nothing.' }
     : { safe: true, why: 'Writes may pause for up to a second, then go on.' };

@@ -73,6 +73,7 @@ const HEADLINES = {
   bootstrapping: ({ target }) => named`${target} creates the database`,
   granted: ({ target }) => named`${target} becomes the primary`,
   'switching-over': ({ primary, target }) => named`${primary} hands over to ${target}`,
+  standby: ({ upstream }) => (upstream ? named`${upstream} is the primary, at the other site` : 'This site has no primary'),
   revoked: () => 'Nobody takes writes now',
   resuming: ({ target }) => named`${target} becomes the primary again`,
 };

@@ -65,6 +65,9 @@ export function changes(entries) {
       open.to = entry.node;
       primary = entry.node;
       open = null;
+    } else if (entry.event === 'site-changed' && entry.phase === 'standby') {
+      all.pop(); // It ends at the other site, whose page tells it.
+      open = null;
     } else if (entry.event === 'switchover-aborted' && !open.steps.revoked) {
       open.steps.ended = at;
       open.aborted = entry.why;

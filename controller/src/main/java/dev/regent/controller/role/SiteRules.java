@@ -1,0 +1,201 @@
+package dev.regent.controller.role;
+
+import dev.regent.controller.role.CommandRules.Verdict;
+import dev.regent.protocol.Command;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.Revision;
+import dev.regent.protocol.SiteState;
+import dev.regent.protocol.Token;
+import dev.regent.protocol.WalPosition;
+import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.message.CommandResult.Kind;
+import dev.regent.protocol.message.Desired;
+import dev.regent.protocol.message.Remedy;
+import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.state.Phase;
+import dev.regent.protocol.state.Promotion;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** What a leader decides about a second site: X1 to X3. */
+final class SiteRules {
+  private SiteRules() {}
+
+  static boolean isElsewhere(RoleView view, NodeId node) {
+    return view.state().site().isPresent() && !view.dataNodes().contains(node);
+  }
+
+  static Verdict heard(RoleView view, Command.RecordSite told) {
+    boolean mayChange =
+        switch (view.state().phase()) {
+          case Phase.Paused _, Phase.Resuming _, Phase.Bootstrapping _ -> false;
+          case Phase.Vacant _, Phase.Standby _, Phase.Primary _ -> true;
+          case Phase.Granted _, Phase.SwitchingOver _, Phase.Revoked _ ->
+              view.state().site().isPresent();
+        };
+    if (!mayChange) {
+      return CommandRules.conflict(view, "nothing is done about the other site now");
+    }
+    if (view.state().site().isEmpty()) {
+      return begin(view);
+    }
+    SiteState site = view.state().site().get();
+    return told.report()
+        .filter(report -> report.misfit(site, view.state().systemId()).isEmpty())
+        .filter(report -> !site.hearing(report).equals(site))
+        .<Verdict>map(report ->
+            new Verdict.Do(
+                new LedgerEvent.SiteChanged(
+                    site.hearing(report),
+                    Optional.of(report.systemId()),
+                    told.by() + " heard it from the other site")))
+        .orElseGet(() -> CommandRules.refuse(Kind.UNKNOWN, "that is no news"));
+  }
+
+  /** X1: a cell that is formed cannot know whether the other site serves, so it is a standby. */
+  private static Verdict begin(RoleView view) {
+    return view.settings()
+        .site()
+        .map(site -> SiteState.first(site.number(), view.state().phase() instanceof Phase.Vacant))
+        .<Verdict>map(site ->
+            new Verdict.Do(
+                new LedgerEvent.SiteChanged(
+                    site, Optional.empty(), "the configuration names a second site")))
+        .orElseGet(() ->
+            CommandRules.refuse(
+                Kind.UNFIT,
+                "the leader %s has no site in its file; write it there, and restart it"
+                    .formatted(view.self())));
+  }
+
+  static Verdict switchover(RoleView view, Phase.Primary primary, Command.Switchover order) {
+    NodeId target = order.target().orElseThrow();
+    Optional<NodeReport> report = view.fresh(primary.holder());
+    Optional<String> unfit =
+        report.flatMap(NodeReport::warnings).orElse(List.of()).stream()
+            .filter(warning -> warning.code().equals(NodeReport.Warning.OTHER_SITE))
+            .map(NodeReport.Warning::message)
+            .findFirst();
+    boolean streams =
+        report.stream()
+            .flatMap(one -> one.postgres().walSenders().stream())
+            .anyMatch(sender -> sender.node().equals(target) && sender.state().equals("streaming"));
+    return streams && unfit.isEmpty()
+        ? new Verdict.Do(
+            new LedgerEvent.SwitchoverStarted(target, order.immediateOnBound(), order.by()))
+        : CommandRules.refuse(
+            Kind.UNFIT,
+            "cannot switch over to %s: %s"
+                .formatted(target, unfit.orElse("it does not stream from the primary")));
+  }
+
+  /** X2: only once the primary has stopped, so that nothing follows this end. */
+  static RoleDecision handOver(RoleView view, WalPosition end) {
+    return new RoleDecision.Propose(
+        new LedgerEvent.SiteChanged(
+            view.state().site().orElseThrow().handingOver(end),
+            Optional.empty(),
+            "the primary stopped in order"));
+  }
+
+  /** X3. */
+  static Verdict force(RoleView view, Command.Failover order) {
+    Optional<NodeReport> best = best(view, fit(view));
+    if (best.isEmpty()) {
+      return CommandRules.refuse(
+          Kind.UNFIT, "no node here has a copy that could serve; see status");
+    }
+    if (order.target().isPresent()) {
+      return CommandRules.refuse(
+          Kind.INVALID, "a site takes over with its best node; name no target");
+    }
+    String loss =
+        "what the other site wrote after %s is lost".formatted(best.get().postgres().rank());
+    return order.acceptDataLoss()
+        ? new Verdict.Do(
+            new LedgerEvent.SiteChanged(
+                view.state().site().orElseThrow().forced(),
+                Optional.empty(),
+                "forced by %s; %s".formatted(order.by(), loss)))
+        : CommandRules.refuse(
+            Kind.UNFIT,
+            "this site is a standby: switch over at the other one. If that is surely down, "
+                + loss
+                + " with --accept-data-loss");
+  }
+
+  /** Once it is this site's turn, and its nodes follow nobody any more. */
+  static RoleDecision whileStandby(RoleView view) {
+    if (!view.state().site().orElseThrow().isActive()) {
+      return new RoleDecision.Hold(Reason.STEADY);
+    }
+    List<NodeReport> fit = fit(view);
+    boolean allStand = fit.stream().allMatch(report -> report.obeyed().equals(view.revision()));
+    return best(view, fit.stream().filter(report -> allStand && hasAll(view, report)).toList())
+        .map(best -> FirstGrant.grant(view, best, fit))
+        .orElseGet(() -> new RoleDecision.Hold(Reason.WAITING_FOR_LAST_WAL));
+  }
+
+  /** X2: whether it has everything that the other site handed over. */
+  static boolean hasAll(RoleView view, NodeReport report) {
+    WalPosition rank = report.postgres().rank();
+    return view.state().site().flatMap(SiteState::handOver).stream()
+        .allMatch(end ->
+            rank.lsn().isAtLeast(end.lsn())
+                && (rank.timeline().equals(end.timeline()) || wasGranted(view, report)));
+  }
+
+  /** A promotion that was never committed began from that end. */
+  private static boolean wasGranted(RoleView view, NodeReport report) {
+    return view.state().phase() instanceof Phase.Revoked revoked
+        && revoked.holder().node().equals(report.session().node());
+  }
+
+  /** An abandoned timeline may have the highest number. Who was set aside is better than nobody. */
+  private static Optional<NodeReport> best(RoleView view, List<NodeReport> fit) {
+    List<NodeReport> current = fit.stream().filter(one -> !isAbandoned(view, one)).toList();
+    List<NodeReport> willing =
+        current.stream().filter(one -> view.state().tags(one.session().node()).mayLead()).toList();
+    return Stream.of(willing, current, fit)
+        .flatMap(some -> Candidates.best(view, some).stream())
+        .findFirst();
+  }
+
+  static boolean isAbandoned(RoleView view, NodeReport report) {
+    return !wasGranted(view, report)
+        && view.state()
+            .site()
+            .filter(site -> site.isAbandoned(report.postgres().rank().timeline()))
+            .isPresent();
+  }
+
+  private static List<NodeReport> fit(RoleView view) {
+    return view.dataNodes().stream()
+        .flatMap(node -> view.fresh(node).stream())
+        .filter(report -> Candidates.isFit(report) && Candidates.isOurs(report, view.state()))
+        .toList();
+  }
+
+  /** What this site alone has is kept aside whole (D1). */
+  static Desired desired(DatabaseState state, Phase.Standby standby, NodeId node) {
+    SiteState site = state.site().orElseThrow();
+    return site.upstream()
+        .map(primary ->
+            new Promotion(
+                primary.node(),
+                new Token(Revision.NONE),
+                primary.promotedAt().timeline(),
+                primary.promotedAt().lsn()))
+        .<Desired>map(primary ->
+            new Desired.Follow(
+                primary, state.systemId().orElseThrow(), Remedy.COPY, true, Optional.empty()))
+        .or(() ->
+            standby
+                .token()
+                .filter(_ -> standby.holder().equals(Optional.of(node)))
+                .map(Desired.Yield::new))
+        .orElseGet(Desired.Stand::new);
+  }
+}

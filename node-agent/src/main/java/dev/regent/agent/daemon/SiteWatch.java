@@ -1,0 +1,155 @@
+package dev.regent.agent.daemon;
+
+import dev.regent.agent.postgres.PostgresEngine;
+import dev.regent.agent.postgres.SiteLine;
+import dev.regent.config.settings.DataNodeSettings;
+import dev.regent.config.settings.DatabaseSettings;
+import dev.regent.config.settings.SiteSettings;
+import dev.regent.controller.actor.CellSystem;
+import dev.regent.controller.http.view.Quorum;
+import dev.regent.controller.voter.VoterState;
+import dev.regent.protocol.Command;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.SiteReport;
+import dev.regent.protocol.SiteState;
+import dev.regent.protocol.WalPosition;
+import dev.regent.protocol.message.CommandResult;
+import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.state.DatabaseState;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Tells the other site what this one has committed, and brings what that one tells to the leader.
+ * Decides nothing.
+ */
+final class SiteWatch {
+  /** Nobody serves while a move waits for it. */
+  private static final Duration PACE = Duration.ofMillis(100);
+
+  private static final Duration SLOWLY = Duration.ofSeconds(1);
+
+  private final DatabaseSettings database;
+  private final CellSystem cell;
+  private final PostgresEngine engine;
+  private final DataNode.AgentWiring wiring;
+
+  /** By node of the other site; empty while all is well with it. */
+  private final Map<NodeId, Optional<String>> troubles = new TreeMap<>();
+
+  SiteWatch(
+      DatabaseSettings database,
+      CellSystem cell,
+      PostgresEngine engine,
+      DataNode.AgentWiring wiring) {
+    this.database = database;
+    this.cell = cell;
+    this.engine = engine;
+    this.wiring = wiring;
+  }
+
+  /** A thread for each server, so that a dead one holds up no other; they end when interrupted. */
+  List<Thread> start(SiteSettings site) {
+    return Stream.concat(
+            Stream.of(repeat(this::tell)),
+            site.otherNodes().stream().map(node -> repeat(line -> ask(line, node))))
+        .toList();
+  }
+
+  private Thread repeat(Function<SiteLine, Duration> step) {
+    return Thread.ofPlatform()
+        .daemon()
+        .name("site-" + database.name())
+        .start(() -> {
+          try (SiteLine line = engine.siteLine()) {
+            while (!Thread.currentThread().isInterrupted()) {
+              LockSupport.parkNanos(step.apply(line).toNanos());
+            }
+          }
+        });
+  }
+
+  /** X2: never what is only proposed. */
+  private Duration tell(SiteLine line) {
+    Optional<VoterState> voter =
+        cell.view(database.name())
+            .state()
+            .filter(one -> Quorum.of(one, wiring.clock().now()).held());
+    if (voter.isEmpty()) {
+      line.close();
+    }
+    voter
+        .filter(
+            one -> one.observations().upkeep().committed().equals(one.replica().acceptedRevision()))
+        .flatMap(one -> one.replica().state())
+        .flatMap(this::report)
+        .ifPresent(line::tell);
+    return PACE;
+  }
+
+  private Optional<SiteReport> report(DatabaseState state) {
+    Optional<SiteReport.Primary> primary =
+        state
+            .lastPromoted()
+            .filter(last -> last.node().equals(wiring.self()))
+            .map(last ->
+                new SiteReport.Primary(
+                    last.node(), new WalPosition(last.timeline(), last.endOfRecovery())));
+    return state.site().flatMap(site -> state.systemId().map(id -> site.report(id, primary)));
+  }
+
+  private Duration ask(SiteLine line, DataNodeSettings node) {
+    Optional<DatabaseState> state =
+        cell.view(database.name()).state().flatMap(voter -> voter.replica().state());
+    if (state.flatMap(DatabaseState::site).isEmpty()) {
+      state.ifPresent(_ -> note(node, record(Optional.empty())));
+      return SLOWLY;
+    }
+    SiteState site = state.get().site().get();
+    try {
+      SiteReport report = line.ask(node);
+      note(
+          node,
+          report
+              .misfit(site, state.get().systemId())
+              .or(() ->
+                  site.hearing(report).equals(site)
+                      ? Optional.empty()
+                      : record(Optional.of(report))));
+    } catch (IOException silent) {
+      note(node, Optional.of(String.valueOf(silent.getMessage())));
+    }
+    return site.isActive() ? SLOWLY : PACE;
+  }
+
+  /** Gives what was in the way. */
+  private Optional<String> record(Optional<SiteReport> report) {
+    return cell.ask(database.name(), new Command.RecordSite(report, wiring.self().name()), SLOWLY)
+        .thenApply(result ->
+            result instanceof CommandResult.Refused refused
+                    && refused.kind() != CommandResult.Kind.UNKNOWN
+                ? Optional.of(refused.message())
+                : Optional.<String>empty())
+        .exceptionally(_ -> Optional.of("the leader here does not answer"))
+        .toCompletableFuture()
+        .join();
+  }
+
+  private synchronized void note(DataNodeSettings node, Optional<String> trouble) {
+    troubles.put(
+        node.node(),
+        trouble.map(why -> "not in touch with the other site; %s: %s".formatted(node.node(), why)));
+    engine
+        .warnings()
+        .set(
+            NodeReport.Warning.OTHER_SITE,
+            troubles.values().stream().flatMap(Optional::stream).findFirst());
+  }
+}
