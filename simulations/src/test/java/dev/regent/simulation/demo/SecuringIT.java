@@ -38,7 +38,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  */
 @Tag("process")
 @ResourceLock("real nodes")
-class SecuringTest {
+class SecuringIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final NodeId A = new NodeId("a");
   private static final NodeId B = new NodeId("b");
@@ -149,7 +149,7 @@ class SecuringTest {
     }
     replaceKeys();
     cell.nodes().forEach(node -> Signals.killNode(cell, node));
-    cell.nodes().forEach(node -> cell.restart(node, SecuringTest::withWrongClock));
+    cell.nodes().forEach(node -> cell.restart(node, SecuringIT::withWrongClock));
     String days = "SELECT round(extract(epoch FROM now() - '%s') / 86400)".formatted(Instant.now());
     awaitAnswer(A, days, "365");
     awaitAnswer(B, days, "-365");
