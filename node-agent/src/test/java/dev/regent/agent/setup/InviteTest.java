@@ -98,7 +98,9 @@ class InviteTest {
       outcome = "done";
     } catch (SetupRefused refused) {
       outcome = String.valueOf(refused.getMessage());
-      invited.cancel(true);
+      // The guest hears of it before the host has put its file back and closed its port.
+      assertThatThrownBy(() -> invited.get(1, TimeUnit.MINUTES))
+          .isInstanceOf(ExecutionException.class);
       return outcome;
     }
     try {
