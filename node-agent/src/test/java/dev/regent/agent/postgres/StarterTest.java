@@ -125,9 +125,13 @@ class StarterTest {
       a.must(new Job.Bootstrap());
       a.must(new Job.Start());
       a.guard.kill(false);
-      Process parent = as(a, "sh", "-c", "sleep 0 & echo $!; exec sleep 600");
+      Process parent = as(a, "sh", "-c", "sleep 600 & echo $!; exec sleep 600");
       try {
         long ended = Long.parseLong(parent.inputReader().readLine());
+        // A shell reaps a child that ends; what takes its place does not.
+        TestNode.await(
+            () -> parent.info().command().orElse("").endsWith("/sleep"), "the shell's end");
+        ProcessHandle.of(ended).orElseThrow().destroyForcibly();
         TestNode.await(
             () -> ProcessStat.read(ended).filter(it -> !it.isAlive()).isPresent(), "a zombie");
         giveTo(ended, Layout.of(a.settings).postmasterPid());
