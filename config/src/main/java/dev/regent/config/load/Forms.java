@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigValueFactory;
 import dev.regent.config.settings.AccessRole;
 import dev.regent.config.settings.AccessToken;
 import dev.regent.config.settings.DataNodeSettings;
+import dev.regent.config.settings.EngineKind;
 import dev.regent.config.settings.LeaseTimingRules;
 import dev.regent.config.settings.NodeRole;
 import dev.regent.config.settings.PgBouncer;
@@ -45,6 +46,7 @@ final class Forms {
           new AccessToken(AccessRole.READER, "0".repeat(64)),
           AccessToken::parse);
   static final Form<PostgresTls> POSTGRES_TLS = Form.word(PostgresTls.values());
+  static final Form<EngineKind> ENGINE = Form.word(EngineKind.values());
   static final Form<NodeRole> ROLE = Form.word(NodeRole.values());
   static final Form<ProtectionMode> MODE = Form.word(ProtectionMode.values());
   static final Form<WatchdogSettings.Mode> WATCHDOG = Form.word(WatchdogSettings.Mode.values());
@@ -57,6 +59,11 @@ final class Forms {
   static final Form<String> VIP = Form.text(Texts.VIP_ALLOWED, "10.0.0.1/32", Texts::isVip);
   static final Form<String> DEVICE = Form.text(Texts.DEVICE_ALLOWED, "lo", Texts::isDevice);
   static final Form<String> USER = Form.text(Texts.USER_ALLOWED, "postgres", Texts::isUser);
+  static final Form<String> CONTAINER =
+      Form.text(
+          "the name of a container, as pg0",
+          "unknown",
+          text -> text.matches("[A-Za-z0-9][\\w.-]*"));
   static final Form<String> LINE = Form.text("one line of text", "unknown", Forms::isLine);
   static final Form<String> SETTING_VALUE =
       Form.text("text without line ends", "", text -> text.chars().noneMatch(Forms::isControl));

@@ -1,5 +1,6 @@
 package dev.regent.config.load;
 
+import dev.regent.config.settings.ContainerSettings;
 import dev.regent.config.settings.Hooks;
 import dev.regent.config.settings.JournalSettings;
 import dev.regent.config.settings.LocalPostgres;
@@ -9,6 +10,7 @@ import dev.regent.config.settings.SecretFiles;
 import dev.regent.config.settings.WatchdogSettings;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Reads {@code regent.self} and {@code regent.node}, the part that is this node's own. */
 final class LocalReader {
@@ -63,7 +65,16 @@ final class LocalReader {
         settings(server.free("settings")),
         server.value("listen-addresses", Forms.LINE),
         server.has("pgbouncer") ? server.values("pgbouncer", Forms.PGBOUNCER) : List.of(),
-        server.path("copy-program"));
+        server.path("copy-program"),
+        server.value("engine", Forms.ENGINE),
+        container(server));
+  }
+
+  private static Optional<ContainerSettings> container(Section server) {
+    String program = server.value("container-program", Forms.LINE);
+    return server.has("container")
+        ? Optional.of(new ContainerSettings(program, server.value("container", Forms.CONTAINER)))
+        : Optional.empty();
   }
 
   private static List<LocalPostgres.Setting> settings(Map<String, String> written) {

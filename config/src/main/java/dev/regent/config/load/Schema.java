@@ -100,6 +100,9 @@ record Schema(String where, String nameKey, List<String> keys) {
               "listen-addresses",
               "pgbouncer",
               "copy-program",
+              "engine",
+              "container",
+              "container-program",
               "settings"));
 
   static final List<Schema> ALL =

@@ -24,7 +24,9 @@ public record LocalPostgres(
     List<Setting> extra,
     String listenAddresses,
     List<PgBouncer> pgbouncers,
-    Optional<String> copyProgram) {
+    Optional<String> copyProgram,
+    EngineKind engine,
+    Optional<ContainerSettings> container) {
   public LocalPostgres {
     extra = List.copyOf(extra);
     pgbouncers = List.copyOf(pgbouncers);
@@ -34,7 +36,16 @@ public record LocalPostgres(
   /** The same server with its data elsewhere. */
   public LocalPostgres at(String directory) {
     return new LocalPostgres(
-        database, directory, binDirectory, osUser, extra, listenAddresses, pgbouncers, copyProgram);
+        database,
+        directory,
+        binDirectory,
+        osUser,
+        extra,
+        listenAddresses,
+        pgbouncers,
+        copyProgram,
+        engine,
+        container);
   }
 
   /** One setting of PostgreSQL, in the words of postgresql.conf without quotes. */

@@ -12,7 +12,8 @@ import java.util.stream.Stream;
  * <ol>
  *   <li>{@code self} is a node of the cell.
  *   <li>There is a PostgreSQL for each database that has its copy here, once, and no other.
- *   <li>Those of {@link DirectoryRules}, {@link JournalRules} and {@link ServerSettingRules}.
+ *   <li>Those of {@link DirectoryRules}, {@link JournalRules}, {@link EngineRules} and {@link
+ *       ServerSettingRules}.
  * </ol>
  */
 public final class LocalRules {
@@ -27,6 +28,7 @@ public final class LocalRules {
     found.addAll(DirectoryRules.violations(local));
     found.addAll(JournalRules.violations(cell.databases, local));
     local.postgres().forEach(one -> found.addAll(ServerSettingRules.violations(one)));
+    local.postgres().forEach(one -> found.addAll(EngineRules.violations(one)));
     Optional<NodeSettings> self =
         cell.nodes.stream().filter(node -> node.id().equals(local.self())).findFirst();
     if (self.isEmpty()) {

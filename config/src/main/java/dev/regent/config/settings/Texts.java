@@ -63,7 +63,11 @@ public final class Texts {
   }
 
   public static boolean isUser(String text) {
-    return USER.matcher(text).matches() && !text.equals("root");
+    return isUserNumber(text) || (USER.matcher(text).matches() && !text.equals("root"));
+  }
+
+  static boolean isUserNumber(String text) {
+    return text.matches("[1-9][0-9]{0,8}");
   }
 
   private static boolean isPrefixLength(String text, int most) {

@@ -153,7 +153,8 @@ class BadNodeTest {
         .containsExactly(
             "node.conf:32: regent.node.postgres[orders].dataDirectory: unknown key, did you mean "
                 + "data-directory?; allowed: database, data-directory, bin-directory, os-user, "
-                + "listen-addresses, pgbouncer, copy-program, settings");
+                + "listen-addresses, pgbouncer, copy-program, engine, container, "
+                + "container-program, settings");
     assertThat(problems("self = a", "self = a, suspect-time = 3 s"))
         .containsExactly(
             "node.conf:2: regent.suspect-time: unknown key, it belongs in regent.cell.lease; "
@@ -176,5 +177,23 @@ class BadNodeTest {
         .containsExactly(
             "node.conf:28: regent.node.state-directory = null: null instead of a value; "
                 + "allowed: a path; ~ is not expanded");
+  }
+
+  @Test
+  void aContainerAndOpenGaussSayWhatTheyNeed() {
+    String data = "data-directory = /data/orders";
+    assertThat(problems(data, data + ", container = pg0"))
+        .anyMatch(line -> line.contains("no bin-directory"))
+        .anyMatch(line -> line.contains("os-user is a name"));
+    assertThat(problems(data, data + ", os-user = 0"))
+        .singleElement()
+        .asString()
+        .contains("other than root");
+    assertThat(
+            problems(
+                data, data + ", engine = opengauss, bin-directory = /app/bin, copy-program = /x"))
+        .singleElement()
+        .asString()
+        .contains("keys that are for PostgreSQL");
   }
 }

@@ -31,9 +31,8 @@ final class PromotionDecision {
     Optional<NodeId> instead =
         report
             .flatMap(NodeReport::problem)
-            .filter(problem ->
-                problem.revision().equals(view.revision())
-                    && problem.code().equals(NodeReport.Problem.GATE))
+            .filter(
+                problem -> problem.revision().equals(view.revision()) && problem.barsPromotion())
             .flatMap(_ -> lastPromoted(view, granted))
             .map(back -> back.session().node());
     if (instead.isPresent()) {

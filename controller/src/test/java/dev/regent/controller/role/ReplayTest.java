@@ -15,6 +15,8 @@ import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @DisplayName("What a standby has left to replay: its promotion takes as long")
 class ReplayTest {
@@ -178,10 +180,11 @@ class ReplayTest {
     return ReportBuilder.standby(node).at(Given.at(Given.TL2, end));
   }
 
-  @Test
-  @DisplayName("a gate that refuses is asked again only until the last promoted is back")
-  void theLastPromotedGoesOnWhereAGateRefuses() {
-    ReportBuilder refused = at(Given.B, END).refusedByGate();
+  @ParameterizedTest
+  @ValueSource(strings = {"pre-promote", "not-promoted"})
+  @DisplayName("a gate or server that refuses is asked again only until the last promoted is back")
+  void theLastPromotedGoesOnWhereAGateRefuses(String code) {
+    ReportBuilder refused = at(Given.B, END).failingWith(code);
 
     assertThat(promoting(refused).decide()).isEqualTo(hold(Reason.PROMOTING));
     assertThat(proposed(promoting(refused).report(at(Given.A, END)).decide()))

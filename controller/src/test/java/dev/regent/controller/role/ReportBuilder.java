@@ -248,9 +248,8 @@ public final class ReportBuilder {
         Optional.empty());
   }
 
-  public ReportBuilder refusedByGate() {
-    problem =
-        Optional.of(new NodeReport.Problem(Given.REVISION, NodeReport.Problem.GATE, "no", true));
+  public ReportBuilder failingWith(String code) {
+    problem = Optional.of(new NodeReport.Problem(Given.REVISION, code, "no", true));
     return this;
   }
 }

@@ -1,5 +1,6 @@
 package dev.regent.agent.adopt;
 
+import dev.regent.agent.container.Container;
 import dev.regent.agent.daemon.LocalServer;
 import dev.regent.agent.daemon.Refused;
 import dev.regent.agent.guard.GuardFiles;
@@ -20,7 +21,7 @@ import java.util.Optional;
  * off at, the server goes on, and what started it before starts it again; each step can be repeated
  * (H6: the node is durably paused before its data directory is Regent's).
  */
-public final class Adopter {
+public final class Adopter implements Takeover {
   private static final String SYNCHRONOUS = "synchronous_standby_names";
 
   private final Postmaster server;
@@ -35,8 +36,9 @@ public final class Adopter {
     this.settings = local.engine();
     this.guard = new GuardFiles(local.guard());
     this.adoption = Adoption.of(settings);
-    this.sql =
-        new PlainSql(server.programs(), server.osUser(), server.socket(), server.port(), role);
+    List<String> prefix =
+        settings.container().isPresent() ? settings.byHand() : PlainSql.as(server.osUser());
+    this.sql = new PlainSql(server.programs(), prefix, server.socket(), server.port(), role);
     this.facts = ServerFacts.ask(sql);
   }
 
@@ -49,13 +51,19 @@ public final class Adopter {
    */
   public static Adopter of(LocalServer local, Optional<String> role) throws IOException, Refused {
     Path data = Path.of(local.postgres().dataDirectory());
+    Optional<Container> container = local.container();
+    if (container.isPresent()) {
+      var _ = container.get().running();
+    }
     Postmaster server = Postmaster.in(data).orElseThrow(() -> none(data));
     if (server.socket().isEmpty()) {
       throw new IOException(
           "PostgreSQL in %s has no unix socket to ask it by; set unix_socket_directories"
               .formatted(data));
     }
-    return new Adopter(server, role.orElse(server.osUser()), local);
+    return container.isPresent()
+        ? new Adopter(server.inContainer(), role.orElse(ContainerReplacement.ROLE), local)
+        : new Adopter(server, role.orElse(server.osUser()), local);
   }
 
   private static IOException none(Path data) {
@@ -70,11 +78,17 @@ public final class Adopter {
     }
   }
 
-  /** What is there, what would change, and what stands in the way. */
+  @Override
   public List<Finding> survey() throws IOException {
     List<Finding> findings = new ArrayList<>(new Survey(server, facts, settings).findings());
     findings.addAll(Neighbourhood.findings(facts, adoption.neighbours()));
-    findings.addAll(OtherManager.running());
+    findings.addAll(managers(guard));
+    return findings;
+  }
+
+  /** Whoever manages a server here at the moment, Regent included. */
+  static List<Finding> managers(GuardFiles guard) throws IOException {
+    List<Finding> findings = new ArrayList<>(OtherManager.running());
     if (Files.exists(guard.session()) && !guard.isPaused()) {
       findings.add(
           Finding.obstacle("Regent manages this database already").endedBy("regent status"));
@@ -82,11 +96,7 @@ public final class Adopter {
     return findings;
   }
 
-  /**
-   * The takeover's part on this node. The daemon may start after it.
-   *
-   * @throws IOException naming the step that failed; the server goes on as it was
-   */
+  @Override
   public void adopt() throws IOException {
     if (!facts.standby()) {
       sql.run(adoption.roles());
@@ -123,7 +133,7 @@ public final class Adopter {
     }
   }
 
-  /** Why the agent would not be let in; empty when it would. */
+  @Override
   public Optional<String> refusal() {
     return adoption.refusal();
   }

@@ -29,6 +29,10 @@ enum OtherManager {
       "(^|/)stolon-keeper$",
       "stolon-keeper runs; PostgreSQL is its child and ends with it",
       "stop stolon-keeper, then start PostgreSQL by itself (pg_ctl start)"),
+  CM_AGENT(
+      "(^|/)cm_agent$",
+      "the cluster manager of openGauss runs",
+      "uninstall it, and start the servers by gs_ctl"),
   PACEMAKER(
       "(^|/)pacemakerd$",
       "Pacemaker runs, and may have PostgreSQL as a resource",
@@ -38,6 +42,7 @@ enum OtherManager {
   private static final Pattern PROMOTES =
       Pattern.compile(
           "pg_ctl(cluster)?\\b.*\\bpromote\\b|pg_promote|standby\\s+promote"
+              + "|gs_ctl\\b.*\\b(failover|switchover|stop|restart)\\b"
               + "|trigger_file|pg_ctl(cluster)?\\b.*\\b(stop|restart)\\b");
 
   private static final Pattern SCRIPT = Pattern.compile("(/[^\\s\"'\u201c\u201d;]+)");

@@ -1,6 +1,5 @@
 package dev.regent.agent.adopt;
 
-import dev.regent.agent.postgres.PlainSql;
 import dev.regent.agent.postgres.PostgresSettings;
 import dev.regent.agent.process.Commands;
 import java.io.IOException;
@@ -13,7 +12,7 @@ final class PgCtl {
 
   /** As the user that runs PostgreSQL; returns when it is stopped, started or told. */
   static void run(PostgresSettings settings, String what, String... more) throws IOException {
-    List<String> command = new ArrayList<>(PlainSql.as(settings.osUser()));
+    List<String> command = new ArrayList<>(settings.byHand());
     command.addAll(
         List.of(settings.program("pg_ctl"), what, "-D", settings.dataDirectory().toString(), "-s"));
     if (!what.equals("reload")) {

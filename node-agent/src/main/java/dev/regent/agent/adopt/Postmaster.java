@@ -28,9 +28,9 @@ record Postmaster(
   private static final Path PROC = Path.of("/proc");
 
   /** Lines of postmaster.pid: see "Database File Layout" in PostgreSQL's manual. */
-  private static final int PORT = 3;
+  static final int PORT = 3;
 
-  private static final int SOCKET = 4;
+  static final int SOCKET = 4;
 
   /** All of this machine, as far as the caller may see them. */
   static List<Postmaster> all() throws IOException {
@@ -51,6 +51,12 @@ record Postmaster(
     }
     Path real = data.toRealPath();
     return all().stream().filter(found -> found.data().equals(real)).findFirst();
+  }
+
+  /** There users go by their numbers, and the unit would be that of Docker itself. */
+  Postmaster inContainer() throws IOException {
+    Object user = Files.getAttribute(data, "unix:uid");
+    return new Postmaster(pid, data, programs, user.toString(), port, socket, Optional.empty());
   }
 
   /** Backends work in the same directory, and postmaster.pid names their parent. */

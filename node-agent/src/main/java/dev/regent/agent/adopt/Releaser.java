@@ -4,9 +4,11 @@ import dev.regent.agent.daemon.LocalServer;
 import dev.regent.agent.daemon.Refused;
 import dev.regent.agent.guard.GuardFiles;
 import dev.regent.agent.guard.client.GuardLauncher;
+import dev.regent.agent.opengauss.GaussAdoption;
 import dev.regent.agent.postgres.Adoption;
 import dev.regent.agent.postgres.PostgresSettings;
 import dev.regent.agent.process.Commands;
+import dev.regent.config.settings.EngineKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +48,9 @@ public final class Releaser {
 
   /** Whether the server ends with its guard, so that it has to be started anew. */
   public boolean needsRestart() throws IOException {
-    return server().isEmpty() || adoption.isStartedByRegent();
+    return local.postgres().engine() == EngineKind.OPENGAUSS
+        || server().isEmpty()
+        || adoption.isStartedByRegent();
   }
 
   private Optional<Postmaster> server() throws IOException {
@@ -60,6 +64,24 @@ public final class Releaser {
    * @throws IOException naming what failed
    */
   public String release() throws IOException {
+    String starter =
+        switch (local.postgres().engine()) {
+          case POSTGRESQL -> releasePostgres();
+          case OPENGAUSS -> releaseGauss();
+        };
+    Files.deleteIfExists(guard.session());
+    guard.storePaused(false);
+    return starter;
+  }
+
+  private String releaseGauss() throws IOException {
+    GaussAdoption server = new GaussAdoption(settings);
+    server.handBack();
+    GuardLauncher.end(local.guard());
+    return server.startPlain();
+  }
+
+  private String releasePostgres() throws IOException {
     boolean restart = needsRestart();
     boolean running = server().isPresent();
     if (!restart) {
@@ -78,8 +100,6 @@ public final class Releaser {
       start(unit);
     }
     adoption.disown();
-    Files.deleteIfExists(guard.session());
-    guard.storePaused(false);
     return unit.map(Unit::name).orElse("pg_ctl start -D " + settings.dataDirectory());
   }
 
@@ -93,6 +113,7 @@ public final class Releaser {
       return;
     }
     Path config = adoption.startedBefore().config();
+    adoption.makeOwnPlaces();
     run("start", "-l", settings.logFile().toString(), "-o", "-c config_file=" + config);
   }
 

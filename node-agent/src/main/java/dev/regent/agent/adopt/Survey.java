@@ -185,7 +185,7 @@ record Survey(Postmaster server, ServerFacts facts, PostgresSettings wanted) {
                   "it runs as %s, and os-user is %s".formatted(server.osUser(), wanted.osUser()))
               .endedBy("set os-user = %s in regent.node.postgres".formatted(server.osUser())));
     }
-    if (!Files.isExecutable(wanted.binDirectory().resolve("postgres")) || !isSameProgram()) {
+    if (!isSameProgram()) {
       obstacles.add(
           Finding.obstacle(
                   "it was started from %s, and bin-directory is %s"
@@ -200,6 +200,7 @@ record Survey(Postmaster server, ServerFacts facts, PostgresSettings wanted) {
 
   private boolean isSameProgram() {
     try {
+      // Equal paths are not looked up, so those of a container pass.
       return Files.isSameFile(wanted.binDirectory(), server.programs());
     } catch (IOException missing) {
       return false;

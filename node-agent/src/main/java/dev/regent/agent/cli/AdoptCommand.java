@@ -1,7 +1,8 @@
 package dev.regent.agent.cli;
 
-import dev.regent.agent.adopt.Adopter;
+import dev.regent.agent.adopt.ContainerReplacement;
 import dev.regent.agent.adopt.Finding;
+import dev.regent.agent.adopt.Takeover;
 import dev.regent.agent.daemon.LocalServer;
 import dev.regent.agent.daemon.Refused;
 import java.io.IOException;
@@ -16,13 +17,17 @@ final class AdoptCommand extends ParsedCommand {
   private static final Option ROLE =
       Option.value(
           "--role", "NAME", "a superuser of the database; default: the one that runs PostgreSQL");
+  private static final Option REPLACE =
+      Option.flag(
+          "--replace-container",
+          "before that, standbys first: restarts it in a container for Regent");
   private static final Syntax SYNTAX =
       new Syntax(
           "adopt",
           "Readies this machine's PostgreSQL for Regent as it runs, without a restart. Run it on\n"
               + "the primary's machine first, then on the standbys'; start all daemons; then give\n"
               + "regent resume. Until then everything goes on as before.",
-          List.of(DRY_RUN, ROLE, Shared.DATABASE, Shared.CONFIG));
+          List.of(DRY_RUN, ROLE, REPLACE, Shared.DATABASE, Shared.CONFIG));
 
   AdoptCommand() {
     super(SYNTAX, "takes over a PostgreSQL that runs");
@@ -38,11 +43,12 @@ final class AdoptCommand extends ParsedCommand {
 
   private static int run(LocalServer server, Arguments arguments, Terminal terminal) {
     try {
-      Adopter adopter = Adopter.of(server, arguments.value(ROLE.name()));
-      List<Finding> findings = adopter.survey();
-      findings.forEach(finding -> print(finding, terminal));
-      if (findings.stream().anyMatch(finding -> finding.kind() == Finding.Kind.OBSTACLE)) {
-        terminal.err().println("regent adopt: nothing was changed; see obstacle above");
+      if (arguments.has(REPLACE.name())) {
+        return replace(
+            new ContainerReplacement(server, arguments.value(ROLE.name())), arguments, terminal);
+      }
+      Takeover adopter = Takeover.of(server, arguments.value(ROLE.name()));
+      if (isBarred(adopter.survey(), terminal)) {
         return ExitCodes.FAILED;
       }
       return arguments.has(DRY_RUN.name()) ? ExitCodes.OK : adopt(adopter, terminal);
@@ -52,7 +58,29 @@ final class AdoptCommand extends ParsedCommand {
     }
   }
 
-  private static int adopt(Adopter adopter, Terminal terminal) throws IOException {
+  private static int replace(ContainerReplacement container, Arguments arguments, Terminal terminal)
+      throws IOException {
+    if (isBarred(container.survey(), terminal)) {
+      return ExitCodes.FAILED;
+    }
+    if (!arguments.has(DRY_RUN.name())) {
+      container.replace();
+      terminal.out().println("replaced; when all data nodes' are: regent adopt, the primary first");
+    }
+    return ExitCodes.OK;
+  }
+
+  /** Prints the findings, and returns whether one stands in the way. */
+  private static boolean isBarred(List<Finding> findings, Terminal terminal) {
+    findings.forEach(finding -> print(finding, terminal));
+    boolean barred = findings.stream().anyMatch(finding -> finding.kind() == Finding.Kind.OBSTACLE);
+    if (barred) {
+      terminal.err().println("regent adopt: nothing was changed; see obstacle above");
+    }
+    return barred;
+  }
+
+  private static int adopt(Takeover adopter, Terminal terminal) throws IOException {
     adopter.adopt();
     Optional<String> refusal = adopter.refusal();
     if (refusal.isPresent()) {

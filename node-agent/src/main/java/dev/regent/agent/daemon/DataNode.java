@@ -8,12 +8,14 @@ import dev.regent.agent.actor.AgentPorts;
 import dev.regent.agent.actor.OwnVoter;
 import dev.regent.agent.actor.Workers;
 import dev.regent.agent.clock.BootClock;
+import dev.regent.agent.engine.ManagedEngine;
 import dev.regent.agent.guard.Guard;
 import dev.regent.agent.guard.GuardSettings;
 import dev.regent.agent.guard.client.GuardClient;
 import dev.regent.agent.guard.client.GuardLauncher;
 import dev.regent.agent.holder.AgentSetup;
 import dev.regent.agent.hook.DatabaseHooks;
+import dev.regent.agent.opengauss.GaussEngine;
 import dev.regent.agent.postgres.PostgresEngine;
 import dev.regent.agent.postgres.PostgresSettings;
 import dev.regent.agent.postgres.SignedSettings;
@@ -39,6 +41,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -56,13 +59,13 @@ final class DataNode implements AutoCloseable {
   private final DatabaseSettings database;
   private final DirectoryLock lock;
   private final GuardClient guard;
-  private final PostgresEngine engine;
+  private final ManagedEngine engine;
   private final AtomicReference<Observations.@Nullable Heard<NodeReport>> latest =
       new AtomicReference<>();
   private final List<Thread> housekeeping = new ArrayList<>();
 
   private DataNode(
-      DatabaseSettings database, DirectoryLock lock, GuardClient guard, PostgresEngine engine) {
+      DatabaseSettings database, DirectoryLock lock, GuardClient guard, ManagedEngine engine) {
     this.database = database;
     this.lock = lock;
     this.guard = guard;
@@ -86,8 +89,12 @@ final class DataNode implements AutoCloseable {
       if (engineSettings.security().isEmpty()) {
         SignedSettings.setAside(guardSettings.stateDirectory());
       }
-      PostgresEngine engine =
-          PostgresEngine.open(engineSettings, guard, () -> start.clock().now().nanos());
+      LongSupplier nanos = () -> start.clock().now().nanos();
+      ManagedEngine engine =
+          switch (postgres.engine()) {
+            case POSTGRESQL -> PostgresEngine.open(engineSettings, guard, nanos);
+            case OPENGAUSS -> new GaussEngine(engineSettings, guard, nanos);
+          };
       engine.warnings().set("guard", GuardLauncher.warning(guardSettings));
       return new DataNode(database, lock, guard, engine);
     } catch (IOException e) {
@@ -115,7 +122,8 @@ final class DataNode implements AutoCloseable {
             report -> {
               latest.set(new Observations.Heard<>(report, wiring.clock().now()));
               hook.accept(report);
-              engine.pgbouncers().report(report, database.vip().isPresent());
+              postgres()
+                  .ifPresent(it -> it.pgbouncers().report(report, database.vip().isPresent()));
             },
             (milestone, token) -> cell.milestones(database.name()).add(milestone, token.revision()),
             wiring.lost(),
@@ -123,12 +131,16 @@ final class DataNode implements AutoCloseable {
             cell.view(database.name()).measures());
     database.vip().ifPresent(vip -> watch(vip, wiring.clock()));
     database.vip().ifPresent(vip -> serveReaders(vip, cell, wiring));
-    database
-        .site()
-        .map(new SiteWatch(database, cell, engine, wiring)::start)
+    postgres()
+        .flatMap(it -> database.site().map(new SiteWatch(database, cell, it, wiring)::start))
         .ifPresent(housekeeping::addAll);
     guard.onLost(() -> wiring.lost().accept("the guard is gone or serves a newer daemon"));
     return startActor(cell, ports);
+  }
+
+  /** For what no other engine has: PgBouncers, a second site, settings in the ledger. */
+  private Optional<PostgresEngine> postgres() {
+    return engine instanceof PostgresEngine postgres ? Optional.of(postgres) : Optional.empty();
   }
 
   private ActorSystem<AgentCommand> startActor(CellSystem cell, AgentPorts ports) {
@@ -191,7 +203,7 @@ final class DataNode implements AutoCloseable {
     guard.onVipAnswered(answer -> {
       watch.answered(answer);
       if (answer instanceof Guard.Answer.Done) {
-        engine.pgbouncers().atVip();
+        postgres().ifPresent(it -> it.pgbouncers().atVip());
       }
     });
     housekeeping.add(watch.start());
@@ -219,7 +231,7 @@ final class DataNode implements AutoCloseable {
 
   /** Empty in a cell without an authority. */
   Optional<SignedSettings> signedSettings() {
-    return engine.signedSettings();
+    return postgres().flatMap(PostgresEngine::signedSettings);
   }
 
   /** Whether PostgreSQL was running when this daemon took the guard over. */

@@ -1,17 +1,22 @@
 package dev.regent.agent.daemon;
 
+import dev.regent.agent.container.Container;
 import dev.regent.agent.guard.GuardFiles;
 import dev.regent.agent.guard.GuardSettings;
+import dev.regent.agent.guard.ServerKind;
 import dev.regent.agent.postgres.DataPlace;
 import dev.regent.agent.postgres.PgBouncers;
 import dev.regent.agent.postgres.PostgresSettings;
 import dev.regent.agent.postgres.ServerSecurity;
 import dev.regent.config.load.LoadResult;
+import dev.regent.config.settings.CellSecurity;
 import dev.regent.config.settings.CellSettings;
 import dev.regent.config.settings.DatabaseSettings;
+import dev.regent.config.settings.EngineKind;
 import dev.regent.config.settings.LeaseTimings;
 import dev.regent.config.settings.LocalPostgres;
 import dev.regent.config.settings.LocalSettings;
+import dev.regent.config.settings.PostgresTls;
 import dev.regent.config.settings.VipSettings;
 import dev.regent.config.settings.WatchdogSettings;
 import dev.regent.controller.tls.Authority;
@@ -19,6 +24,7 @@ import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -40,7 +46,11 @@ public record LocalServer(
         Path.of(local.stateDirectory(), name),
         database.vip().map(vip -> new GuardSettings.VipSettings(vip.addresses(), vip.device())),
         watchdog(local.watchdog(), settings.cell().lease()),
-        GuardSettings.OWN_SESSION);
+        GuardSettings.OWN_SESSION,
+        switch (postgres.engine()) {
+          case POSTGRESQL -> ServerKind.POSTGRESQL;
+          case OPENGAUSS -> ServerKind.OPENGAUSS;
+        });
   }
 
   private static Optional<GuardSettings.WatchdogSettings> watchdog(
@@ -72,6 +82,7 @@ public record LocalServer(
 
   /** The same for who outlives changes of the file; {@code latest} must not block. */
   PostgresSettings engine(Supplier<CellSettings> latest) throws Refused {
+    requireWithinEngine();
     LocalSettings local = settings.local();
     Map<String, String> extra = new TreeMap<>();
     postgres.extra().forEach(setting -> extra.put(setting.name(), setting.value()));
@@ -87,7 +98,7 @@ public record LocalServer(
             .toList(),
         PostgresPrograms.find(postgres),
         Path.of(postgres.dataDirectory()),
-        Path.of(local.runDirectory(), database.name().name(), "postgres"),
+        runDirectory(),
         Path.of(local.logDirectory(), database.name() + "-postgresql.log"),
         postgres.osUser(),
         SecretStore.read(local.secrets()),
@@ -96,7 +107,42 @@ public record LocalServer(
         pgbouncers(),
         postgres.copyProgram().map(Path::of),
         extra,
-        SecretStore.authority(settings).map(authority -> security(authority, latest)));
+        SecretStore.authority(settings).map(authority -> security(authority, latest)),
+        container());
+  }
+
+  private void requireWithinEngine() throws Refused {
+    boolean insistsOnTls =
+        settings
+            .cell()
+            .security()
+            .map(CellSecurity::postgresTls)
+            .filter(tls -> tls != PostgresTls.OFF && tls != PostgresTls.OFFER)
+            .isPresent();
+    if (postgres.engine() == EngineKind.OPENGAUSS
+        && (database.site().isPresent() || insistsOnTls)) {
+      throw new Refused(
+          "for openGauss Regent has no second site and sets up no TLS; take site out of"
+              + " cell.conf, and let postgres-tls be off or offer");
+    }
+  }
+
+  /** Copies of the data directory are made beside it, so the container has what is around it. */
+  public Optional<Container> container() {
+    List<Path> shared =
+        List.of(
+            Path.of(postgres.dataDirectory()).resolveSibling(".").normalize(),
+            runDirectory(),
+            Path.of(settings.local().logDirectory()));
+    return postgres
+        .container()
+        .map(named ->
+            new Container(
+                named, postgres.osUser(), Path.of(postgres.binDirectory().orElseThrow()), shared));
+  }
+
+  private Path runDirectory() {
+    return Path.of(settings.local().runDirectory(), database.name().name(), "postgres");
   }
 
   private ServerSecurity security(Authority authority, Supplier<CellSettings> latest) {

@@ -1,5 +1,6 @@
 package dev.regent.agent.daemon;
 
+import dev.regent.config.settings.EngineKind;
 import dev.regent.config.settings.LocalPostgres;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -25,6 +26,17 @@ public final class PostgresPrograms {
    */
   public static Path find(LocalPostgres postgres) throws Refused {
     Optional<Path> directory = postgres.binDirectory().map(Path::of).or(PostgresPrograms::newest);
+    if (postgres.container().isPresent()) {
+      return directory.orElseThrow();
+    }
+    if (postgres.engine() == EngineKind.OPENGAUSS) {
+      return directory
+          .filter(bin -> Files.isExecutable(bin.resolve("gaussdb")))
+          .orElseThrow(() ->
+              new Refused(
+                  "no gaussdb in %s; set bin-directory to GAUSSHOME/bin"
+                      .formatted(directory.orElseThrow())));
+    }
     if (directory.isEmpty() || !Files.isExecutable(directory.get().resolve("postgres"))) {
       throw new Refused(
           "no PostgreSQL server is installed at %s; install versions 13 to 18 (Debian, Ubuntu:"

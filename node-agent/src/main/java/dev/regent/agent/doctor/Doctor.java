@@ -1,5 +1,6 @@
 package dev.regent.agent.doctor;
 
+import dev.regent.agent.daemon.LocalServer;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.LocalPostgres;
@@ -61,7 +62,11 @@ public final class Doctor {
     Optional<DatabaseSettings> database = settings.cell().database(postgres.database());
     Path data = Path.of(postgres.dataDirectory());
     List<Diagnosis> findings = new ArrayList<>();
-    findings.add(ServerChecks.programs(postgres));
+    findings.add(
+        database
+            .flatMap(one -> new LocalServer(settings, one, postgres).container())
+            .map(ServerChecks::container)
+            .orElseGet(() -> ServerChecks.programs(postgres)));
     findings.add(ServerChecks.passwords(settings.local()));
     findings.add(DiskChecks.speed("disk of the data directory", data));
     findings.add(DiskChecks.room(data));

@@ -1,9 +1,11 @@
 package dev.regent.agent.doctor;
 
+import dev.regent.agent.container.Container;
 import dev.regent.agent.daemon.PostgresPrograms;
 import dev.regent.agent.daemon.Refused;
 import dev.regent.agent.daemon.SecretStore;
 import dev.regent.agent.postgres.Versions;
+import dev.regent.config.settings.EngineKind;
 import dev.regent.config.settings.LocalPostgres;
 import dev.regent.config.settings.LocalSettings;
 import dev.regent.config.settings.VipSettings;
@@ -27,6 +29,10 @@ final class ServerChecks {
     String about = "postgresql";
     try {
       Path directory = PostgresPrograms.find(postgres);
+      if (postgres.engine() == EngineKind.OPENGAUSS) {
+        return Diagnosis.look(
+            "opengauss", "in %s; Regent was tested with a stand-in only".formatted(directory));
+      }
       List<String> missing =
           PROGRAMS.stream()
               .filter(program -> !Files.isExecutable(directory.resolve(program)))
@@ -48,6 +54,16 @@ final class ServerChecks {
                   .formatted(version, directory, Versions.OLDEST, Versions.NEWEST));
     } catch (Refused | IOException refused) {
       return Diagnosis.bad(about, String.valueOf(refused.getMessage()));
+    }
+  }
+
+  static Diagnosis container(Container container) {
+    try {
+      return container.look().isPresent()
+          ? Diagnosis.ok("container", container.name() + " runs, and is fit for Regent")
+          : Diagnosis.look("container", container.name() + " is stopped; the daemon starts it");
+    } catch (IOException unfit) {
+      return Diagnosis.bad("container", String.valueOf(unfit.getMessage()));
     }
   }
 

@@ -23,7 +23,8 @@ public record GuardSettings(
     Path stateDirectory,
     Optional<VipSettings> vip,
     Optional<WatchdogSettings> watchdog,
-    List<String> launcher) {
+    List<String> launcher,
+    ServerKind kind) {
   /** Its own session, and a child of init. */
   public static final List<String> OWN_SESSION = List.of("setsid", "--fork");
 

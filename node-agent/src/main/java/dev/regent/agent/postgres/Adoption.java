@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres;
 
+import dev.regent.agent.process.Passage;
 import dev.regent.protocol.NodeId;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -87,6 +88,23 @@ public final class Adoption {
     if (!text.endsWith(line)) {
       write(config, text + (text.endsWith("\n") ? "" : "\n") + line);
     }
+  }
+
+  /** Run directory and log, for a start before any daemon has made them. */
+  public void makeOwnPlaces() throws IOException {
+    files.makeDirectory(layout.run());
+    Passage.make(settings.logFile().resolveSibling(".").normalize());
+    files.keepFromOthers(settings.logFile());
+  }
+
+  /** Writes a file of the data directory; what it was first is kept beside it. */
+  public void rewrite(String name, String text) throws IOException {
+    Path file = layout.data().resolve(name);
+    Path before = file.resolveSibling(name + ".of_old_container");
+    if (Files.exists(file) && !Files.exists(before)) {
+      Files.copy(file, before, StandardCopyOption.COPY_ATTRIBUTES);
+    }
+    files.write(file, text);
   }
 
   /** The data directory is Regent's from here on: only for a node that is durably paused. */

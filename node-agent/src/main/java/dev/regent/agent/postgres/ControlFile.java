@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** global/pg_control of a stopped server, through pg_controldata, which knows its version. */
-record ControlFile(
+public record ControlFile(
     String state,
     TimelineId timeline,
     Lsn checkpoint,
@@ -65,7 +65,7 @@ record ControlFile(
   }
 
   /** The system identifier: the first eight bytes of pg_control in every version. */
-  static Optional<SystemId> systemIdOf(Path directory) {
+  public static Optional<SystemId> systemIdOf(Path directory) {
     try (RandomAccessFile control = open(directory)) {
       return Optional.of(
           new SystemId(Long.toUnsignedString(Long.reverseBytes(control.readLong()))));

@@ -138,23 +138,13 @@ record Copy(ServerContext server, Directory directory) {
       directory.markNotIntact("swap");
       server.kill();
       if (keep) {
-        putAside();
+        directory.putAside();
       } else {
         DurableFiles.rename(server.layout().place(), server.layout().sibling(NEW));
       }
     }
     moveIn(ready);
     DurableFiles.deleteTree(server.layout().sibling(NEW));
-  }
-
-  private void putAside() throws IOException {
-    Path place = server.layout().place();
-    Path kept = server.layout().sibling(KEPT);
-    if (Files.isDirectory(kept)) {
-      DurableFiles.deleteTree(server.layout().sibling(KEPT_BEFORE));
-      DurableFiles.rename(kept, server.layout().sibling(KEPT_BEFORE));
-    }
-    DurableFiles.rename(place, kept);
   }
 
   private void moveIn(Path ready) throws IOException {

@@ -1,5 +1,7 @@
 package dev.regent.agent.postgres;
 
+import dev.regent.agent.process.ProcessStat;
+import dev.regent.agent.process.Processes;
 import dev.regent.config.settings.LocalPostgres;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,10 +22,16 @@ public final class DataPlace {
     return isVolume ? postgres.at(data.resolve(postgres.database().name()).toString()) : postgres;
   }
 
-  /** The postmaster that runs in a data directory which is not Regent's. */
+  /**
+   * The postmaster that runs in a data directory which is not Regent's. Not by the number in
+   * postmaster.pid, which may be that of a container.
+   */
   public static Optional<Long> stranger(Path data) {
     return Files.exists(Layout.owner(data))
         ? Optional.empty()
-        : new DataProcesses(new Layout(data, data)).postmaster().map(DataProcesses.Identity::pid);
+        : Processes.roots(Processes.in(data)).stream()
+            .filter(_ -> Files.exists(new Layout(data, data).postmasterPid()))
+            .map(ProcessStat::pid)
+            .findFirst();
   }
 }

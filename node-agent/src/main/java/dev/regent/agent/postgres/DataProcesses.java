@@ -11,15 +11,15 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** The processes of the data directory, as the guard counts them too (V4). */
-record DataProcesses(Layout layout) {
+public record DataProcesses(Layout layout) {
   /** As {@code postgres: startup recovering 0000...}, or after {@code cluster_name} and a colon. */
   private static final Pattern RECOVERS = Pattern.compile("postgres: (.*: )?startup[ \\x00]");
 
   /** A process, told from a later one with the same number by its start time. */
-  record Identity(long pid, long startTicks) {}
+  public record Identity(long pid, long startTicks) {}
 
   /** The postmaster that postmaster.pid names, if it lives and works in the data directory. */
-  Optional<Identity> postmaster() {
+  public Optional<Identity> postmaster() {
     try {
       Optional<String> text = DurableFiles.read(layout.postmasterPid());
       if (text.isEmpty()) {
@@ -83,7 +83,7 @@ record DataProcesses(Layout layout) {
   }
 
   /** All processes of the data directory that could still do something. */
-  List<Long> left() {
+  public List<Long> left() {
     return Processes.in(layout.data()).stream().map(ProcessStat::pid).toList();
   }
 

@@ -8,17 +8,17 @@ import java.util.OptionalLong;
  * failover, the second tells that a primary has sent the last of its WAL. One thread per life: a
  * platform thread, because poll(2) would pin the carrier of a virtual one.
  */
-final class DeathWatch {
+public final class DeathWatch {
   private final Runnable died;
   private Optional<DataProcesses.Identity> postmaster = Optional.empty();
   private OptionalLong receiver = OptionalLong.empty();
 
-  DeathWatch(Runnable died) {
+  public DeathWatch(Runnable died) {
     this.died = died;
   }
 
   /** Called with each new session; begins a watch when the process is another one. */
-  void postmaster(DataProcesses.Identity found) {
+  public void postmaster(DataProcesses.Identity found) {
     if (!postmaster.equals(Optional.of(found))) {
       postmaster = Optional.of(found);
       watch("postmaster-", found.pid());

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** What the data directory is, and the durable notes about it. */
-record Directory(PostgresSettings settings, Layout layout, DurableFiles files) {
+public record Directory(PostgresSettings settings, Layout layout, DurableFiles files) {
   /** Why a directory is not intact in which nothing was changed yet. */
   static final String TO_BE_REWOUND = "to-be-rewound";
 
@@ -23,19 +23,31 @@ record Directory(PostgresSettings settings, Layout layout, DurableFiles files) {
    * No database. The signal file alone is none: somebody emptied the directory just when it was put
    * there for a start.
    */
-  boolean isAbsent() throws IOException {
+  public boolean isAbsent() throws IOException {
     return DurableFiles.holdsOnly(layout.place(), Set.of(Layout.SIGNAL));
   }
 
   /** Puts a whole one in place where {@link #isAbsent} said that there is no database. */
-  void replaceAbsent(Path whole) throws IOException {
+  public void replaceAbsent(Path whole) throws IOException {
     Files.deleteIfExists(layout.standbySignal());
     // An empty directory need not be removed first: a link never leads to nothing.
     DurableFiles.rename(whole, layout.place());
   }
 
+  /**
+   * Keeps it beside its place; what was kept there before stays until the next one streams (D1).
+   */
+  public void putAside() throws IOException {
+    Path kept = layout.sibling(Copy.KEPT);
+    if (Files.isDirectory(kept)) {
+      DurableFiles.deleteTree(layout.sibling(Copy.KEPT_BEFORE));
+      DurableFiles.rename(kept, layout.sibling(Copy.KEPT_BEFORE));
+    }
+    DurableFiles.rename(layout.place(), kept);
+  }
+
   /** Refuses a place that no directory can be renamed to. */
-  void requirePlace() throws JobFailed, IOException {
+  public void requirePlace() throws JobFailed, IOException {
     Path place = layout.place();
     if (Files.isSymbolicLink(layout.data()) && !Files.isDirectory(place)) {
       throw JobFailed.stop(
@@ -61,7 +73,7 @@ record Directory(PostgresSettings settings, Layout layout, DurableFiles files) {
   }
 
   /** Only a directory that carries our marker is ever touched (D2). */
-  void requireOurs() throws JobFailed, IOException {
+  public void requireOurs() throws JobFailed, IOException {
     Optional<String> owner = DurableFiles.read(layout.owner()).map(String::strip);
     if (!owner.equals(Optional.of(settings.database().name()))) {
       throw JobFailed.stop(
@@ -101,7 +113,7 @@ record Directory(PostgresSettings settings, Layout layout, DurableFiles files) {
   }
 
   /** True unless a rewind or a swap began and did not end (S2). */
-  boolean isIntact() {
+  public boolean isIntact() {
     return !Files.exists(layout.notIntactMarker());
   }
 
@@ -120,27 +132,27 @@ record Directory(PostgresSettings settings, Layout layout, DurableFiles files) {
         .isPresent();
   }
 
-  void markNotIntact(String why) throws IOException {
+  public void markNotIntact(String why) throws IOException {
     files.write(layout.notIntactMarker(), why + "\n");
   }
 
-  void markIntact() throws IOException {
+  public void markIntact() throws IOException {
     files.delete(layout.notIntactMarker());
   }
 
-  void markCut(Revision revision) throws IOException {
+  public void markCut(Revision revision) throws IOException {
     files.writeIfDifferent(
         layout.cutMarker(), revision.term().number() + " " + revision.index() + "\n");
   }
 
-  Optional<Revision> cut() throws IOException {
+  public Optional<Revision> cut() throws IOException {
     return DurableFiles.read(layout.cutMarker())
         .map(text -> text.strip().split(" ", -1))
         .map(
             fields -> new Revision(new Term(Long.parseLong(fields[0])), Long.parseLong(fields[1])));
   }
 
-  void removeCut() throws IOException {
+  public void removeCut() throws IOException {
     files.delete(layout.cutMarker());
   }
 }

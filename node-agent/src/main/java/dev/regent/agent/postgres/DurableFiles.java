@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * fsynced, renamed, directory fsynced. They belong to the user that runs PostgreSQL and nobody else
  * reads them.
  */
-final class DurableFiles {
+public final class DurableFiles {
   private final Optional<UserPrincipal> owner;
 
   private DurableFiles(Optional<UserPrincipal> owner) {
@@ -33,7 +33,7 @@ final class DurableFiles {
   }
 
   /** Root gives its files to the user that runs PostgreSQL; anyone else keeps them. */
-  static DurableFiles forUser(String osUser) throws IOException {
+  public static DurableFiles forUser(String osUser) throws IOException {
     if (!isRoot()) {
       return new DurableFiles(Optional.empty());
     }
@@ -51,8 +51,12 @@ final class DurableFiles {
     return "root".equals(System.getProperty("user.name"));
   }
 
-  void write(Path path, String text) throws IOException {
-    write(path, text, true);
+  public void write(Path path, String text) throws IOException {
+    write(path, text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  public void write(Path path, byte[] content) throws IOException {
+    write(path, content, true);
     syncDirectory(parent(path));
   }
 
@@ -60,12 +64,12 @@ final class DurableFiles {
   boolean replaceIfDifferent(Path path, String text) throws IOException {
     boolean differs = differs(path, text);
     if (differs) {
-      write(path, text, false);
+      write(path, text.getBytes(StandardCharsets.UTF_8), false);
     }
     return differs;
   }
 
-  private void write(Path path, String text, boolean durable) throws IOException {
+  private void write(Path path, byte[] content, boolean durable) throws IOException {
     Path aside = path.resolveSibling(path.getFileName() + ".tmp");
     try (FileChannel channel =
         FileChannel.open(
@@ -75,7 +79,7 @@ final class DurableFiles {
             StandardOpenOption.TRUNCATE_EXISTING)) {
       Files.setPosixFilePermissions(aside, PosixFilePermissions.fromString("rw-------"));
       give(aside);
-      ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
+      ByteBuffer bytes = ByteBuffer.wrap(content);
       while (bytes.hasRemaining()) {
         channel.write(bytes);
       }
@@ -102,7 +106,7 @@ final class DurableFiles {
   }
 
   /** Returns whether the file had another content, and so was written. */
-  boolean writeIfDifferent(Path path, String text) throws IOException {
+  public boolean writeIfDifferent(Path path, String text) throws IOException {
     boolean differs = differs(path, text);
     if (differs) {
       write(path, text);
@@ -114,17 +118,17 @@ final class DurableFiles {
     return read(path).filter(text::equals).isEmpty();
   }
 
-  static Optional<String> read(Path path) throws IOException {
+  public static Optional<String> read(Path path) throws IOException {
     return Files.isRegularFile(path) ? Optional.of(Files.readString(path)) : Optional.empty();
   }
 
-  void delete(Path path) throws IOException {
+  public void delete(Path path) throws IOException {
     if (Files.deleteIfExists(path)) {
       syncDirectory(parent(path));
     }
   }
 
-  void makeDirectory(Path path) throws IOException {
+  public void makeDirectory(Path path) throws IOException {
     if (!Files.isDirectory(path)) {
       Passage.make(path);
     }
@@ -133,7 +137,7 @@ final class DurableFiles {
   }
 
   /** Makes a file where there is none; what others could do with one that is there ends. */
-  void keepFromOthers(Path path) throws IOException {
+  public void keepFromOthers(Path path) throws IOException {
     if (!Files.exists(path)) {
       Files.createFile(
           path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
@@ -167,7 +171,7 @@ final class DurableFiles {
   }
 
   /** Removes a directory tree; links are removed, not followed. */
-  static void deleteTree(Path root) throws IOException {
+  public static void deleteTree(Path root) throws IOException {
     if (!Files.exists(root, LinkOption.NOFOLLOW_LINKS)) {
       return;
     }
@@ -179,7 +183,7 @@ final class DurableFiles {
     syncDirectory(parent(root));
   }
 
-  static boolean isAbsentOrEmpty(Path directory) throws IOException {
+  public static boolean isAbsentOrEmpty(Path directory) throws IOException {
     return holdsOnly(directory, Set.of());
   }
 

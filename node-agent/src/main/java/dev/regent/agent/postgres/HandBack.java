@@ -57,7 +57,7 @@ final class HandBack {
             .filter(line ->
                 line.length == 2
                     && (line[0].startsWith("primary_") || line[0].equals(DelayedReplay.SETTING)))
-            .collect(Collectors.toMap(line -> line[0], line -> unquoted(line[1])));
+            .collect(Collectors.toMap(line -> line[0], line -> ConfigFiles.unquote(line[1])));
     String password = settings.secrets().replication().replace("\\", "\\\\").replace("'", "\\'");
     Map<String, String> plain = new TreeMap<>(now);
     plain.computeIfPresent(
@@ -70,10 +70,6 @@ final class HandBack {
                 + password
                 + "'");
     return plain;
-  }
-
-  private static String unquoted(String value) {
-    return value.substring(1, value.length() - 1).replace("''", "'").replace("\\\\", "\\");
   }
 
   private void alter(Map<String, String> values) throws IOException {

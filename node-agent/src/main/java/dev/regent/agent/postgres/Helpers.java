@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres;
 
+import dev.regent.agent.container.Container;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -18,21 +19,23 @@ import java.util.concurrent.TimeUnit;
  * <p><b>Failure modes.</b> Cancelled or past its limit: the whole group is killed. The daemon dies:
  * the next one kills the group, known by pid and start time, before it does anything else (H3).
  */
-final class Helpers {
+public final class Helpers {
   private static final int TAIL_CHARACTERS = 2000;
 
   private final Layout layout;
   private final DurableFiles files;
   private final Optional<OsUser> user;
+  private final Optional<Container> container;
 
-  Helpers(PostgresSettings settings, DurableFiles files) throws IOException {
+  public Helpers(PostgresSettings settings, DurableFiles files) throws IOException {
     this.layout = Layout.of(settings);
     this.files = files;
     this.user = OsUser.of(settings);
+    this.container = settings.container();
   }
 
   /** Kills what an earlier daemon left running. */
-  void endLeftovers() throws IOException {
+  public void endLeftovers() throws IOException {
     Optional<String> noted = DurableFiles.read(layout.helperPid());
     if (noted.isPresent()) {
       String[] fields = noted.get().strip().split(" ", -1);
@@ -46,12 +49,13 @@ final class Helpers {
   }
 
   /** Runs a program to its end and returns its output. */
-  String run(String name, List<String> command, Duration limit) throws JobFailed, IOException {
+  public String run(String name, List<String> command, Duration limit)
+      throws JobFailed, IOException {
     return run(name, command, "", limit);
   }
 
   /** The same with text on standard input, for what must not be in argv. */
-  String run(String name, List<String> command, String input, Duration limit)
+  public String run(String name, List<String> command, String input, Duration limit)
       throws JobFailed, IOException {
     Path output = output(name);
     Process process = start(command, output);
@@ -64,7 +68,7 @@ final class Helpers {
   }
 
   /** The same beside the job that runs, for a program that changes no file and ends by itself. */
-  String runBeside(String name, List<String> command, String input, Duration limit)
+  public String runBeside(String name, List<String> command, String input, Duration limit)
       throws JobFailed, IOException {
     return finish(name, start(command, output(name)), input, limit);
   }
@@ -95,26 +99,53 @@ final class Helpers {
     return layout.run().resolve("helper-" + name + ".log");
   }
 
-  /** In front of a command: become the user that runs PostgreSQL when the daemon is root. */
-  List<String> asOsUser() {
-    return user.map(OsUser::command).orElse(List.of());
+  /**
+   * In front of a command: become the user that runs PostgreSQL, in its container if it has one.
+   */
+  private List<String> asOsUser(Path directory) throws IOException {
+    return container.isPresent()
+        ? container.get().running().entering(directory)
+        : user.map(OsUser::command).orElse(List.of());
+  }
+
+  /** The same for the server, which does not outlive its guard (H3). */
+  public List<String> asServer() throws IOException {
+    List<String> words =
+        new ArrayList<>(container.isPresent() ? container.get().running().joining() : List.of());
+    words.addAll(asOsUser(layout.data()));
+    if (!words.isEmpty()) {
+      words.add("--pdeathsig=QUIT");
+    }
+    return words;
+  }
+
+  /** By which the server knows that user at its unix socket. */
+  public String userName() throws IOException {
+    return container.isPresent()
+        ? container.get().running().userName()
+        : user.map(OsUser::name).orElseGet(() -> System.getProperty("user.name"));
   }
 
   /** Of every program that runs as that user. */
-  Map<String, String> environment() {
-    return ProgramEnvironment.of(System.getenv(), user);
+  public Map<String, String> environment() throws IOException {
+    return ProgramEnvironment.of(
+        container.isPresent() ? container.get().running().environment() : System.getenv(), user);
   }
 
   private Process start(List<String> command, Path output) throws IOException {
+    return builder(command).redirectOutput(output.toFile()).start();
+  }
+
+  /** For a program that its caller talks to, and ends. */
+  public ProcessBuilder builder(List<String> command) throws IOException {
     List<String> whole = new ArrayList<>(List.of("setsid"));
-    whole.addAll(asOsUser());
+    whole.addAll(asOsUser(layout.run()));
     whole.addAll(command);
     ProcessBuilder builder = new ProcessBuilder(whole);
     builder.environment().clear();
     builder.environment().putAll(environment());
     builder.directory(layout.run().toFile());
-    builder.redirectErrorStream(true).redirectOutput(output.toFile());
-    return builder.start();
+    return builder.redirectErrorStream(true);
   }
 
   private static void await(String name, Process process, Duration limit) throws JobFailed {

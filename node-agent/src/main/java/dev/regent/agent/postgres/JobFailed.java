@@ -2,8 +2,8 @@ package dev.regent.agent.postgres;
 
 import dev.regent.agent.engine.JobResult;
 
-/** Ends a job; {@link PostgresEngine#run} turns it into its {@link JobResult.Failed}. */
-class JobFailed extends Exception {
+/** Ends a job; {@link JobRunner} turns it into its {@link JobResult.Failed}. */
+public class JobFailed extends Exception {
   private static final long serialVersionUID = 1L;
 
   private final String code;
@@ -15,17 +15,17 @@ class JobFailed extends Exception {
     this.retry = retry;
   }
 
-  /** Trying again without a person's help can succeed. */
   String code() {
     return code;
   }
 
-  static JobFailed retry(String code, String message) {
+  /** Trying again without a person's help can succeed. */
+  public static JobFailed retry(String code, String message) {
     return new JobFailed(code, message, true);
   }
 
   /** A person has to act first. */
-  static JobFailed stop(String code, String message) {
+  public static JobFailed stop(String code, String message) {
     return new JobFailed(code, message, false);
   }
 

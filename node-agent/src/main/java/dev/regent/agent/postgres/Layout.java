@@ -10,10 +10,10 @@ import java.util.stream.Stream;
  *
  * @param data as it is configured; may be a link to a directory on another volume
  */
-record Layout(Path data, Path run) {
+public record Layout(Path data, Path run) {
   static final String SIGNAL = "standby.signal";
 
-  static Layout of(PostgresSettings settings) {
+  public static Layout of(PostgresSettings settings) {
     return new Layout(settings.dataDirectory(), settings.runDirectory());
   }
 
@@ -23,11 +23,11 @@ record Layout(Path data, Path run) {
   }
 
   /** Names the database that a data directory belongs to; without it Regent touches nothing. */
-  Path owner() {
+  public Path owner() {
     return owner(data);
   }
 
-  static Path owner(Path directory) {
+  public static Path owner(Path directory) {
     return directory.resolve(".regent_owner");
   }
 
@@ -40,7 +40,7 @@ record Layout(Path data, Path run) {
     return data.resolve("pg_wal");
   }
 
-  Path postmasterPid() {
+  public Path postmasterPid() {
     return data.resolve("postmaster.pid");
   }
 
@@ -55,7 +55,7 @@ record Layout(Path data, Path run) {
   }
 
   /** Siblings are renamed to and from {@link #place}, so they share its volume. */
-  Path sibling(String suffix) throws IOException {
+  public Path sibling(String suffix) throws IOException {
     return beside(place(), suffix);
   }
 
@@ -81,12 +81,12 @@ record Layout(Path data, Path run) {
     return run.resolve("dynamic.conf");
   }
 
-  Path hba() {
+  public Path hba() {
     return run.resolve("pg_hba.conf");
   }
 
   /** The users' own access rules. */
-  Path userRules() {
+  public Path userRules() {
     return data.resolve("pg_hba.conf");
   }
 
@@ -147,7 +147,7 @@ record Layout(Path data, Path run) {
   }
 
   /** The files that the server was started with before Regent; beside what is replaced. */
-  Path startedBefore() {
+  public Path startedBefore() {
     return note("started_before");
   }
 

@@ -110,8 +110,7 @@ final class LoginRepair {
 
   /** Gives what keeps the agent's from being mended; the others are {@link RolesCheck}'s. */
   private Optional<String> repair() throws IOException, JobFailed {
-    String user =
-        DurableFiles.isRoot() ? server.settings().osUser() : System.getProperty("user.name");
+    String user = server.helpers().userName();
     AccessFile.Offer rule = server.config().access().admitOwner(user);
     server.reloadUnanswered();
     try {

@@ -47,8 +47,13 @@ record OsUser(String name, String group, String home, String shell) {
     return Map.of("HOME", home, "SHELL", shell, "USER", name, "LOGNAME", name);
   }
 
-  /** Empty for a daemon that is not root: it runs PostgreSQL as itself. */
+  /**
+   * Empty for a daemon that is not root: it runs PostgreSQL as itself. And for a container, which
+   * has users of its own.
+   */
   static Optional<OsUser> of(PostgresSettings settings) throws IOException {
-    return DurableFiles.isRoot() ? Optional.of(named(settings.osUser())) : Optional.empty();
+    return DurableFiles.isRoot() && settings.container().isEmpty()
+        ? Optional.of(named(settings.osUser()))
+        : Optional.empty();
   }
 }

@@ -12,11 +12,11 @@ import java.util.concurrent.TimeUnit;
  * unix socket.
  *
  * @param programs where psql is
- * @param osUser who runs PostgreSQL; a root caller becomes this user
+ * @param prefix in front of psql: becomes the user that runs PostgreSQL
  * @param socket the directory of the socket
  * @param role a superuser of the database
  */
-public record PlainSql(Path programs, String osUser, String socket, int port, String role) {
+public record PlainSql(Path programs, List<String> prefix, String socket, int port, String role) {
   private static final long LIMIT_SECONDS = 30;
   private static final String COLUMN = "\u001f";
 
@@ -45,7 +45,7 @@ public record PlainSql(Path programs, String osUser, String socket, int port, St
   private String run(String input) throws IOException {
     Process psql =
         new ProcessBuilder(command())
-            .directory(programs.toFile())
+            .directory(Path.of("/").toFile())
             .redirectErrorStream(true)
             .start();
     try {
@@ -75,8 +75,8 @@ public record PlainSql(Path programs, String osUser, String socket, int port, St
     return DurableFiles.isRoot() ? OsUser.named(osUser).command() : List.of();
   }
 
-  private List<String> command() throws IOException {
-    List<String> command = new ArrayList<>(as(osUser));
+  private List<String> command() {
+    List<String> command = new ArrayList<>(prefix);
     command.addAll(
         List.of(
             programs.resolve("psql").toString(),

@@ -1,8 +1,11 @@
 package dev.regent.agent.postgres;
 
+import static dev.regent.agent.postgres.JobRunner.done;
+
 import dev.regent.agent.engine.Engine;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
+import dev.regent.agent.engine.ManagedEngine;
 import dev.regent.agent.engine.Observation;
 import dev.regent.agent.engine.Warnings;
 import dev.regent.agent.guard.Guard;
@@ -16,15 +19,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 
-/**
- * {@link Engine} for PostgreSQL 13 to 18. Each job has a class; this one only leads to it.
- *
- * <p>{@link Job.Kill} does not wait for a job that runs: fencing never does.
- */
-public final class PostgresEngine implements Engine {
+/** {@link Engine} for PostgreSQL 13 to 18. Each job has a class; this one only leads to it. */
+public final class PostgresEngine implements ManagedEngine {
   private static final Duration CHECKPOINT_LIMIT = Duration.ofMinutes(5);
   private static final Duration STOP_LIMIT = Duration.ofMinutes(1);
 
@@ -41,7 +39,7 @@ public final class PostgresEngine implements Engine {
   private final SettingsJudge judge;
   private final PgBouncers pgbouncers;
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
-  private final ReentrantLock oneJob = new ReentrantLock();
+  private final JobRunner jobs = new JobRunner();
 
   /** Of the programs; a daemon does not live through a major upgrade. */
   private OptionalInt major = OptionalInt.empty();
@@ -59,7 +57,7 @@ public final class PostgresEngine implements Engine {
     this.cascading = new Cascading(server, directory);
     this.judge = new SettingsJudge(server, rules);
     ServerTls tls = new ServerTls(server.settings());
-    Checks.Check stream = _ -> unlessBusy(() -> tls.renewStream(server));
+    Checks.Check stream = _ -> jobs.unlessBusy(() -> tls.renewStream(server));
     this.checks =
         new Checks(
             server,
@@ -75,7 +73,7 @@ public final class PostgresEngine implements Engine {
                 new PendingRestart(server).oncePer(2),
                 _ -> server.addresses().refresh(server.warnings()),
                 new SettingsCheck(server).oncePer(10),
-                session -> unlessBusy(() -> new Floors(server).stopIfTooLow(session))));
+                session -> jobs.unlessBusy(() -> new Floors(server).stopIfTooLow(session))));
     this.starts = new StartWatch(server);
     this.needs = new StandbyNeeds(server);
     server.guard().onPostgresGone(this::changed);
@@ -107,7 +105,7 @@ public final class PostgresEngine implements Engine {
     return look;
   }
 
-  /** Where whoever checks something of this node says what it found. */
+  @Override
   public Warnings warnings() {
     return server.warnings();
   }
@@ -157,63 +155,18 @@ public final class PostgresEngine implements Engine {
 
   @Override
   public JobResult run(Job job) {
-    try {
-      if (job instanceof Job.Kill) {
-        return kill();
-      }
-      oneJob.lockInterruptibly();
-      try {
-        return carryOut(job);
-      } finally {
-        oneJob.unlock();
-      }
-    } catch (JobFailed failed) {
-      return failed.result();
-    } catch (IOException failed) {
-      return new JobResult.Failed("file-failed", String.valueOf(failed), true);
-    } catch (InterruptedException cancelled) {
-      Thread.currentThread().interrupt();
-      return new JobResult.Failed("cancelled", "cancelled while another job ran", true);
-    }
+    return jobs.run(job, this::carryOut);
   }
 
-  /**
-   * Deletes what was kept aside for longer than {@code retention} (D1). No job waits for it, nor it
-   * for a job: while one runs it does nothing.
-   */
+  @Override
   public void expireKept(Duration retention, Instant now) throws IOException {
-    KeptCopies copies = new KeptCopies(server.layout(), directory);
-    do {
-      copies.delete();
-    } while (expireUnlessBusy(copies, retention, now));
-  }
-
-  private boolean expireUnlessBusy(KeptCopies copies, Duration retention, Instant now)
-      throws IOException {
-    if (!oneJob.tryLock()) {
-      return false;
-    }
-    try {
-      return copies.expire(retention, now);
-    } finally {
-      oneJob.unlock();
-    }
+    jobs.expireKept(directory, retention, now);
   }
 
   private void cascade(SqlSession session) throws JobFailed, IOException {
     Optional<Cascading.Move> move = cascading.look(session);
     if (move.isPresent()) {
-      unlessBusy(() -> cascading.carryOut(move.get()));
-    }
-  }
-
-  private void unlessBusy(Step step) throws JobFailed, IOException {
-    if (oneJob.tryLock()) {
-      try {
-        step.run();
-      } finally {
-        oneJob.unlock();
-      }
+      jobs.unlessBusy(() -> cascading.carryOut(move.get()));
     }
   }
 
@@ -246,7 +199,7 @@ public final class PostgresEngine implements Engine {
       case Job.Restart _ -> done(this::restart);
       case Job.CopyAnew copy -> done(() -> rejoin().anew(copy));
       case Job.Reload _ -> done(server::reload);
-      case Job.Kill() -> kill();
+      case Job.Kill() -> done(server::kill);
     };
   }
 
@@ -266,16 +219,11 @@ public final class PostgresEngine implements Engine {
     }
   }
 
-  private JobResult kill() {
-    return switch (server.guard().kill(true)) {
-      case Guard.Answer.Done() -> new JobResult.Done();
-      case Guard.Answer.Refused(String reason) ->
-          new JobResult.Failed("guard-refused", "the guard did not kill: " + reason, true);
-    };
-  }
-
   private Starter starter() throws JobFailed, IOException {
-    if (major.isEmpty()) {
+    // While no server runs, a container may have been made anew of another image.
+    if (major.isEmpty()
+        || (server.settings().container().isPresent()
+            && server.processes().postmaster().isEmpty())) {
       major = OptionalInt.of(Versions.majorOf(server));
     }
     return new Starter(server, directory, sync, major.getAsInt());
@@ -287,14 +235,5 @@ public final class PostgresEngine implements Engine {
 
   private void changed() {
     listeners.forEach(Runnable::run);
-  }
-
-  private static JobResult done(Step step) throws JobFailed, IOException {
-    step.run();
-    return new JobResult.Done();
-  }
-
-  private interface Step {
-    void run() throws JobFailed, IOException;
   }
 }

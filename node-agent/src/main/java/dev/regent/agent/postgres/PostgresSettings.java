@@ -1,10 +1,12 @@
 package dev.regent.agent.postgres;
 
+import dev.regent.agent.container.Container;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.Invariants;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProtectionMode;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -35,6 +37,7 @@ import java.util.TreeMap;
  * @param pgbouncers before this server
  * @param copyProgram puts a base backup into the directory that it is given
  * @param extraSettings the user's own settings; they override Regent's, with a warning
+ * @param container has the programs, and is where they run
  */
 public record PostgresSettings(
     DatabaseName database,
@@ -52,7 +55,8 @@ public record PostgresSettings(
     PgBouncers.Access pgbouncers,
     Optional<Path> copyProgram,
     Map<String, String> extraSettings,
-    Optional<ServerSecurity> security) {
+    Optional<ServerSecurity> security,
+    Optional<Container> container) {
 
   /** Another data node. */
   public record Peer(NodeId node, Endpoint endpoint) {}
@@ -84,5 +88,10 @@ public record PostgresSettings(
   /** The physical slot that a node uses on whatever it follows. */
   static String slotOf(NodeId node) {
     return "regent_" + node.slotPart();
+  }
+
+  /** In front of a command that a person gives: run where, and as whom, the server does. */
+  public List<String> byHand() throws IOException {
+    return container.isPresent() ? container.get().exec() : PlainSql.as(osUser);
   }
 }

@@ -115,12 +115,8 @@ record Starter(ServerContext server, Directory directory, SyncControl sync, int 
     }
   }
 
-  private Guard.PostgresStart command(Map<String, String> floors) {
-    List<String> command = new ArrayList<>(server.helpers().asOsUser());
-    if (!command.isEmpty()) {
-      // PostgreSQL does not outlive its guard, which alone may keep it running (H3).
-      command.add("--pdeathsig=QUIT");
-    }
+  private Guard.PostgresStart command(Map<String, String> floors) throws IOException {
+    List<String> command = new ArrayList<>(server.helpers().asServer());
     Layout layout = server.layout();
     command.add(server.settings().program("postgres"));
     command.addAll(RegentSettings.arguments(layout));

@@ -5,33 +5,33 @@ import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
 /** Waiting for conditions, on an injected clock; an interrupt ends the job. */
-final class Waits {
+public final class Waits {
   private final LongSupplier nanos;
 
-  Waits(LongSupplier nanos) {
+  public Waits(LongSupplier nanos) {
     this.nanos = nanos;
   }
 
   /** Something to wait for. */
-  interface Condition {
+  public interface Condition {
     boolean holds() throws JobFailed, java.io.IOException;
   }
 
   /** Something that gets on: another value than before means that it did. */
-  interface Progress {
+  public interface Progress {
     long done() throws JobFailed, java.io.IOException;
   }
 
-  long now() {
+  public long now() {
     return nanos.getAsLong();
   }
 
-  boolean passed(long since, Duration duration) {
+  public boolean passed(long since, Duration duration) {
     return now() - since >= duration.toNanos();
   }
 
   /** Returns whether the condition held before the limit was over; looks at least once. */
-  boolean until(Condition condition, Duration step, Duration limit)
+  public boolean until(Condition condition, Duration step, Duration limit)
       throws JobFailed, java.io.IOException {
     long start = now();
     while (!condition.holds()) {
@@ -47,7 +47,7 @@ final class Waits {
    * Waits as long as there is progress: gives up when there was none for the pace's patience, and
    * then returns false. However long it takes, what gets on is waited for.
    */
-  boolean whileAdvancing(Condition condition, Progress progress, Pace pace)
+  public boolean whileAdvancing(Condition condition, Progress progress, Pace pace)
       throws JobFailed, java.io.IOException {
     long start = now();
     long checked = start;
@@ -72,7 +72,7 @@ final class Waits {
    * @param step the first pause; it grows with the time waited, since looking takes from the
    *     machine that is waited for
    */
-  record Pace(Duration step, Duration patience) {
+  public record Pace(Duration step, Duration patience) {
     private static final Duration LONGEST = Duration.ofMillis(100);
     private static final int SHARE = 50;
 

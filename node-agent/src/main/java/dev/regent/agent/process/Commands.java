@@ -4,39 +4,56 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 
 /** Programs that are run to their end. */
 public final class Commands {
   private Commands() {}
 
-  /**
-   * Runs it. Its output goes to a file: a server that it starts keeps it open.
-   *
-   * @throws IOException with what it printed, when it failed
-   */
+  /** Runs a program that has limits of its own. */
   public static void run(List<String> command) throws IOException {
+    var _ = output(command, Duration.ofDays(1));
+  }
+
+  /**
+   * Runs it and gives its standard output. That goes to a file: a server that it starts keeps it
+   * open.
+   *
+   * @throws IOException with what it printed, when it failed or was killed at the limit
+   */
+  public static String output(List<String> command, Duration limit) throws IOException {
     Path output = Files.createTempFile("regent", ".out");
+    Path errors = Files.createTempFile("regent", ".err");
     try {
       Process process =
           new ProcessBuilder(command)
               .directory(Path.of("/").toFile())
-              .redirectErrorStream(true)
+              .redirectInput(Path.of("/dev/null").toFile())
+              .redirectError(errors.toFile())
               .redirectOutput(output.toFile())
               .start();
-      if (process.waitFor() != 0) {
+      String words = String.join(" ", command);
+      if (!process.waitFor(limit)) {
+        process.destroyForcibly();
+        throw new IOException("%s did not end within %d s".formatted(words, limit.toSeconds()));
+      }
+      if (process.exitValue() != 0) {
         throw new IOException(
             "%s ended with %d: %s"
-                .formatted(
-                    String.join(" ", command),
-                    process.exitValue(),
-                    Files.readString(output, StandardCharsets.UTF_8).strip()));
+                .formatted(words, process.exitValue(), (text(output) + text(errors)).strip()));
       }
+      return text(output);
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted while it ran: " + command, stopped);
     } finally {
       Files.delete(output);
+      Files.delete(errors);
     }
+  }
+
+  private static String text(Path file) throws IOException {
+    return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
   }
 }

@@ -18,6 +18,12 @@ public final class Libc {
   /** PostgreSQL: immediate shutdown. */
   public static final int SIGQUIT = 3;
 
+  /** A server reads its settings again. */
+  public static final int SIGHUP = 1;
+
+  /** A server's fast stop. */
+  public static final int SIGINT = 2;
+
   public static final int SIGKILL = 9;
 
   /** The postmaster looks for a promote file. */

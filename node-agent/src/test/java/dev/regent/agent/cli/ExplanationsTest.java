@@ -27,7 +27,7 @@ class ExplanationsTest {
               "(?:JobFailed\\s*\\.(?:retry|stop)|JobResult\\.Failed)\\(\\s*%s",
               "requirePermission\\(\\s*job,\\s*%s",
               "(?:warnings\\(?\\)?\\s*\\.set|[^.\\w]tell|turn\\.warn)\\(\\s*%s",
-              "String (?:WARNING|GATE|OTHER_SITE|"
+              "String (?:WARNING|GATE|NOT_PROMOTED|OTHER_SITE|"
                   + "MENDED|NOT_STREAMING|NOT_WRITABLE|CANNOT_SERVE) = %s",
               "\\berror\\(\\s*\\d+,\\s*%s",
               "super\\(\\s*%s",

@@ -29,7 +29,7 @@ class AdoptionTest {
       PlainSql sql =
           new PlainSql(
               a.settings.binDirectory(),
-              "postgres",
+              PlainSql.as("postgres"),
               a.root.toString(),
               a.endpoint.port(),
               "postgres");

@@ -98,6 +98,7 @@ class BootstrapTest {
               PgBouncers.Access.NONE,
               Optional.empty(),
               settings.extraSettings(),
+              Optional.empty(),
               Optional.empty());
       ServerContext server = ServerContext.create(nobody, cluster.get(0).guard, System::nanoTime);
       new Bootstrap(server).run();

@@ -113,6 +113,7 @@ class HostAddressesTest {
         PgBouncers.Access.NONE,
         Optional.empty(),
         Map.of(),
+        Optional.empty(),
         Optional.empty());
   }
 }

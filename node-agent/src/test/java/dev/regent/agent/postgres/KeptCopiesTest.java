@@ -55,6 +55,7 @@ class KeptCopiesTest {
         PgBouncers.Access.NONE,
         Optional.empty(),
         Map.of(),
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  * PostgreSQL's programs that the tests run: those of {@code -Dregent.postgresql=MAJOR}, or else the
  * newest that this machine has installed. {@code .ci/postgresql} puts more of them beside these.
  */
-final class Programs {
+public final class Programs {
   private static final int OLDEST = 13;
   private static final int NEWEST = 18;
   private static final Path INSTALLED = Path.of("/usr/lib/postgresql");
@@ -22,7 +22,7 @@ final class Programs {
 
   private Programs() {}
 
-  static Path chosen() {
+  public static Path chosen() {
     String major = System.getProperty("regent.postgresql", "");
     List<Path> choice =
         major.isEmpty() ? in(INSTALLED).toList() : List.of(of(Integer.parseInt(major)));

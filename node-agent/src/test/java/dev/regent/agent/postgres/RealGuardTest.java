@@ -8,6 +8,7 @@ import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.guard.Guard;
 import dev.regent.agent.guard.GuardFiles;
 import dev.regent.agent.guard.GuardSettings;
+import dev.regent.agent.guard.ServerKind;
 import dev.regent.agent.guard.client.GuardClient;
 import dev.regent.agent.guard.client.GuardLauncher;
 import dev.regent.agent.process.Processes;
@@ -39,7 +40,8 @@ class RealGuardTest {
               state,
               Optional.empty(),
               Optional.empty(),
-              GuardSettings.OWN_SESSION);
+              GuardSettings.OWN_SESSION,
+              ServerKind.POSTGRESQL);
       try (GuardClient guard =
               GuardLauncher.attach(settings, line -> {}, GuardLauncher.Replacement.UNNOTICED);
           PostgresEngine engine =

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Nodes a, b, c on free ports, in one temporary directory; everything ends with it. */
-final class TestCluster implements AutoCloseable {
+public final class TestCluster implements AutoCloseable {
   /** Below those that the kernel gives out. */
   private static final int FIRST_PORT = 20_000;
 
@@ -63,7 +63,7 @@ final class TestCluster implements AutoCloseable {
    * A port for this cluster alone, also while its server is down: the kernel would give a free one
    * to another cluster, or to a client's connection.
    */
-  private static Endpoint free() throws IOException {
+  public static Endpoint free() throws IOException {
     while (true) {
       int port = FIRST_PORT + PORTS.getAndIncrement() % PORT_COUNT;
       try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {

@@ -72,6 +72,7 @@ final class TestNode implements AutoCloseable {
                 "max_connections", "20",
                 "fsync", "on",
                 "wal_level", place.walLevel()),
+            Optional.empty(),
             Optional.empty());
     this.guard = new DirectGuard(Layout.of(settings));
     this.engine = PostgresEngine.open(settings, guard, System::nanoTime);
@@ -113,7 +114,8 @@ final class TestNode implements AutoCloseable {
             settings.pgbouncers(),
             program,
             settings.extraSettings(),
-            security);
+            security,
+            Optional.empty());
     engine = PostgresEngine.open(with, guard, System::nanoTime);
   }
 

@@ -76,6 +76,14 @@ public record NodeReport(
   public record Problem(Revision revision, String code, String message, boolean retry) {
     /** The code of a promotion that the operator's gate refused. */
     public static final String GATE = "pre-promote";
+
+    /** The server was told to promote and does not write, whatever it says of its role. */
+    public static final String NOT_PROMOTED = "not-promoted";
+
+    /** Whether another grant to the same node would likely end the same way. */
+    public boolean barsPromotion() {
+      return code.equals(GATE) || code.equals(NOT_PROMOTED);
+    }
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.regent.agent.guard.process;
 
+import dev.regent.agent.guard.ServerKind;
 import dev.regent.agent.guard.core.GuardEffect;
 import dev.regent.agent.guard.core.GuardInput;
 import dev.regent.agent.guard.core.Launch;
@@ -26,12 +27,14 @@ final class ChildStarter {
   private static final Path OWN_OOM_SCORE = Path.of("/proc/self/oom_score_adj");
 
   private final Path data;
+  private final ServerKind kind;
   private final GuardLoop loop;
   private final GuardLog log;
   private volatile byte[] controlAtStart = new byte[0];
 
-  ChildStarter(Path data, GuardLoop loop, GuardLog log) {
+  ChildStarter(Path data, ServerKind kind, GuardLoop loop, GuardLog log) {
     this.data = data;
+    this.kind = kind;
     this.loop = loop;
     this.log = log;
   }
@@ -47,8 +50,10 @@ final class ChildStarter {
       loop.post(new GuardInput.StartFailed(effect.asker(), objection.get()));
       return;
     }
-    controlAtStart = new RecoveryMark(data).read().orElse(new byte[0]);
+    controlAtStart = new RecoveryMark(data, kind).read().orElse(new byte[0]);
     try {
+      // openGauss would take one that was left for an order.
+      Files.deleteIfExists(data.resolve(kind.promoteFile()));
       Process child = fork(effect.launch());
       log.say("postgres started pid=" + child.pid());
       loop.post(new GuardInput.PostgresStarted(effect.asker(), child.pid()));
@@ -62,8 +67,9 @@ final class ChildStarter {
     if (!Path.of(launch.dataDirectory()).toAbsolutePath().normalize().equals(data)) {
       return Optional.of("this guard protects " + data + ", not " + launch.dataDirectory());
     }
-    if (!Files.exists(data.resolve("standby.signal"))) {
-      return Optional.of("no standby.signal in " + data + ": it would start writable (H1)");
+    if (!Files.exists(data.resolve(kind.recoveryFile()))) {
+      return Optional.of(
+          "no " + kind.recoveryFile() + " in " + data + ": it would start writable (H1)");
     }
     List<Long> alive = Processes.in(data).stream().map(ProcessStat::pid).toList();
     return alive.isEmpty()

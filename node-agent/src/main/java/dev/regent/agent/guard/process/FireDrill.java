@@ -1,5 +1,6 @@
 package dev.regent.agent.guard.process;
 
+import dev.regent.agent.guard.ServerKind;
 import dev.regent.agent.process.Killer;
 import java.io.File;
 import java.io.IOException;
@@ -28,7 +29,7 @@ final class FireDrill {
               .redirectOutput(ProcessBuilder.Redirect.DISCARD)
               .start();
       Killer.killAllBut(nobodyElse, victim.pid(), BOUND);
-      Look.at(nobodyElse, new byte[0], 0);
+      Look.at(nobodyElse, ServerKind.POSTGRESQL, new byte[0], 0);
     } catch (IOException noSleep) {
       log.say("fire drill without a victim: " + noSleep);
     }

@@ -34,8 +34,8 @@ final class GuardEffectRunner {
     this.files = files;
     this.loop = loop;
     this.log = log;
-    this.promoter = new Promoter(data(), loop, machine.clock());
-    this.starter = new ChildStarter(data(), loop, log);
+    this.promoter = new Promoter(data(), files.settings().kind(), loop, machine.clock());
+    this.starter = new ChildStarter(data(), files.settings().kind(), loop, log);
     this.vip = new VipEffectRunner(files.settings().vip(), loop, machine.clock(), log);
     this.watchdog =
         machine.watchdog().map(device -> new WatchdogEffectRunner(device, loop, machine.clock()));
@@ -68,7 +68,9 @@ final class GuardEffectRunner {
   }
 
   void scan(GuardEffect.Scan effect) {
-    looks.begin(() -> loop.post(Look.at(data(), starter.controlAtStart(), effect.epoch())));
+    looks.begin(() ->
+        loop.post(
+            Look.at(data(), files.settings().kind(), starter.controlAtStart(), effect.epoch())));
   }
 
   void changeVip(GuardEffect.VipChange change) {

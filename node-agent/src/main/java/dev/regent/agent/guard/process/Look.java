@@ -1,5 +1,6 @@
 package dev.regent.agent.guard.process;
 
+import dev.regent.agent.guard.ServerKind;
 import dev.regent.agent.guard.core.GuardInput;
 import dev.regent.agent.process.ProcessStat;
 import dev.regent.agent.process.Processes;
@@ -16,9 +17,9 @@ final class Look {
    *
    * @param controlAtStart the control file when our server was started
    */
-  static GuardInput.Scanned at(Path data, byte[] controlAtStart, long epoch) {
-    boolean signal = !Files.notExists(data.resolve("standby.signal"));
-    boolean left = new RecoveryMark(data).hasLeftRecovery(controlAtStart);
+  static GuardInput.Scanned at(Path data, ServerKind kind, byte[] controlAtStart, long epoch) {
+    boolean signal = !Files.notExists(data.resolve(kind.recoveryFile()));
+    boolean left = new RecoveryMark(data, kind).hasLeftRecovery(controlAtStart);
     List<Long> roots = Processes.roots(Processes.in(data)).stream().map(ProcessStat::pid).toList();
     return new GuardInput.Scanned(epoch, roots, signal && !left);
   }

@@ -1,6 +1,7 @@
 package dev.regent.agent.guard.process;
 
 import dev.regent.agent.clock.BootClock;
+import dev.regent.agent.guard.ServerKind;
 import dev.regent.agent.guard.core.GuardEffect;
 import dev.regent.agent.guard.core.GuardRules;
 import dev.regent.agent.process.Libc;
@@ -22,11 +23,13 @@ import java.util.Optional;
  */
 final class Promoter {
   private final Path data;
+  private final ServerKind kind;
   private final GuardLoop loop;
   private final BootClock clock;
 
-  Promoter(Path data, GuardLoop loop, BootClock clock) {
+  Promoter(Path data, ServerKind kind, GuardLoop loop, BootClock clock) {
     this.data = data;
+    this.kind = kind;
     this.loop = loop;
     this.clock = clock;
   }
@@ -34,7 +37,7 @@ final class Promoter {
   /** Empty when it was signalled, otherwise why it was not. */
   Optional<String> promote(GuardEffect.SignalPromote effect) {
     Path draft = data.resolve("promote.regent");
-    Path file = data.resolve("promote");
+    Path file = data.resolve(kind.promoteFile());
     try {
       Files.write(draft, new byte[0]);
       if (isOver(effect)) {

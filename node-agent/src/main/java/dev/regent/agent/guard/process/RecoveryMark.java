@@ -1,5 +1,6 @@
 package dev.regent.agent.guard.process;
 
+import dev.regent.agent.guard.ServerKind;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -19,12 +20,13 @@ import java.util.Optional;
  * StartupXLOG.
  */
 final class RecoveryMark {
-  private static final int STATE_OFFSET = 16;
   private static final int IN_PRODUCTION = 6;
 
   private final Path file;
+  private final int stateOffset;
 
-  RecoveryMark(Path data) {
+  RecoveryMark(Path data, ServerKind kind) {
+    this.stateOffset = kind.stateOffset();
     this.file = data.resolve("global").resolve("pg_control");
   }
 
@@ -49,9 +51,9 @@ final class RecoveryMark {
         && state(first.get()) == IN_PRODUCTION;
   }
 
-  private static int state(byte[] content) {
-    return content.length < STATE_OFFSET + Integer.BYTES
+  private int state(byte[] content) {
+    return content.length < stateOffset + Integer.BYTES
         ? -1
-        : ByteBuffer.wrap(content).order(ByteOrder.nativeOrder()).getInt(STATE_OFFSET);
+        : ByteBuffer.wrap(content).order(ByteOrder.nativeOrder()).getInt(stateOffset);
   }
 }

@@ -3,6 +3,7 @@ package dev.regent.agent.guard.wire;
 import dev.regent.agent.guard.GuardSettings;
 import dev.regent.agent.guard.GuardSettings.VipSettings;
 import dev.regent.agent.guard.GuardSettings.WatchdogSettings;
+import dev.regent.agent.guard.ServerKind;
 import dev.regent.protocol.NodeId;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,6 +31,9 @@ public final class GuardArguments {
         .ifPresent(vip -> vip.addresses().forEach(address -> arguments.add("vip=" + address)));
     settings.vip().ifPresent(vip -> arguments.add("device=" + vip.device()));
     settings.watchdog().ifPresent(watchdog -> arguments.addAll(of(watchdog)));
+    if (settings.kind() != ServerKind.POSTGRESQL) {
+      arguments.add("kind=" + settings.kind());
+    }
     return List.copyOf(arguments);
   }
 
@@ -47,7 +51,8 @@ public final class GuardArguments {
         value(arguments, "device")
             .map(device -> new VipSettings(values(arguments, "vip").toList(), device)),
         value(arguments, "watchdog").map(device -> watchdog(device, arguments)),
-        List.of());
+        List.of(),
+        value(arguments, "kind").map(ServerKind::valueOf).orElse(ServerKind.POSTGRESQL));
   }
 
   private static List<String> of(WatchdogSettings watchdog) {

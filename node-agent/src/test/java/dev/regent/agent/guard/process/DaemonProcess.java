@@ -1,6 +1,7 @@
 package dev.regent.agent.guard.process;
 
 import dev.regent.agent.guard.GuardSettings;
+import dev.regent.agent.guard.ServerKind;
 import dev.regent.agent.guard.client.GuardClient;
 import dev.regent.agent.guard.client.GuardLauncher;
 import dev.regent.agent.guard.wire.GuardArguments;
@@ -33,7 +34,8 @@ final class DaemonProcess {
             parsed.stateDirectory(),
             parsed.vip(),
             parsed.watchdog(),
-            GuardSettings.OWN_SESSION);
+            GuardSettings.OWN_SESSION,
+            ServerKind.POSTGRESQL);
     GuardClient guard =
         GuardLauncher.attach(settings, line -> {}, GuardLauncher.Replacement.UNNOTICED);
     Duration lease = Duration.ofMillis(Long.parseLong(arguments[0]));

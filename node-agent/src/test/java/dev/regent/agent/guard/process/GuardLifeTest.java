@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.agent.guard.Guard.GuardLost;
 import dev.regent.agent.guard.GuardSettings;
+import dev.regent.agent.guard.ServerKind;
 import dev.regent.agent.guard.client.GuardClient;
 import dev.regent.agent.guard.client.GuardLauncher;
 import dev.regent.agent.guard.wire.GuardArguments;
@@ -178,7 +179,8 @@ class GuardLifeTest {
             node.settings().stateDirectory(),
             node.settings().vip(),
             node.settings().watchdog(),
-            List.of());
+            List.of(),
+            ServerKind.POSTGRESQL);
     Files.createDirectories(elsewhere.runDirectory());
 
     Process second = new ProcessBuilder(command(elsewhere)).redirectErrorStream(true).start();
@@ -199,7 +201,8 @@ class GuardLifeTest {
             node.settings().stateDirectory(),
             node.settings().vip(),
             node.settings().watchdog(),
-            List.of());
+            List.of(),
+            ServerKind.POSTGRESQL);
 
     assertThatThrownBy(() -> new dev.regent.agent.guard.GuardFiles(settings).socket())
         .hasMessageContaining("choose a shorter run directory");

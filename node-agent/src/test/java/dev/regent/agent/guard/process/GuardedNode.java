@@ -9,6 +9,7 @@ import dev.regent.agent.guard.GuardFiles;
 import dev.regent.agent.guard.GuardSettings;
 import dev.regent.agent.guard.GuardSettings.VipSettings;
 import dev.regent.agent.guard.GuardSettings.WatchdogSettings;
+import dev.regent.agent.guard.ServerKind;
 import dev.regent.agent.guard.client.GuardClient;
 import dev.regent.agent.guard.client.GuardLauncher;
 import dev.regent.agent.process.Killer;
@@ -55,7 +56,8 @@ final class GuardedNode implements AutoCloseable {
             base.resolve("state"),
             extras.vip(),
             extras.watchdog(),
-            GuardSettings.OWN_SESSION);
+            GuardSettings.OWN_SESSION,
+            ServerKind.POSTGRESQL);
   }
 
   /** A node with a standby's data directory; nothing runs. */

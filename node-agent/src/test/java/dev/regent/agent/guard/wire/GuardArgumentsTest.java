@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.regent.agent.guard.GuardSettings;
 import dev.regent.agent.guard.GuardSettings.VipSettings;
 import dev.regent.agent.guard.GuardSettings.WatchdogSettings;
+import dev.regent.agent.guard.ServerKind;
 import dev.regent.protocol.NodeId;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -74,6 +75,7 @@ class GuardArgumentsTest {
         Path.of("/var/lib/regent"),
         vip,
         watchdog,
-        List.of());
+        List.of(),
+        ServerKind.POSTGRESQL);
   }
 }

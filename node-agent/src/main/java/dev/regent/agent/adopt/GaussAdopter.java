@@ -1,0 +1,42 @@
+package dev.regent.agent.adopt;
+
+import dev.regent.agent.guard.GuardFiles;
+import dev.regent.agent.opengauss.GaussAdoption;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The takeover of openGauss; its own files stay as they are until {@code resume}. */
+record GaussAdopter(GaussAdoption server, GuardFiles guard) implements Takeover {
+  @Override
+  public List<Finding> survey() throws IOException {
+    List<Finding> findings = new ArrayList<>();
+    findings.add(Finding.found("openGauss; " + server.state()));
+    findings.add(
+        Finding.changes(
+            "after resume replconninfo and the synchronous settings are Regent's,"
+                + " and a standby is restarted"));
+    findings.add(
+        Finding.warning(
+                "Regent was tested with a stand-in for openGauss, never with openGauss itself")
+            .endedBy("try it on a copy first, see docs/moving/opengauss.md"));
+    server.obstacles().stream().map(Finding::obstacle).forEach(findings::add);
+    findings.addAll(Adopter.managers(guard));
+    return findings;
+  }
+
+  @Override
+  public void adopt() throws IOException {
+    Files.createDirectories(guard.session().resolveSibling("."));
+    guard.storePaused(true);
+    server.own();
+  }
+
+  /** The survey has logged in as the agent does. */
+  @Override
+  public Optional<String> refusal() {
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,12 @@
+package dev.regent.agent.container;
+
+import java.io.IOException;
+
+/** Nothing can run in the container at the moment; says why, and what to do. */
+public final class ContainerUnfit extends IOException {
+  private static final long serialVersionUID = 1L;
+
+  ContainerUnfit(String name, String why) {
+    super("container " + name + " " + why);
+  }
+}

@@ -1,0 +1,145 @@
+package dev.regent.agent.opengauss;
+
+import dev.regent.agent.guard.ServerKind;
+import dev.regent.agent.postgres.JobFailed;
+import dev.regent.agent.postgres.PostgresSettings;
+import dev.regent.agent.process.Commands;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Takes an openGauss that runs over without a restart, and hands it back. Each step can be
+ * repeated.
+ */
+public final class GaussAdoption {
+  private static final Duration LIMIT = Duration.ofMinutes(2);
+
+  private final GaussServer server;
+
+  public GaussAdoption(PostgresSettings settings) throws IOException {
+    this.server = GaussServer.of(settings, System::nanoTime);
+  }
+
+  /** Its role and state, for people. */
+  public String state() throws IOException {
+    return server.query();
+  }
+
+  /**
+   * What stands in the way, a sentence each.
+   *
+   * @throws IOException when it does not run, or does not let its own user in
+   */
+  public List<String> obstacles() throws IOException {
+    List<String> found = new ArrayList<>();
+    try (Gsql sql = new Gsql(server)) {
+      GaussLook look = GaussLook.ask(sql);
+      if (look.isPrimary()
+          ? sql.select("pid FROM pg_stat_replication").isEmpty()
+          : !look.streams()) {
+        found.add(
+            "no WAL streams to or from it, so there may be two primaries: %s, %s"
+                .formatted(look.role(), look.detail()));
+      }
+      if (!Files.isSameFile(Path.of(look.rules()), server.layout().userRules())) {
+        found.add(
+            "its access rules are %s, not those of its data directory".formatted(look.rules()));
+      }
+      String port = sql.row("current_setting('port')").getFirst();
+      if (!port.equals(Integer.toString(server.settings().endpoint().port()))) {
+        found.add("it listens on another port than cell.conf says; set port = " + port);
+      }
+    } catch (JobFailed silent) {
+      throw new IOException(silent.getMessage(), silent);
+    }
+    found.addAll(obstaclesOf(GaussFile.read(file())));
+    return found;
+  }
+
+  private List<String> obstaclesOf(GaussFile file) throws IOException {
+    List<String> known =
+        GaussLinks.of(server.settings(), file).links().stream().map(GaussLinks.Link::text).toList();
+    List<String> found = new ArrayList<>();
+    file.values()
+        .forEach((name, value) -> {
+          if (name.startsWith(GaussLinks.SETTING) && !value.isEmpty() && !known.contains(value)) {
+            found.add("%s leads to none of the data-nodes in cell.conf: %s".formatted(name, value));
+          }
+          if (name.matches("enable_dcf|ss_enable_dms") && !value.matches("(?i)off|false|no|0")) {
+            found.add("with %s the servers choose their primary themselves".formatted(name));
+          }
+        });
+    return found;
+  }
+
+  /** The data directory is Regent's from here on: only for a node that is durably paused. */
+  public void own() throws IOException {
+    if (!Files.exists(server.layout().startedBefore())) {
+      server.files().write(server.layout().startedBefore(), GaussFile.read(file()).bytes());
+    }
+    server.own(server.data());
+  }
+
+  /** Notes its role, stops it, and puts back the settings that Regent changed. */
+  public void handBack() throws IOException {
+    try (Gsql sql = new Gsql(server)) {
+      if (server.runs() || !Files.exists(roleNote())) {
+        server.files().write(roleNote(), GaussLook.ask(sql).inRecovery() ? "standby" : "primary");
+      }
+      if (!server.stop(LIMIT)) {
+        throw new IOException("openGauss has not stopped within " + LIMIT);
+      }
+    } catch (JobFailed failed) {
+      throw new IOException(failed.getMessage(), failed);
+    }
+    GaussFile before = GaussFile.read(server.layout().startedBefore());
+    server
+        .files()
+        .write(
+            file(),
+            GaussFile.read(file())
+                .without(GaussConfig::isOwn)
+                .with(
+                    before
+                        .without(
+                            name -> !GaussConfig.isOwn(name) || name.startsWith(GaussLinks.SETTING))
+                        .values())
+                .with(GaussLinks.of(server.settings(), before).to(_ -> true))
+                .bytes());
+    for (String order :
+        List.of(
+            ServerKind.OPENGAUSS.recoveryFile(),
+            ServerKind.OPENGAUSS.promoteFile(),
+            "disable_conn_file")) {
+      server.files().delete(server.data().resolve(order));
+    }
+  }
+
+  /** Starts it in the noted role, forgets that it was Regent's, and gives the command. */
+  public String startPlain() throws IOException {
+    String role = Files.readString(roleNote());
+    List<String> command = new ArrayList<>(server.settings().byHand());
+    command.addAll(server.command("gs_ctl", "start", "-D", server.data().toString(), "-M", role));
+    String said = Commands.output(command, LIMIT);
+    if (!server.runs()) {
+      throw new IOException("gs_ctl start reported success, and nothing runs: " + said);
+    }
+    for (Path note :
+        List.of(server.layout().owner(), server.layout().startedBefore(), roleNote())) {
+      server.files().delete(note);
+    }
+    return "gs_ctl start -D %s -M %s".formatted(server.data(), role);
+  }
+
+  private Path roleNote() throws IOException {
+    return server.layout().sibling("role");
+  }
+
+  private Path file() {
+    return server.data().resolve(GaussFile.NAME);
+  }
+}

@@ -1,0 +1,138 @@
+package dev.regent.agent.opengauss;
+
+import dev.regent.agent.engine.Job;
+import dev.regent.agent.postgres.ControlFile;
+import dev.regent.agent.postgres.DurableFiles;
+import dev.regent.agent.postgres.JobFailed;
+import dev.regent.protocol.SyncRule;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Makes a data directory beside its place, and moves it there when it is whole (D1). Never an
+ * incremental build, which overwrites what a diverged server alone has.
+ */
+record GaussBuild(GaussServer server, GaussConfig config, GaussRecovery recovery) {
+  private static final Duration LIMIT = Duration.ofDays(2);
+
+  /** A node's own, which a build does not bring (IsSkipPath). */
+  private static final String OWN_FILES = "{postgresql.conf,server.*,*.pem,*.crl}";
+
+  void bootstrap() throws JobFailed, IOException {
+    if (!server.directory().isAbsent()) {
+      server.directory().requireOurs();
+      return;
+    }
+    Path side = emptySide();
+    Path password = server.layout().run().resolve("first-password");
+    server.files().write(password, server.settings().secrets().superuser() + "\n");
+    try {
+      server
+          .helpers()
+          .run(
+              "initdb",
+              server.command(
+                  "gs_initdb",
+                  "-D",
+                  side.toString(),
+                  "--nodename=regent",
+                  "--encoding=UTF8",
+                  "--pwfile=" + password),
+              Duration.ofMinutes(10));
+    } finally {
+      server.files().delete(password);
+    }
+    complete(side);
+    moveIn(side);
+  }
+
+  /** Afterwards the server is stopped, and the copy in place. */
+  void copy(Job.Upstream upstream) throws JobFailed, IOException {
+    requireNoTablespace(server.data());
+    Path side = emptySide();
+    takeOwnFiles(
+        server.directory().isAbsent() ? server.layout().sibling("kept") : server.data(), side);
+    complete(side);
+    config.write(side, upstream.node()::equals, SyncRule.BLOCK);
+    // The build uses the server's slot.
+    recovery.kill();
+    server.control(
+        side,
+        LIMIT,
+        "build",
+        "-b",
+        "full",
+        "-M",
+        "standby",
+        "-q",
+        "-T",
+        upstream.timeline().toString());
+    if (Files.exists(side.resolve("build_completed.start"))
+        || !ControlFile.systemIdOf(side).equals(Optional.of(upstream.systemId()))) {
+      throw JobFailed.retry(
+          "gs_ctl-failed",
+          "gs_ctl build reported success, and %s is no whole copy of %s"
+              .formatted(side, upstream.node()));
+    }
+    requireNoTablespace(side);
+    server.directory().markNotIntact("copied");
+    moveIn(side);
+  }
+
+  private Path emptySide() throws JobFailed, IOException {
+    server.directory().requirePlace();
+    Path side = server.layout().sibling("new");
+    DurableFiles.deleteTree(side);
+    server.files().makeDirectory(side);
+    return side;
+  }
+
+  private void takeOwnFiles(Path old, Path side) throws IOException {
+    if (Files.isDirectory(old)) {
+      try (DirectoryStream<Path> files = Files.newDirectoryStream(old, OWN_FILES)) {
+        for (Path file : files) {
+          server.files().write(side.resolve(file.getFileName()), Files.readAllBytes(file));
+        }
+      }
+    }
+  }
+
+  /** What a server needs to replicate, where its file does not say. */
+  private void complete(Path side) throws IOException {
+    GaussFile file = GaussFile.read(side.resolve(GaussFile.NAME)).without("data_directory"::equals);
+    Map<String, String> missing =
+        new TreeMap<>(
+            Map.of(
+                "wal_level",
+                "hot_standby",
+                "port",
+                Integer.toString(server.settings().endpoint().port())));
+    missing.putAll(server.settings().extraSettings());
+    missing.keySet().removeAll(file.values().keySet());
+    server.files().write(side.resolve(GaussFile.NAME), file.with(missing).bytes());
+  }
+
+  private void moveIn(Path side) throws IOException {
+    server.keepInRecovery(side);
+    server.own(side);
+    if (!server.directory().isAbsent()) {
+      server.directory().putAside();
+    }
+    server.directory().replaceAbsent(side);
+  }
+
+  /** A build beside the data directory would write into the same tablespaces. */
+  private void requireNoTablespace(Path directory) throws JobFailed, IOException {
+    if (!DurableFiles.isAbsentOrEmpty(directory.resolve("pg_tblspc"))) {
+      throw JobFailed.stop(
+          "build-by-hand",
+          "the database has tablespaces; during a pause: gs_ctl build -D " + server.data());
+    }
+  }
+}

@@ -1,0 +1,139 @@
+package dev.regent.agent.opengauss;
+
+import dev.regent.agent.postgres.JobFailed;
+import dev.regent.agent.process.Libc;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.SyncRule;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Regent's settings and access rules of a server, and the proof that it has read them. */
+record GaussConfig(GaussServer server, GaussLinks links, Gsql sql) {
+  private static final String NAMES = "synchronous_standby_names";
+  private static final String OPEN = "# regent: open\n";
+  private static final Duration RELOAD_LIMIT = Duration.ofSeconds(10);
+
+  /** With any other value a commit does not wait for its standbys (SyncRepWaitForLSN). */
+  private static final Map<String, String> WAITING =
+      Map.of(
+          "synchronous_commit",
+          "on",
+          "most_available_sync",
+          "off",
+          "enable_stream_replication",
+          "on");
+
+  /** Whether Regent writes that setting into the file. */
+  static boolean isOwn(String name) {
+    return name.startsWith(GaussLinks.SETTING)
+        || name.equals(NAMES)
+        || name.equals("application_name")
+        || WAITING.containsKey(name);
+  }
+
+  /**
+   * openGauss refuses a rule with fewer names than it counts; no node is called like these (S4).
+   */
+  static String names(SyncRule rule) {
+    Stream<String> nobodies =
+        IntStream.range(rule.standbys().size(), rule.required())
+            .mapToObj(number -> "_regent_nobody" + number);
+    return rule.required() == 0
+        ? ""
+        : Stream.concat(rule.standbys().stream().map(NodeId::name), nobodies)
+            .map(name -> '"' + name + '"')
+            .collect(Collectors.joining(",", "ANY " + rule.required() + " (", ")"));
+  }
+
+  /** Writes them for the next start, and gives those that a session can read back. */
+  Map<String, String> write(Path directory, Predicate<NodeId> reached, SyncRule rule)
+      throws IOException {
+    Map<String, String> values = new TreeMap<>(WAITING);
+    values.putAll(links.to(reached));
+    values.put(NAMES, names(rule));
+    Path file = directory.resolve(GaussFile.NAME);
+    GaussFile before = GaussFile.read(file);
+    // By this name the primary knows a standby (libpqrcv_connect).
+    GaussFile after =
+        before
+            .without(GaussConfig::isOwn)
+            .with(values)
+            .with(Map.of("application_name", server.settings().node().name()));
+    if (!after.equals(before)) {
+      server.files().write(file, after.bytes());
+    }
+    return values;
+  }
+
+  /** Returns when the server that runs has them. */
+  void apply(Predicate<NodeId> reached, SyncRule rule) throws JobFailed, IOException {
+    Map<String, String> wanted = write(server.data(), reached, rule);
+    if (!has(wanted)) {
+      reload();
+      if (!server.waits().until(() -> has(wanted), GaussServer.STEP, RELOAD_LIMIT)) {
+        throw JobFailed.retry(
+            "setting-overridden", "after a reload openGauss does not have " + wanted);
+      }
+    }
+  }
+
+  private boolean has(Map<String, String> wanted) throws JobFailed, IOException {
+    return sql.row(
+            wanted.keySet().stream()
+                .map(name -> "current_setting('" + name + "')")
+                .collect(Collectors.joining(", ")))
+        .equals(List.copyOf(wanted.values()));
+  }
+
+  /** Closed lets in the server's own user at its socket; standbys need no rule. */
+  void writeRules(boolean open) throws IOException {
+    String own = "local all \"%s\" trust\n".formatted(server.helpers().userName());
+    GaussFile rules =
+        new GaussFile(open ? OPEN + own + GaussFile.read(server.layout().userRules()).text() : own);
+    if (!GaussFile.read(server.layout().hba()).equals(rules)) {
+      server.files().write(server.layout().hba(), rules.bytes());
+    }
+  }
+
+  boolean isOpen() throws IOException {
+    return GaussFile.read(server.layout().hba()).text().startsWith(OPEN);
+  }
+
+  /** Admits clients, or refuses and ends them. */
+  void admit(boolean open) throws JobFailed, IOException {
+    writeRules(open);
+    try {
+      reload();
+    } catch (JobFailed unread) {
+      // The file is what a look goes by: so the job is given again.
+      writeRules(false);
+      throw unread;
+    }
+    if (!open) {
+      sql.select(
+          "pg_terminate_backend(pid) FROM pg_stat_activity WHERE client_port IS NOT NULL"
+              + " AND (application_name IS NULL OR application_name <> 'regent_agent')"
+              + " AND pid NOT IN (SELECT pid FROM pg_stat_replication)");
+    }
+  }
+
+  /** A reload that finds the file's lock busy is dropped without a word (SIGHUP_handler). */
+  void reload() throws JobFailed, IOException {
+    String loaded = "pg_conf_load_time()";
+    List<String> before = sql.row(loaded);
+    server.processes().postmaster().ifPresent(life -> Libc.kill(life.pid(), Libc.SIGHUP));
+    if (!server
+        .waits()
+        .until(() -> !sql.row(loaded).equals(before), GaussServer.STEP, RELOAD_LIMIT)) {
+      throw JobFailed.retry("reload-timeout", "openGauss has not read its files since " + before);
+    }
+  }
+}

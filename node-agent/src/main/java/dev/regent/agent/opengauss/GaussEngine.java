@@ -1,0 +1,167 @@
+package dev.regent.agent.opengauss;
+
+import static dev.regent.agent.postgres.JobRunner.done;
+
+import dev.regent.agent.engine.Job;
+import dev.regent.agent.engine.JobResult;
+import dev.regent.agent.engine.ManagedEngine;
+import dev.regent.agent.engine.Observation;
+import dev.regent.agent.engine.Warnings;
+import dev.regent.agent.guard.Guard;
+import dev.regent.agent.postgres.JobFailed;
+import dev.regent.agent.postgres.JobRunner;
+import dev.regent.agent.postgres.PostgresSettings;
+import dev.regent.config.settings.DataNodeSettings;
+import dev.regent.protocol.ServerSettings;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongSupplier;
+
+/** The engine for openGauss. Each job has a class; this one only leads to it. */
+public final class GaussEngine implements ManagedEngine {
+  private static final Duration STOP_LIMIT = Duration.ofMinutes(1);
+
+  private final Warnings warnings = new Warnings();
+  private final JobRunner jobs = new JobRunner();
+  private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+  private final GaussServer server;
+  private final GaussConfig config;
+  private final GaussRecovery recovery;
+  private final GaussPrimary primary;
+  private final GaussBuild build;
+  private final GaussFollowing following;
+  private final GaussObserver observer;
+  private final RecordedRoles recorded;
+
+  /**
+   * Takes over whatever runs here, after ending helper processes of an earlier daemon (H3).
+   *
+   * @param nanos a monotonic clock
+   * @throws IOException when the run directory cannot be used, or there is no other data node
+   */
+  public GaussEngine(PostgresSettings settings, Guard guard, LongSupplier nanos)
+      throws IOException {
+    if (settings.peers().isEmpty()) {
+      throw new IOException("openGauss is a primary only beside a standby; name two data-nodes");
+    }
+    server = GaussServer.of(settings, nanos);
+    server.helpers().endLeftovers();
+    config =
+        new GaussConfig(
+            server,
+            GaussLinks.of(settings, GaussFile.read(server.layout().startedBefore())),
+            new Gsql(server));
+    recovery = new GaussRecovery(server, config, guard);
+    primary = new GaussPrimary(server, config, recovery);
+    build = new GaussBuild(server, config, recovery);
+    following = new GaussFollowing(build);
+    recorded = new RecordedRoles(server, warnings);
+    Runnable changed = () -> listeners.forEach(Runnable::run);
+    observer = new GaussObserver(config, warnings, changed);
+    guard.onPostgresGone(changed);
+  }
+
+  @Override
+  public Observation observe() {
+    Observation seen = observer.observe();
+    recorded.saw(seen.postgres());
+    return seen;
+  }
+
+  @Override
+  public JobResult run(Job job) {
+    return jobs.run(job, this::carryOut);
+  }
+
+  private JobResult carryOut(Job job) throws JobFailed, IOException {
+    return switch (job) {
+      case Job.Bootstrap() -> done(build::bootstrap);
+      case Job.Start() -> done(recovery::startAlone);
+      case Job.Cut(var revision) -> done(() -> recovery.cut(revision));
+      case Job.Follow follow -> done(() -> following.follow(follow, false));
+      case Job.CopyAnew copy -> done(() -> following.follow(copy.follow(), true));
+      case Job.Replay() -> done(recovery::exhaust);
+      case Job.Promote promote -> {
+        recorded.promoted();
+        yield primary.promote(promote);
+      }
+      case Job.ApplySync apply -> primary.apply(apply);
+      case Job.Open() -> done(() -> config.admit(true));
+      case Job.Close() -> done(() -> config.admit(false));
+      case Job.Checkpoint() -> done(primary::checkpoint);
+      case Job.StopForSwitchover stop -> primary.stop(stop);
+      case Job.Restart _ -> done(this::stop);
+      case Job.Reload _ -> done(this::reload);
+      case Job.Kill() -> done(recovery::kill);
+    };
+  }
+
+  private void reload() throws JobFailed, IOException {
+    config.writeRules(config.isOpen());
+    config.reload();
+  }
+
+  private void stop() throws JobFailed, IOException {
+    if (!server.stop(STOP_LIMIT)) {
+      throw JobFailed.retry("still-stopping", "openGauss has not ended within " + STOP_LIMIT);
+    }
+  }
+
+  /** Whom a primary names it lets in without a password: so only this node's file says who. */
+  @Override
+  public void know(List<DataNodeSettings> dataNodes) {
+    warnings.set(
+        "unlinked",
+        dataNodes.stream()
+            .map(DataNodeSettings::node)
+            .filter(node -> !node.equals(server.settings().node()) && !config.links().has(node))
+            .findFirst()
+            .map(node ->
+                "no link to " + node + ": write it into cell.conf, and restart this daemon"));
+  }
+
+  /** There are none: {@link #problemsOf} refuses all. */
+  @Override
+  public void use(ServerSettings settings) {}
+
+  @Override
+  public List<String> problemsOf(ServerSettings settings) {
+    return settings.characters() == 0
+        ? List.of()
+        : List.of(
+            "openGauss has settings and rules in its own files: gs_guc set, then regent reload");
+  }
+
+  @Override
+  public void delay(Duration delay) {
+    warnings.set(
+        "not-delayed",
+        Optional.of("Regent does not delay openGauss: this standby applies at once")
+            .filter(_ -> delay.isPositive()));
+  }
+
+  @Override
+  public void onChange(Runnable changed) {
+    listeners.add(changed);
+  }
+
+  @Override
+  public Warnings warnings() {
+    return warnings;
+  }
+
+  @Override
+  public void expireKept(Duration retention, Instant now) throws IOException {
+    jobs.expireKept(server.directory(), retention, now);
+  }
+
+  @Override
+  public void close() {
+    observer.close();
+    config.sql().close();
+  }
+}

@@ -1,0 +1,66 @@
+package dev.regent.agent.opengauss;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * The text of a {@code postgresql.conf}. Regent's values stand in it, each once: {@code gs_ctl
+ * build} reads it by itself, and refuses one that includes another (check_nested_pgconf).
+ *
+ * @param text a character for each byte, since comments may be in any encoding
+ */
+record GaussFile(String text) {
+  static final String NAME = "postgresql.conf";
+  private static final Pattern SETTING =
+      Pattern.compile("\\s*([\\w.]+)\\s*=?\\s*(?:'((?:[^']++|'')*+)'|([^\\s#]*))");
+
+  /** Empty where there is none. */
+  static GaussFile read(Path file) throws IOException {
+    return new GaussFile(
+        Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "");
+  }
+
+  byte[] bytes() {
+    return text.getBytes(StandardCharsets.ISO_8859_1);
+  }
+
+  /** By name in small letters; of two lines the later counts. */
+  SortedMap<String, String> values() {
+    SortedMap<String, String> values = new TreeMap<>();
+    for (String line : text.lines().toList()) {
+      Matcher setting = SETTING.matcher(line);
+      if (setting.lookingAt()) {
+        values.put(
+            setting.group(1).toLowerCase(Locale.ROOT),
+            setting.group(setting.group(2) == null ? 3 : 2).replace("''", "'"));
+      }
+    }
+    return values;
+  }
+
+  GaussFile without(Predicate<String> names) {
+    return new GaussFile(
+        text.lines()
+            .filter(line -> new GaussFile(line).values().keySet().stream().noneMatch(names))
+            .map(line -> line + "\n")
+            .collect(Collectors.joining()));
+  }
+
+  GaussFile with(Map<String, String> values) {
+    StringBuilder next = new StringBuilder(without(values::containsKey).text());
+    new TreeMap<>(values)
+        .forEach(
+            (name, value) -> next.append("%s = '%s'\n".formatted(name, value.replace("'", "''"))));
+    return new GaussFile(next.toString());
+  }
+}

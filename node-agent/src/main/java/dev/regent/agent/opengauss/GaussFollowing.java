@@ -1,0 +1,124 @@
+package dev.regent.agent.opengauss;
+
+import dev.regent.agent.engine.Job;
+import dev.regent.agent.postgres.ControlFile;
+import dev.regent.agent.postgres.JobFailed;
+import dev.regent.agent.postgres.Waits;
+import dev.regent.protocol.SyncRule;
+import dev.regent.protocol.SystemId;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Makes a server a standby, as it is or as a new copy (D1, D2).
+ *
+ * <p>openGauss itself compares the last record here with the primary's, and neither streams nor
+ * confirms if they differ (IdentifyConsistence). It has one word for diverged, ahead and too far
+ * behind, and keeps it until a restart, whoever the primary is by then (HasBuildReason).
+ */
+final class GaussFollowing {
+  private static final List<String> UNFIT = List.of("WAL segment removed", "Timeline not matched");
+  private static final Waits.Pace PACE = new Waits.Pace(GaussServer.STEP, Duration.ofSeconds(15));
+
+  private final GaussServer server;
+  private final GaussConfig config;
+  private final GaussRecovery recovery;
+  private final GaussBuild build;
+
+  /** With which the server's verdict came about. */
+  private Optional<Job.Upstream> tried = Optional.empty();
+
+  GaussFollowing(GaussBuild build) {
+    this.server = build.server();
+    this.config = build.config();
+    this.recovery = build.recovery();
+    this.build = build;
+  }
+
+  /** Returns when it streams; {@code anew} with a new copy, whatever is here. */
+  void follow(Job.Follow job, boolean anew) throws JobFailed, IOException {
+    Job.Upstream upstream = job.upstream();
+    requireKnown(upstream);
+    if (anew || server.directory().isAbsent()) {
+      build.copy(upstream);
+    }
+    GaussLook look = attach(upstream);
+    if (UNFIT.contains(look.detail())) {
+      if (!job.remedy().allowsCopy()) {
+        throw JobFailed.retry(
+            "diverged",
+            "%s here does not fit %s (%s); a rebuild is not permitted yet"
+                .formatted(look.replayed(), upstream.node(), look.detail()));
+      }
+      build.copy(upstream);
+      look = attach(upstream);
+    }
+    if (!follows(look, upstream)) {
+      tried = Optional.empty();
+      throw JobFailed.retry(
+          "not-streaming",
+          "no WAL of term %s from %s: %s"
+              .formatted(upstream.timeline(), upstream.node(), look.detail()));
+    }
+    server.directory().markIntact();
+    config.admit(job.readers());
+  }
+
+  private void requireKnown(Job.Upstream upstream) throws JobFailed, IOException {
+    if (!config.links().has(upstream.node())) {
+      throw JobFailed.retry(
+          "unknown-server",
+          upstream.node() + " was none of the data-nodes in cell.conf when this daemon started");
+    }
+    if (!server.directory().isAbsent()) {
+      server.directory().requireOurs();
+      Optional<SystemId> own = ControlFile.systemIdOf(server.data());
+      if (!own.equals(Optional.of(upstream.systemId()))) {
+        throw JobFailed.stop(
+            "wrong-system-id",
+            "system identifier here is %s, that of %s is %s"
+                .formatted(
+                    own.map(SystemId::toString).orElse("unreadable"),
+                    upstream.node(),
+                    upstream.systemId()));
+      }
+    }
+  }
+
+  private GaussLook attach(Job.Upstream upstream) throws JobFailed, IOException {
+    boolean hasVerdict =
+        GaussLook.askIfUp(config.sql())
+            .filter(look -> look.detail().matches(".* (removed|not matched)"))
+            .isPresent();
+    if (hasVerdict && !tried.equals(Optional.of(upstream))) {
+      recovery.kill();
+    }
+    tried = Optional.of(upstream);
+    server.directory().removeCut();
+    recovery.start(upstream.node()::equals);
+    config.sql().select("* FROM disable_conn('polling_connection', '', 0)");
+    config.apply(upstream.node()::equals, SyncRule.BLOCK);
+    var _ =
+        server
+            .waits()
+            .whileAdvancing(
+                () -> isDecided(look(), upstream), () -> look().replayed().lsn().value(), PACE);
+    return look();
+  }
+
+  private boolean isDecided(GaussLook look, Job.Upstream upstream) {
+    return follows(look, upstream) || UNFIT.contains(look.detail());
+  }
+
+  private boolean follows(GaussLook look, Job.Upstream upstream) {
+    return look.streams()
+        && config.links().source(look.channel()).equals(upstream.node())
+        && look.replayed().timeline().equals(upstream.timeline());
+  }
+
+  private GaussLook look() throws JobFailed, IOException {
+    return GaussLook.ask(config.sql());
+  }
+}

@@ -1,0 +1,98 @@
+package dev.regent.agent.opengauss;
+
+import dev.regent.agent.postgres.PostgresSettings;
+import dev.regent.protocol.Endpoint;
+import dev.regent.protocol.NodeId;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The {@code replconninfo} of a server, one for each other data node. A standby streams from
+ * whichever of them is a primary, and a primary lets those in that it names
+ * (is_node_internal_connection).
+ *
+ * <p>A link that is not to be used leads to a port where nothing listens. It is never left out: a
+ * standby without any goes on with its last one (SetWalRcvConninfo), and a primary without any
+ * takes the role Normal, in which no commit waits (check_and_reset_ha_listen_port,
+ * SyncRepWaitForLSN).
+ */
+record GaussLinks(List<Link> links) {
+  static final String SETTING = "replconninfo";
+
+  /** As {@code localhost=10.0.0.1 localport=26001 remotehost=10.0.0.2 remoteport=26001}. */
+  record Link(NodeId node, String text) {
+    String field(String name) {
+      Matcher field = Pattern.compile("\\b" + name + "=(\\S+)").matcher(text);
+      return field.find() ? field.group(1) : "";
+    }
+  }
+
+  /**
+   * Those of the file from before Regent, with their ports; else by the port after the server's.
+   */
+  static GaussLinks of(PostgresSettings settings, GaussFile before) throws IOException {
+    List<Link> links = new ArrayList<>();
+    for (PostgresSettings.Peer peer : settings.peers()) {
+      String remote = address(peer.endpoint());
+      String usual =
+          text(
+              address(settings.endpoint()),
+              settings.endpoint().port() + 1,
+              remote,
+              peer.endpoint().port() + 1);
+      links.add(
+          before.values().entrySet().stream()
+              .filter(setting -> setting.getKey().startsWith(SETTING))
+              .map(setting -> new Link(peer.node(), setting.getValue()))
+              .filter(link -> link.field("remotehost").equals(remote))
+              .findFirst()
+              .orElse(new Link(peer.node(), usual)));
+    }
+    return new GaussLinks(links);
+  }
+
+  /** The settings with which only these nodes are reached. */
+  Map<String, String> to(Predicate<NodeId> reached) {
+    Map<String, String> values = new TreeMap<>();
+    for (Link link : links) {
+      int number = values.size() + 1;
+      String here = link.field("localhost");
+      values.put(
+          SETTING + number,
+          reached.test(link.node())
+              ? link.text()
+              : text(here, Integer.parseInt(link.field("localport")), here, number));
+    }
+    return values;
+  }
+
+  boolean has(NodeId node) {
+    return links.stream().anyMatch(link -> link.node().equals(node));
+  }
+
+  /** Who sends on a receiver's channel, as {@code 10.0.0.1:40112<--10.0.0.2:26001}. */
+  NodeId source(String channel) {
+    return links.stream()
+        .filter(link ->
+            channel.endsWith("<--" + link.field("remotehost") + ":" + link.field("remoteport")))
+        .map(Link::node)
+        .findFirst()
+        .orElse(new NodeId("unknown"));
+  }
+
+  private static String text(String here, int port, String there, int theirs) {
+    return "localhost=%s localport=%d remotehost=%s remoteport=%d"
+        .formatted(here, port, there, theirs);
+  }
+
+  private static String address(Endpoint endpoint) throws IOException {
+    return InetAddress.getAllByName(endpoint.host())[0].getHostAddress();
+  }
+}

@@ -1,0 +1,147 @@
+package dev.regent.agent.opengauss;
+
+import dev.regent.agent.engine.Job;
+import dev.regent.agent.engine.JobResult;
+import dev.regent.agent.guard.ServerKind;
+import dev.regent.agent.postgres.JobFailed;
+import dev.regent.agent.postgres.Waits;
+import dev.regent.protocol.Lsn;
+import dev.regent.protocol.WalPosition;
+import dev.regent.protocol.report.NodeReport;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.time.Duration;
+
+/** Makes a server the primary, gives it its synchronous rule, and stops it for a switchover. */
+record GaussPrimary(GaussServer server, GaussConfig config, GaussRecovery recovery) {
+  private static final Duration PROMOTION_LIMIT = Duration.ofSeconds(20);
+  private static final Duration CHECKPOINT_LIMIT = Duration.ofMinutes(5);
+  private static final Duration SENDER_LIMIT = Duration.ofSeconds(10);
+
+  /** DB_SHUTDOWNED of pg_control.h. */
+  private static final int SHUT_DOWN = 1;
+
+  private static final int CHECKPOINT_OFFSET = 32;
+
+  /**
+   * What {@code gs_ctl failover -T} does (do_failover): the term into a file, then another file and
+   * a signal. Those two are the guard's, under the lease; gs_ctl would repeat them for a minute
+   * (H3).
+   */
+  JobResult promote(Job.Promote job) throws JobFailed, IOException {
+    if (look().inRecovery()) {
+      config.admit(false);
+      recovery.exhaust();
+      ByteBuffer term = ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.nativeOrder());
+      server
+          .files()
+          .write(
+              server.data().resolve(GaussRecovery.TERM_FILE),
+              term.putInt(job.timeline().number()).array());
+      GaussRecovery.require(recovery.guard().promote(job.token()), "promote");
+    }
+    // A session may not live through the change of role.
+    Waits.Condition promoted =
+        () -> GaussLook.askIfUp(config.sql()).filter(GaussLook::isPrimary).isPresent();
+    boolean inTime = server.waits().until(promoted, GaussServer.STEP, PROMOTION_LIMIT);
+    server.keepInRecovery(server.data());
+    if (!inTime) {
+      throw JobFailed.retry(
+          NodeReport.Problem.NOT_PROMOTED,
+          "told to promote %d s ago, and is no writable primary; gs_ctl query says %s"
+              .formatted(PROMOTION_LIMIT.toSeconds(), server.query()));
+    }
+    WalPosition end = look().replayed();
+    if (!end.timeline().equals(job.timeline())) {
+      throw JobFailed.stop(
+          "wrong-timeline", "promoted with term " + end.timeline() + ", not " + job.timeline());
+    }
+    config.apply(_ -> true, job.initial());
+    return new JobResult.Promoted(job.token(), job.timeline(), end.lsn());
+  }
+
+  /**
+   * S1, as in PostgreSQL: the checkpointer sets the shared flag that commits wait at all, and a
+   * walsender has read the rule when it has sent what was written after the reload.
+   */
+  JobResult apply(Job.ApplySync job) throws JobFailed, IOException {
+    requirePrimary();
+    server.keepInRecovery(server.data());
+    config.apply(_ -> true, job.rule());
+    if (job.rule().required() > 0) {
+      checkpoint();
+      Lsn written = GaussLook.written(config.sql());
+      if (!server.waits().until(() -> haveAllSent(written), GaussServer.STEP, SENDER_LIMIT)) {
+        throw JobFailed.retry("walsenders-stuck", "a walsender did not send up to " + written);
+      }
+    }
+    return new JobResult.SyncInForce(job.revision(), job.rule(), GaussLook.written(config.sql()));
+  }
+
+  private boolean haveAllSent(Lsn written) throws JobFailed, IOException {
+    return config
+        .sql()
+        .select("sender_sent_location FROM pg_stat_replication WHERE state = 'Streaming'")
+        .stream()
+        .allMatch(row -> Lsn.parse(row.getFirst()).isAtLeast(written));
+  }
+
+  void checkpoint() throws JobFailed, IOException {
+    config.sql().run("CHECKPOINT", CHECKPOINT_LIMIT);
+  }
+
+  /** Not {@code gs_ctl switchover}, which promotes the target before the ledger has agreed (R3). */
+  JobResult stop(Job.StopForSwitchover job) throws JobFailed, IOException {
+    if (server.runs()) {
+      requirePrimary();
+      checkpoint();
+      awaitTarget(job);
+    }
+    if (!server.stop(job.bound())) {
+      if (!job.immediateOnBound()) {
+        throw JobFailed.retry("stop-bound", "openGauss did not stop within " + job.bound());
+      }
+      recovery.kill();
+      throw JobFailed.stop("stopped-immediately", "killed after the bound of " + job.bound());
+    }
+    ByteBuffer control =
+        ByteBuffer.wrap(Files.readAllBytes(server.data().resolve("global/pg_control")))
+            .order(ByteOrder.nativeOrder());
+    int state = control.getInt(ServerKind.OPENGAUSS.stateOffset());
+    if (state != SHUT_DOWN) {
+      throw JobFailed.stop("not-shut-down", "after the stop pg_control has the state " + state);
+    }
+    // A standby's position is the end of a record: past the checkpoint's start it has all of it.
+    return new JobResult.Stopped(new Lsn(control.getLong(CHECKPOINT_OFFSET) + 1));
+  }
+
+  private void awaitTarget(Job.StopForSwitchover job) throws JobFailed, IOException {
+    Lsn written = GaussLook.written(config.sql());
+    Waits.Condition near =
+        () ->
+            GaussLook.senders(config.sql()).stream()
+                .anyMatch(sender ->
+                    sender.node().equals(job.target()) && sender.replayed().isAtLeast(written));
+    if (!server.waits().until(near, GaussServer.STEP, SENDER_LIMIT)) {
+      throw JobFailed.retry(
+          "target-lags",
+          "%s did not replay up to %s within %s".formatted(job.target(), written, SENDER_LIMIT));
+    }
+  }
+
+  private void requirePrimary() throws JobFailed, IOException {
+    GaussLook look = look();
+    if (!look.isPrimary()) {
+      throw JobFailed.retry(
+          "not-primary",
+          "%s is no writable Primary; its role is %s"
+              .formatted(server.settings().node(), look.role()));
+    }
+  }
+
+  private GaussLook look() throws JobFailed, IOException {
+    return GaussLook.ask(config.sql());
+  }
+}

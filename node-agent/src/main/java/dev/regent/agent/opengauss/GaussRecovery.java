@@ -1,0 +1,155 @@
+package dev.regent.agent.opengauss;
+
+import dev.regent.agent.guard.Guard;
+import dev.regent.agent.postgres.JobFailed;
+import dev.regent.agent.postgres.LogTail;
+import dev.regent.agent.postgres.Waits;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.Revision;
+import dev.regent.protocol.SyncRule;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Starts a server in recovery (H1), and cuts it off from every primary (S2). Not by {@code gs_ctl
+ * start}, whose server would outlive the guard.
+ */
+record GaussRecovery(GaussServer server, GaussConfig config, Guard guard) {
+  static final String TERM_FILE = "term_file";
+  private static final Duration START_STEP = Duration.ofMillis(100);
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+  void startAlone() throws JobFailed, IOException {
+    if (!server.directory().isIntact()) {
+      throw JobFailed.retry("not-intact", "the copy in " + server.data() + " has not streamed yet");
+    }
+    start(_ -> false);
+    exhaust();
+  }
+
+  /** Starts unless it runs, closed to clients, and returns when it answers in recovery. */
+  void start(Predicate<NodeId> sources) throws JobFailed, IOException {
+    server.directory().requireOurs();
+    if (!server.runs()) {
+      launch(sources);
+    }
+    if (!server.waits().until(this::answers, START_STEP, PATIENCE)) {
+      throw JobFailed.retry("start-timeout", "no answer yet; gs_ctl query says " + server.query());
+    }
+    requireRecovery();
+  }
+
+  private void launch(Predicate<NodeId> sources) throws JobFailed, IOException {
+    if (!server.processes().left().isEmpty()) {
+      throw JobFailed.retry(
+          "processes-left", "processes of the old server live: " + server.processes().left());
+    }
+    // Of its last life; a start would obey them.
+    for (String order :
+        List.of("switchover", "primary", "disable_conn_file", TERM_FILE, "postmaster.pid")) {
+      Files.deleteIfExists(server.data().resolve(order));
+    }
+    server.keepInRecovery(server.data());
+    config.write(server.data(), sources, SyncRule.BLOCK);
+    config.writeRules(false);
+    Path log = server.settings().logFile();
+    server.files().keepFromOthers(log);
+    List<String> environment =
+        server.helpers().environment().entrySet().stream().map(Map.Entry::toString).toList();
+    require(
+        guard.start(
+            new Guard.PostgresStart(
+                command(), environment, server.data().toString(), log.toString())),
+        "start");
+  }
+
+  private List<String> command() throws IOException {
+    List<String> command = new ArrayList<>(server.helpers().asServer());
+    command.addAll(server.command("gaussdb", "-D", server.data().toString(), "-M", "standby"));
+    Stream.of(
+            "port=" + server.settings().endpoint().port(),
+            "hba_file=" + server.layout().hba(),
+            "hot_standby=on",
+            "restart_after_crash=off",
+            // Or the primary's postgresql.conf replaces this one (firstSynchStandbyFile).
+            "sync_config_strategy=none_node")
+        .forEach(setting -> command.addAll(List.of("-c", setting)));
+    return command;
+  }
+
+  /** While a server looks for its own program it is in another directory for a moment. */
+  private boolean answers() throws JobFailed, IOException {
+    if (!server
+        .waits()
+        .until(() -> !server.processes().left().isEmpty(), START_STEP, Duration.ofSeconds(1))) {
+      throw JobFailed.retry(
+          "died-at-start",
+          "openGauss did not start: "
+              + new LogTail(server.settings().logFile(), 1500).read().strip());
+    }
+    return GaussLook.askIfUp(config.sql()).isPresent();
+  }
+
+  void cut(Revision revision) throws JobFailed, IOException {
+    if (server.runs()) {
+      exhaust();
+    }
+    server.directory().markCut(revision);
+  }
+
+  /**
+   * Returns when it gets no more WAL and has replayed what it has. A link that changes ends its
+   * receiver, and lasts. {@code disable_conn} does neither, but is refused until replay has ended:
+   * that is the proof.
+   */
+  void exhaust() throws JobFailed, IOException {
+    requireRecovery();
+    config.apply(_ -> false, SyncRule.BLOCK);
+    Waits.Progress replayed = () -> GaussLook.ask(config.sql()).replayed().lsn().value();
+    if (!server
+        .waits()
+        .whileAdvancing(this::isExhausted, replayed, new Waits.Pace(GaussServer.STEP, PATIENCE))) {
+      throw JobFailed.retry(
+          "replay-stands-still", "replay has not ended, nor got on for " + PATIENCE);
+    }
+  }
+
+  private boolean isExhausted() throws JobFailed, IOException {
+    GaussLook look = GaussLook.ask(config.sql());
+    if (look.exhausted() && !look.prohibited()) {
+      try {
+        config.sql().select("* FROM disable_conn('prohibit_connection', '', 0)");
+      } catch (JobFailed refused) {
+        if (!String.valueOf(refused.getMessage()).contains("not redo all xlog")) {
+          throw refused;
+        }
+      }
+      look = GaussLook.ask(config.sql());
+    }
+    return look.exhausted() && look.prohibited();
+  }
+
+  private void requireRecovery() throws JobFailed, IOException {
+    if (!GaussLook.ask(config.sql()).inRecovery()) {
+      throw JobFailed.stop(
+          "not-in-recovery", server.settings().node() + " is writable; kill it first");
+    }
+  }
+
+  void kill() throws JobFailed {
+    require(guard.kill(true), "kill");
+  }
+
+  static void require(Guard.Answer answer, String what) throws JobFailed {
+    if (answer instanceof Guard.Answer.Refused(String reason)) {
+      throw JobFailed.retry("guard-refused", "the guard refused to " + what + ": " + reason);
+    }
+  }
+}

@@ -1,0 +1,115 @@
+package dev.regent.agent.opengauss;
+
+import dev.regent.agent.guard.ServerKind;
+import dev.regent.agent.postgres.DataProcesses;
+import dev.regent.agent.postgres.Directory;
+import dev.regent.agent.postgres.DurableFiles;
+import dev.regent.agent.postgres.Helpers;
+import dev.regent.agent.postgres.JobFailed;
+import dev.regent.agent.postgres.Layout;
+import dev.regent.agent.postgres.PostgresSettings;
+import dev.regent.agent.postgres.Waits;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The files, processes and programs of one openGauss server. */
+record GaussServer(PostgresSettings settings, Directory directory, Helpers helpers, Waits waits) {
+  static final Duration STEP = Duration.ofMillis(10);
+
+  static GaussServer of(PostgresSettings settings, LongSupplier nanos) throws IOException {
+    DurableFiles files = DurableFiles.forUser(settings.osUser());
+    files.makeDirectory(settings.runDirectory());
+    return new GaussServer(
+        settings,
+        new Directory(settings, Layout.of(settings), files),
+        new Helpers(settings, files),
+        new Waits(nanos));
+  }
+
+  Layout layout() {
+    return directory.layout();
+  }
+
+  Path data() {
+    return settings.dataDirectory();
+  }
+
+  DurableFiles files() {
+    return directory.files();
+  }
+
+  DataProcesses processes() {
+    return new DataProcesses(layout());
+  }
+
+  boolean runs() {
+    return processes().postmaster().isPresent();
+  }
+
+  /** With the variables that its installation puts into the user's profile (getGaussHome). */
+  List<String> command(String program, String... arguments) {
+    Path home = settings.binDirectory().resolveSibling(".").normalize();
+    return Stream.concat(
+            Stream.of(
+                "env",
+                "GAUSSHOME=" + home,
+                "LD_LIBRARY_PATH=" + home.resolve("lib"),
+                settings.program(program)),
+            Stream.of(arguments))
+        .toList();
+  }
+
+  /**
+   * Runs {@code gs_ctl}. Success proves nothing: it ends with 0 after some timeouts, and when it
+   * found its lock busy (do_start, do_switchover). So each caller looks at the server afterwards.
+   */
+  void control(Path directory, Duration limit, String... arguments) throws JobFailed, IOException {
+    List<String> command = new ArrayList<>(command("gs_ctl", arguments));
+    command.addAll(List.of("-D", directory.toString()));
+    helpers().run("gs_ctl", command, limit);
+  }
+
+  /** Stops it fast; returns whether no process was left within the bound. */
+  boolean stop(Duration bound) throws JobFailed, IOException {
+    if (runs()) {
+      control(data(), bound, "stop", "-m", "fast", "-W");
+    }
+    return waits.until(() -> processes().left().isEmpty(), STEP, bound);
+  }
+
+  /** What {@code gs_ctl query} says of role and state, for people: it answers when SQL does not. */
+  String query() throws IOException {
+    try {
+      return helpers()
+          .runBeside(
+              "gs_query",
+              command("gs_ctl", "query", "-D", data().toString()),
+              "",
+              Duration.ofSeconds(15))
+          .lines()
+          .map(line -> line.strip().replaceFirst(" *:", ":"))
+          .filter(line -> line.matches("(local_role|db_state|detail_information):.*"))
+          .limit(3)
+          .collect(Collectors.joining(", "));
+    } catch (JobFailed silent) {
+      return String.valueOf(silent.getMessage());
+    }
+  }
+
+  /** H1, whatever {@code -M} a start has. A promotion renames the file (exitArchiveRecovery). */
+  void keepInRecovery(Path directory) throws IOException {
+    files()
+        .writeIfDifferent(
+            directory.resolve(ServerKind.OPENGAUSS.recoveryFile()), "standby_mode = 'on'\n");
+  }
+
+  void own(Path directory) throws IOException {
+    files().write(Layout.owner(directory), settings.database() + "\n");
+  }
+}

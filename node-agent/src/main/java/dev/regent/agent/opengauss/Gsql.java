@@ -1,0 +1,141 @@
+package dev.regent.agent.opengauss;
+
+import dev.regent.agent.postgres.DataProcesses;
+import dev.regent.agent.postgres.DurableFiles;
+import dev.regent.agent.postgres.JobFailed;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A held session: {@code gsql} at the unix socket, as the user that runs the server. That is the
+ * one login without a password (check_hba); pgjdbc does not speak openGauss's SHA-256.
+ *
+ * <p><b>Failure modes.</b> An error or a missed deadline ends the session, and the next statement
+ * opens another. For one thread at a time.
+ */
+final class Gsql implements AutoCloseable {
+  private static final String END = "regent-end";
+  private static final String GONE = "regent-gone";
+  private static final String ROW = "regent-row";
+
+  private final GaussServer server;
+  private final Duration deadline;
+  private volatile Optional<Held> held = Optional.empty();
+
+  private record Held(DataProcesses.Identity life, Process gsql, BlockingQueue<String> lines) {}
+
+  /** For jobs: whether the server hangs is for looks to say. */
+  Gsql(GaussServer server) {
+    this(server, Duration.ofSeconds(15));
+  }
+
+  Gsql(GaussServer server, Duration deadline) {
+    this.server = server;
+    this.deadline = deadline;
+  }
+
+  /** The rows of {@code SELECT} and this text; null is an empty text. */
+  List<List<String>> select(String what) throws JobFailed, IOException {
+    return run("SELECT '" + ROW + "', " + what, deadline).stream()
+        .filter(line -> line.startsWith(ROW + "|"))
+        .map(line -> List.of(line.substring(ROW.length() + 1).split("\\|", -1)))
+        .toList();
+  }
+
+  List<String> row(String what) throws JobFailed, IOException {
+    return select(what).stream()
+        .findFirst()
+        .orElseThrow(() -> JobFailed.retry("sql-failed", "no row for SELECT " + what));
+  }
+
+  /** Gives what it printed, notices included. */
+  List<String> run(String statement, Duration limit) throws JobFailed, IOException {
+    Held session = session();
+    List<String> printed = new ArrayList<>();
+    try {
+      send(session, statement + ";\n\\echo " + END);
+      while (true) {
+        String line = session.lines().poll(limit.toMillis(), TimeUnit.MILLISECONDS);
+        if (line == null || line.equals(GONE)) {
+          close();
+          throw JobFailed.retry(
+              "sql-failed",
+              statement + ": " + (line == null ? "no answer within " + limit : printed));
+        }
+        if (line.equals(END)) {
+          return printed;
+        }
+        printed.add(line);
+      }
+    } catch (InterruptedException cancelled) {
+      close();
+      Thread.currentThread().interrupt();
+      throw JobFailed.retry("cancelled", "the job was cancelled");
+    }
+  }
+
+  private Held session() throws JobFailed, IOException {
+    Optional<DataProcesses.Identity> life = server.processes().postmaster();
+    Optional<Held> usable = held.filter(one -> life.equals(Optional.of(one.life())));
+    if (usable.isPresent()) {
+      return usable.get();
+    }
+    close();
+    // Its lines: process, directory, time, port, socket (CreateLockFile).
+    List<String> lock =
+        DurableFiles.read(server.layout().postmasterPid()).orElse("").lines().toList();
+    if (life.isEmpty() || lock.size() < 5) {
+      throw JobFailed.retry("sql-failed", "no openGauss listens in " + server.data());
+    }
+    List<String> command =
+        server.command(
+            "gsql",
+            "-XAtq",
+            "-v",
+            "ON_ERROR_STOP=1",
+            "-d",
+            "postgres",
+            "-p",
+            lock.get(3),
+            "-h",
+            lock.get(4));
+    ProcessBuilder gsql = server.helpers().builder(command);
+    gsql.environment().put("PGAPPNAME", "regent_agent");
+    Held session = new Held(life.get(), gsql.start(), new LinkedBlockingQueue<>());
+    Thread.ofPlatform().daemon().name("gsql").start(() -> listen(session));
+    send(session, "SET session_timeout = 0; SET statement_timeout = 0;");
+    held = Optional.of(session);
+    return session;
+  }
+
+  private static void send(Held session, String line) {
+    try {
+      session.gsql().outputWriter().append(line).append('\n').flush();
+    } catch (IOException ended) {
+      // Its last lines say why.
+    }
+  }
+
+  private static void listen(Held session) {
+    try (BufferedReader reader = session.gsql().inputReader()) {
+      reader.lines().forEach(session.lines()::add);
+    } catch (IOException | UncheckedIOException closed) {
+      session.lines().add(closed.toString());
+    }
+    session.lines().add(GONE);
+  }
+
+  @Override
+  public void close() {
+    held.ifPresent(session -> session.gsql().destroyForcibly());
+    held = Optional.empty();
+  }
+}

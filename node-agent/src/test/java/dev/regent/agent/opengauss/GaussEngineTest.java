@@ -1,0 +1,90 @@
+package dev.regent.agent.opengauss;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.agent.engine.Engine;
+import dev.regent.agent.engine.EngineContract;
+import dev.regent.agent.engine.EngineNode;
+import dev.regent.agent.engine.Job;
+import dev.regent.agent.guard.Guard;
+import dev.regent.agent.guard.ServerKind;
+import dev.regent.agent.postgres.DurableFiles;
+import dev.regent.agent.postgres.PostgresSettings;
+import dev.regent.agent.process.Commands;
+import dev.regent.protocol.message.Remedy;
+import dev.regent.protocol.report.PostgresStatus;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+/** On the stand-in of src/test/opengauss. */
+class GaussEngineTest extends EngineContract {
+  /** What the engine's clock is ahead. */
+  private final AtomicLong skipped = new AtomicLong();
+
+  @Override
+  public ServerKind server() {
+    return ServerKind.OPENGAUSS;
+  }
+
+  /** The server's user may not get through to a checkout. */
+  @Override
+  public Path programs(Path place) throws IOException {
+    String home = place.resolve("app").toString();
+    Commands.run(
+        List.of("cp", "-r", Path.of("src/test/opengauss").toAbsolutePath().toString(), home));
+    Commands.run(List.of("chmod", "-R", "a+rx", home));
+    return Path.of(home, "bin");
+  }
+
+  @Override
+  public Engine open(PostgresSettings settings, Guard guard) throws IOException {
+    return new GaussEngine(settings, guard, () -> System.nanoTime() + skipped.get());
+  }
+
+  @Test
+  void aServerThatSaysPromotedAndIsNotIsNotBelieved() throws Exception {
+    a.bootstrap();
+    fault(a, "failover-lies");
+    FutureTask<String> refusal = new FutureTask<>(() -> a.refuses(a.promotion(2), "not-promoted"));
+    Thread.ofVirtual().start(refusal);
+    try (Gsql sql = new Gsql(GaussServer.of(a.settings, System::nanoTime))) {
+      a.await(() -> GaussLook.ask(sql).role().equals("Primary"));
+    }
+    skipped.set(Duration.ofMinutes(1).toNanos());
+    assertThat(refusal.get()).contains("no writable primary", "local_role: Primary");
+    assertThat(a.as(PostgresStatus.STANDBY).acceptsClients()).isFalse();
+  }
+
+  @Test
+  void aProgramThatFailsHangsOrLiesIsFoundOut() throws Exception {
+    a.bootstrap();
+    fault(a, "refreshconf-fails");
+    a.lead(2);
+    fault(b, "build-fails");
+    assertThat(b.refuses(a.followed(Remedy.COPY), "gs_ctl-failed")).contains("build failed");
+    fault(b, "build-lies");
+    assertThat(b.refuses(a.followed(Remedy.COPY), "gs_ctl-failed")).contains("no whole copy");
+    assertThat(b.settings.dataDirectory()).doesNotExist();
+    fault(b, "none");
+    b.must(a.followed(Remedy.COPY));
+    a.await(
+        () -> a.as(PostgresStatus.PRIMARY).warnings().toString().contains("refreshconf by hand"));
+
+    Job stop = new Job.StopForSwitchover(b.settings.node(), Duration.ofSeconds(3), false);
+    fault(a, "stop-hangs");
+    a.refuses(stop, "gs_ctl-timeout");
+    fault(a, "stop-lies");
+    a.refuses(stop, "stop-bound");
+    assertThat(a.sql("SELECT pg_is_in_recovery()")).isEqualTo("f");
+  }
+
+  private static void fault(EngineNode node, String word) throws IOException {
+    DurableFiles.forUser("postgres")
+        .write(node.settings.dataDirectory().resolveSibling("fault"), word);
+  }
+}
