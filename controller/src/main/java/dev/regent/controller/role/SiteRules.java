@@ -2,6 +2,7 @@ package dev.regent.controller.role;
 
 import dev.regent.controller.role.CommandRules.Verdict;
 import dev.regent.protocol.Command;
+import dev.regent.protocol.Lsn;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.SiteState;
@@ -56,9 +57,16 @@ final class SiteRules {
 
   /** X1: a cell that is formed cannot know whether the other site serves, so it is a standby. */
   private static Verdict begin(RoleView view) {
+    boolean isNew = view.state().phase() instanceof Phase.Vacant;
+    if (!isNew && view.settings().site().filter(site -> site.number() != 1).isPresent()) {
+      // X3: with epoch 2 a cell that was restored from a backup would depose the real one.
+      return CommandRules.refuse(
+          Kind.UNFIT,
+          "a cell that serves can only be site 1; form site 2 anew, with empty directories");
+    }
     return view.settings()
         .site()
-        .map(site -> SiteState.first(site.number(), view.state().phase() instanceof Phase.Vacant))
+        .map(site -> SiteState.first(site.number(), isNew))
         .<Verdict>map(site ->
             new Verdict.Do(
                 new LedgerEvent.SiteChanged(
@@ -77,18 +85,31 @@ final class SiteRules {
         report.flatMap(NodeReport::warnings).orElse(List.of()).stream()
             .filter(warning -> warning.code().equals(NodeReport.Warning.OTHER_SITE))
             .map(NodeReport.Warning::message)
-            .findFirst();
-    boolean streams =
-        report.stream()
-            .flatMap(one -> one.postgres().walSenders().stream())
-            .anyMatch(sender -> sender.node().equals(target) && sender.state().equals("streaming"));
-    return streams && unfit.isEmpty()
+            .findFirst()
+            .or(() -> behind(report, target));
+    return unfit.isEmpty()
         ? new Verdict.Do(
             new LedgerEvent.SwitchoverStarted(target, order.immediateOnBound(), order.by()))
         : CommandRules.refuse(
-            Kind.UNFIT,
-            "cannot switch over to %s: %s"
-                .formatted(target, unfit.orElse("it does not stream from the primary")));
+            Kind.UNFIT, "cannot switch over to %s: %s".formatted(target, unfit.get()));
+  }
+
+  /** Nobody would serve while the rest crosses the link and is replayed. */
+  private static Optional<String> behind(Optional<NodeReport> primary, NodeId target) {
+    Optional<Lsn> replayed =
+        primary.stream()
+            .flatMap(one -> one.postgres().walSenders().stream())
+            .filter(sender -> sender.node().equals(target) && sender.state().equals("streaming"))
+            .map(sender -> sender.replayed())
+            .max(Lsn::compareTo);
+    if (replayed.isEmpty()) {
+      return Optional.of("it does not stream from the primary");
+    }
+    long most = CommandRules.MAX_SWITCHOVER_LAG_BYTES;
+    return primary
+        .map(one -> one.postgres().flushed().lsn().value() - replayed.get().value())
+        .filter(lag -> lag > most)
+        .map(lag -> "it is %d bytes behind; at most %d".formatted(lag, most));
   }
 
   /** X2: only once the primary has stopped, so that nothing follows this end. */

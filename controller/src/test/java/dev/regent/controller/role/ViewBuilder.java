@@ -2,6 +2,7 @@ package dev.regent.controller.role;
 
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.RoleTimings;
+import dev.regent.config.settings.SiteSettings;
 import dev.regent.protocol.Member;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
@@ -40,6 +41,7 @@ final class ViewBuilder {
   private static final Map<String, DatabaseSettings> SETTINGS = new ConcurrentHashMap<>();
 
   private Optional<SiteState> site = Optional.empty();
+  private Optional<SiteSettings> siteInFile = Optional.empty();
   private Phase phase;
   private NodeId self = Given.W;
   private ProtectionMode mode = ProtectionMode.AVAILABILITY;
@@ -85,6 +87,11 @@ final class ViewBuilder {
 
   ViewBuilder site(SiteState next) {
     site = Optional.of(next);
+    return this;
+  }
+
+  ViewBuilder siteInFile(int number) {
+    siteInFile = Optional.of(new SiteSettings(number, List.of()));
     return this;
   }
 
@@ -257,7 +264,7 @@ final class ViewBuilder {
   private DatabaseSettings settings() {
     DatabaseSettings equal =
         SETTINGS.computeIfAbsent(
-            mode + " " + wanted + " " + dataNodes + restartFirst,
+            mode + " " + wanted + " " + dataNodes + restartFirst + siteInFile,
             key -> restartingFirst(Given.settings(mode, wanted, dataNodes.toArray(NodeId[]::new))));
     return first.map(node -> Given.preferring(equal, node)).orElse(equal);
   }
@@ -278,7 +285,7 @@ final class ViewBuilder {
             timings.restartDeadline(),
             restartFirst,
             timings.candidateWait()),
-        Optional.empty());
+        siteInFile);
   }
 
   DatabaseState state() {

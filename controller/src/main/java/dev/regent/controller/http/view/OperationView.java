@@ -70,12 +70,21 @@ public record OperationView(String operation, String state, List<HistoryView.Ent
   private static State follow(List<Entry> since, List<Entry> own) {
     for (Entry entry : since) {
       own.add(entry);
-      State state = judge(since.getFirst(), entry.state());
+      State state = hasMoved(own) ? State.DONE : judge(since.getFirst(), entry.state());
       if (state != State.RUNNING) {
         return state;
       }
     }
     return State.RUNNING;
+  }
+
+  /** The other site takes over with its best node, whichever of them was named. */
+  private static boolean hasMoved(List<Entry> own) {
+    return own.getFirst().event() instanceof LedgerEvent.SwitchoverStarted
+        && own.getLast().state().site().flatMap(SiteState::upstream).isPresent()
+        && own.stream()
+            .flatMap(entry -> entry.state().site().stream())
+            .anyMatch(site -> !site.isActive() && site.handOver().isPresent());
   }
 
   private static State judge(Entry begun, DatabaseState now) {
