@@ -9,6 +9,7 @@ import dev.regent.controller.actor.CellSystem;
 import dev.regent.controller.http.view.Quorum;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.Command;
+import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.SiteReport;
 import dev.regent.protocol.SiteState;
@@ -43,6 +44,11 @@ final class SiteWatch {
 
   /** By node of the other site; empty while all is well with it. */
   private final Map<NodeId, Optional<String>> troubles = new TreeMap<>();
+
+  /** Of the thread that tells. */
+  private Optional<Told> told = Optional.empty();
+
+  private record Told(SiteReport report, MonotonicTime until) {}
 
   SiteWatch(
       DatabaseSettings database,
@@ -84,14 +90,23 @@ final class SiteWatch {
             .filter(one -> Quorum.of(one, wiring.clock().now()).held());
     if (voter.isEmpty()) {
       line.close();
+      told = Optional.empty();
     }
     voter
         .filter(
             one -> one.observations().upkeep().committed().equals(one.replica().acceptedRevision()))
         .flatMap(one -> one.replica().state())
         .flatMap(this::report)
-        .ifPresent(line::tell);
+        .ifPresent(report -> tell(line, report));
     return PACE;
+  }
+
+  /** News at once; the same again only because a server that restarts forgets it. */
+  private void tell(SiteLine line, SiteReport report) {
+    MonotonicTime now = wiring.clock().now();
+    if (told.filter(last -> last.report().equals(report) && now.isBefore(last.until())).isEmpty()) {
+      told = line.tell(report) ? Optional.of(new Told(report, now.plus(SLOWLY))) : Optional.empty();
+    }
   }
 
   private Optional<SiteReport> report(DatabaseState state) {

@@ -40,8 +40,8 @@ public final class SiteLine implements AutoCloseable {
     this.held = new HeldSession(sessions);
   }
 
-  /** Until it is closed, or says something else, or the own server ends. */
-  public void tell(SiteReport report) {
+  /** Until it is closed, or says something else, or the own server ends; false if that is down. */
+  public boolean tell(SiteReport report) {
     String position =
         report
             .primary()
@@ -53,8 +53,10 @@ public final class SiteLine implements AutoCloseable {
           .run(
               "SET application_name = 'regent_site %d %d%s'"
                   .formatted(report.site(), report.epoch(), position));
+      return true;
     } catch (JobFailed notNow) {
       LOG.debug("the other site is told nothing: {}", notNow.getMessage());
+      return false;
     }
   }
 
