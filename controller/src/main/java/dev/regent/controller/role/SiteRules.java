@@ -94,20 +94,20 @@ final class SiteRules {
             Kind.UNFIT, "cannot switch over to %s: %s".formatted(target, unfit.get()));
   }
 
-  /** Nobody would serve while the rest crosses the link and is replayed. */
+  /** The primary would give the move up, and that ends its token. */
   private static Optional<String> behind(Optional<NodeReport> primary, NodeId target) {
-    Optional<Lsn> replayed =
+    Optional<Lsn> received =
         primary.stream()
             .flatMap(one -> one.postgres().walSenders().stream())
             .filter(sender -> sender.node().equals(target) && sender.state().equals("streaming"))
-            .map(sender -> sender.replayed())
+            .map(sender -> sender.flushed())
             .max(Lsn::compareTo);
-    if (replayed.isEmpty()) {
+    if (received.isEmpty()) {
       return Optional.of("it does not stream from the primary");
     }
     long most = CommandRules.MAX_SWITCHOVER_LAG_BYTES;
     return primary
-        .map(one -> one.postgres().flushed().lsn().value() - replayed.get().value())
+        .map(one -> one.postgres().flushed().lsn().value() - received.get().value())
         .filter(lag -> lag > most)
         .map(lag -> "it is %d bytes behind; at most %d".formatted(lag, most));
   }

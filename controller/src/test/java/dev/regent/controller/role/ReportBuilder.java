@@ -20,6 +20,7 @@ import java.util.Optional;
 public final class ReportBuilder {
   private Session session;
   private PostgresStatus status = PostgresStatus.STANDBY;
+  private Revision obeyed = Given.REVISION;
   private Optional<SystemId> systemId = Optional.of(Given.SYSTEM);
   private WalPosition flushed = Given.at(Given.TL2, 500);
   private Lsn replayed = Lsn.ZERO;
@@ -99,6 +100,11 @@ public final class ReportBuilder {
 
   public ReportBuilder inconsistent() {
     consistent = false;
+    return this;
+  }
+
+  ReportBuilder obeying(Revision revision) {
+    obeyed = revision;
     return this;
   }
 
@@ -217,7 +223,7 @@ public final class ReportBuilder {
     return new NodeReport(
         session,
         sequence,
-        Given.REVISION,
+        obeyed,
         paused,
         new PostgresView(
             status,

@@ -40,6 +40,13 @@ class X2TakeOverTest {
   }
 
   @Test
+  void nobodyWhileANodeMayStillFollowTheOtherSite() {
+    ReportBuilder late = at(Given.B, 4, 500).obeying(Given.revision(3, 16));
+    assertThat(decide(FOLLOWING.forced(), at(Given.A, 4, 500), late))
+        .isInstanceOf(RoleDecision.Hold.class);
+  }
+
+  @Test
   void notOneThatWentOnByItselfAndOnATimelineOfThisSite() {
     for (SiteState site : List.of(GIVEN, FOLLOWING.forced())) {
       var grant =

@@ -65,6 +65,15 @@ class X1SitesTest {
         .isEmpty();
   }
 
+  @Test
+  @DisplayName("X3: a deposed site follows the primary that tells it so")
+  void deposed() {
+    SiteReport forced = report(SiteState.first(2, true).forced());
+    assertThat(SiteState.first(1, false).hearing(forced).upstream())
+        .isPresent()
+        .isEqualTo(forced.primary());
+  }
+
   private static Set<World> explore(boolean withForce) {
     SiteState first = SiteState.first(1, false);
     Deque<World> open =
@@ -85,6 +94,7 @@ class X1SitesTest {
         } else if (withForce) {
           next.add(site.forced());
         }
+        assertThat(next).as("epochs only rise").allMatch(one -> one.epoch() >= site.epoch());
         next.stream()
             .filter(one -> one.epoch() <= EPOCHS)
             .map(world::with)
