@@ -28,7 +28,7 @@ public final class DemoFiles {
   private static final String OWN = "rwx------";
 
   /** What all nodes share that form the cell. */
-  private static final String CELL = "cell.conf";
+  static final String CELL = "cell.conf";
 
   private static final int PASSWORD_BYTES = 18;
   private static final List<String> ROLES =

@@ -10,7 +10,7 @@ import java.nio.file.Path;
  */
 public record NodeFiles(NodeId id, Path directory, Path run) {
 
-  Path configuration() {
+  public Path configuration() {
     return directory.resolveSibling(id + ".conf");
   }
 

@@ -14,6 +14,7 @@ final class Guide {
       regent lab table FILE...
       regent lab torture --minutes N --seed S
       regent lab change
+      regent lab sites
       regent lab upgrade NEW.deb --package OLD.deb
       regent lab list
 
@@ -32,6 +33,8 @@ final class Guide {
         torture        faults at random under a workload whose history is checked at the end
         change         a cell that grows, loses its first machines and changes its mode while
                        clients write: what they notice of each change
+        sites          two secured cells as two sites while clients write: their link is cut, and
+                       the database moves there and back, as planned and by force
         upgrade        a cell of one package takes the next one node by node while clients write, as
                        regent upgrade --check says; but for one switchover they may notice nothing
         list           the faults, which scenarios can be run here, and why others cannot

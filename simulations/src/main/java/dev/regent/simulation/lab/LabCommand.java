@@ -104,12 +104,13 @@ public final class LabCommand implements SubCommand {
       case "table" -> table(rest, terminal);
       case "torture" -> torture(site, words, screen);
       case "change" -> change(site, words, screen);
+      case "sites" -> sites(site, words, screen);
       case "upgrade" -> upgrade(site, shape(words), next(site, rest, terminal), screen);
       case "list" -> list(terminal);
       default ->
           throw new Words.Wrong(
-              "say up, down, shell, run, table, torture, change, upgrade or list; see regent help"
-                  + " lab");
+              "say up, down, shell, run, table, torture, change, sites, upgrade or list;"
+                  + " see regent help lab");
     };
   }
 
@@ -316,6 +317,18 @@ public final class LabCommand implements SubCommand {
     Network.check();
     try (DemoLock _ = lock(site)) {
       return Lab.with(site, ChangeTrial.shape(profile), lab -> ChangeTrial.run(lab, screen));
+    }
+  }
+
+  private static int sites(Site site, Words words, Screen screen) throws Words.Wrong, IOException {
+    for (String option : List.of("--package", "--profile", "--data-nodes", "--spares")) {
+      if (words.has(option)) {
+        throw new Words.Wrong("sites takes no " + option);
+      }
+    }
+    Network.check();
+    try (DemoLock _ = lock(site)) {
+      return Stage.with(site, TwoSites.topology(site.id()), stage -> SitesTrial.run(stage, screen));
     }
   }
 

@@ -14,7 +14,8 @@ class LabCommandTest {
 
   @Test
   void wrongWordsAreSaid() {
-    refuses("say up, down, shell, run, table, torture, change, upgrade or list", "");
+    refuses("say up, down, shell, run, table, torture, change, sites, upgrade or list", "");
+    refuses("sites takes no --profile", "sites", "--profile", "fast");
     refuses("there is no option --ids; see regent help lab", "up", "--ids", "x");
     refuses("--id is 1 to 12 small letters and digits, got: My-Lab", "up", "--id", "My-Lab");
     refuses("--profile is default or fast", "up", "--profile", "slow");
