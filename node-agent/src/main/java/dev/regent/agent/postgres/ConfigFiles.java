@@ -55,6 +55,7 @@ final class ConfigFiles {
 
   /** Everything a start needs: follows nothing, closed, acknowledges nothing (S2, R6, S4). */
   void writeForStart(int major, Dynamic dynamic) throws IOException {
+    RegentSettings.logOverrides(settings, major, userSettings());
     writeSettings(major);
     writeDynamic(dynamic);
     writeHba(false);

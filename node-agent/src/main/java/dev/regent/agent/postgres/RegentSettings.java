@@ -73,17 +73,20 @@ final class RegentSettings {
       text.append("include = ").append(path(shared)).append('\n');
     }
     text.append("\n# This node's\n");
-    for (Map.Entry<String, String> entry : user.entrySet()) {
-      if (own.containsKey(entry.getKey())) {
-        LOG.warn("setting={} value={} overrides Regent's", entry.getKey(), entry.getValue());
-      }
-      line(text, entry.getKey(), entry.getValue());
-    }
+    user.forEach((key, value) -> line(text, key, value));
     tls.fixed().forEach((key, value) -> line(text, key, value));
     text.append("\ninclude = ").append(path(layout.dynamic())).append('\n');
     line(text, DelayedReplay.SETTING, "0");
     text.append("include_if_exists = ").append(path(layout.delay())).append('\n');
     return text.toString();
+  }
+
+  /** For a start, not for each time that the text is compared. */
+  static void logOverrides(PostgresSettings settings, int major, Map<String, String> user)
+      throws IOException {
+    own(settings, major).keySet().stream()
+        .filter(user::containsKey)
+        .forEach(key -> LOG.warn("setting={} value={} overrides Regent's", key, user.get(key)));
   }
 
   private static Map<String, String> own(PostgresSettings settings, int major) throws IOException {
