@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.Signature;
+import java.security.cert.X509Certificate;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -74,7 +75,7 @@ public record Authority(MemberKey key) {
    * Sees that {@code file} has a key of its own and a certificate for these names that never ends.
    */
   public void issueForEver(Path file, List<String> names) throws IOException {
-    if (!isIssued(file, names)) {
+    if (!Files.exists(file) || !isIssued(Files.readString(file), names)) {
       try (Keytool keytool = Keytool.beside(file)) {
         keytool.put(Map.of(ALIAS, key));
         List<String> more =
@@ -85,7 +86,7 @@ public record Authority(MemberKey key) {
   }
 
   /** Writes a certificate for a node's own key, from yesterday for so many days. */
-  void issue(Path file, List<String> names, MemberKey node, int days) throws IOException {
+  ShownKey issue(Path file, List<String> names, MemberKey node, int days) throws IOException {
     try (Keytool keytool = Keytool.beside(file)) {
       keytool.put(Map.of(ALIAS, key, "node", node));
       keytool.run(List.of("-certreq", "-alias", "node", "-file", "request"), List.of());
@@ -103,12 +104,14 @@ public record Authority(MemberKey key) {
                   "-validity",
                   "" + days),
               extensions(names));
-      keytool.keep(file, head(names) + Pem.text(Pem.certificates(said).getFirst()));
+      X509Certificate issued = Pem.certificates(said).getFirst();
+      keytool.keep(file, head(names) + Pem.text(issued));
+      return new ShownKey(node.secret(), List.of(issued));
     }
   }
 
-  boolean isIssued(Path file, List<String> names) throws IOException {
-    return Files.exists(file) && Files.readString(file).startsWith(head(names));
+  boolean isIssued(String text, List<String> names) {
+    return text.startsWith(head(names));
   }
 
   private String head(List<String> names) {

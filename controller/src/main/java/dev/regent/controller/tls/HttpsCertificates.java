@@ -1,6 +1,8 @@
 package dev.regent.controller.tls;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -69,28 +71,31 @@ public final class HttpsCertificates {
 
   private Optional<String> renew(Authority authority, Instant now) {
     try {
-      if (!isGood(authority, now)) {
-        authority.issue(sources.issued(), sources.names(), tls.own(), DAYS);
-      }
-      own = ShownKey.read(sources.issued(), tls.own());
+      Optional<ShownKey> good = kept(authority).filter(key -> key.lasts(now, NOTICE));
+      own =
+          good.isPresent()
+              ? good.get()
+              : authority.issue(sources.issued(), sources.names(), tls.own(), DAYS);
       return Optional.empty();
     } catch (IOException failed) {
       return Optional.of("%s is not renewed: %s".formatted(sources.issued(), failed.getMessage()));
     }
   }
 
-  private boolean isGood(Authority authority, Instant now) {
+  private Optional<ShownKey> kept(Authority authority) {
     try {
-      return authority.isIssued(sources.issued(), sources.names())
-          && ShownKey.read(sources.issued(), tls.own()).lasts(now, NOTICE);
-    } catch (IOException damagedOrOfAnEarlierKey) {
-      return false;
+      String text = Files.readString(sources.issued());
+      return authority.isIssued(text, sources.names())
+          ? Optional.of(ShownKey.parse(text, tls.own()))
+          : Optional.empty();
+    } catch (IOException missingDamagedOrOfAnEarlierKey) {
+      return Optional.empty();
     }
   }
 
   private Optional<String> read(Path file, Instant now) {
     try {
-      ShownKey key = ShownKey.read(file, tls.own());
+      ShownKey key = ShownKey.parse(Files.readString(file, StandardCharsets.ISO_8859_1), tls.own());
       given = Optional.of(key);
       if (!isForOwnKey(key) && sources.outside().isEmpty()) {
         return Optional.of(file + " is shown to nobody: put its name into regent.node.http-names");

@@ -1,9 +1,6 @@
 package dev.regent.controller.tls;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.PublicKey;
@@ -20,9 +17,8 @@ record ShownKey(PrivateKey secret, List<X509Certificate> chain) {
     return new ShownKey(key.secret(), List.of(key.certificate()));
   }
 
-  /** The chain in that file, with the node's key if it is for that, or else the one in the file. */
-  static ShownKey read(Path file, MemberKey node) throws IOException {
-    String text = Files.readString(file, StandardCharsets.ISO_8859_1);
+  /** The chain in that text, with the node's key if it is for that, or else the one in the text. */
+  static ShownKey parse(String text, MemberKey node) throws IOException {
     List<X509Certificate> chain = Pem.certificates(text);
     PublicKey key = chain.getFirst().getPublicKey();
     if (MemberKey.digest(key).equals(node.digest())) {

@@ -52,10 +52,17 @@ class HttpsCertificatesTest {
     assertThat(MemberKey.digest(first.getPublicKey())).isEqualTo(tls.own().digest());
     assertThatThrownBy(() -> verified("other.example.org")).isInstanceOf(SSLException.class);
 
+    assertThat(Duration.between(first.getNotBefore().toInstant(), first.getNotAfter().toInstant()))
+        .hasDays(90);
+
     certificates.refresh(inDays(58));
     assertThat(verified(OUTSIDE)).isEqualTo(first);
     certificates.refresh(inDays(60));
     assertThat(verified(OUTSIDE)).isNotEqualTo(first);
+
+    authority = Authority.make(directory);
+    of(Optional.of(authority), Optional.empty()).refresh(Instant.now());
+    verified(HOST).verify(authority.key().certificate().getPublicKey());
   }
 
   @Test

@@ -29,12 +29,15 @@ import java.util.stream.Stream;
  * Thread-safe.
  */
 public final class SignedSettings {
-  private static final ObjectMapper MAPPER = new ObjectMapper();
+
   private static final String FILE = "signed-settings-";
 
   private final DatabaseName database;
   private final ServerSecurity security;
   private final Layout layout;
+
+  /** Not static: an open node calls {@link #setAside} while it starts, and needs none. */
+  private final ObjectMapper mapper = new ObjectMapper();
 
   SignedSettings(DatabaseName database, ServerSecurity security, Layout layout) {
     this.database = database;
@@ -100,7 +103,7 @@ public final class SignedSettings {
         security.state().resolve(FILE + security.authority().key().digest().hex() + ".json");
     Optional<Content> kept =
         Files.exists(file)
-            ? Optional.of(MAPPER.readValue(file.toFile(), Content.class))
+            ? Optional.of(mapper.readValue(file.toFile(), Content.class))
             : Optional.empty();
     long number =
         told.flatMap(ServerSettings::signature).map(ServerSettings.Signature::number).orElse(0L);
@@ -109,7 +112,7 @@ public final class SignedSettings {
     }
     Content next = content(number, told.orElseThrow());
     Path draft = Files.createTempFile(security.state(), "draft", "");
-    Files.write(draft, MAPPER.writeValueAsBytes(next), StandardOpenOption.SYNC);
+    Files.write(draft, mapper.writeValueAsBytes(next), StandardOpenOption.SYNC);
     DurableFiles.rename(draft, file);
     return Optional.of(next);
   }
