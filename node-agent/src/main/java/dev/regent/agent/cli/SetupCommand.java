@@ -9,10 +9,12 @@ import dev.regent.agent.setup.OwnMachine;
 import dev.regent.agent.setup.SetupFiles;
 import dev.regent.agent.setup.SetupRefused;
 import dev.regent.config.settings.NodeRole;
+import dev.regent.config.settings.Texts;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Invariants;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +26,7 @@ import java.util.regex.Pattern;
 
 /** {@code regent setup}: three machines become a secured cell. */
 final class SetupCommand extends ParsedCommand {
-  private static final Path ROOT = Path.of("/");
+
   private static final Path STATE = Path.of("/var/lib/regent");
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final int POSTGRESQL = 5432;
@@ -56,8 +58,10 @@ final class SetupCommand extends ParsedCommand {
       Option.flag("--yes", "switches off the distribution's own PostgreSQL without asking");
 
   private final Answers answers;
+  private final Path root;
 
-  SetupCommand(Answers answers) {
+  /** {@code root} is where the machine's own files are: {@code /}. */
+  SetupCommand(Answers answers, Path root) {
     super(
         new Syntax(
             "setup",
@@ -79,12 +83,13 @@ final class SetupCommand extends ParsedCommand {
                 NodeCommand.CONFIG)),
         "makes a cell of three machines");
     this.answers = answers;
+    this.root = root;
   }
 
   @Override
   int run(Arguments arguments, Terminal terminal) {
     try {
-      MachineService service = new MachineService(ROOT);
+      MachineService service = new MachineService(root);
       SetupFiles files = files(arguments, terminal);
       OwnMachine own =
           new OwnMachine(
@@ -113,14 +118,14 @@ final class SetupCommand extends ParsedCommand {
     }
   }
 
-  private static SetupFiles files(Arguments arguments, Terminal terminal) {
+  private SetupFiles files(Arguments arguments, Terminal terminal) {
     Path node =
         terminal
             .directory()
             .resolve(arguments.value(NodeCommand.CONFIG.name()).orElse(Shared.USUAL));
     boolean isUsual = !arguments.has(NodeCommand.CONFIG.name());
     Path state = isUsual ? STATE : node.resolveSibling("state").toAbsolutePath();
-    return new SetupFiles(node, state, ROOT);
+    return new SetupFiles(node, state, root, List.of());
   }
 
   private void first(OwnMachine own, SetupFiles files, Arguments arguments, Terminal terminal)
@@ -128,8 +133,8 @@ final class SetupCommand extends ParsedCommand {
     DatabaseName database = database(arguments, terminal);
     Optional<String> vip = vip(arguments, terminal);
     InetAddress address = address(arguments, terminal);
-    clear(arguments, terminal);
-    new FirstMachine(own, files, database, vip, terminal.out()::println)
+    List<DistributionCluster> others = displaced(arguments, terminal);
+    new FirstMachine(own, files.displacing(others), database, vip, terminal.out()::println)
         .run(address, tokens -> show(address, tokens, terminal));
   }
 
@@ -149,7 +154,7 @@ final class SetupCommand extends ParsedCommand {
             VIP_OPTION,
             "An address that always leads to the primary, as 10.0.0.100/24, or none:",
             terminal);
-    if (!address.equals(NONE) && !VIP.matcher(address).matches()) {
+    if (!address.equals(NONE) && !(VIP.matcher(address).matches() && Texts.isVip(address))) {
       throw new Answers.Missing(
           "%s is an IPv4 address with its prefix length, as 10.0.0.100/24, or none; got: %s"
               .formatted(VIP_OPTION.name(), address));
@@ -164,7 +169,7 @@ final class SetupCommand extends ParsedCommand {
       return own.getFirst();
     }
     String known = String.join(", ", own.stream().map(InetAddress::getHostAddress).toList());
-    return InetAddress.getByName(
+    return ownAddress(
         answers.of(
             arguments,
             HOST,
@@ -172,25 +177,33 @@ final class SetupCommand extends ParsedCommand {
             terminal));
   }
 
+  private static InetAddress ownAddress(String host) throws IOException, Answers.Missing {
+    InetAddress address = InetAddress.getByName(host);
+    if (!address.isLoopbackAddress() && NetworkInterface.getByInetAddress(address) == null) {
+      throw new Answers.Missing(host + " is no address of this machine; ip address shows them");
+    }
+    return address;
+  }
+
   private void join(OwnMachine own, SetupFiles files, Arguments arguments, Terminal terminal)
       throws SetupRefused, IOException, Answers.Missing {
     String first = arguments.value(JOIN.name()).orElseThrow();
     JoinToken token = token(first, answers, arguments, terminal);
-    if (token.role() == NodeRole.DATA) {
-      clear(arguments, terminal);
-    }
+    List<DistributionCluster> others =
+        token.role() == NodeRole.DATA ? displaced(arguments, terminal) : List.of();
     Optional<String> host = arguments.value(HOST.name());
-    new JoiningMachine(own, files, terminal.out()::println)
+    new JoiningMachine(own, files.displacing(others), terminal.out()::println)
         .join(
             first,
             token,
-            host.isPresent() ? Optional.of(InetAddress.getByName(host.get())) : Optional.empty());
+            host.isPresent() ? Optional.of(ownAddress(host.get())) : Optional.empty());
   }
 
   /** Two servers cannot have one port, and only Regent may start its own. */
-  private void clear(Arguments arguments, Terminal terminal)
-      throws SetupRefused, IOException, Answers.Missing {
-    for (DistributionCluster other : DistributionCluster.startedOn(POSTGRESQL, ROOT)) {
+  private List<DistributionCluster> displaced(Arguments arguments, Terminal terminal)
+      throws SetupRefused, Answers.Missing {
+    List<DistributionCluster> others = DistributionCluster.startedOn(POSTGRESQL, root);
+    for (DistributionCluster other : others) {
       String question =
           ("This machine starts a PostgreSQL of its own at port %d, %s. Stop it, and start it no"
                   + " more? Its data stays. [y/n]")
@@ -199,8 +212,8 @@ final class SetupCommand extends ParsedCommand {
         throw new SetupRefused(
             "nothing was changed. To take that PostgreSQL over as it runs: regent help adopt");
       }
-      other.switchOff();
     }
+    return others;
   }
 
   private static void show(InetAddress address, List<JoinToken> tokens, Terminal terminal) {

@@ -1,5 +1,6 @@
 package dev.regent.agent.cli;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,7 +16,7 @@ final class SubCommands {
 
   static SubCommands all() {
     List<SubCommand> own = new ArrayList<>();
-    own.add(new SetupCommand(Answers.ofProcess()));
+    own.add(new SetupCommand(Answers.ofProcess(), Path.of("/")));
     own.add(new NodeCommand());
     own.add(new StatusCommand());
     own.add(new TopologyCommand());

@@ -1,5 +1,6 @@
 package dev.regent.agent.setup;
 
+import dev.regent.agent.postgres.RolePasswords;
 import dev.regent.config.settings.NodeRole;
 import dev.regent.controller.tls.Authority;
 import dev.regent.controller.tls.MemberKey;
@@ -61,12 +62,10 @@ public record FirstMachine(
             say)) {
       show.accept(tokens);
       CellDraft cell = gathering.await(new CellDraft(database, vip, List.of(self)));
-      List<String> secrets =
-          Stream.concat(
-                  Stream.generate(() -> password(random)).limit(3),
-                  Stream.of(Authority.make(files.state()).key().text()))
-              .toList();
-      Offer offer = new Offer(database, cell.text(), secrets, false);
+      var passwords = new RolePasswords(password(random), password(random), password(random));
+      Authority authority = Authority.make(files.state());
+      Offer offer =
+          new Offer(database, cell.text(), Optional.of(passwords), Optional.of(authority), false);
       prepare(gathering.guests(), offer, server);
     }
   }
@@ -120,8 +119,7 @@ public record FirstMachine(
   static String answer(Guest guest, Offer offer) {
     boolean isWitness = guest.machine().role() == NodeRole.WITNESS;
     try {
-      return guest.prepare(
-          isWitness ? new Offer(offer.database(), offer.cell(), List.of(), false) : offer);
+      return guest.prepare(isWitness ? offer.forWitness() : offer);
     } catch (IOException gone) {
       return "it went away; give the command there again, too";
     }

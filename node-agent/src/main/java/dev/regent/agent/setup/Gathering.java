@@ -148,8 +148,16 @@ final class Gathering implements AutoCloseable {
 
   private void receive(Guest guest, CellDraft alone) throws IOException {
     JoinToken token = invitation.token(guest).orElseThrow();
-    Optional<Guest> before = Optional.ofNullable(guests.remove(token));
+    Optional<Guest> before = Optional.ofNullable(guests.get(token));
     if (before.isPresent()) {
+      CellMachine holder = before.get().machine();
+      if (!holder.key().equals(guest.machine().key()) && before.get().isThere()) {
+        refuse(
+            guest,
+            "%s has come with this token, which is worth one machine".formatted(holder.name()));
+        return;
+      }
+      guests.remove(token);
       before.get().close();
     }
     CellDraft others = alone;
@@ -162,14 +170,19 @@ final class Gathering implements AutoCloseable {
             : Optional.of(
                 "this token is for a %s node; take the other one"
                     .formatted(token.role().name().toLowerCase(Locale.ROOT)));
-    guest.answer(objection.orElse(Guest.READY));
     if (objection.isPresent()) {
-      say.accept("%s cannot join: %s".formatted(guest.machine().name(), objection.get()));
-      guest.close();
+      refuse(guest, objection.get());
     } else {
+      guest.answer(Guest.READY);
       guests.put(token, guest);
       say.accept("%s is there".formatted(guest.machine().name()));
     }
+  }
+
+  private void refuse(Guest guest, String why) throws IOException {
+    guest.answer(why);
+    say.accept("%s cannot join: %s".formatted(guest.machine().name(), why));
+    guest.close();
   }
 
   private boolean everybodyIsThere() throws IOException {

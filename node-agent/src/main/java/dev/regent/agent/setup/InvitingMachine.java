@@ -11,6 +11,7 @@ import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.NodeRole;
 import dev.regent.config.settings.NodeSettings;
 import dev.regent.config.settings.VipSettings;
+import dev.regent.controller.tls.Authority;
 import dev.regent.controller.tls.MemberKey;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.NodeId;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -55,7 +57,7 @@ public record InvitingMachine(
           "this cell is open: a new machine needs its configuration and passwords alone, see"
               + " docs/operations.md; or secure the cell first, see docs/security.md");
     }
-    List<String> passwords = passwords(role);
+    Function<String, Offer> offer = offer(role);
     MemberKey key = MemberKey.read(NodeKey.file(settings.local()));
     JoinToken token = JoinToken.make(role, key.digest(), new SecureRandom());
     try (Gathering gathering =
@@ -67,7 +69,7 @@ public record InvitingMachine(
       show.accept(token);
       gathering.await(cell());
       Guest guest = gathering.guests().getFirst();
-      take(guest, passwords);
+      take(guest, offer);
       return guest.machine().name();
     }
   }
@@ -81,17 +83,15 @@ public record InvitingMachine(
     return settings.cell().node(settings.local().self()).orElseThrow();
   }
 
-  /** A witness must not know them. */
-  private List<String> passwords(NodeRole role) throws SetupRefused {
+  /** What goes with a shared file. Secrets are read before anybody comes; a witness gets none. */
+  private Function<String, Offer> offer(NodeRole role) throws SetupRefused {
     if (role == NodeRole.WITNESS) {
-      return List.of();
+      return cell -> new Offer(database, cell, Optional.empty(), Optional.empty(), true);
     }
     try {
-      RolePasswords all = SecretStore.read(settings.local().secrets());
-      return Stream.concat(
-              Stream.of(all.superuser(), all.replication(), all.rewind()),
-              SecretStore.authority(settings).map(authority -> authority.key().text()).stream())
-          .toList();
+      RolePasswords passwords = SecretStore.read(settings.local().secrets());
+      Optional<Authority> authority = SecretStore.authority(settings);
+      return cell -> new Offer(database, cell, Optional.of(passwords), authority, true);
     } catch (Refused missing) {
       throw new SetupRefused(
           "only a data node can invite another one, since it has the passwords of the database: "
@@ -127,7 +127,7 @@ public record InvitingMachine(
     return new OwnMachine(self().id(), programs, Optional.empty()).major();
   }
 
-  private void take(Guest guest, List<String> passwords) throws SetupRefused, IOException {
+  private void take(Guest guest, Function<String, Offer> offer) throws SetupRefused, IOException {
     NodeId name = guest.machine().name();
     CellFile before = CellFile.beside(node);
     CellFile after;
@@ -143,7 +143,7 @@ public record InvitingMachine(
                 .formatted(after.place(), others())
             + " and %s waits for that".formatted(name));
     try {
-      String problem = guest.prepare(new Offer(database, after.text(), passwords, true));
+      String problem = guest.prepare(offer.apply(after.text()));
       if (!problem.equals(Guest.READY)) {
         guest.end(problem);
         throw new SetupRefused(

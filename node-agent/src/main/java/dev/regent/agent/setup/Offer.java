@@ -1,30 +1,45 @@
 package dev.regent.agent.setup;
 
+import dev.regent.agent.postgres.RolePasswords;
+import dev.regent.controller.tls.Authority;
 import dev.regent.protocol.DatabaseName;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Optional;
 
 /**
  * What a machine needs to take part.
  *
  * @param cell the shared file
- * @param secrets the passwords of Regent's roles in PostgreSQL, in the order of {@link SetupFiles},
- *     and after them the cell's authority if it has one; none for a witness, which must not know
- *     them
+ * @param passwords of Regent's roles in PostgreSQL; empty for who has them, or must not know them
+ * @param authority the cell's, if it has one
  * @param running whether the cell runs already, and its nodes have to learn of the machine first
  */
-record Offer(DatabaseName database, String cell, List<String> secrets, boolean running) {
-  private static final int MOST_SECRETS = 4;
+record Offer(
+    DatabaseName database,
+    String cell,
+    Optional<RolePasswords> passwords,
+    Optional<Authority> authority,
+    boolean running) {
+  private static final int PASSWORDS = 3;
+
+  /** A witness is told no secret. */
+  Offer forWitness() {
+    return new Offer(database, cell, Optional.empty(), Optional.empty(), running);
+  }
 
   void write(DataOutputStream out) throws IOException {
     out.writeUTF(database.name());
     out.writeUTF(cell);
-    out.writeByte(secrets.size());
-    for (String secret : secrets) {
-      out.writeUTF(secret);
+    out.writeByte((passwords.isPresent() ? PASSWORDS : 0) + (authority.isPresent() ? 1 : 0));
+    if (passwords.isPresent()) {
+      out.writeUTF(passwords.get().superuser());
+      out.writeUTF(passwords.get().replication());
+      out.writeUTF(passwords.get().rewind());
+    }
+    if (authority.isPresent()) {
+      out.writeUTF(authority.get().key().text());
     }
     out.writeBoolean(running);
   }
@@ -32,15 +47,19 @@ record Offer(DatabaseName database, String cell, List<String> secrets, boolean r
   static Offer read(DataInputStream in) throws IOException {
     DatabaseName database = new DatabaseName(in.readUTF());
     String cell = in.readUTF();
-    int count = in.readByte();
-    if (count < 0 || count > MOST_SECRETS) {
-      throw new IOException("an offer has up to %d secrets".formatted(MOST_SECRETS));
+    int secrets = in.readUnsignedByte();
+    boolean hasPasswords = secrets >= PASSWORDS;
+    int authorities = hasPasswords ? secrets - PASSWORDS : secrets;
+    if (authorities > 1) {
+      throw new IOException("no offer has %d secrets".formatted(secrets));
     }
-    List<String> secrets = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
-      secrets.add(in.readUTF());
-    }
-    return new Offer(database, cell, List.copyOf(secrets), in.readBoolean());
+    Optional<RolePasswords> passwords =
+        hasPasswords
+            ? Optional.of(new RolePasswords(in.readUTF(), in.readUTF(), in.readUTF()))
+            : Optional.empty();
+    Optional<Authority> authority =
+        authorities == 1 ? Optional.of(Authority.parse(in.readUTF())) : Optional.empty();
+    return new Offer(database, cell, passwords, authority, in.readBoolean());
   }
 
   /** Without the secrets. */

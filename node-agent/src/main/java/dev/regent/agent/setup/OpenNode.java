@@ -73,11 +73,12 @@ final class OpenNode implements Visit.Part {
   }
 
   private void write(Offer offer) throws IOException {
-    for (String authority : offer.secrets()) {
+    if (offer.authority().isPresent()) {
+      Authority authority = offer.authority().get();
       if (!Files.exists(secrets().resolve(Authority.FILE))) {
-        Authority.parse(authority).write(Files.createDirectories(secrets()));
+        authority.write(Files.createDirectories(secrets()));
         hasWrittenAuthority = true;
-      } else if (!Authority.read(secrets()).key().text().equals(authority)) {
+      } else if (!Authority.read(secrets()).key().text().equals(authority.key().text())) {
         throw new IOException(
             "%s has another %s; move it away".formatted(secrets(), Authority.FILE));
       }

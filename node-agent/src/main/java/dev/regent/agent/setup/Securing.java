@@ -65,7 +65,8 @@ public record Securing(Path node, LoadResult.Loaded settings, Consumer<String> s
           gathering.await(
               new CellDraft(
                   database, Optional.empty(), List.of(own.describe(address.getAddress()))));
-      Offer offer = new Offer(database, section(cell), List.of(authority(own).key().text()), false);
+      Offer offer =
+          new Offer(database, section(cell), Optional.empty(), Optional.of(authority(own)), false);
       pause.begin();
       prepare(own, gathering.guests(), offer);
     }

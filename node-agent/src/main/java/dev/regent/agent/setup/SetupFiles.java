@@ -2,7 +2,9 @@ package dev.regent.agent.setup;
 
 import com.typesafe.config.ConfigUtil;
 import dev.regent.agent.doctor.Diagnosis;
+import dev.regent.agent.doctor.DistributionCluster;
 import dev.regent.agent.doctor.Doctor;
+import dev.regent.agent.postgres.RolePasswords;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
 import dev.regent.controller.tls.Authority;
@@ -21,14 +23,16 @@ import java.util.Optional;
 /**
  * What setting up writes on a machine.
  *
- * <p><b>Guarantees.</b> No file that is there is changed. The node's own file comes last, and is
- * there only while all others are: the service starts by it. What cannot work is taken back.
+ * <p><b>Guarantees.</b> No file of Regent's that is there is changed. The node's own file comes
+ * last, and is there only while all others are: the service starts by it. What cannot work is taken
+ * back.
  *
  * @param node the node's own file; the shared one lies beside it
  * @param state the state directory
  * @param root where the machine's own files are: {@code /}
+ * @param displaced servers that have PostgreSQL's port; they run until there is something to write
  */
-public record SetupFiles(Path node, Path state, Path root) {
+public record SetupFiles(Path node, Path state, Path root, List<DistributionCluster> displaced) {
   private static final List<String> ROLES = List.of("regent", "regent_repl", "regent_rewind");
 
   private static final FileAttribute<?> OWN_DIRECTORY = rights("rwx------");
@@ -39,6 +43,11 @@ public record SetupFiles(Path node, Path state, Path root) {
 
   private static FileAttribute<?> rights(String text) {
     return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(text));
+  }
+
+  /** The same, in place of these servers. */
+  public SetupFiles displacing(List<DistributionCluster> others) {
+    return new SetupFiles(node, state, root, others);
   }
 
   private Path cell() {
@@ -72,19 +81,17 @@ public record SetupFiles(Path node, Path state, Path root) {
    * @return what keeps the node from starting, one sentence each; then nothing of it is left
    */
   List<String> write(NodeId self, Offer offer, Optional<Server> server) throws IOException {
+    for (DistributionCluster other : displaced) {
+      other.switchOff();
+    }
     try {
       Files.createDirectories(node.toAbsolutePath().getParent());
       Files.createDirectories(state);
-      if (!offer.secrets().isEmpty()) {
-        Files.createDirectory(secrets(), OWN_DIRECTORY);
-        for (int i = 0; i < ROLES.size(); i++) {
-          Path file = secrets().resolve(ROLES.get(i) + ".password");
-          Files.createFile(file, OWN_FILE);
-          Files.writeString(file, offer.secrets().get(i) + "\n");
-        }
+      if (offer.passwords().isPresent()) {
+        write(offer.passwords().get());
       }
-      if (offer.secrets().size() > ROLES.size()) {
-        Authority.parse(offer.secrets().getLast()).write(secrets());
+      if (offer.authority().isPresent()) {
+        offer.authority().get().write(secrets());
       }
       Files.writeString(cell(), offer.cell(), StandardOpenOption.CREATE_NEW);
       Files.writeString(node, text(self, offer.database(), server), StandardOpenOption.CREATE_NEW);
@@ -96,6 +103,16 @@ public record SetupFiles(Path node, Path state, Path root) {
     } catch (IOException failed) {
       undo();
       throw failed;
+    }
+  }
+
+  private void write(RolePasswords passwords) throws IOException {
+    Files.createDirectory(secrets(), OWN_DIRECTORY);
+    List<String> byRole =
+        List.of(passwords.superuser(), passwords.replication(), passwords.rewind());
+    for (int i = 0; i < ROLES.size(); i++) {
+      Path file = Files.createFile(secrets().resolve(ROLES.get(i) + ".password"), OWN_FILE);
+      Files.writeString(file, byRole.get(i) + "\n");
     }
   }
 

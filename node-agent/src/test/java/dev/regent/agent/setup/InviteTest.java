@@ -3,6 +3,7 @@ package dev.regent.agent.setup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.regent.agent.postgres.RolePasswords;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.DatabaseSettings;
@@ -47,7 +48,8 @@ class InviteTest {
         new Offer(
             ORDERS,
             cell.text(),
-            List.of("one", "two", "three", Authority.make(directory).key().text()),
+            Optional.of(new RolePasswords("one", "two", "three")),
+            Optional.of(Authority.make(directory)),
             true);
     assertThat(files("a").write(new NodeId("a"), offer, Optional.of(own("a").server(ORDERS))))
         .isEmpty();
@@ -126,6 +128,8 @@ class InviteTest {
     assertThat(Files.readString(cellFile("a"))).startsWith("# Ours.");
     assertThat(Files.readString(files("c").state().resolve("secrets/regent_repl.password")))
         .isEqualTo("two\n");
+    assertThat(files("c").state().resolve("secrets/authority.pem"))
+        .hasSameTextualContentAs(files("a").state().resolve("secrets/authority.pem"));
   }
 
   @Test

@@ -3,6 +3,7 @@ package dev.regent.agent.setup;
 import dev.regent.agent.daemon.PostgresPrograms;
 import dev.regent.protocol.NodeId;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /** Machines that are directories of this one. */
@@ -18,6 +19,7 @@ record Machines(Path directory) {
     return new SetupFiles(
         directory.resolve(name).resolve("node.conf"),
         directory.resolve(name).resolve("state"),
-        directory);
+        directory,
+        List.of());
   }
 }

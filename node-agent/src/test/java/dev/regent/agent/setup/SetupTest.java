@@ -104,6 +104,7 @@ class SetupTest {
     Future<Boolean> b = join("b", 2, token(NodeRole.DATA));
     awaitSaid("b is there");
     assertThat(Files.exists(files("b").node())).as("before all are there").isFalse();
+    assertThat(result(join("c", 4, token(NodeRole.DATA)))).contains("b has come with this token");
     Future<Boolean> w = join("w", 3, token(NodeRole.WITNESS));
 
     assertThat(Stream.of(first, b, w).map(SetupTest::result)).containsOnly("done");
