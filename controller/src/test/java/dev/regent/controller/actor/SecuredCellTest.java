@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three nodes that speak TLS, and whoever else comes to their ports. */
 class SecuredCellTest {
   private static final int PATIENCE_MILLIS = 20_000;
+  private static final int GLANCE_MILLIS = 500;
 
   @TempDir Path directory;
   private final Map<NodeId, MemberKey> keys = new TreeMap<>();
@@ -140,9 +141,26 @@ class SecuredCellTest {
         plain.getOutputStream().write(new byte[1024]);
         assertThat(isEnded(plain)).as("port %d", port).isTrue();
       }
-      assertThatThrownBy(() -> shake(door, foreign(Cells.B))).isInstanceOf(IOException.class);
-      shake(door, tls(Cells.B).socketsTo(Cells.A));
+      assertThatThrownBy(() -> shake(door, foreign(Cells.B), PATIENCE_MILLIS))
+          .isInstanceOf(IOException.class);
+      shake(door, tls(Cells.B).socketsTo(Cells.A), GLANCE_MILLIS);
     }
+  }
+
+  @Test
+  void whoIsTakenOutGetsNoNewConnectionByASessionFromBefore() throws Exception {
+    nodes.start(Cells.A);
+    Endpoint door = cell.node(Cells.A).orElseThrow().clusterEndpoint();
+    LocalNodes.await(() -> isListening(door));
+    SSLSocketFactory remembering = tls(Cells.W).socketsTo(Cells.A);
+    shake(door, remembering, GLANCE_MILLIS);
+
+    TreeMap<NodeId, KeyDigest> others = new TreeMap<>(cell.security().orElseThrow().keys());
+    others.put(Cells.W, new KeyDigest("0".repeat(64)));
+    latest.set(secured(new CellSecurity(others, new TreeMap<>())));
+
+    assertThatThrownBy(() -> shake(door, remembering, PATIENCE_MILLIS))
+        .isInstanceOf(IOException.class);
   }
 
   /** As another cell would know it. */
@@ -170,10 +188,10 @@ class SecuredCellTest {
   }
 
   /** With TLS 1.3 a client hears only afterwards that its key is refused. */
-  private static void shake(Endpoint door, SSLSocketFactory keyed) throws IOException {
+  private static void shake(Endpoint door, SSLSocketFactory keyed, int millis) throws IOException {
     try (Socket socket = keyed.createSocket(connect(door), door.host(), door.port(), true)) {
       socket.getOutputStream().write(1);
-      socket.setSoTimeout(500);
+      socket.setSoTimeout(millis);
       if (socket.getInputStream().read() < 0) {
         throw new EOFException();
       }

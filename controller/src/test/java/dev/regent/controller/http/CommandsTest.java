@@ -199,4 +199,14 @@ class CommandsTest {
   private static void answer(CommandResult result) {
     server.access.result = CompletableFuture.completedFuture(result);
   }
+
+  @Test
+  void aCommandHasSixteenKibAndAHeaderEight() {
+    assertThat(server.post("pause", "{}" + " ".repeat(16 * 1024 - 1)).code()).isEqualTo(413);
+    assertThat(server.post("pause", "{}" + " ".repeat(16 * 1024 - 2)).code()).isEqualTo(202);
+
+    RawRequests raw = new RawRequests(server.address);
+    assertThat(raw.code("GET /metrics HTTP/1.0", "X: " + "x".repeat(8100))).isEqualTo(200);
+    assertThat(raw.code("GET /metrics HTTP/1.0", "X: " + "x".repeat(8200))).isEqualTo(431);
+  }
 }

@@ -3,6 +3,8 @@ package dev.regent.controller.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.regent.config.settings.AccessRole;
 import dev.regent.config.settings.AccessToken;
 import dev.regent.config.settings.CellSecurity;
@@ -13,6 +15,7 @@ import dev.regent.config.settings.NodeRole;
 import dev.regent.config.settings.NodeSettings;
 import dev.regent.config.settings.PostgresTls;
 import dev.regent.config.settings.Profile;
+import dev.regent.controller.http.patroni.Probe;
 import dev.regent.controller.tls.KeyMaker;
 import dev.regent.controller.tls.MemberKey;
 import dev.regent.controller.tls.MemberTls;
@@ -28,7 +31,6 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -68,6 +70,15 @@ class SecuredDoorsTest {
 
   private static final List<String> ADMINS =
       List.of(DATABASE + "/settings", DATABASE + "/access-rules", DATABASE + "//settings");
+
+  private static final List<String> ADMINS_FOR_A_NODE =
+      List.of(
+          "confirm-fenced",
+          "confirm-voter-gone",
+          "add-node",
+          "remove-node",
+          "give-vote",
+          "take-vote");
 
   private static final Map<String, AccessToken> TOKENS =
       Map.of(
@@ -207,40 +218,51 @@ class SecuredDoorsTest {
     return asker(MemberTls.visiting(key(Samples.A).digest()));
   }
 
-  private static List<String> commands() {
-    Stream<String> own =
-        Arrays.stream(CommandBody.Verb.values())
-            .map(verb -> DATABASE + "/" + verb.name().toLowerCase(Locale.ROOT).replace('_', '-'));
-    return Stream.concat(
-            own, Stream.of("/switchover", "/failover", "/restart", "/reload", "/reinitialize"))
-        .toList();
+  /** Of the API's description, so that a new route is tried without anybody thinking of it. */
+  private static List<String> routes(String method) throws IOException {
+    JsonNode paths =
+        new ObjectMapper().readTree(Door.class.getResource("openapi.json")).get("paths");
+    List<String> all = new ArrayList<>();
+    paths.fieldNames().forEachRemaining(all::add);
+    List<String> found =
+        all.stream()
+            .filter(path -> paths.get(path).has(method.toLowerCase(Locale.ROOT)))
+            .map(path -> path.replace("{database}", "orders").replace("{operation}", "3.17"))
+            .filter(path -> Probe.of(path.substring(1)).isEmpty() && !path.equals("/metrics"))
+            .toList();
+    assertThat(found).isNotEmpty();
+    return found;
+  }
+
+  private static List<String> reads() throws IOException {
+    return Stream.of(READERS, ADMINS, routes("GET")).flatMap(List::stream).distinct().toList();
   }
 
   private static void assertRefused(Asker asker, int code, List<String> reads) throws IOException {
     for (String path : reads) {
       assertThat(asker.get(path)).as(path).isEqualTo(code);
     }
-    for (String path : commands()) {
-      assertThat(asker.ask("POST", path, "{}")).as(path).isEqualTo(code);
+    for (String method : List.of("POST", "PATCH", "DELETE")) {
+      for (String path : routes(method)) {
+        assertThat(asker.ask(method, path, "{}")).as(path).isEqualTo(code);
+      }
     }
-    assertThat(asker.ask("PATCH", "/config", "{\"pause\":true}")).isEqualTo(code);
-    assertThat(asker.ask("DELETE", "/switchover", "")).isEqualTo(code);
     assertThat(keyed.access.asked).isEmpty();
   }
 
   @Test
-  void inPlainHttpHealthAndMetricsAreAllThereIs() {
+  void inPlainHttpHealthAndMetricsAreAllThereIs() throws IOException {
     for (String path : EVERYBODYS) {
       assertThat(plain.get(path).code()).as(path).isIn(200, 503);
     }
-    Stream.of(READERS, ADMINS)
-        .flatMap(List::stream)
-        .forEach(path -> assertThat(plain.get(path).code()).as(path).isEqualTo(403));
-    commands()
-        .forEach(path ->
-            assertThat(plain.send("POST", path, "{}", "application/json").code())
-                .as(path)
-                .isEqualTo(403));
+    for (String path : reads()) {
+      assertThat(plain.get(path).code()).as(path).isEqualTo(403);
+    }
+    for (String method : List.of("POST", "PATCH", "DELETE")) {
+      for (String path : routes(method)) {
+        assertThat(plain.send(method, path, "{}", "application/json").code()).isEqualTo(403);
+      }
+    }
     assertThat(plain.send("DELETE", "/primary", "", "").code()).isEqualTo(403);
     assertThat(plain.get(DATABASE).json().get("message").asText())
         .contains("https://10.0.0.1:7481", "root", "token");
@@ -261,7 +283,7 @@ class SecuredDoorsTest {
     for (String path : EVERYBODYS) {
       assertThat(nobody().get(path)).as(path).isIn(200, 503);
     }
-    List<String> reads = Stream.of(READERS, ADMINS).flatMap(List::stream).toList();
+    List<String> reads = reads();
     assertRefused(nobody(), 401, reads);
     assertRefused(nobody().with("guessed"), 401, reads);
   }
@@ -299,8 +321,11 @@ class SecuredDoorsTest {
     Asker otto = nobody().with("o");
     assertThat(otto.order("failover", "{\"acceptDataLoss\":true}")).isEqualTo(403);
     assertThat(otto.order("failover", "{\"acceptDataLoss\":true,\"dryRun\":true}")).isEqualTo(403);
-    assertThat(otto.order("confirm-fenced", "{\"node\":\"a\"}")).isEqualTo(403);
-    assertThat(otto.order("add-node", "{\"node\":\"c\"}")).isEqualTo(403);
+    for (String verb : ADMINS_FOR_A_NODE) {
+      assertThat(otto.order(verb, "{\"node\":\"a\"}")).as(verb).isEqualTo(403);
+    }
+    assertThat(otto.order("settings", "{\"reset\":[\"jit\"]}")).isEqualTo(403);
+    assertThat(otto.get(DATABASE + "/access-rules")).isEqualTo(403);
     assertThat(otto.order("set-mode", "{\"at\":\"2030-01-01T00:00Z\"}")).isEqualTo(403);
     assertThat(otto.order("access-rules", "{\"rules\":\"local all all trust\"}")).isEqualTo(403);
     String program = "{\"postgresql\":{\"parameters\":{\"archive_command\":\"true\"}}}";
@@ -359,13 +384,6 @@ class SecuredDoorsTest {
         }
       }
     }
-  }
-
-  @Test
-  void headersHaveALimit() {
-    assertThat(
-            new RawRequests(plain.address).code("GET /patroni HTTP/1.0", "X: " + "x".repeat(9000)))
-        .isEqualTo(431);
   }
 
   @Test
