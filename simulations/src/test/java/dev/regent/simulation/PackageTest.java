@@ -16,7 +16,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Tag("process")
 @ResourceLock("real nodes")
 class PackageTest {
-  private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+  static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final long MOST_BYTES = 90_000_000;
 
   @Test
@@ -36,7 +36,7 @@ class PackageTest {
   }
 
   /** Gives what it printed last. */
-  private static String run(String... command) throws IOException, InterruptedException {
+  static String run(String... command) throws IOException, InterruptedException {
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().put("REGENT_SKIP_BUILD", "1");
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));

@@ -2,6 +2,7 @@ package dev.regent.agent.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.agent.setup.MachineService;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.StringReader;
@@ -44,6 +45,11 @@ class SetupCommandTest {
     assertRefused("or none; got: 10.0.0.300/24", "orders\n10.0.0.300/24\n", "--name=a", NOT_HERE);
     assertRefused("203.0.113.77 is no address of this", "orders\nnone\n", "--name=a", NOT_HERE);
     assertRefused("that is no token", "4f2k\n", "--name=b", "--join=127.0.0.1");
+  }
+
+  @Test
+  void withoutSystemdTheServiceIsLeftToThePerson() throws IOException {
+    assertThat(new MachineService(directory).restart()).isFalse();
   }
 
   @Test

@@ -65,6 +65,7 @@ class SecuringIT {
 
   @Test
   void withoutAnOutageAndWhateverTheClocksSay() throws Exception {
+    assumeTrue(Files.exists(DATEFUDGE) && Browser.isHere(), "datefudge and chromium are needed");
     cell.start(false, DAEMON);
     cell.awaitReady();
     regent("settings", "set", "work_mem=5MB");
@@ -74,11 +75,11 @@ class SecuringIT {
     }
     assertThat(cell.ask(A, "pause", Map.of()).status()).isEqualTo(403);
     assertWitnessTakesNoSettings();
+    assertPageAsksForAToken();
     regent("settings", "set", "archive_command=true " + HIDDEN, "my.key=" + HIDDEN);
     awaitAnswer(
         B, "SELECT count(*) FROM pg_file_settings WHERE sourcefile LIKE '%regent_settings%'", "3");
 
-    assumeTrue(Files.exists(DATEFUDGE), "datefudge is needed");
     restartWithWrongClocks();
     NodeId primary = awaitRedundant();
     NodeId standby = primary.equals(A) ? B : A;
@@ -101,6 +102,30 @@ class SecuringIT {
             .ask(secured.api(secured.node(W)), "settings", Map.of("reset", List.of("work_mem")));
     assertThat(answer.status()).isEqualTo(503);
     assertThat(answer.text()).contains("it is a witness");
+  }
+
+  private void assertPageAsksForAToken() throws Exception {
+    List<String> said = regent("token", "ann", "--role", "reader").lines().toList();
+    String token = said.stream().filter(line -> line.matches("\\w{32}")).findAny().orElseThrow();
+    DemoNode node = cell.plan().node(A);
+    Files.writeString(
+        node.files().configuration(),
+        "regent.cell.security.tokens.%s\n".formatted(said.getLast()),
+        StandardOpenOption.APPEND);
+    try (Browser browser =
+        Browser.open(directory.resolve("browser"), cell.plan().withKeys().api(node))) {
+      browser.await("body", "This cell asks who you are");
+      // Again and again, since the node reads its file every few seconds.
+      browser.value(
+          """
+          setInterval(() => document.querySelectorAll('#token').forEach((field) => {
+            field.value = '%s';
+            field.form.requestSubmit();
+          }), 500)
+          """
+              .formatted(token));
+      browser.await("#answer", "is the primary");
+    }
   }
 
   private void enable() throws Exception {
@@ -247,13 +272,23 @@ class SecuringIT {
     return read(said);
   }
 
+  /** The clocks of the other machines are a day ahead of that of a, and a day behind. */
   private Process start(NodeId node, Path output, String... words) {
     List<String> main =
         new ArrayList<>(DaemonCommand.daemon(cell.plan().node(node).files().configuration()));
     main.remove("node");
+    if (words[0].equals("token")) {
+      main.subList(1, main.size()).clear();
+    }
     main.addAll(1, List.of(words));
+    ProcessBuilder command = process(main, output);
+    if (!node.equals(A)) {
+      command
+          .command()
+          .addAll(0, List.of(DATEFUDGE.toString(), node.equals(B) ? "1 day" : "1 day ago"));
+    }
     try {
-      commands.add(process(main, output).start());
+      commands.add(command.start());
       return commands.getLast();
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
