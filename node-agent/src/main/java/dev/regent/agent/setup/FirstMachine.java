@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +32,6 @@ public record FirstMachine(
   /** Where machines join: later commands are taken there. */
   public static final int PORT = 7481;
 
-  private static final Duration LIFETIME = Duration.ofHours(1);
   private static final int PASSWORD_BYTES = 24;
 
   /**
@@ -58,7 +56,7 @@ public record FirstMachine(
         Gathering.at(
             new InetSocketAddress(address, PORT),
             key,
-            new Gathering.Invitation(tokens, LIFETIME),
+            new Gathering.Invitation(tokens, InvitingMachine.LIFETIME),
             say)) {
       show.accept(tokens);
       CellDraft cell = gathering.await(new CellDraft(database, vip, List.of(self)));

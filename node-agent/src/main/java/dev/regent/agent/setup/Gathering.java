@@ -2,6 +2,7 @@ package dev.regent.agent.setup;
 
 import dev.regent.controller.tls.MemberKey;
 import dev.regent.controller.tls.MemberTls;
+import dev.regent.protocol.Invariants;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -43,6 +44,8 @@ final class Gathering implements AutoCloseable {
   /** Who may come, and for how long. */
   record Invitation(List<JoinToken> tokens, Duration lifetime) {
     Invitation {
+      Invariants.require(
+          lifetime.compareTo(InvitingMachine.LIFETIME) <= 0, "a token lasts an hour at most");
       tokens = List.copyOf(tokens);
     }
 

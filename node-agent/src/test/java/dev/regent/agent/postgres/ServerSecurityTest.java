@@ -151,6 +151,7 @@ class ServerSecurityTest {
       ServerSettings next = sign(a, "jit", "off", unsigned);
       assertThat(next.parameters()).isEqualTo(Map.of("work_mem", "6MB", "jit", "off"));
       assertThat(next.accessRules()).isEmpty();
+      bringIn(a, third);
     }
   }
 
@@ -188,7 +189,21 @@ class ServerSecurityTest {
       assertThat(a.query("SHOW ssl_key_file")).isEqualTo("server.key");
       assertThat(sign(a, "jit", "off", ServerSettings.NONE).parameters())
           .containsOnlyKeys("jit", "ssl", "ssl_cert_file");
+      assertThat(
+              a.query(
+                  "SELECT string_agg(sourcefile, ' ') FROM pg_file_settings WHERE name = 'ssl'"))
+          .as("who switches TLS on")
+          .isEqualTo(Layout.of(a.settings).sharedSettings().toString());
     }
+  }
+
+  /** What a leader can do: hold one change back, and bring in another that was signed. */
+  private static void bringIn(TestNode a, ServerSettings refused) throws Exception {
+    a.engine.use(refused);
+    awaitAnswer(a, "SHOW work_mem", "7MB");
+    assertThat(a.query("SHOW jit")).isEqualTo("on");
+    a.engine.use(sign(a, "work_mem", "9MB", refused));
+    awaitAnswer(a, "SHOW work_mem", "9MB");
   }
 
   private static TestNode primary(TestCluster cluster) throws Exception {

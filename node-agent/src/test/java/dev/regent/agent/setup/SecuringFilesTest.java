@@ -8,6 +8,7 @@ import dev.regent.config.load.LoadResult;
 import dev.regent.controller.tls.Authority;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -94,5 +95,11 @@ class SecuringFilesTest {
 
   private Path file(String node, String name) {
     return directory.resolve(node).resolve(name);
+  }
+
+  @Test
+  void noTokenIsGivenForMoreThanAnHour() {
+    assertThatThrownBy(() -> new Gathering.Invitation(List.of(), Duration.ofMinutes(61)))
+        .hasMessageContaining("an hour at most");
   }
 }
