@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
+import dev.regent.config.settings.EngineKind;
 import dev.regent.config.settings.LocalPostgres;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.message.Remedy;
@@ -90,6 +91,8 @@ class MovedDirectoryTest {
             List.of(),
             "*",
             List.of(),
+            Optional.empty(),
+            EngineKind.POSTGRESQL,
             Optional.empty());
     assertThat(DataPlace.of(postgres).dataDirectory())
         .isEqualTo(OTHER_VOLUME.resolve("orders").toString());

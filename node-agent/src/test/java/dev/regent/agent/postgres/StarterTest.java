@@ -160,9 +160,7 @@ class StarterTest {
 
   /** Of the user that PostgreSQL runs as. */
   private static Process as(TestNode node, String... program) throws IOException {
-    List<String> command =
-        new ArrayList<>(
-            new Helpers(node.settings, DurableFiles.forUser(node.settings.osUser())).asOsUser());
+    List<String> command = new ArrayList<>(node.settings.byHand());
     command.addAll(List.of(program));
     return new ProcessBuilder(command).directory(Path.of("/").toFile()).start();
   }
