@@ -18,20 +18,12 @@ final class HeldSession implements AutoCloseable {
 
   /** To that server, which may have restarted in the meantime. */
   SqlSession to(Endpoint endpoint) throws JobFailed {
-    if (!to.equals(Optional.of(endpoint)) || !answers()) {
+    if (!to.equals(Optional.of(endpoint)) || held.filter(SqlSession::answers).isEmpty()) {
       close();
       held = Optional.of(sessions.in(endpoint, "postgres"));
       to = Optional.of(endpoint);
     }
     return held.orElseThrow();
-  }
-
-  private boolean answers() {
-    try {
-      return held.isPresent() && held.get().isTrue("SELECT true");
-    } catch (JobFailed lost) {
-      return false;
-    }
   }
 
   @Override

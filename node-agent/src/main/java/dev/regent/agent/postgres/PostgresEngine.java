@@ -181,6 +181,7 @@ public final class PostgresEngine implements ManagedEngine {
     for (Job.Upstream source : job.sources()) {
       server.sessions().requireTrusted(source.endpoint());
     }
+    server.sessions().beginJob();
     return switch (job) {
       case Job.Bootstrap() -> done(new Bootstrap(server)::run);
       case Job.Start() -> done(starter()::startAlone);

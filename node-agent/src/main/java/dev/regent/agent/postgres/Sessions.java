@@ -44,6 +44,7 @@ final class Sessions implements AutoCloseable {
   private final PostgresSettings settings;
   private Optional<SqlSession> observing = Optional.empty();
   private Optional<SqlSession> working = Optional.empty();
+  private volatile boolean wasIdle;
 
   Sessions(PostgresSettings settings) {
     this.settings = settings;
@@ -59,8 +60,19 @@ final class Sessions implements AutoCloseable {
     return observing.isPresent();
   }
 
+  /** Between two jobs nobody notices that their session was ended. Never waits. */
+  void beginJob() {
+    wasIdle = true;
+  }
+
   /** The session of the job that runs; opened again when lost. */
   synchronized SqlSession working() throws JobFailed {
+    if (wasIdle) {
+      wasIdle = false;
+      if (working.filter(SqlSession::answers).isEmpty()) {
+        dropWorking();
+      }
+    }
     working = Optional.of(usable(working));
     return working.get();
   }
@@ -68,6 +80,11 @@ final class Sessions implements AutoCloseable {
   /** A new backend of the own server: it has read whatever settings the postmaster has read. */
   SqlSession fresh() throws JobFailed {
     return open(own(), new Properties());
+  }
+
+  /** For a question beside the job that runs, also when clients took every connection. */
+  SqlSession beside() throws JobFailed {
+    return open(own(), walSender());
   }
 
   /** A session of a peer's server. */

@@ -21,13 +21,13 @@ record SettingsJudge(ServerContext server, UserRules rules) {
   /** One sentence for each thing that is wrong. */
   List<String> problems(ServerSettings settings) {
     List<String> problems = new ArrayList<>();
-    try {
-      parameters(settings).ifPresent(problems::add);
+    try (SqlSession session = server.sessions().beside()) {
+      parameters(session, settings).ifPresent(problems::add);
       if (problems.isEmpty()) {
-        problems.addAll(missingLibraries(settings));
+        problems.addAll(missingLibraries(session, settings));
       }
       if (settings.accessRules().isPresent()) {
-        accessRules(settings.accessRules().get()).ifPresent(problems::add);
+        accessRules(session, settings.accessRules().get()).ifPresent(problems::add);
       }
     } catch (JobFailed | IOException failed) {
       problems.add("PostgreSQL could not be asked: " + failed.getMessage());
@@ -36,7 +36,8 @@ record SettingsJudge(ServerContext server, UserRules rules) {
   }
 
   /** An invalid value or an unknown name keeps the program from saying any value. */
-  private Optional<String> parameters(ServerSettings settings) throws JobFailed, IOException {
+  private Optional<String> parameters(SqlSession session, ServerSettings settings)
+      throws JobFailed, IOException {
     Path shared = server.layout().run().resolve("trial_settings.conf");
     Path config = server.layout().run().resolve("trial.conf");
     server.files().writeIfDifferent(shared, SharedSettings.text(settings));
@@ -45,7 +46,7 @@ record SettingsJudge(ServerContext server, UserRules rules) {
         .writeIfDifferent(
             config, server.config().text(Versions.of(server.layout().data()), shared));
     for (String risen : Floors.SETTINGS) {
-      Optional<String> lower = lowers(config, risen, settings);
+      Optional<String> lower = lowers(session, config, risen, settings);
       if (lower.isPresent()) {
         return lower;
       }
@@ -80,9 +81,10 @@ record SettingsJudge(ServerContext server, UserRules rules) {
   }
 
   /** M15: every start is a recovery, which refuses less than there was. */
-  private Optional<String> lowers(Path config, String name, ServerSettings settings)
+  private Optional<String> lowers(
+      SqlSession session, Path config, String name, ServerSettings settings)
       throws JobFailed, IOException {
-    String now = server.sql().value("SELECT setting FROM pg_settings WHERE name = '" + name + "'");
+    String now = session.value("SELECT setting FROM pg_settings WHERE name = '" + name + "'");
     if (!settings.parameters().containsKey(name)) {
       return Optional.empty();
     }
@@ -95,12 +97,13 @@ record SettingsJudge(ServerContext server, UserRules rules) {
   }
 
   /** Without one of them the server would not start, or refuse every login. */
-  private List<String> missingLibraries(ServerSettings settings) throws JobFailed {
+  private List<String> missingLibraries(SqlSession session, ServerSettings settings)
+      throws JobFailed {
     List<String> missing = new ArrayList<>();
     for (String setting : LIBRARIES) {
       String names = settings.parameters().getOrDefault(setting, "");
       for (String name : names.split("[, ]+", -1)) {
-        if (!name.isBlank() && !isThere(name)) {
+        if (!name.isBlank() && !isThere(session, name)) {
           missing.add("%s: library %s is not installed here".formatted(setting, name));
         }
       }
@@ -108,19 +111,20 @@ record SettingsJudge(ServerContext server, UserRules rules) {
     return missing;
   }
 
-  private boolean isThere(String name) throws JobFailed {
+  private boolean isThere(SqlSession session, String name) throws JobFailed {
     String plain = name.replace("\"", "").replace("$libdir/", "");
     Path directory =
-        Path.of(server.sql().value("SELECT setting FROM pg_config WHERE name = 'PKGLIBDIR'"));
+        Path.of(session.value("SELECT setting FROM pg_config WHERE name = 'PKGLIBDIR'"));
     Path file = directory.resolve(plain);
     return Files.exists(file) || Files.exists(file.resolveSibling(file.getFileName() + ".so"));
   }
 
-  private Optional<String> accessRules(String text) throws JobFailed, IOException {
+  private Optional<String> accessRules(SqlSession session, String text)
+      throws JobFailed, IOException {
     Path file = server.layout().run().resolve("trial_hba.conf");
     server.files().writeIfDifferent(file, text + "\n");
     return rules
-        .problem(server.sql(), HbaRules.read(file, Versions.of(server.layout().data())))
+        .problem(session, HbaRules.read(file, Versions.of(server.layout().data())))
         .map(problem -> problem.replace(file.toString(), "access rules"));
   }
 }

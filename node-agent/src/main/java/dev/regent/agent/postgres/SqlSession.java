@@ -87,6 +87,15 @@ final class SqlSession implements AutoCloseable {
     run("RESET statement_timeout");
   }
 
+  /** Asks the server: the end of an idle session shows no sooner. */
+  boolean answers() {
+    try {
+      return isTrue("SELECT true");
+    } catch (JobFailed lost) {
+      return false;
+    }
+  }
+
   boolean isBroken() {
     try {
       return connection.isClosed();
