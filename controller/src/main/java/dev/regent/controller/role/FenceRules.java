@@ -24,9 +24,7 @@ public final class FenceRules {
         holder.equals(view.self())
             || view.contacts().contains(holder)
             || view.observations()
-                .report(holder)
-                .filter(report -> report.isWithin(view.election().electionTimeout(), view.now()))
-                .isPresent();
+                .hasReported(holder, view.election().electionTimeout(), view.now());
     // A new leader has heard only those who elected it.
     boolean hasListened =
         view.now()

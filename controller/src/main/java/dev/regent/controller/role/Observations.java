@@ -55,6 +55,11 @@ public record Observations(
    */
   public record ToldSlot(Voter voter, Revision accepted, SlotReport slot) {}
 
+  /** Whether the agent of that node was heard within that time. */
+  public boolean hasReported(NodeId node, Duration within, MonotonicTime now) {
+    return report(node).filter(heard -> heard.isWithin(within, now)).isPresent();
+  }
+
   /** Whether it is later than the one known of its node: a later session always wins. */
   public boolean isNews(NodeReport report) {
     Heard<NodeReport> known = reports.get(report.session().node());

@@ -65,11 +65,7 @@ public final class ScheduleRules {
   }
 
   static Verdict cancel(RoleView view, Command.Cancel cancel) {
-    List<Revision> waiting =
-        view.state().scheduled().stream()
-            .filter(one -> view.entry().receipt(one.key()).isEmpty())
-            .map(Scheduled::operation)
-            .toList();
+    List<Revision> waiting = view.entry().waiting().stream().map(Scheduled::operation).toList();
     return waiting.contains(cancel.operation())
         ? whenSettled(
             view,

@@ -62,11 +62,7 @@ final class FenceHook {
 
   /** It may be the next primary then. */
   private static boolean isBack(NodeId node, VoterState voter, MonotonicTime now) {
-    return voter
-        .observations()
-        .report(node)
-        .filter(report -> report.isWithin(voter.setup().election().electionTimeout(), now))
-        .isPresent();
+    return voter.observations().hasReported(node, voter.setup().election().electionTimeout(), now);
   }
 
   private void fence(Phase.Revoked revoked) {

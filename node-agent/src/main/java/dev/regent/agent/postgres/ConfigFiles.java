@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -82,13 +83,7 @@ final class ConfigFiles {
   }
 
   Dynamic dynamic() throws IOException {
-    Map<String, String> values =
-        DurableFiles.read(layout.dynamic())
-            .orElse("")
-            .lines()
-            .map(line -> line.split(" = ", 2))
-            .filter(parts -> parts.length == 2)
-            .collect(Collectors.toMap(parts -> parts[0], parts -> unquote(parts[1])));
+    Map<String, String> values = written(layout.dynamic());
     return new Dynamic(
         values.getOrDefault("primary_conninfo", ""),
         values.getOrDefault("primary_slot_name", ""),
@@ -138,8 +133,8 @@ final class ConfigFiles {
   }
 
   String conninfo(Upstream upstream, String role) {
-    String passfile = layout.passfile().toString().replace("\\", "\\\\").replace("'", "\\'");
-    return "host=%s port=%d user=%s passfile='%s' connect_timeout=2"
+    String passfile = quoteForLibpq(layout.passfile().toString());
+    return "host=%s port=%d user=%s passfile=%s connect_timeout=2"
             .formatted(upstream.endpoint().host(), upstream.endpoint().port(), role, passfile)
         + " keepalives_idle=2 keepalives_interval=1 keepalives_count=3 tcp_user_timeout="
         + settings.leaseTtl().toMillis()
@@ -182,6 +177,23 @@ final class ConfigFiles {
             .map(line -> line + "\n")
             .collect(Collectors.joining());
     files.writeIfDifferent(auto, kept);
+  }
+
+  /** The settings in a file that Regent wrote; none when it is missing. */
+  static SortedMap<String, String> written(Path file) throws IOException {
+    SortedMap<String, String> values = new TreeMap<>();
+    DurableFiles.read(file)
+        .orElse("")
+        .lines()
+        .map(line -> line.split(" = ", 2))
+        .filter(parts -> parts.length == 2)
+        .forEach(parts -> values.put(parts[0], unquote(parts[1])));
+    return values;
+  }
+
+  /** A value of a connection string. */
+  static String quoteForLibpq(String value) {
+    return "'" + value.replace("\\", "\\\\").replace("'", "\\'") + "'";
   }
 
   static String quote(String value) {

@@ -49,26 +49,17 @@ final class HandBack {
    * As the standby follows and applies now, but with the password, since the file that has it goes.
    */
   private Map<String, String> following() throws IOException {
-    Map<String, String> now =
-        (DurableFiles.read(layout.dynamic()).orElse("")
-                + DurableFiles.read(layout.delay()).orElse(""))
-            .lines()
-            .map(line -> line.split(" = ", 2))
-            .filter(line ->
-                line.length == 2
-                    && (line[0].startsWith("primary_") || line[0].equals(DelayedReplay.SETTING)))
-            .collect(Collectors.toMap(line -> line[0], line -> ConfigFiles.unquote(line[1])));
-    String password = settings.secrets().replication().replace("\\", "\\\\").replace("'", "\\'");
-    Map<String, String> plain = new TreeMap<>(now);
+    Map<String, String> plain = ConfigFiles.written(layout.dynamic());
+    plain.keySet().removeIf(name -> !name.startsWith("primary_"));
+    plain.putAll(ConfigFiles.written(layout.delay()));
     plain.computeIfPresent(
         "primary_conninfo",
         (_, conninfo) ->
             conninfo
                     .replaceAll(ServerTls.IN_CONNINFO, "")
                     .replaceFirst("passfile='(\\\\.|[^'\\\\])*'", "")
-                + " password='"
-                + password
-                + "'");
+                + " password="
+                + ConfigFiles.quoteForLibpq(settings.secrets().replication()));
     return plain;
   }
 

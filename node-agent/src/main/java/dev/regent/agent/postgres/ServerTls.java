@@ -101,9 +101,7 @@ record ServerTls(PostgresSettings settings) {
           .forEach(name -> all.putIfAbsent(name, file("none")));
     }
     return all.entrySet().stream()
-        .map(one ->
-            " %s='%s'"
-                .formatted(one.getKey(), one.getValue().replace("\\", "\\\\").replace("'", "\\'")))
+        .map(one -> " " + one.getKey() + "=" + ConfigFiles.quoteForLibpq(one.getValue()))
         .collect(Collectors.joining());
   }
 

@@ -6,8 +6,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -141,16 +139,9 @@ final class SharedSettings implements Checks.Check {
     if (DurableFiles.read(layout.owner()).isEmpty()) {
       throw new IOException("it has no copy of the database yet");
     }
-    SortedMap<String, String> parameters = new TreeMap<>();
-    DurableFiles.read(layout.sharedSettings())
-        .orElse("")
-        .lines()
-        .map(line -> line.split(" = ", 2))
-        .filter(parts -> parts.length == 2)
-        .forEach(parts -> parameters.put(parts[0], ConfigFiles.unquote(parts[1])));
     return new ServerSettings(
         Revision.NONE,
-        parameters,
+        ConfigFiles.written(layout.sharedSettings()),
         DurableFiles.read(layout.sharedRules())
             .map(text -> text.replaceFirst(".*\n", "").replaceFirst("\n\\z", "")));
   }

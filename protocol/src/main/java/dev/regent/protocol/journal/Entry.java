@@ -35,6 +35,11 @@ public record Entry(
   /** The command with this key became that entry. */
   public record Receipt(IdempotencyKey key, Revision revision) {}
 
+  /** The scheduled commands that have not been given yet, the next first. */
+  public List<Scheduled> waiting() {
+    return state.scheduled().stream().filter(one -> receipt(one.key()).isEmpty()).toList();
+  }
+
   /** Of the command that came with a key of the same name. */
   public Optional<Receipt> receipt(IdempotencyKey key) {
     return receipts.stream()

@@ -36,8 +36,7 @@ final class ScheduleTexts {
 
   /** Those that have not been given yet, the next first. */
   static List<StatusView.ScheduledView> waiting(Entry entry) {
-    return entry.state().scheduled().stream()
-        .filter(one -> entry.receipt(one.key()).isEmpty())
+    return entry.waiting().stream()
         .map(one ->
             new StatusView.ScheduledView(
                 one.operation().toString(),
