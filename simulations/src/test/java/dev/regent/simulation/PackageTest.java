@@ -10,11 +10,12 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** What a machine installs, on one that has Debian's essential packages and nothing else. */
+/**
+ * What a machine installs, on one that has Debian's essential packages and nothing else. Its hosts
+ * share neither network nor processes with other tests, so it runs beside them.
+ */
 @Tag("process")
-@ResourceLock("real nodes")
 class PackageTest {
   static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final long MOST_BYTES = 90_000_000;
