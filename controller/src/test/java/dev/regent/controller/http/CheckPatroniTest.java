@@ -154,6 +154,36 @@ class CheckPatroniTest {
   }
 
   @Test
+  void seesThatSettingsOfPostgresqlChangedButNotWhatTheyAre() {
+    bePrimary();
+    String before = server.get("/config").body();
+
+    server.access.become(Samples.setting("archive_command", "send --key hidden"));
+
+    assertThat(server.get("/config").body()).isNotEqualTo(before).doesNotContain("hidden");
+  }
+
+  @Test
+  void seesWhoWaitsForARestart() {
+    Reports waiting = Reports.primary().withWarning("pending-restart", "shared_buffers");
+    server.access.become(
+        Samples.voter(
+            Samples.A,
+            Samples.following(Optional.of(Samples.W), 100),
+            Samples.PRIMARY_ON_A,
+            Observations.EMPTY.with(waiting.build(), Samples.ago(100))),
+        waiting,
+        100);
+
+    assertThat(server.get("/patroni").json().path("pending_restart").asBoolean()).isTrue();
+    assertThat(cluster().get("members"))
+        .filteredOn(one -> one.path("pending_restart").asBoolean())
+        .extracting(one -> text(one, "name"))
+        .containsExactly("a");
+    assertThat(server.get("/metrics").body()).containsPattern("patroni_pending_restart\\{.*} 1");
+  }
+
+  @Test
   void asksEachNodeWhatItIs() {
     bePrimary();
     assertThat(code("/primary")).isEqualTo(200);

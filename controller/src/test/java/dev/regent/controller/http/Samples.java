@@ -43,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 
 /** A cell of data nodes a and b and witness w, with a as the primary of "orders". */
 final class Samples {
@@ -220,6 +221,17 @@ final class Samples {
     DatabaseState state =
         StateChange.apply(named, REVISION, new LedgerEvent.NodeTagged(B, 100, tags, "ann"));
     return voter(B, following(Optional.of(W), 100), state, healthyBoard());
+  }
+
+  /** a, when somebody has set that for PostgreSQL. */
+  static VoterState setting(String name, String value) {
+    LedgerEvent event =
+        new LedgerEvent.ParametersChanged(new TreeMap<>(Map.of(name, value)), List.of(), "ann");
+    return voter(
+        A,
+        following(Optional.of(W), 100),
+        StateChange.apply(state(PRIMARY_ON_A), REVISION, event),
+        healthyBoard());
   }
 
   /** a, when it has accepted that. */

@@ -1,5 +1,6 @@
 package dev.regent.agent.cli;
 
+import dev.regent.protocol.report.NodeReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -14,7 +15,6 @@ import java.util.Optional;
  */
 final class RestartCommand extends Asking {
   private static final String SWITCHOVER = "switchover";
-  private static final String PENDING_RESTART = "pending-restart";
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
   private static final Option LIMIT =
@@ -90,7 +90,7 @@ final class RestartCommand extends Asking {
 
   private static boolean isPending(Json node) {
     return node.objects("warnings").stream()
-        .anyMatch(warning -> warning.shown("code").equals(PENDING_RESTART));
+        .anyMatch(warning -> warning.shown("code").equals(NodeReport.Warning.PENDING_RESTART));
   }
 
   /** The steps while they are done, each of which begins when the one before it is finished. */

@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres;
 
+import dev.regent.protocol.report.NodeReport;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,9 +9,6 @@ import java.util.stream.Collectors;
 
 /** Tells of settings that were changed and wait for a restart of the server. */
 record PendingRestart(ServerContext server) implements Checks.Check {
-  /** By which the command line knows whom to restart. */
-  static final String WARNING = "pending-restart";
-
   private static final String CHANGED =
       "SELECT name, current_setting(name), coalesce((SELECT f.setting FROM pg_file_settings f"
           + " WHERE f.name = s.name ORDER BY f.seqno DESC LIMIT 1), boot_val)"
@@ -23,7 +21,7 @@ record PendingRestart(ServerContext server) implements Checks.Check {
     server
         .warnings()
         .set(
-            WARNING,
+            NodeReport.Warning.PENDING_RESTART,
             changed.isEmpty()
                 ? Optional.empty()
                 : Optional.of(

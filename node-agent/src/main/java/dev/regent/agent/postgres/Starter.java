@@ -2,6 +2,7 @@ package dev.regent.agent.postgres;
 
 import dev.regent.agent.engine.Job.Upstream;
 import dev.regent.agent.guard.Guard;
+import dev.regent.protocol.report.NodeReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,7 +88,7 @@ record Starter(ServerContext server, Directory directory, SyncControl sync, int 
     server.config().writeForStart(major, dynamic);
     sync.startedUnder(dynamic.syncNames());
     server.config().markLoaded();
-    server.warnings().set(PendingRestart.WARNING, Optional.empty());
+    server.warnings().set(NodeReport.Warning.PENDING_RESTART, Optional.empty());
     new LogicalAnchor(server).removeUnlessPossible();
     Map<String, String> floors = new Floors(server).raised();
     server.files().keepFromOthers(server.settings().logFile());

@@ -97,6 +97,9 @@ public record NodeReport(
     /** The code of whatever this node needs for a change of roles and cannot write. */
     public static final String NOT_WRITABLE = "not-writable";
 
+    /** The code of settings that PostgreSQL takes up at its next start. */
+    public static final String PENDING_RESTART = "pending-restart";
+
     /** The code of a second site that does not answer, or does not fit. */
     public static final String OTHER_SITE = "other-site";
 

@@ -6,6 +6,7 @@ import dev.regent.controller.http.view.StatusView;
 import dev.regent.controller.http.view.StatusView.NodeView;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.report.NodeReport;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,6 +44,7 @@ public record ClusterView(
       @JsonProperty("replay_lag") Optional<Object> replayLag,
       @JsonProperty("replay_lsn") Optional<String> replayLsn,
       Optional<SortedMap<String, Object>> tags,
+      @JsonProperty("pending_restart") Optional<Boolean> pendingRestart,
       @JsonProperty("scheduled_restart") Optional<Map<String, String>> restart) {}
 
   /** The members as {@code status} shows them; {@code nodes} is where each answers HTTP. */
@@ -53,7 +55,7 @@ public record ClusterView(
             .map(node -> member(node, status, nodes))
             .toList(),
         status.name(),
-        status.paused() ? Optional.of(true) : Optional.empty(),
+        PatroniView.flag(status.paused()),
         scheduled(status, "switchover").findFirst().map(next -> switchover(next, status)));
   }
 
@@ -84,6 +86,9 @@ public record ClusterView(
         ofReplica(leader, node.replayLagBytes()),
         ofReplica(leader, node.replayed()).map(Object::toString),
         PatroniTags.of(node.tags(), node.follows()),
+        PatroniView.flag(
+            node.warnings().stream()
+                .anyMatch(one -> one.code().equals(NodeReport.Warning.PENDING_RESTART))),
         scheduled(status, "restart")
             .filter(one -> one.node().equals(Optional.of(node.node())))
             .findFirst()

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.ProtectionMode;
+import dev.regent.protocol.state.DatabaseState;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -15,6 +16,8 @@ import java.util.Optional;
  *
  * @param synchronousMode {@code quorum}, or false
  * @param settings a hash of all settings that the nodes share
+ * @param postgresqlRevision of the last change of PostgreSQL's settings or access rules, which are
+ *     not shown here: they may hold passwords, and this path asks for no token
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record ConfigView(
@@ -26,7 +29,8 @@ public record ConfigView(
     @JsonProperty("synchronous_mode_strict") boolean strict,
     @JsonProperty("synchronous_node_count") int synchronousNodes,
     Optional<Boolean> pause,
-    String settings) {
+    String settings,
+    @JsonProperty("postgresql_revision") Optional<String> postgresqlRevision) {
 
   /** The configuration as a node has it. */
   public static ConfigView of(Local node) {
@@ -40,8 +44,13 @@ public record ConfigView(
         mode.isSynchronous() ? "quorum" : false,
         mode == ProtectionMode.PROTECTION,
         voter.replica().confirmations(voter.setup().database().confirmations()),
-        node.isPaused() ? Optional.of(true) : Optional.empty(),
-        voter.setup().settingsHash());
+        PatroniView.flag(node.isPaused()),
+        voter.setup().settingsHash(),
+        voter
+            .replica()
+            .state()
+            .flatMap(DatabaseState::serverSettings)
+            .map(shared -> shared.since().toString()));
   }
 
   private static double seconds(Duration duration) {

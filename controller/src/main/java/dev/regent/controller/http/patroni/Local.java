@@ -14,6 +14,7 @@ import dev.regent.protocol.report.PostgresView;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 
@@ -109,6 +110,12 @@ public record Local(
   /** PostgreSQL answers, as primary or standby. */
   public boolean isRunning() {
     return fresh().filter(told -> told.postgres().status().answers()).isPresent();
+  }
+
+  /** PostgreSQL here has settings that wait for its next start. */
+  boolean isRestartPending() {
+    return fresh().flatMap(NodeReport::warnings).orElse(List.of()).stream()
+        .anyMatch(warning -> warning.code().equals(NodeReport.Warning.PENDING_RESTART));
   }
 
   public boolean isStreaming() {

@@ -54,6 +54,10 @@ final class PatroniMetrics {
               "patroni_cluster_unlocked",
               "This node is part of no majority.",
               local -> !Quorum.of(local.voter(), local.now()).held()),
+          flag(
+              "patroni_pending_restart",
+              "Settings wait for a restart of PostgreSQL here.",
+              Local::isRestartPending),
           flag("patroni_is_paused", "Role changes are paused.", Local::isPaused));
 
   private PatroniMetrics() {}

@@ -32,6 +32,7 @@ public record PatroniView(
     Optional<List<Replication>> replication,
     @JsonProperty("cluster_unlocked") Optional<Boolean> unlocked,
     Optional<Boolean> pause,
+    @JsonProperty("pending_restart") Optional<Boolean> pendingRestart,
     @JsonProperty("database_system_identifier") Optional<String> systemId,
     Optional<SortedMap<String, Object>> tags,
     Product patroni,
@@ -79,6 +80,7 @@ public record PatroniView(
         postgres.filter(view -> primary).map(view -> replication(node, view)),
         flag(!Quorum.of(node.voter(), node.now()).held()),
         flag(node.isPaused()),
+        flag(node.isRestartPending()),
         postgres.flatMap(PostgresView::systemId).map(Object::toString),
         node.tags(),
         new Product(SPOKEN, node.voter().setup().database().name().name(), node.self().name()),
@@ -86,7 +88,7 @@ public record PatroniView(
   }
 
   /** Left out when it is not so, as Patroni does. */
-  private static Optional<Boolean> flag(boolean set) {
+  static Optional<Boolean> flag(boolean set) {
     return set ? Optional.of(true) : Optional.empty();
   }
 
