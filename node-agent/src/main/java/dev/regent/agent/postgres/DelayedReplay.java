@@ -109,6 +109,9 @@ final class DelayedReplay implements Checks.Check {
       server.files().delete(server.layout().delay());
       needsReload = true;
     }
+    if ((needsReload || isOrdered(server.layout())) && Files.exists(server.layout().owner())) {
+      needsReload |= server.config().writeSettings(Versions.of(server.layout().data()));
+    }
     return needsReload;
   }
 }

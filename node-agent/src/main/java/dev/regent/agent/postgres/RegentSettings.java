@@ -77,7 +77,10 @@ final class RegentSettings {
     tls.fixed().forEach((key, value) -> line(text, key, value));
     text.append("\ninclude = ").append(path(layout.dynamic())).append('\n');
     line(text, DelayedReplay.SETTING, "0");
-    text.append("include_if_exists = ").append(path(layout.delay())).append('\n');
+    // Of a file that is missing every process would log a line at every reload.
+    if (DelayedReplay.isOrdered(layout)) {
+      text.append("include_if_exists = ").append(path(layout.delay())).append('\n');
+    }
     return text.toString();
   }
 

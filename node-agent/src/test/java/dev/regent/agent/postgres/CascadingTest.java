@@ -64,6 +64,10 @@ class CascadingTest {
       a.becomeFirstPrimary();
       a.insert(1);
       b.follow(a, Remedy.NONE);
+      assertThat(b.settings.logFile())
+          .content()
+          .contains("ready to accept")
+          .doesNotContain("skipping missing");
       b.engine.delay(Duration.ofHours(1));
       TestNode.await(() -> delay(b).equals("1h"), "the delay is in force");
       a.insert(2);
