@@ -3,6 +3,7 @@ package dev.regent.protocol;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.regex.Pattern;
 
 /**
  * PostgreSQL's settings for all data nodes of a database (M14, M16); a node's own file may override
@@ -51,6 +52,13 @@ public record ServerSettings(
    * messages have to fit into one frame.
    */
   public static final int MOST_CHARACTERS = 8 * 1024;
+
+  private static final Pattern SECRET = Pattern.compile("command|conninfo|[.]");
+
+  /** A value for who is no administrator: commands and extensions' settings may hold passwords. */
+  public static String shown(String name, String value) {
+    return SECRET.matcher(name).find() ? "***" : value;
+  }
 
   /** What they take of the limit. */
   public int characters() {

@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 /**
  * Every setting of PostgreSQL 13 to 18 that is not harmless under Regent, and what is done about
  * it. All others are a person's alone; so are those that have to fit the machine, as {@code
- * shared_buffers} or {@code ssl_cert_file}: PostgreSQL alone can tell, at a start.
+ * shared_buffers} or {@code ssl_cert_file}: each node's agent judges them.
  */
 public final class ServerParameters {
   private static final Duration LONGEST_READER = Duration.ofMinutes(5);

@@ -22,6 +22,7 @@ import dev.regent.protocol.state.VoterSet;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -81,6 +82,21 @@ class M8MembersTest {
             .isEqualTo(Kind.CONFLICT);
       }
     }
+  }
+
+  @Test
+  @DisplayName("M8: seven voters are the most")
+  void noEighthVoter() {
+    Member[] seven =
+        Stream.concat(
+                Stream.of(A, B, W),
+                Stream.of("t", "u", "v", "x")
+                    .map(name -> Given.member(new NodeId(name)).voting(true)))
+            .toArray(Member[]::new);
+    RoleView view = serving().members(seven).hello(Given.C, hello(NEW)).build();
+    assertThat(refused(view, new Command.AddNode(Given.C, true, "ann"))).isEqualTo(Kind.INVALID);
+    assertThat(accepted(view, new Command.AddNode(Given.C, false, "ann")))
+        .isInstanceOf(LedgerEvent.NodeAdded.class);
   }
 
   @Test

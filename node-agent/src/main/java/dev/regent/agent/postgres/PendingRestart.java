@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres;
 
+import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.report.NodeReport;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -25,10 +26,15 @@ record PendingRestart(ServerContext server) implements Checks.Check {
             changed.isEmpty()
                 ? Optional.empty()
                 : Optional.of(
-                    changed.stream()
-                            .map(row -> "%s from %s to %s".formatted(row.toArray()))
-                            .collect(Collectors.joining(", "))
+                    changed.stream().map(PendingRestart::text).collect(Collectors.joining(", "))
                         + " at its next start; to have that now, without losing a write: regent"
                         + " restart --pending"));
+  }
+
+  private static String text(List<String> row) {
+    String name = row.getFirst();
+    return "%s from %s to %s"
+        .formatted(
+            name, ServerSettings.shown(name, row.get(1)), ServerSettings.shown(name, row.get(2)));
   }
 }

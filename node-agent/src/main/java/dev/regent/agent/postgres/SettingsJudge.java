@@ -4,68 +4,69 @@ import dev.regent.protocol.ServerSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Has this node's PostgreSQL judge settings that are not in force, by its own programs and views
- * (M14, M16). Nothing that the server reads changes.
+ * (M14, M16). Nothing that the server reads changes. Only new libraries and access rules need a
+ * server that runs, so a setting that keeps it from starting can be taken back.
  */
 record SettingsJudge(ServerContext server, UserRules rules) {
-  private static final Duration LIMIT = Duration.ofSeconds(3);
   private static final List<String> LIBRARIES =
       List.of("shared_preload_libraries", "session_preload_libraries", "local_preload_libraries");
 
   /** One sentence for each thing that is wrong. */
   List<String> problems(ServerSettings settings) {
-    List<String> problems = new ArrayList<>();
-    try (SqlSession session = server.sessions().beside()) {
-      parameters(session, settings).ifPresent(problems::add);
-      if (problems.isEmpty()) {
-        problems.addAll(missingLibraries(session, settings));
-      }
-      if (settings.accessRules().isPresent()) {
-        accessRules(session, settings.accessRules().get()).ifPresent(problems::add);
-      }
-    } catch (JobFailed | IOException failed) {
-      problems.add("PostgreSQL could not be asked: " + failed.getMessage());
-    }
-    return problems;
-  }
-
-  /** An invalid value or an unknown name keeps the program from saying any value. */
-  private Optional<String> parameters(SqlSession session, ServerSettings settings)
-      throws JobFailed, IOException {
-    Path shared = server.layout().run().resolve("trial_settings.conf");
-    Path config = server.layout().run().resolve("trial.conf");
-    server.files().writeIfDifferent(shared, SharedSettings.text(settings));
-    server
-        .files()
-        .writeIfDifferent(
-            config, server.config().text(Versions.of(server.layout().data()), shared));
-    for (String risen : Floors.SETTINGS) {
-      Optional<String> lower = lowers(session, config, risen, settings);
-      if (lower.isPresent()) {
-        return lower;
-      }
-    }
-    return value(config, "port").problem();
-  }
-
-  /** What the program said: the value, or why there is none. */
-  private record Said(String value, Optional<String> problem) {}
-
-  private Said value(Path config, String name) throws IOException {
-    List<String> command = new ArrayList<>(List.of(server.settings().program("postgres")));
-    command.addAll(List.of("-D", server.layout().data().toString()));
-    command.addAll(List.of("-c", "config_file=" + config, "-C", name));
     try {
-      String output = server.helpers().runBeside("trial", command, "", LIMIT);
-      return new Said(output.strip().lines().toList().getLast().strip(), Optional.empty());
+      ServerSettings now = SharedSettings.written(server.layout());
+      Set<String> changed = changed(now, settings);
+      List<String> problems = new ArrayList<>(parameters(settings, changed));
+      if (problems.isEmpty()) {
+        problems.addAll(missingLibraries(settings, changed));
+      }
+      if (settings.accessRules().isPresent() && !settings.accessRules().equals(now.accessRules())) {
+        accessRules(settings.accessRules().get()).ifPresent(problems::add);
+      }
+      return problems;
+    } catch (JobFailed | IOException failed) {
+      return List.of(
+          ("PostgreSQL could not be asked: %s; to go on without it: regent set-node --node %s"
+                  + " --maintenance yes")
+              .formatted(failed.getMessage(), server.settings().node()));
+    }
+  }
+
+  /** Set, or reset. */
+  private static Set<String> changed(ServerSettings now, ServerSettings next) {
+    return Stream.of(now, next)
+        .flatMap(one -> one.parameters().keySet().stream())
+        .filter(name -> !Objects.equals(now.parameters().get(name), next.parameters().get(name)))
+        .collect(Collectors.toSet());
+  }
+
+  private List<String> parameters(ServerSettings settings, Set<String> changed) throws IOException {
+    TrialSettings trial = TrialSettings.write(server, settings);
+    Set<String> here = new HashSet<>(changed);
+    here.removeAll(server.settings().extraSettings().keySet());
+    try {
+      // An invalid value or an unknown name keeps the program from saying any value.
+      var _ = trial.value("port");
+      List<String> problems = new ArrayList<>(new StartNeeds(trial, here).problems());
+      for (String name : Floors.SETTINGS) {
+        if (here.contains(name)) {
+          lowers(name, trial.number(name)).ifPresent(problems::add);
+        }
+      }
+      return problems;
     } catch (JobFailed refused) {
-      return new Said("", Optional.of(reason(String.valueOf(refused.getMessage()))));
+      return List.of(reason(String.valueOf(refused.getMessage())));
     }
   }
 
@@ -81,29 +82,28 @@ record SettingsJudge(ServerContext server, UserRules rules) {
   }
 
   /** M15: every start is a recovery, which refuses less than there was. */
-  private Optional<String> lowers(
-      SqlSession session, Path config, String name, ServerSettings settings)
-      throws JobFailed, IOException {
-    String now = session.value("SELECT setting FROM pg_settings WHERE name = '" + name + "'");
-    if (!settings.parameters().containsKey(name)) {
+  private Optional<String> lowers(String name, long next) {
+    try (SqlSession session = server.sessions().beside()) {
+      String now = session.value("SELECT setting FROM pg_settings WHERE name = '" + name + "'");
+      return next < Long.parseLong(now)
+          ? Optional.of(
+              "%s is %s and can only rise: a standby that has less than its primary had stops"
+                  .formatted(name, now))
+          : Optional.empty();
+    } catch (JobFailed down) {
+      // Its next start raises what is too low.
       return Optional.empty();
     }
-    Said next = value(config, name);
-    return next.problem().isEmpty() && Integer.parseInt(next.value()) < Integer.parseInt(now)
-        ? Optional.of(
-            "%s is %s and can only rise: a standby that has less than its primary had stops"
-                .formatted(name, now))
-        : next.problem();
   }
 
   /** Without one of them the server would not start, or refuse every login. */
-  private List<String> missingLibraries(SqlSession session, ServerSettings settings)
+  private List<String> missingLibraries(ServerSettings settings, Set<String> changed)
       throws JobFailed {
     List<String> missing = new ArrayList<>();
     for (String setting : LIBRARIES) {
       String names = settings.parameters().getOrDefault(setting, "");
       for (String name : names.split("[, ]+", -1)) {
-        if (!name.isBlank() && !isThere(session, name)) {
+        if (changed.contains(setting) && !name.isBlank() && !isThere(name)) {
           missing.add("%s: library %s is not installed here".formatted(setting, name));
         }
       }
@@ -111,20 +111,23 @@ record SettingsJudge(ServerContext server, UserRules rules) {
     return missing;
   }
 
-  private boolean isThere(SqlSession session, String name) throws JobFailed {
+  private boolean isThere(String name) throws JobFailed {
     String plain = name.replace("\"", "").replace("$libdir/", "");
-    Path directory =
-        Path.of(session.value("SELECT setting FROM pg_config WHERE name = 'PKGLIBDIR'"));
-    Path file = directory.resolve(plain);
-    return Files.exists(file) || Files.exists(file.resolveSibling(file.getFileName() + ".so"));
+    try (SqlSession session = server.sessions().beside()) {
+      Path directory =
+          Path.of(session.value("SELECT setting FROM pg_config WHERE name = 'PKGLIBDIR'"));
+      Path file = directory.resolve(plain);
+      return Files.exists(file) || Files.exists(file.resolveSibling(file.getFileName() + ".so"));
+    }
   }
 
-  private Optional<String> accessRules(SqlSession session, String text)
-      throws JobFailed, IOException {
+  private Optional<String> accessRules(String text) throws JobFailed, IOException {
     Path file = server.layout().run().resolve("trial_hba.conf");
     server.files().writeIfDifferent(file, text + "\n");
-    return rules
-        .problem(session, HbaRules.read(file, Versions.of(server.layout().data())))
-        .map(problem -> problem.replace(file.toString(), "access rules"));
+    try (SqlSession session = server.sessions().beside()) {
+      return rules
+          .problem(session, HbaRules.read(file, Versions.of(server.layout().data())))
+          .map(problem -> problem.replace(file.toString(), "access rules"));
+    }
   }
 }

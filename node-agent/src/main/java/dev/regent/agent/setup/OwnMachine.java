@@ -1,6 +1,7 @@
 package dev.regent.agent.setup;
 
 import dev.regent.agent.daemon.PostgresPrograms;
+import dev.regent.agent.process.Memory;
 import dev.regent.config.settings.NodeRole;
 import dev.regent.controller.tls.KeyMaker;
 import dev.regent.controller.tls.MemberKey;
@@ -17,8 +18,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -30,7 +29,6 @@ import java.util.stream.Stream;
  */
 public record OwnMachine(NodeId name, Optional<Path> programs, Optional<Path> data) {
   private static final Path DATABASES = Path.of("/var/lib/postgresql/regent");
-  private static final Pattern MEMORY = Pattern.compile("MemTotal: +(\\d+) kB");
 
   /**
    * A node's name from what was said, or from the host's.
@@ -116,9 +114,7 @@ public record OwnMachine(NodeId name, Optional<Path> programs, Optional<Path> da
                   .formatted(directory)
               + " regent help adopt");
     }
-    Matcher memory = MEMORY.matcher(Files.readString(Path.of("/proc/meminfo")));
-    long bytes = memory.find() ? Long.parseLong(memory.group(1)) << 10 : 0;
-    return new SetupFiles.Server(bin(), directory, bytes);
+    return new SetupFiles.Server(bin(), directory, Memory.read().totalBytes());
   }
 
   private static boolean isEmpty(Path directory) throws IOException {

@@ -3,6 +3,7 @@ package dev.regent.agent.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.agent.engine.Job;
+import dev.regent.agent.process.Memory;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.report.NodeReport.Warning;
@@ -50,6 +51,75 @@ class SharedSettingsTest {
       a.must(new Job.Start());
       assertThat(a.query("SHOW max_locks_per_transaction")).isEqualTo("150");
       TestNode.await(() -> pending(a).isEmpty(), "nothing waits any more");
+      assertThat(a.engine.problemsOf(ServerSettings.NONE))
+          .as("a reset that lowers it")
+          .singleElement()
+          .asString()
+          .contains("can only rise");
+    }
+  }
+
+  @Test
+  void whatWouldStopTheNextStartIsRefusedAndCanBeTakenBackWithoutAServer() throws Exception {
+    try (TestCluster cluster = new TestCluster("a")) {
+      TestNode a = cluster.get(0);
+      a.becomeFirstPrimary();
+      assertThat(problems(a, "superuser_reserved_connections", "500").toString())
+          .contains("leave none");
+      assertThat(problems(a, "superuser_reserved_connections", "5")).isEmpty();
+      assertThat(problems(a, "ssl", "on").toString()).contains("cannot read", "server.crt");
+      assertThat(problems(a, "unix_socket_group", "nogroup").toString())
+          .contains("not in the group");
+      assertThat(problems(a, "unix_socket_group", "")).isEmpty();
+
+      a.engine.use(settings(Map.of("work_mem", "8MB", "local_preload_libraries", "gone")));
+      TestNode.await(
+          () -> Layout.of(a.settings).sharedSettings().toFile().length() > 100, "written");
+      a.must(new Job.Kill());
+      TestNode.await(() -> new DataProcesses(Layout.of(a.settings)).left().isEmpty(), "ended");
+      assertThat(problems(a, "local_preload_libraries", "gone")).as("work_mem is reset").isEmpty();
+      assertThat(problems(a, "work_mem", "abc").toString()).contains("invalid value");
+      assertThat(a.engine.problemsOf(rules(RULES + "trust")).toString()).contains("--maintenance");
+    }
+  }
+
+  @Test
+  void sharedMemoryHasToFitTheMachine() throws Exception {
+    try (TestCluster cluster = new TestCluster("a")) {
+      TestNode a = cluster.get(0);
+      a.becomeFirstPrimary();
+      a.leaveToDatabase("shared_buffers");
+      Memory memory = Memory.read();
+      assertThat(problems(a, "shared_buffers", (memory.totalBytes() >> 10) + "kB").toString())
+          .contains("more than half");
+      assertThat(problems(a, "shared_buffers", "64MB")).isEmpty();
+      String beyond = ((memory.hugePageBytes() >> 20) + 64) + "MB";
+      assertThat(
+              a.engine.problemsOf(settings(Map.of("huge_pages", "on", "shared_buffers", beyond))))
+          .singleElement()
+          .asString()
+          .contains("vm.nr_hugepages");
+    }
+  }
+
+  @Test
+  void aPendingRestartTellsNoValueThatMayHoldAPassword() throws Exception {
+    try (TestCluster cluster = new TestCluster("a")) {
+      TestNode a = cluster.get(0);
+      a.becomeFirstPrimary();
+      a.engine.use(settings(Map.of("shared_preload_libraries", "pg_stat_statements")));
+      TestNode.await(() -> pending(a).contains("to pg_stat_statements"), "said");
+      a.must(new Job.Restart(Revision.NONE));
+      a.must(new Job.Start());
+      a.engine.use(
+          settings(
+              Map.of(
+                  "shared_preload_libraries",
+                  "pg_stat_statements",
+                  "pg_stat_statements.max",
+                  "4711")));
+      TestNode.await(() -> pending(a).contains("pg_stat_statements.max"), "said");
+      assertThat(pending(a)).doesNotContain("4711");
     }
   }
 

@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
@@ -40,6 +41,10 @@ final class TestNode implements AutoCloseable {
   final DirectGuard guard;
   final PostgresSettings settings;
   PostgresEngine engine;
+
+  /** After the last change of its file. */
+  PostgresSettings latest;
+
   private long revision = 1;
 
   /** Its directory, and the programs that work in it, writing that much WAL. */
@@ -74,13 +79,21 @@ final class TestNode implements AutoCloseable {
                 "wal_level", place.walLevel()),
             Optional.empty(),
             Optional.empty());
+    this.latest = settings;
     this.guard = new DirectGuard(Layout.of(settings));
     this.engine = PostgresEngine.open(settings, guard, System::nanoTime);
   }
 
   /** As a daemon whose file names a program for copies. */
   void copyBy(Path program) throws IOException {
-    reopen(Optional.of(program), Optional.empty());
+    reopen(Optional.of(program), Optional.empty(), settings.extraSettings());
+  }
+
+  /** As a daemon whose file leaves that setting to the whole database. */
+  void leaveToDatabase(String setting) throws IOException {
+    Map<String, String> rest = new TreeMap<>(settings.extraSettings());
+    rest.remove(setting);
+    reopen(Optional.empty(), Optional.empty(), rest);
   }
 
   /** As a daemon of a cell with that authority, whose file names this node's peers. */
@@ -91,13 +104,15 @@ final class TestNode implements AutoCloseable {
         Optional.empty(),
         Optional.of(
             new ServerSecurity(
-                tls, authority, root.resolve("state"), List.of(endpoint.host()), known)));
+                tls, authority, root.resolve("state"), List.of(endpoint.host()), known)),
+        settings.extraSettings());
   }
 
-  private void reopen(Optional<Path> program, Optional<ServerSecurity> security)
+  private void reopen(
+      Optional<Path> program, Optional<ServerSecurity> security, Map<String, String> own)
       throws IOException {
     engine.close();
-    PostgresSettings with =
+    latest =
         new PostgresSettings(
             settings.database(),
             settings.node(),
@@ -113,10 +128,10 @@ final class TestNode implements AutoCloseable {
             settings.leaseTtl(),
             settings.pgbouncers(),
             program,
-            settings.extraSettings(),
+            own,
             security,
             Optional.empty());
-    engine = PostgresEngine.open(with, guard, System::nanoTime);
+    engine = PostgresEngine.open(latest, guard, System::nanoTime);
   }
 
   /** As a daemon that restarts. */

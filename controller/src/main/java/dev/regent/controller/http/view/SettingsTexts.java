@@ -1,15 +1,12 @@
 package dev.regent.controller.http.view;
 
+import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.event.LedgerEvent;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /** Says in plain words how PostgreSQL's settings changed. */
 final class SettingsTexts {
-  /** Readers see the history. Commands and the settings of extensions may hold passwords. */
-  private static final Pattern SECRET = Pattern.compile("command|conninfo|[.]");
-
   private SettingsTexts() {}
 
   static EventText of(LedgerEvent.OfSettings change) {
@@ -34,7 +31,7 @@ final class SettingsTexts {
     changed
         .set()
         .forEach((name, value) ->
-            parts.add("%s = '%s'".formatted(name, SECRET.matcher(name).find() ? "***" : value)));
+            parts.add("%s = '%s'".formatted(name, ServerSettings.shown(name, value))));
     changed.reset().forEach(name -> parts.add(name + " as each data node has it"));
     return "on all data nodes: " + String.join(", ", parts);
   }
