@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -57,6 +58,23 @@ class RolesTest {
       a.await(view -> view.status() == PostgresStatus.PRIMARY);
       assertThat(isIn(a)).isTrue();
       TestNode.await(() -> has(a, rules), "nobody else is let in any more");
+    }
+  }
+
+  @Test
+  void aPasswordThatClientsNormaliseHasTheVerifierThatPostgresWouldMake() throws Exception {
+    try (TestCluster cluster = new TestCluster("a")) {
+      TestNode a = cluster.get(0);
+      a.becomeFirstPrimary();
+      for (int odd : List.of(0xFC, 0xA0, 0xAD, 0x308, 0xFB01, 0xFEFF)) {
+        String password = "pa" + Character.toString(odd) + "ss";
+        try (Connection admin = a.admin()) {
+          admin.createStatement().execute("CREATE ROLE r%d PASSWORD '%s'".formatted(odd, password));
+        }
+        String verifier =
+            a.query("SELECT rolpassword FROM pg_authid WHERE rolname = 'r%d'".formatted(odd));
+        assertThat(Scram.isOf(password, verifier)).as("U+%04X", odd).isTrue();
+      }
     }
   }
 
