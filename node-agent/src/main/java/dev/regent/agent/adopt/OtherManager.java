@@ -2,15 +2,14 @@ package dev.regent.agent.adopt;
 
 import dev.regent.agent.process.ProcessStat;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -38,15 +37,6 @@ enum OtherManager {
       "Pacemaker runs, and may have PostgreSQL as a resource",
       "pcs resource unmanage RESOURCE; then pcs cluster disable --all");
 
-  /** As people write it in the scripts that keepalived calls. */
-  private static final Pattern PROMOTES =
-      Pattern.compile(
-          "pg_ctl(cluster)?\\b.*\\bpromote\\b|pg_promote|standby\\s+promote"
-              + "|gs_ctl\\b.*\\b(failover|switchover|stop|restart)\\b"
-              + "|trigger_file|pg_ctl(cluster)?\\b.*\\b(stop|restart)\\b");
-
-  private static final Pattern SCRIPT = Pattern.compile("(/[^\\s\"'\u201c\u201d;]+)");
-
   private final Pattern program;
   private final String text;
   private final String end;
@@ -60,21 +50,21 @@ enum OtherManager {
   /** Those that run on this machine. */
   static List<Finding> running() throws IOException {
     Set<OtherManager> found = new LinkedHashSet<>();
-    boolean keepalived = false;
+    Set<Path> keepalived = new LinkedHashSet<>();
     try (Stream<Path> processes = Files.list(Path.of("/proc"))) {
       for (Path process : processes.toList()) {
         String pid = process.getFileName().toString();
         Optional<String> line =
             pid.matches("\\d+") ? ProcessStat.commandLine(Long.parseLong(pid)) : Optional.empty();
         line.flatMap(OtherManager::of).ifPresent(found::add);
-        keepalived |= line.filter(OtherManager::isKeepalived).isPresent();
+        line.flatMap(Keepalived::configuration).ifPresent(keepalived::add);
       }
     }
-    Stream<Finding> scripts =
-        keepalived
-            ? promoting(Path.of("/etc/keepalived/keepalived.conf")).stream()
-            : Stream.empty();
-    return Stream.concat(found.stream().map(OtherManager::finding), scripts).toList();
+    List<Finding> findings = new ArrayList<>(found.stream().map(OtherManager::finding).toList());
+    for (Path configuration : keepalived) {
+      findings.addAll(Keepalived.promoting(configuration));
+    }
+    return findings;
   }
 
   private Finding finding() {
@@ -87,49 +77,5 @@ enum OtherManager {
     return Arrays.stream(values())
         .filter(manager -> words.stream().anyMatch(word -> manager.program.matcher(word).find()))
         .findFirst();
-  }
-
-  private static boolean isKeepalived(String commandLine) {
-    return commandLine.split("\0", -1)[0].endsWith("keepalived");
-  }
-
-  /** The scripts of keepalived that promote or stop PostgreSQL. */
-  static List<Finding> promoting(Path configuration) throws IOException {
-    if (!Files.isReadable(configuration)) {
-      return List.of();
-    }
-    Matcher scripts = SCRIPT.matcher(withoutComments(read(configuration)));
-    Set<Path> named = new LinkedHashSet<>();
-    while (scripts.find()) {
-      named.add(Path.of(scripts.group(1)));
-    }
-    return named.stream()
-        .filter(OtherManager::promotes)
-        .map(script ->
-            Finding.obstacle(
-                    "keepalived calls %s, which promotes or stops PostgreSQL by itself"
-                        .formatted(script))
-                .endedBy(
-                    "take it out of %s and reload keepalived; the address may stay with it, see"
-                            .formatted(configuration)
-                        + " docs/moving/keepalived.md"))
-        .toList();
-  }
-
-  private static boolean promotes(Path script) {
-    try {
-      return Files.isRegularFile(script) && PROMOTES.matcher(withoutComments(read(script))).find();
-    } catch (IOException unreadable) {
-      return false;
-    }
-  }
-
-  private static String withoutComments(String text) {
-    return text.replaceAll("(?m)(^|\\s)[#!].*$", "");
-  }
-
-  /** Such files are in any encoding. */
-  private static String read(Path file) throws IOException {
-    return Files.readString(file, StandardCharsets.ISO_8859_1);
   }
 }

@@ -72,15 +72,17 @@ record Postmaster(
       if (lines.size() <= SOCKET || !lines.getFirst().equals(process.getFileName().toString())) {
         return Optional.empty();
       }
+      long pid = Long.parseLong(lines.getFirst());
       return Optional.of(
           new Postmaster(
-              Long.parseLong(lines.getFirst()),
+              pid,
               data,
               program.resolveSibling(".").normalize(),
               Files.getOwner(process).getName(),
               Integer.parseInt(lines.get(PORT)),
               lines.get(SOCKET),
-              Unit.of(Files.readString(process.resolve("cgroup")))));
+              Unit.of(Files.readString(process.resolve("cgroup")))
+                  .filter(service -> Unit.isFor(service, pid))));
     } catch (IOException | NumberFormatException goneOrNotOurs) {
       return Optional.empty();
     }

@@ -41,8 +41,16 @@ public final class Releaser {
       return Optional.of(
           "the database is not paused, and the other nodes would replace it: regent pause first");
     }
-    return local.isServed()
-        ? Optional.of("its daemon runs: systemctl disable --now regent, and run this again")
+    if (local.isServed()) {
+      return Optional.of("its daemon runs: systemctl disable --now regent, and run this again");
+    }
+    return local.postgres().engine() == EngineKind.POSTGRESQL
+            && server().isEmpty()
+            && adoption.startsUnderRegent()
+        ? Optional.of(
+            "PostgreSQL does not run, and only a server that runs can say whether it is the"
+                + " primary: start the daemons, regent resume, and begin again when regent status"
+                + " says redundant")
         : Optional.empty();
   }
 

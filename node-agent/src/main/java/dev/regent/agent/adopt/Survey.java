@@ -148,7 +148,10 @@ record Survey(Postmaster server, ServerFacts facts, PostgresSettings wanted) {
     addMismatches(obstacles);
     addTooLow(obstacles);
     for (List<String> standby : facts.standbys()) {
-      addLag(obstacles, "standby " + standby.get(0) + " at " + standby.get(1), standby.getLast());
+      // pg_receivewal, Barman and a base backup replay nothing.
+      if (!standby.getLast().isEmpty()) {
+        addLag(obstacles, "standby " + standby.get(0) + " at " + standby.get(1), standby.getLast());
+      }
     }
     for (List<String> upstream : facts.upstream()) {
       addLag(obstacles, "this standby", upstream.getLast());

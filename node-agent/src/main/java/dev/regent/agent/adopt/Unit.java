@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -19,6 +20,8 @@ import java.util.regex.Pattern;
 record Unit(String name, Path directory) {
   private static final Path USUAL = Path.of("/etc/systemd/system");
   private static final Pattern IN_CGROUP = Pattern.compile("(?m)/([^/\\n]+\\.service)$");
+  private static final Pattern OF_POSTGRES = Pattern.compile("^(postgres|pgsql)");
+  private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   Unit(String name) {
     this(name, USUAL);
@@ -28,6 +31,22 @@ record Unit(String name, Path directory) {
   static Optional<String> of(String cgroup) {
     Matcher service = IN_CGROUP.matcher(cgroup);
     return service.find() ? Optional.of(service.group(1)) : Optional.empty();
+  }
+
+  /**
+   * Whether a service is there to run that postmaster. One that was started from cron, sshd or
+   * Patroni is in their cgroup, and they must neither yield to Regent nor be asked to start it.
+   */
+  static boolean isFor(String service, long postmaster) {
+    if (OF_POSTGRES.matcher(service).find()) {
+      return true;
+    }
+    try {
+      List<String> show = List.of("systemctl", "show", "--property=MainPID", "--value", service);
+      return Commands.output(show, PATIENCE).strip().equals(Long.toString(postmaster));
+    } catch (IOException noSystemd) {
+      return false;
+    }
   }
 
   Path dropIn() {

@@ -147,6 +147,11 @@ public final class Adoption {
     return ask("SELECT current_setting('config_file')").equals(layout.config().toString());
   }
 
+  /** Whether its next start is a recovery that only Regent ends: until {@link #handBack}. */
+  public boolean startsUnderRegent() {
+    return Files.isSymbolicLink(layout.standbySignal());
+  }
+
   /** Whether it takes writes. */
   public boolean isWritable() throws IOException {
     return ask("SELECT pg_is_in_recovery()").equals("f");

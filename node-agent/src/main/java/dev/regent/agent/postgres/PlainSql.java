@@ -54,12 +54,11 @@ public record PlainSql(Path programs, List<String> prefix, String socket, int po
       } catch (IOException endedBefore) {
         // Its exit code and its words say why.
       }
-      String output =
-          new String(psql.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+      String output = new String(psql.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
       if (!psql.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS) || psql.exitValue() != 0) {
         throw new IOException(
             "PostgreSQL at port %d, asked as %s by the socket in %s: %s"
-                .formatted(port, role, socket, output));
+                .formatted(port, role, socket, output.strip()));
       }
       return output;
     } catch (InterruptedException stopped) {

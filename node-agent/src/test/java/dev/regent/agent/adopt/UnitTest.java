@@ -31,4 +31,13 @@ class UnitTest {
     assertThat(Unit.condition(DATA))
         .contains("ConditionPathIsSymbolicLink=!/var/lib/postgresql/15/main/standby.signal");
   }
+
+  @Test
+  void aServiceThatOnlyHappenedToStartTheServerIsNotItsUnit() {
+    long postmaster = ProcessHandle.current().pid();
+    assertThat(Unit.isFor("postgresql@15-main.service", postmaster)).isTrue();
+    assertThat(Unit.isFor("postgresql-17.service", postmaster)).isTrue();
+    assertThat(Unit.isFor("patroni.service", postmaster)).isFalse();
+    assertThat(Unit.isFor("ssh.service", postmaster)).isFalse();
+  }
 }

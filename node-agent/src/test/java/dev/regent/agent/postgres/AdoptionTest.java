@@ -33,6 +33,7 @@ class AdoptionTest {
               a.root.toString(),
               a.endpoint.port(),
               "postgres");
+      assertThat(sql.rows("SELECT 'receiver', NULL")).containsExactly(List.of("receiver", ""));
       try (Connection client = client(a)) {
         client.createStatement().execute("CREATE TABLE rows (id int)");
         takeOver(a, sql);
@@ -53,7 +54,9 @@ class AdoptionTest {
       assertThat(a.view().status()).isEqualTo(PostgresStatus.STANDBY);
       assertThat(a.query("SHOW work_mem")).as("the person's own setting").isEqualTo("7MB");
 
+      assertThat(Adoption.of(a.settings).startsUnderRegent()).isTrue();
       Adoption.of(a.settings).handBack(true);
+      assertThat(Adoption.of(a.settings).startsUnderRegent()).isFalse();
       a.must(new Job.Kill());
       TestNode.await(() -> new DataProcesses(Layout.of(a.settings)).left().isEmpty(), "ended");
       run(a, "pg_ctl", "start", "-w", "-l", a.root.resolve("plain.log").toString());
