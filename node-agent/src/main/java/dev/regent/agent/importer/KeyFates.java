@@ -18,6 +18,7 @@ final class KeyFates {
   static final String PRE_PROMOTE = "postgresql.pre_promote";
   static final String ON_ROLE_CHANGE = "postgresql.callbacks.on_role_change";
 
+  private static final String NOT_READ = "not read; is it spelled as you meant it?";
   private static final Map<String, KeyFate> KNOWN = new LinkedHashMap<>();
 
   static final String SETTINGS = "postgresql.parameters.";
@@ -68,6 +69,10 @@ final class KeyFates {
     add("bootstrap.dcs.retry_timeout", NEEDLESS, timings);
     add("bootstrap.dcs.primary_start_timeout", NEEDLESS, timings);
     add("bootstrap.dcs.master_start_timeout", NEEDLESS, timings);
+    add("bootstrap.dcs.primary_stop_timeout", NEEDLESS, timings);
+    add("bootstrap.dcs.master_stop_timeout", NEEDLESS, timings);
+    add("bootstrap.dcs.member_slots_ttl", NEEDLESS, "a member has its slot until it is removed");
+    add("bootstrap.dcs.postgresql.pg_ident", NEEDLESS, "pg_ident.conf of the data directory stays");
     add("bootstrap.dcs.slots", NEEDLESS, "every lasting slot follows the primary");
     add("bootstrap.dcs.permanent_slots", NEEDLESS, "every lasting slot follows the primary");
     add("bootstrap.dcs.postgresql.use_pg_rewind", NEEDLESS, "always so");
@@ -76,7 +81,11 @@ final class KeyFates {
     add("bootstrap.dcs.check_timeline", NEEDLESS, "always so");
     add("bootstrap", NEEDLESS, "for the creation of a database, which is there");
     add("postgresql.use_pg_rewind", NEEDLESS, "always so");
-    add("postgresql.remove_data_directory_on", NEEDLESS, "what is replaced is kept for 7 days");
+    for (String when : List.of("rewind_failure", "diverged_timelines")) {
+      String key = "postgresql.remove_data_directory_on_" + when;
+      add(key, NEEDLESS, "what is replaced is kept for 7 days");
+      add("bootstrap.dcs." + key, NEEDLESS, "what is replaced is kept for 7 days");
+    }
     add("postgresql.pg_hba", NEEDLESS, "pg_hba.conf of the data directory stays");
     add("postgresql.pg_ident", NEEDLESS, "pg_ident.conf of the data directory stays");
     add("postgresql.basebackup", NEEDLESS, "Regent calls pg_basebackup with options of its own");
@@ -96,13 +105,19 @@ final class KeyFates {
     for (String key : List.of("create_replica_methods", "pgbackrest", "barman", "wal_e")) {
       add("postgresql." + key, MANUAL, copy);
     }
-    add("postgresql.recovery_conf", MANUAL, "set restore_command under settings, if you need it");
+    String restore = "set restore_command under settings, if you need it";
+    add("postgresql.recovery_conf", MANUAL, restore);
+    add("bootstrap.dcs.postgresql.recovery_conf", MANUAL, restore);
+    add("bootstrap.dcs.standby_cluster", MANUAL, "make it a second site: docs/second-site.md");
     add("restapi", MANUAL, "TLS and who may command come with keys and tokens: docs/security.md");
     add("tags.clonefrom", MANUAL, "name the source of each copy: regent reinit --from");
   }
 
   private static void lost() {
-    add("bootstrap.dcs.standby_cluster", LOST, "Regent runs no standby cluster");
+    add("bootstrap.dcs", UNKNOWN, NOT_READ);
+    for (String key : List.of("ignore_slots", "maximum_lag_on_syncnode", "max_timelines_history")) {
+      add("bootstrap.dcs." + key, LOST, "Regent has no such setting");
+    }
     add("bootstrap.dcs.failsafe_mode", NEEDLESS, "without a majority nothing writes; see safety");
     add("postgresql.callbacks", LOST, "only on_role_change is called");
     add(ON_ROLE_CHANGE, TAKEN, "on-role-change: called with the same arguments");
@@ -130,8 +145,9 @@ final class KeyFates {
       }
     }
     if (List.of(ON_ROLE_CHANGE, PRE_PROMOTE).contains(path) && !isProgram(value)) {
-      String why = "it has arguments; name a script that gives them as regent.node.on-role-change";
-      return new KeyFate(path, LOST, why);
+      String hook = path.equals(PRE_PROMOTE) ? "pre-promote" : "on-role-change";
+      return new KeyFate(
+          path, LOST, "it has arguments; name a script that gives them as regent.node." + hook);
     }
     boolean off = path.startsWith("tags.") && value.equals("off");
     if (off) {
@@ -148,7 +164,7 @@ final class KeyFates {
         return new KeyFate(path, known.kind(), known.text());
       }
     }
-    return new KeyFate(path, UNKNOWN, "not read; is it spelled as you meant it?");
+    return new KeyFate(path, UNKNOWN, NOT_READ);
   }
 
   private static Optional<String> option(String path, String value) {
@@ -158,7 +174,7 @@ final class KeyFates {
     return switch (path) {
       case "tags.replicatefrom" -> Optional.of("--follows " + PatroniMember.name(value));
       case "tags.failover_priority" ->
-          value.equals("0") ? option("tags.nofailover", "on") : Optional.empty();
+          value.matches("0|-\\d+") ? option("tags.nofailover", "on") : Optional.empty();
       default -> Optional.ofNullable(BY_ORDER.get(path));
     };
   }

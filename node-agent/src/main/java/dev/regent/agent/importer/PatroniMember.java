@@ -58,8 +58,9 @@ record PatroniMember(
     }
     String text = file.text("tags.failover_priority").orElse("1");
     try {
+      int priority = Integer.parseInt(text);
       // Patroni's usual 1 is Regent's usual 100.
-      return Math.clamp((long) Integer.parseInt(text) * USUAL_PRIORITY, 0, MOST_PRIORITY);
+      return priority <= 0 ? 0 : Math.clamp(priority - 1L + USUAL_PRIORITY, 0, MOST_PRIORITY);
     } catch (NumberFormatException wrong) {
       throw new Unreadable(
           "%s: tags.failover_priority = %s; expected a number".formatted(file.file(), text));

@@ -93,6 +93,36 @@ class PatroniImportTest {
   }
 
   @Test
+  void whatWouldBeMissedIsNotCalledNeedless() {
+    assertThat(KeyFates.of("c", "bootstrap.dcs.synchronus_mode", "on").kind())
+        .isEqualTo(KeyFate.Kind.UNKNOWN);
+    assertThat(
+            KeyFates.of("c", "bootstrap.dcs.postgresql.recovery_conf.restore_command", "x").kind())
+        .isEqualTo(KeyFate.Kind.MANUAL);
+    assertThat(KeyFates.of("c", KeyFates.PRE_PROMOTE, "/bin/gate -v").text())
+        .endsWith("pre-promote");
+  }
+
+  @Test
+  void highPrioritiesKeepTheirOrder() throws Exception {
+    List<Path> files = members(3);
+    for (int i = 0; i < files.size(); i++) {
+      Files.writeString(
+          files.get(i),
+          Files.readString(files.get(i))
+              .replace("nosync: true", "failover_priority: " + (i + 1) * 10));
+    }
+    Path out = directory.resolve("out");
+    assertThat(PatroniImport.of(files, List.of()).write(out)).isNotEmpty();
+
+    LoadResult.Loaded loaded = (LoadResult.Loaded) ConfigLoader.load(out.resolve("db1.conf"));
+    assertThat(loaded.cell().databases().getFirst().dataNodes())
+        .extracting(node -> node.priority())
+        .isSorted()
+        .doesNotHaveDuplicates();
+  }
+
+  @Test
   void aByteOrderMarkAndLinesOfWindowsAreRead() throws Exception {
     Path file = directory.resolve("windows.yml");
     Files.writeString(file, "\ufeff" + MEMBER.formatted(1).replace("\n", "\r\n"));
