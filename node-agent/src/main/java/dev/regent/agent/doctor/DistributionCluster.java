@@ -13,11 +13,13 @@ import java.util.stream.Stream;
  * each name.
  *
  * @param configuration its directory, as {@code /etc/postgresql/17/main}
+ * @param systemctl the program that stops and starts it
  */
-public record DistributionCluster(Path configuration) {
+public record DistributionCluster(Path configuration, String systemctl) {
   private static final String UNIT =
       "etc/systemd/system/multi-user.target.wants/postgresql.service";
   private static final String STARTS = "auto";
+  private static final String BY_HAND = "manual";
 
   /**
    * Those that the machine starts at boot.
@@ -33,7 +35,7 @@ public record DistributionCluster(Path configuration) {
       return files
           .filter(file -> Files.exists(file.resolve("postgresql.conf")))
           .sorted()
-          .map(DistributionCluster::new)
+          .map(configuration -> new DistributionCluster(configuration, "systemctl"))
           .filter(cluster -> cluster.startsOn(port))
           .toList();
     } catch (IOException none) {
@@ -62,14 +64,27 @@ public record DistributionCluster(Path configuration) {
 
   /** Stops it, and has it started by hand only. Its data and the other clusters stay. */
   public void switchOff() throws IOException {
+    change(STARTS, BY_HAND, "stop");
+  }
+
+  /** Takes {@link #switchOff} back; one that was not switched off stays as it is. */
+  public void switchOn() throws IOException {
+    change(BY_HAND, STARTS, "start");
+  }
+
+  private void change(String before, String after, String verb) throws IOException {
     Path start = configuration.resolve("start.conf");
-    List<String> lines =
-        read(start).lines().map(line -> line.strip().equals(STARTS) ? "manual" : line).toList();
-    Files.write(start, lines);
+    List<String> lines = read(start).lines().toList();
+    List<String> changed =
+        lines.stream().map(line -> line.strip().equals(before) ? after : line).toList();
+    if (changed.equals(lines)) {
+      return;
+    }
+    Files.write(start, changed);
     String name =
         "%s-%s"
             .formatted(configuration.resolveSibling("").getFileName(), configuration.getFileName());
-    Commands.run(List.of("systemctl", "daemon-reload"));
-    Commands.run(List.of("systemctl", "stop", "postgresql@" + name));
+    Commands.run(List.of(systemctl, "daemon-reload"));
+    Commands.run(List.of(systemctl, verb, "postgresql@" + name));
   }
 }

@@ -81,10 +81,10 @@ public record SetupFiles(Path node, Path state, Path root, List<DistributionClus
    * @return what keeps the node from starting, one sentence each; then nothing of it is left
    */
   List<String> write(NodeId self, Offer offer, Optional<Server> server) throws IOException {
-    for (DistributionCluster other : displaced) {
-      other.switchOff();
-    }
     try {
+      for (DistributionCluster other : displaced) {
+        other.switchOff();
+      }
       Files.createDirectories(node.toAbsolutePath().getParent());
       Files.createDirectories(state);
       if (offer.passwords().isPresent()) {
@@ -143,7 +143,7 @@ public record SetupFiles(Path node, Path state, Path root, List<DistributionClus
     return new Doctor(settings, root).strangers();
   }
 
-  /** Takes back what {@link #write} wrote. The key stays: another try has the same one. */
+  /** Takes back what {@link #write} did. The key stays: another try has the same one. */
   void undo() throws IOException {
     Files.deleteIfExists(node);
     Files.deleteIfExists(cell());
@@ -152,6 +152,9 @@ public record SetupFiles(Path node, Path state, Path root, List<DistributionClus
     }
     Files.deleteIfExists(secrets().resolve(Authority.FILE));
     Files.deleteIfExists(secrets());
+    for (DistributionCluster other : displaced) {
+      other.switchOn();
+    }
   }
 
   private String text(NodeId self, DatabaseName database, Optional<Server> server) {
