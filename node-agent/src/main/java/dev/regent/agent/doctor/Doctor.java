@@ -30,6 +30,17 @@ public final class Doctor {
     List<Diagnosis> findings = new ArrayList<>(examineMachine());
     findings.addAll(PortChecks.others(settings));
     findings.addAll(KeyChecks.all(settings));
+    OtherNodes others = OtherNodes.ask(settings);
+    MachineChecks.id(root).flatMap(others::clones).ifPresent(findings::add);
+    for (LocalPostgres postgres : settings.local().postgres()) {
+      settings
+          .cell()
+          .database(postgres.database())
+          .flatMap(DatabaseSettings::vip)
+          .filter(vip -> ServerChecks.vip(vip).level() == Diagnosis.Level.OK)
+          .flatMap(vip -> others.vipInUse(postgres.database(), vip))
+          .ifPresent(findings::add);
+    }
     return List.copyOf(findings);
   }
 
@@ -50,6 +61,9 @@ public final class Doctor {
     findings.add(MachineChecks.rights());
     findings.add(MachineChecks.identity(root));
     findings.add(MachineChecks.clock());
+    if (!settings.local().postgres().isEmpty()) {
+      findings.add(MachineChecks.watchdog(settings.local().watchdog()));
+    }
     findings.add(DiskChecks.speed("disk of the state directory", state));
     findings.addAll(PortChecks.own(settings, running));
     for (LocalPostgres postgres : settings.local().postgres()) {

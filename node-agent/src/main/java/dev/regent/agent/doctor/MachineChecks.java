@@ -1,9 +1,12 @@
 package dev.regent.agent.doctor;
 
+import dev.regent.agent.guard.process.LinuxWatchdog;
 import dev.regent.agent.process.Libc;
+import dev.regent.config.settings.WatchdogSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /** What belongs to the machine as a whole. */
 final class MachineChecks {
@@ -21,25 +24,50 @@ final class MachineChecks {
                 + " hold no VIP and runs PostgreSQL as its own user; run regent doctor as root");
   }
 
+  static Optional<String> id(Path root) {
+    try {
+      return Optional.of(Files.readString(root.resolve("etc/machine-id")).strip());
+    } catch (IOException missing) {
+      return Optional.empty();
+    }
+  }
+
   /** A cell tells its machines from each other by this number (L6). */
   static Diagnosis identity(Path root) {
     String about = "machine-id";
-    try {
-      String id = Files.readString(root.resolve("etc/machine-id")).strip();
-      return id.matches("[0-9a-f]{" + ID_LETTERS + "}")
-          ? Diagnosis.ok(
-              about,
-              id.substring(0, SHOWN_LETTERS)
-                  + "...: the other nodes' have to be others, which those of clones are not")
-          : Diagnosis.bad(
-              about,
-              "/etc/machine-id holds no id, as in an image for clones; make one:"
-                  + " systemd-machine-id-setup, or dbus-uuidgen > /etc/machine-id");
-    } catch (IOException missing) {
+    Optional<String> id = id(root);
+    if (id.isEmpty()) {
       return Diagnosis.look(
           about,
           "/etc/machine-id cannot be read, so the state directory's path stands for this machine;"
               + " make one: systemd-machine-id-setup");
+    }
+    return id.get().matches("[0-9a-f]{" + ID_LETTERS + "}")
+        ? Diagnosis.ok(
+            about,
+            id.get().substring(0, SHOWN_LETTERS)
+                + "...: the other nodes' have to be others, which those of clones are not")
+        : Diagnosis.bad(
+            about,
+            "/etc/machine-id holds no id, as in an image for clones; make one:"
+                + " systemd-machine-id-setup, or dbus-uuidgen > /etc/machine-id");
+  }
+
+  /** Without opening the device, which would start it. */
+  static Diagnosis watchdog(WatchdogSettings watchdog) {
+    String about = "watchdog";
+    if (watchdog.mode() == WatchdogSettings.Mode.OFF) {
+      return Diagnosis.ok(about, "none is asked for");
+    }
+    try {
+      LinuxWatchdog.requireFit(Path.of(watchdog.device()));
+      return Diagnosis.ok(about, watchdog.device() + " is there");
+    } catch (IOException unfit) {
+      String text =
+          "load a driver, as by modprobe softdog, or change watchdog.mode: " + unfit.getMessage();
+      return watchdog.mode() == WatchdogSettings.Mode.REQUIRED
+          ? Diagnosis.bad(about, "this node cannot become the primary; " + text)
+          : Diagnosis.look(about, text);
     }
   }
 

@@ -64,12 +64,23 @@ final class PortChecks {
             .flatMap(_ -> settings.cell().node(settings.local().self()))
             .map(NodeSettings::host)
             .orElse(ANY);
-    return settings.cell().nodes().stream()
-        .filter(node -> !node.id().equals(settings.local().self()))
-        .flatMap(node -> ports(settings, node))
+    Stream<Endpoint> daemons =
+        settings.cell().nodes().stream()
+            .filter(node -> !node.id().equals(settings.local().self()))
+            .flatMap(node -> ports(settings, node));
+    return Stream.concat(daemons, otherServers(settings))
         .parallel()
         .map(at -> reach(from, at))
         .toList();
+  }
+
+  /** Those of the databases that this node has a copy of. */
+  private static Stream<Endpoint> otherServers(LoadResult.Loaded settings) {
+    return settings.local().postgres().stream()
+        .flatMap(postgres -> settings.cell().database(postgres.database()).stream())
+        .flatMap(database -> database.dataNodes().stream())
+        .filter(node -> !node.node().equals(settings.local().self()))
+        .map(node -> node.endpoint());
   }
 
   /** Whether somebody takes connections there. */

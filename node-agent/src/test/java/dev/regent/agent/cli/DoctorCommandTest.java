@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
@@ -84,6 +85,18 @@ class DoctorCommandTest {
 
     assertThat(run.out()).contains("\"good\":true", "PostgreSQL) 17.6");
     assertThat(run.code()).isEqualTo(ExitCodes.OK);
+  }
+
+  @Test
+  void aMissingWatchdogAndTheOtherServersPortAreNamed() throws IOException {
+    Files.writeString(
+        directory.resolve("node.conf"),
+        "regent.node.watchdog { mode = required, device = \"%s/none\" }".formatted(directory),
+        StandardOpenOption.APPEND);
+
+    assertThat(doctor().out())
+        .containsPattern("(?m)^BAD +watchdog +.*modprobe softdog.*none does not exist")
+        .containsPattern("(?m)^look +other node +127.0.0.1:2 can be reached");
   }
 
   @Test

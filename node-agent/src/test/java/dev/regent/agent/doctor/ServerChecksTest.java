@@ -2,10 +2,13 @@ package dev.regent.agent.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.controller.http.patroni.Metrics;
+import dev.regent.protocol.NodeId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -51,6 +54,20 @@ class ServerChecksTest {
     assertThat(MachineChecks.identity(root).level()).isEqualTo(Diagnosis.Level.BAD);
     Files.writeString(file, "0123456789abcdef0123456789abcdef\n");
     assertThat(MachineChecks.identity(root).level()).isEqualTo(Diagnosis.Level.OK);
+  }
+
+  @Test
+  void aCloneIsKnownByWhatItsNodeSays() {
+    OtherNodes others =
+        new OtherNodes(
+            Map.of(
+                new NodeId("b"),
+                Metrics.machineLabel("0123"),
+                new NodeId("w"),
+                Metrics.machineLabel("4567")));
+
+    assertThat(others.clones("0123").orElseThrow().text()).contains("that of b, too");
+    assertThat(others.clones("89ab")).isEmpty();
   }
 
   @Test

@@ -123,6 +123,11 @@ public final class Metrics {
 
   private Metrics() {}
 
+  /** The label of a machine with that id, which it does not tell. */
+  public static String machineLabel(String id) {
+    return "machine=\"%08x\"".formatted(id.hashCode());
+  }
+
   /** The numbers of {@code nodes}: this node, once for each database. */
   public static String of(
       List<Local> nodes,
@@ -136,6 +141,11 @@ public final class Metrics {
     Metrics metrics = new Metrics();
     metrics.text.head("regent_info", "What runs here.");
     metrics.text.sample("regent_info", "version=\"%s\"".formatted(version), Optional.of(1));
+    metrics.text.head("regent_machine_info", "Differs from machine to machine, but for clones.");
+    nodes.stream()
+        .limit(1)
+        .map(node -> machineLabel(node.voter().setup().machine()))
+        .forEach(label -> metrics.text.sample("regent_machine_info", label, Optional.of(1)));
     GAUGES.forEach(gauge -> metrics.write(gauge, samples));
     MEMBER_GAUGES.forEach(gauge -> metrics.write(gauge, samples));
     metrics.writeWarnings(samples);

@@ -21,7 +21,7 @@ import java.util.Optional;
  * <p><b>Source.</b> Linux: Documentation/watchdog/watchdog-api.rst, watchdog-sysfs in
  * Documentation/ABI/testing.
  */
-final class LinuxWatchdog implements WatchdogDevice {
+public final class LinuxWatchdog implements WatchdogDevice {
   /** WDIOC_SETTIMEOUT: sets the seconds, and answers with those that the driver took. */
   static final long SET_TIMEOUT = 0xC0045706L;
 
@@ -132,8 +132,17 @@ final class LinuxWatchdog implements WatchdogDevice {
     };
   }
 
-  // A byte would harm another kind of file.
   private static Device openChecked(Path path) throws IOException {
+    requireFit(path);
+    return DeviceFile.open(path);
+  }
+
+  /**
+   * Looks at a device without opening it: a byte would harm another kind of file.
+   *
+   * @throws IOException saying why no guard would use it
+   */
+  public static void requireFit(Path path) throws IOException {
     if (!Files.exists(path)) {
       throw new IOException(path + " does not exist: is a watchdog driver loaded?");
     }
@@ -144,7 +153,6 @@ final class LinuxWatchdog implements WatchdogDevice {
     if (isUnstoppable(SYS, path)) {
       throw new IOException(path + " cannot be stopped once started: its driver has nowayout set");
     }
-    return DeviceFile.open(path);
   }
 
   /** Whether the kernel says so; where it says nothing, no. */
