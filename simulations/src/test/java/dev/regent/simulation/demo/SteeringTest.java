@@ -144,6 +144,31 @@ class SteeringTest {
   }
 
   @Test
+  void aPlanThatSomebodyOvertookOrWhoseNodeDiedCannotBeConfirmed(@TempDir Path profile)
+      throws Exception {
+    assumeTrue(Browser.isHere(), "chromium is needed");
+    String isDisabled = "document.querySelector('#go').disabled";
+    try (Browser browser = Browser.open(profile, url(WITNESS, "/ui/"))) {
+      browser.await("#answer", "Any one machine may fail now");
+      browser.click("#cell", "Make %s the primary".formatted(standby));
+      assertThat(browser.value(isDisabled)).isEqualTo("false");
+      awaitState(cell.switchover(standby), "done");
+      browser.await("#plan", "the situation changed meanwhile");
+      assertThat(browser.value(isDisabled)).isEqualTo("true");
+
+      browser.click("#plan", "Cancel");
+      browser.await("#answer", "Any one machine may fail now");
+      browser.click("#cell", "Make %s the primary".formatted(primary));
+      Signals.killNode(cell, WITNESS);
+      browser.await("#plan", "the node that served this page is silent");
+      assertThat(browser.value(isDisabled)).isEqualTo("true");
+      browser.await("#answer", standby + " is the primary");
+    } finally {
+      cell.control(WITNESS).release();
+    }
+  }
+
+  @Test
   void whatIsScheduledIsSeenAndTakenBackByPageAndPatronisPaths(@TempDir Path profile)
       throws Exception {
     assumeTrue(Browser.isHere(), "chromium is needed");
