@@ -87,6 +87,19 @@ class SecurityTest {
     assertThat(with.settingsHash()).isEqualTo(without.settingsHash());
   }
 
+  @Test
+  void aClientsCertificateIsNoToken() {
+    CellSecurity security =
+        with(ALL + " }, clients { ann = \"admin %s\"".formatted(A))
+            .loaded()
+            .cell()
+            .security()
+            .orElseThrow();
+    assertThat(security.clients())
+        .containsExactly(Map.entry("ann", new AccessToken(AccessRole.ADMIN, A)));
+    assertThat(security.tokens()).isEmpty();
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"owner $A", "operator", "operator 77", "$A"})
   void aTokenHasARoleAndADigest(String token) {

@@ -16,6 +16,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
@@ -144,6 +145,25 @@ class SecuredCellTest {
       assertThatThrownBy(() -> shake(door, foreign(Cells.B), PATIENCE_MILLIS))
           .isInstanceOf(IOException.class);
       shake(door, tls(Cells.B).socketsTo(Cells.A), GLANCE_MILLIS);
+    }
+  }
+
+  @Test
+  void anAddressOfNoNodeGetsNoConnection() throws Exception {
+    nodes.start(Cells.A);
+    Endpoint door = cell.node(Cells.A).orElseThrow().clusterEndpoint();
+    LocalNodes.await(() -> isListening(door));
+    LocalNodes.await(() -> !isListeningToStranger(door));
+    assertThat(isListening(door)).isTrue();
+  }
+
+  private static boolean isListeningToStranger(Endpoint door) {
+    try (Socket socket = new Socket()) {
+      socket.bind(new InetSocketAddress("127.0.77.9", 0));
+      socket.connect(new InetSocketAddress(door.host(), door.port()), GLANCE_MILLIS);
+      return true;
+    } catch (IOException dropped) {
+      return false;
     }
   }
 

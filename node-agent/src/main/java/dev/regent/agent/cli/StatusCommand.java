@@ -88,6 +88,9 @@ final class StatusCommand extends Asking {
             request.json()
                 ? several.list().body() + System.lineSeparator()
                 : table.text(request.terminal().colour()));
+    if (!request.json() && isOpen(several.list().node())) {
+      request.terminal().out().println(OPEN);
+    }
     return code(several.list());
   }
 

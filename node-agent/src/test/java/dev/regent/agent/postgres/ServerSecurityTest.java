@@ -1,6 +1,7 @@
 package dev.regent.agent.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
@@ -63,6 +64,9 @@ class ServerSecurityTest {
 
       b.secure(PostgresTls.REQUIRE, ours);
       b.follow(a, Remedy.NONE);
+      assertThat(new ServerTls(b.latest).properties()).containsEntry("channelBinding", "require");
+      assertThat(ownTls(b.latest, a)).isEqualTo("t");
+      assertThat(ownTls(b.settings, a)).as("an agent under off").isEqualTo("f");
       awaitAnswer(a, BY_TLS, "t");
       assertThat(b.query("SHOW primary_conninfo")).contains("channel_binding='require'");
       a.secure(PostgresTls.VERIFY_FULL, ours);
@@ -90,6 +94,10 @@ class ServerSecurityTest {
               own.promotedAt());
       StandbyTest.assertRefused(
           a.run(new Job.Follow(stranger, Remedy.NONE, true)), "unknown-server");
+      try (Sessions sessions = new Sessions(a.latest)) {
+        assertThatThrownBy(() -> sessions.remote(stranger.endpoint()))
+            .hasMessageContaining("is none of the data-nodes");
+      }
       var known =
           new Job.Upstream(
               own.node(),
@@ -110,10 +118,12 @@ class ServerSecurityTest {
       awaitAnswer(
           a, "SELECT count(*) FROM pg_file_settings WHERE name = 'ssl' AND setting = 'off'", "0");
       awaitAnswer(a, "SHOW ssl", "on");
-      assertThat(a.engine.problemsOf(sign(a, "ssl", "off", ServerSettings.NONE)))
-          .singleElement()
-          .asString()
-          .contains("postgres-tls = require");
+      for (String name : List.of("ssl", "ssl_cert_file", "ssl_key_file")) {
+        assertThat(a.engine.problemsOf(sign(a, name, "off", ServerSettings.NONE)))
+            .singleElement()
+            .asString()
+            .contains("postgres-tls = require");
+      }
     }
   }
 
@@ -173,6 +183,10 @@ class ServerSecurityTest {
       a.restartEngine();
       SignedSettings.setAside(data.resolveSibling("state"));
       DurableFiles files = DurableFiles.forUser(a.settings.osUser());
+      files.write(data.resolve("server.crt"), pem);
+      assertThat(new ServerTls(a.latest).defaults()).as("beside a server.crt").isEmpty();
+      files.delete(data.resolve("server.crt"));
+      assertThat(new ServerTls(a.latest).defaults()).isNotEmpty();
       files.write(data.resolve("server.key"), pem);
       files.write(data.resolve("company.crt"), pem);
       a.engine.use(
@@ -194,6 +208,14 @@ class ServerSecurityTest {
                   "SELECT string_agg(sourcefile, ' ') FROM pg_file_settings WHERE name = 'ssl'"))
           .as("who switches TLS on")
           .isEqualTo(Layout.of(a.settings).sharedSettings().toString());
+    }
+  }
+
+  /** Whether the session of an agent with these settings at another node's server has TLS. */
+  private static String ownTls(PostgresSettings agent, TestNode other) throws JobFailed {
+    try (Sessions sessions = new Sessions(agent);
+        SqlSession session = sessions.remote(other.endpoint)) {
+      return session.value("SELECT ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid()");
     }
   }
 

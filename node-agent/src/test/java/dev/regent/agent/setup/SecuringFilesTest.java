@@ -46,13 +46,14 @@ class SecuringFilesTest {
           "include \"cell.conf\"\nregent.self = %s\nregent.node { state-directory = state\n%s }"
               .formatted(name, server));
     }
-    // The first machine writes last, and cannot.
-    Path obstacle = Files.createDirectory(file("a", ".cell.conf.new"));
-    assertThatThrownBy(this::enable).hasMessageContaining("open as before");
-    assertOpen();
-    assertThat(NODES).noneMatch(this::hasAuthority);
-
-    Files.delete(obstacle);
+    // The first machine writes last.
+    for (String unable : List.of("a", "b")) {
+      Path obstacle = Files.createDirectory(file(unable, ".cell.conf.new"));
+      assertThatThrownBy(this::enable).hasMessageContaining("open as before");
+      assertOpen();
+      assertThat(NODES).noneMatch(this::hasAuthority);
+      Files.delete(obstacle);
+    }
     enable();
 
     assertThat(NODES).filteredOn(this::hasAuthority).containsExactly("a", "b");
