@@ -233,9 +233,8 @@ class ArchitectureTest {
   }
 
   @Test
-  void eachClassOfANodeHasANameOfItsOwn() {
+  void eachClassHasANameOfItsOwn() {
     assertThat(REGENT.that(JavaClass.Predicates.TOP_LEVEL_CLASSES))
-        .filteredOn(type -> !type.getPackageName().startsWith("dev.regent.simulation"))
         .map(JavaClass::getSimpleName)
         .filteredOn(name -> !name.equals("package-info"))
         .isNotEmpty()

@@ -19,7 +19,7 @@ import dev.regent.protocol.NodeId;
 import dev.regent.protocol.message.CommandResult;
 import dev.regent.protocol.message.Envelope;
 import dev.regent.protocol.message.Instruction;
-import dev.regent.simulation.world.base.Probe;
+import dev.regent.simulation.world.base.WorldProbe;
 import dev.regent.simulation.world.node.VoterHost;
 import java.util.List;
 import java.util.Optional;
@@ -127,7 +127,7 @@ final class VoterActor implements VoterHost {
     switch (snapshot) {
       case VoterView.Snapshot.Up(var state) -> {
         if (!state.replica().equals(process.disk().recovered())) {
-          throw new Probe.Violation(
+          throw new WorldProbe.Violation(
               "%s is %s, but its journal says %s"
                   .formatted(self, state.replica(), process.disk().recovered()));
         }
@@ -136,7 +136,7 @@ final class VoterActor implements VoterHost {
       case VoterView.Snapshot.Down(var why) -> {
         process.sim().trace().news(self, "voter is down", why);
         if (!process.mayFailToWrite()) {
-          throw new Probe.Violation("%s: the voter's life ended: %s".formatted(self, why));
+          throw new WorldProbe.Violation("%s: the voter's life ended: %s".formatted(self, why));
         }
       }
     }

@@ -11,8 +11,8 @@ import dev.regent.controller.voter.VoterStep;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.message.Message;
-import dev.regent.simulation.world.base.Probe;
 import dev.regent.simulation.world.base.Trace;
+import dev.regent.simulation.world.base.WorldProbe;
 import java.time.Instant;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -79,7 +79,7 @@ final class WatchedCore implements VoterLogic {
   void requireDurable(Message message) {
     long events = waiting.getOrDefault(message, 0L);
     if (events > journal.highest()) {
-      throw new Probe.Violation(
+      throw new WorldProbe.Violation(
           "%s sent %s, which waits for event %d, when %d were stored"
               .formatted(self, message, events, journal.highest()));
     }

@@ -3,8 +3,8 @@ package dev.regent.simulation.bench;
 import dev.regent.agent.cli.ExitCodes;
 import dev.regent.agent.cli.SubCommand;
 import dev.regent.agent.cli.Terminal;
-import dev.regent.simulation.bench.run.Troubles;
-import dev.regent.simulation.command.Words;
+import dev.regent.simulation.bench.run.BenchFaults;
+import dev.regent.simulation.command.CommandWords;
 import dev.regent.simulation.demo.CannotStart;
 import dev.regent.simulation.drill.DrillFailed;
 import java.io.IOException;
@@ -63,7 +63,7 @@ public final class BenchCommand implements SubCommand {
       A system takes about 4 minutes, each number of databases about 4.
       Exit code 1 when something of Regent's was not measured.\
       """
-          .formatted(String.join(", ", Troubles.names()));
+          .formatted(String.join(", ", BenchFaults.names()));
 
   @Override
   public String name() {
@@ -86,7 +86,7 @@ public final class BenchCommand implements SubCommand {
     System.setProperty("http.keepAlive", "false");
     try {
       return run(arguments.isEmpty() ? "" : arguments.getFirst(), arguments, terminal);
-    } catch (Words.Wrong wrong) {
+    } catch (CommandWords.Wrong wrong) {
       terminal.err().println("regent: " + wrong.getMessage());
       return ExitCodes.USAGE;
     } catch (CannotStart | DrillFailed refused) {
@@ -99,21 +99,23 @@ public final class BenchCommand implements SubCommand {
   }
 
   private int run(String verb, List<String> arguments, Terminal terminal)
-      throws Words.Wrong, IOException {
+      throws CommandWords.Wrong, IOException {
     return switch (verb) {
       case "failover" -> new FailoverSession(words(BenchPlan.OPTIONS, arguments), terminal).run();
       case "cost" -> new CostSession(words(CostPlan.OPTIONS, arguments), terminal).run();
       case "join" ->
-          new JoinSession(Words.of(name(), arguments, JoinSession.OPTIONS), terminal).run();
+          new JoinSession(CommandWords.of(name(), arguments, JoinSession.OPTIONS), terminal).run();
       default ->
-          throw new Words.Wrong("say: regent bench failover, cost or join; see regent help bench");
+          throw new CommandWords.Wrong(
+              "say: regent bench failover, cost or join; see regent help bench");
     };
   }
 
-  private Words words(Map<String, Boolean> options, List<String> arguments) throws Words.Wrong {
-    Words words = Words.of(name(), arguments, options);
+  private CommandWords words(Map<String, Boolean> options, List<String> arguments)
+      throws CommandWords.Wrong {
+    CommandWords words = CommandWords.of(name(), arguments, options);
     if (words.plain().size() > 1) {
-      throw new Words.Wrong("%s is not understood".formatted(words.plain().get(1)));
+      throw new CommandWords.Wrong("%s is not understood".formatted(words.plain().get(1)));
     }
     return words;
   }

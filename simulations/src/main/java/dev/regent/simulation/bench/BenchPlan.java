@@ -1,12 +1,12 @@
 package dev.regent.simulation.bench;
 
-import dev.regent.simulation.bench.contender.Entry;
+import dev.regent.simulation.bench.contender.ComparedSystem;
 import dev.regent.simulation.bench.contender.Level;
 import dev.regent.simulation.bench.contender.Product;
 import dev.regent.simulation.bench.contender.Replicated;
 import dev.regent.simulation.bench.report.Strike;
-import dev.regent.simulation.bench.run.Troubles;
-import dev.regent.simulation.command.Words;
+import dev.regent.simulation.bench.run.BenchFaults;
+import dev.regent.simulation.command.CommandWords;
 import dev.regent.simulation.drill.Load;
 import dev.regent.simulation.drill.load.Loads;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  *
  * @param strikes in their order
  */
-record BenchPlan(int runs, List<Entry> entries, List<Strike> strikes) {
+record BenchPlan(int runs, List<ComparedSystem> entries, List<Strike> strikes) {
   static final Map<String, Boolean> OPTIONS =
       Map.ofEntries(
           Map.entry("--runs", true),
@@ -50,11 +50,11 @@ record BenchPlan(int runs, List<Entry> entries, List<Strike> strikes) {
    * Reads a command line; without options: all faults under no load, against both, defaults,
    * synchronous.
    */
-  static BenchPlan of(Words words) throws Words.Wrong {
+  static BenchPlan of(CommandWords words) throws CommandWords.Wrong {
     long runs = words.between("--runs", RUNS, 1, RUNS_MAX);
-    List<String> wanted = list(words, "--only", "", new Known<>(Troubles.names(), name -> name));
+    List<String> wanted = list(words, "--only", "", new Known<>(BenchFaults.names(), name -> name));
     List<String> faults =
-        Troubles.names().stream()
+        BenchFaults.names().stream()
             .filter(name -> wanted.isEmpty() || wanted.contains(name))
             .toList();
     List<String> loads =
@@ -66,7 +66,7 @@ record BenchPlan(int runs, List<Entry> entries, List<Strike> strikes) {
     return new BenchPlan((int) runs, entries(words), strikes);
   }
 
-  private static List<Entry> entries(Words words) throws Words.Wrong {
+  private static List<ComparedSystem> entries(CommandWords words) throws CommandWords.Wrong {
     List<Product> peers =
         Stream.of(Product.values()).filter(product -> product != Product.REGENT).toList();
     List<Product> against =
@@ -79,17 +79,18 @@ record BenchPlan(int runs, List<Entry> entries, List<Strike> strikes) {
     products.add(Product.REGENT);
     products.addAll(against);
     products.retainAll(chosen(words, List.copyOf(products)));
-    List<Entry> entries = new ArrayList<>();
+    List<ComparedSystem> entries = new ArrayList<>();
     for (Level level : levels) {
       for (Replicated mode : modes) {
-        products.forEach(product -> entries.add(new Entry(product, level, mode)));
+        products.forEach(product -> entries.add(new ComparedSystem(product, level, mode)));
       }
     }
     return entries;
   }
 
   /** The others are left for another call, whose results are joined with these. */
-  private static List<Product> chosen(Words words, List<Product> takingPart) throws Words.Wrong {
+  private static List<Product> chosen(CommandWords words, List<Product> takingPart)
+      throws CommandWords.Wrong {
     List<Product> chosen = list(words, "--systems", "", new Known<>(takingPart, Product::id));
     return chosen.isEmpty() ? takingPart : chosen;
   }
@@ -113,8 +114,9 @@ record BenchPlan(int runs, List<Entry> entries, List<Strike> strikes) {
    * The things that an option names, separated by commas; no text is an empty list, and so is
    * "none" where nothing is called so.
    */
-  private static <T> List<T> list(Words words, String option, String otherwise, Known<T> known)
-      throws Words.Wrong {
+  private static <T> List<T> list(
+      CommandWords words, String option, String otherwise, Known<T> known)
+      throws CommandWords.Wrong {
     String text = words.text(option).orElse(otherwise);
     boolean isEmpty = text.isEmpty() || (text.equals("none") && known.named(text).isEmpty());
     List<T> found = new ArrayList<>();
@@ -123,13 +125,14 @@ record BenchPlan(int runs, List<Entry> entries, List<Strike> strikes) {
           known
               .named(word)
               .orElseThrow(() ->
-                  new Words.Wrong("%s takes %s, got: %s".formatted(option, known.names(), word))));
+                  new CommandWords.Wrong(
+                      "%s takes %s, got: %s".formatted(option, known.names(), word))));
     }
     return List.copyOf(found);
   }
 
   /** The products that take part. */
   List<Product> products() {
-    return entries.stream().map(Entry::product).distinct().toList();
+    return entries.stream().map(ComparedSystem::product).distinct().toList();
   }
 }

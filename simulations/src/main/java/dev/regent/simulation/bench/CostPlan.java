@@ -1,6 +1,6 @@
 package dev.regent.simulation.bench;
 
-import dev.regent.simulation.command.Words;
+import dev.regent.simulation.command.CommandWords;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +36,7 @@ record CostPlan(int runs, boolean cell, boolean peers, Duration rest, List<Integ
   }
 
   /** Reads a command line; without options: once, everything. */
-  static CostPlan of(Words words) throws Words.Wrong {
+  static CostPlan of(CommandWords words) throws CommandWords.Wrong {
     long runs = words.between("--runs", 1, 1, RUNS_MAX);
     long rest = words.between("--rest", REST_SECONDS, REST_SECONDS_MIN, REST_SECONDS_MAX);
     String only = oneOf(words, "--only", "all", List.of("all", "cell", "fleet"));
@@ -49,22 +49,23 @@ record CostPlan(int runs, boolean cell, boolean peers, Duration rest, List<Integ
         only.equals("cell") ? List.of() : databases(words));
   }
 
-  private static String oneOf(Words words, String option, String otherwise, List<String> known)
-      throws Words.Wrong {
+  private static String oneOf(
+      CommandWords words, String option, String otherwise, List<String> known)
+      throws CommandWords.Wrong {
     String word = words.text(option).orElse(otherwise);
     if (!known.contains(word)) {
-      throw new Words.Wrong("%s takes %s, got: %s".formatted(option, known, word));
+      throw new CommandWords.Wrong("%s takes %s, got: %s".formatted(option, known, word));
     }
     return word;
   }
 
-  private static List<Integer> databases(Words words) throws Words.Wrong {
+  private static List<Integer> databases(CommandWords words) throws CommandWords.Wrong {
     List<Integer> numbers = new ArrayList<>();
     for (String word : words.text("--databases").orElse("1,10,100,1000").split(",", -1)) {
       if (!word.matches("[0-9]{1,4}")
           || Integer.parseInt(word) < 1
           || Integer.parseInt(word) > DATABASES_MAX) {
-        throw new Words.Wrong(
+        throw new CommandWords.Wrong(
             "--databases takes numbers from 1 to %d, got: %s".formatted(DATABASES_MAX, word));
       }
       numbers.add(Integer.parseInt(word));

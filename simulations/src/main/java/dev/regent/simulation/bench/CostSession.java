@@ -2,21 +2,21 @@ package dev.regent.simulation.bench;
 
 import dev.regent.agent.cli.ExitCodes;
 import dev.regent.agent.cli.Terminal;
+import dev.regent.simulation.bench.contender.ComparedSystem;
 import dev.regent.simulation.bench.contender.Contender;
-import dev.regent.simulation.bench.contender.Entry;
 import dev.regent.simulation.bench.contender.Frontends;
 import dev.regent.simulation.bench.contender.Level;
 import dev.regent.simulation.bench.contender.PeerPackages;
 import dev.regent.simulation.bench.contender.Product;
+import dev.regent.simulation.bench.contender.ProgramVersions;
 import dev.regent.simulation.bench.contender.Replicated;
-import dev.regent.simulation.bench.contender.Versions;
 import dev.regent.simulation.bench.cost.CellCost;
 import dev.regent.simulation.bench.cost.CellMeasurement;
 import dev.regent.simulation.bench.cost.CostReport;
 import dev.regent.simulation.bench.cost.CostTable;
 import dev.regent.simulation.bench.fleet.FleetCost;
 import dev.regent.simulation.bench.fleet.FleetMeasurement;
-import dev.regent.simulation.command.Words;
+import dev.regent.simulation.command.CommandWords;
 import dev.regent.simulation.demo.CannotStart;
 import dev.regent.simulation.demo.PostgresInstallation;
 import dev.regent.simulation.drill.DrillFailed;
@@ -30,8 +30,10 @@ import java.util.TreeMap;
 
 /** {@code regent bench cost}, with what it has found so far. */
 final class CostSession {
-  private static final Entry REGENT = new Entry(Product.REGENT, Level.DEFAULT, Replicated.SYNC);
-  private static final Entry PATRONI = new Entry(Product.PATRONI, Level.DEFAULT, Replicated.SYNC);
+  private static final ComparedSystem REGENT =
+      new ComparedSystem(Product.REGENT, Level.DEFAULT, Replicated.SYNC);
+  private static final ComparedSystem PATRONI =
+      new ComparedSystem(Product.PATRONI, Level.DEFAULT, Replicated.SYNC);
   private static final String REGENT_NAME = "regent";
   private static final String PATRONI_NAME = "patroni + etcd + haproxy + keepalived";
 
@@ -44,7 +46,7 @@ final class CostSession {
   private final Desk desk;
   private CostReport report;
 
-  CostSession(Words words, Terminal terminal) throws Words.Wrong, IOException {
+  CostSession(CommandWords words, Terminal terminal) throws CommandWords.Wrong, IOException {
     this.plan = CostPlan.of(words);
     this.desk = Desk.of(words, terminal, "cost");
     Stage.check();
@@ -52,16 +54,16 @@ final class CostSession {
     List<Product> products =
         plan.peers() ? List.of(Product.REGENT, Product.PATRONI) : List.of(Product.REGENT);
     PeerPackages.provide(products, desk.site().say());
-    SortedMap<String, String> versions = Versions.of(products, programs.directory());
+    SortedMap<String, String> versions = ProgramVersions.of(products, programs.directory());
     SortedMap<String, String> settings = new TreeMap<>();
-    settings.put(REGENT_NAME, Versions.settings(REGENT));
+    settings.put(REGENT_NAME, ProgramVersions.settings(REGENT));
     if (plan.peers()) {
       PeerPackages.provideFrontends(desk.site().say());
-      versions.putAll(Versions.ofFrontends());
-      settings.put(PATRONI_NAME, Versions.settings(PATRONI));
+      versions.putAll(ProgramVersions.ofFrontends());
+      settings.put(PATRONI_NAME, ProgramVersions.settings(PATRONI));
     }
-    settings.put("all servers", Versions.servers());
-    this.report = new CostReport(Machine.facts(), versions, settings, List.of(), List.of());
+    settings.put("all servers", ProgramVersions.servers());
+    this.report = new CostReport(BenchMachine.facts(), versions, settings, List.of(), List.of());
   }
 
   int run() throws IOException {
@@ -92,13 +94,13 @@ final class CostSession {
     desk.keep(report.json(), CostTable.of(report));
   }
 
-  private CellCost cell(Entry entry, String name, int run) throws IOException {
+  private CellCost cell(ComparedSystem entry, String name, int run) throws IOException {
     var site = desk.site();
     site.say().accept("run %d: %s".formatted(run, name));
     return Stage.with(site, stage -> cell(stage, entry, name, run));
   }
 
-  private CellCost cell(Stage stage, Entry entry, String name, int run) {
+  private CellCost cell(Stage stage, ComparedSystem entry, String name, int run) {
     Contender contender = entry.on(stage);
     stage.endFirst(contender::close);
     try {

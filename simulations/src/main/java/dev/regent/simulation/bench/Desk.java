@@ -1,10 +1,10 @@
 package dev.regent.simulation.bench;
 
 import dev.regent.agent.cli.Terminal;
-import dev.regent.simulation.bench.report.Picture;
+import dev.regent.simulation.bench.report.MarkdownReport;
 import dev.regent.simulation.bench.report.Report;
-import dev.regent.simulation.bench.report.Table;
-import dev.regent.simulation.command.Words;
+import dev.regent.simulation.bench.report.ReportPicture;
+import dev.regent.simulation.command.CommandWords;
 import dev.regent.simulation.demo.Screen;
 import dev.regent.simulation.lab.Site;
 import java.io.IOException;
@@ -27,10 +27,11 @@ record Desk(Site site, Screen screen, Path out, Path json, String name) {
    *
    * @param otherwise the name when it has none
    */
-  static Desk of(Words words, Terminal terminal, String otherwise) throws Words.Wrong {
+  static Desk of(CommandWords words, Terminal terminal, String otherwise)
+      throws CommandWords.Wrong {
     String name = words.text("--name").orElse(otherwise);
     if (!name.matches(NAMES)) {
-      throw new Words.Wrong("--name is a word as under-load, got: " + name);
+      throw new CommandWords.Wrong("--name is a word as under-load, got: " + name);
     }
     Screen screen = new Screen(terminal);
     Path base = terminal.directory().toAbsolutePath().normalize();
@@ -41,9 +42,9 @@ record Desk(Site site, Screen screen, Path out, Path json, String name) {
 
   /** Writes a comparison of failovers, its tables and its picture, anew each time. */
   void keep(Report report) {
-    keep(report.json(), Table.of(report, name));
+    keep(report.json(), MarkdownReport.of(report, name));
     try {
-      Files.writeString(out.resolve(name + ".svg"), Picture.of(report));
+      Files.writeString(out.resolve(name + ".svg"), ReportPicture.of(report));
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }

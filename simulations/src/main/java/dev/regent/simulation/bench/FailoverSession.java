@@ -2,15 +2,15 @@ package dev.regent.simulation.bench;
 
 import dev.regent.agent.cli.ExitCodes;
 import dev.regent.agent.cli.Terminal;
-import dev.regent.simulation.bench.contender.Entry;
+import dev.regent.simulation.bench.contender.ComparedSystem;
 import dev.regent.simulation.bench.contender.PeerPackages;
-import dev.regent.simulation.bench.contender.Versions;
-import dev.regent.simulation.bench.report.Outcome;
+import dev.regent.simulation.bench.contender.ProgramVersions;
+import dev.regent.simulation.bench.report.MarkdownReport;
 import dev.regent.simulation.bench.report.Report;
+import dev.regent.simulation.bench.report.RunOutcome;
 import dev.regent.simulation.bench.report.Strike;
-import dev.regent.simulation.bench.report.Table;
 import dev.regent.simulation.bench.run.Benchmark;
-import dev.regent.simulation.command.Words;
+import dev.regent.simulation.command.CommandWords;
 import dev.regent.simulation.demo.PostgresInstallation;
 import dev.regent.simulation.demo.Screen;
 import dev.regent.simulation.drill.Programs;
@@ -30,7 +30,7 @@ final class FailoverSession {
   private final Screen screen;
   private Report report;
 
-  FailoverSession(Words words, Terminal terminal) throws Words.Wrong, IOException {
+  FailoverSession(CommandWords words, Terminal terminal) throws CommandWords.Wrong, IOException {
     this.plan = BenchPlan.of(words);
     this.desk = Desk.of(words, terminal, "failover");
     this.screen = desk.screen();
@@ -39,8 +39,8 @@ final class FailoverSession {
     Programs programs = new PostgresInstallation(screen::say).find();
     Report now =
         new Report(
-            Machine.facts(),
-            Versions.of(plan.products(), programs.directory()),
+            BenchMachine.facts(),
+            ProgramVersions.of(plan.products(), programs.directory()),
             settings(),
             List.of(),
             List.of());
@@ -50,10 +50,10 @@ final class FailoverSession {
 
   private SortedMap<String, String> settings() {
     SortedMap<String, String> settings = new TreeMap<>();
-    for (Entry entry : plan.entries()) {
-      settings.put(entry.label(), Versions.settings(entry));
+    for (ComparedSystem entry : plan.entries()) {
+      settings.put(entry.label(), ProgramVersions.settings(entry));
     }
-    settings.put("all servers", Versions.servers());
+    settings.put("all servers", ProgramVersions.servers());
     return settings;
   }
 
@@ -65,16 +65,16 @@ final class FailoverSession {
     }
     new Benchmark(site, this::isWanted, this::heard)
         .run(plan.entries(), plan.strikes(), plan.runs());
-    screen.print(Table.of(report, desk.name()));
+    screen.print(MarkdownReport.of(report, desk.name()));
     return isRegentWell() ? ExitCodes.OK : ExitCodes.FAILED;
   }
 
-  private boolean isWanted(Entry entry, Strike strike, int run) {
+  private boolean isWanted(ComparedSystem entry, Strike strike, int run) {
     return !report.has(entry.label(), strike, run);
   }
 
-  private void heard(Outcome outcome) {
-    screen.say(Table.line(outcome));
+  private void heard(RunOutcome outcome) {
+    screen.say(MarkdownReport.line(outcome));
     report = report.with(outcome);
     desk.keep(report);
   }

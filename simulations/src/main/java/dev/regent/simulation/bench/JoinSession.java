@@ -3,7 +3,7 @@ package dev.regent.simulation.bench;
 import dev.regent.agent.cli.ExitCodes;
 import dev.regent.agent.cli.Terminal;
 import dev.regent.simulation.bench.report.Report;
-import dev.regent.simulation.command.Words;
+import dev.regent.simulation.command.CommandWords;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -16,11 +16,11 @@ final class JoinSession {
   private final Desk desk;
   private final List<Path> files;
 
-  JoinSession(Words words, Terminal terminal) throws Words.Wrong {
+  JoinSession(CommandWords words, Terminal terminal) throws CommandWords.Wrong {
     this.desk = Desk.of(words, terminal, "failover");
     this.files = words.plain().stream().skip(1).map(terminal.directory()::resolve).toList();
     if (files.isEmpty()) {
-      throw new Words.Wrong("say the files that regent bench failover wrote");
+      throw new CommandWords.Wrong("say the files that regent bench failover wrote");
     }
   }
 

@@ -8,14 +8,14 @@ import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.state.Phase;
 import dev.regent.simulation.world.World;
-import dev.regent.simulation.world.base.Probe;
+import dev.regent.simulation.world.base.WorldProbe;
 import dev.regent.simulation.world.postgres.Postgres;
 
 /**
  * R2: a grant follows the end of the wait, so that the former token has no majority of slots left.
  * S2: who is granted then has cut its receiver before it was ranked.
  */
-public final class AfterTheWait implements Probe {
+public final class AfterTheWait implements WorldProbe {
   private final World world;
   private final OneLine ledger;
   private final OneToken slots;

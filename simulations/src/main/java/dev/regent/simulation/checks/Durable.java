@@ -13,7 +13,7 @@ import dev.regent.protocol.message.Envelope;
 import dev.regent.protocol.message.Message;
 import dev.regent.protocol.state.VoterSet;
 import dev.regent.simulation.world.World;
-import dev.regent.simulation.world.base.Probe;
+import dev.regent.simulation.world.base.WorldProbe;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
  * old set; a genesis is confirmed on the disk of every voter that it names. L7: two changes of
  * voters are one maximum TTL apart.
  */
-public final class Durable implements Probe {
+public final class Durable implements WorldProbe {
   private final World world;
   private final SortedMap<Revision, List<Voter>> stored = new TreeMap<>();
   private final SortedMap<Revision, Entry> entries = new TreeMap<>();

@@ -7,7 +7,7 @@ import dev.regent.protocol.journal.JournalEvent;
 import dev.regent.protocol.message.Envelope;
 import dev.regent.protocol.message.Message;
 import dev.regent.simulation.world.World;
-import dev.regent.simulation.world.base.Probe;
+import dev.regent.simulation.world.base.WorldProbe;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * L1: a voter promises a term to one candidate, and never a lower one after it. L2: it stores
  * nothing below its promise, and what it accepted never goes back.
  */
-public final class KeptPromises implements Probe {
+public final class KeptPromises implements WorldProbe {
   private final World world;
   private final SortedMap<String, Said> said = new TreeMap<>();
 

@@ -6,7 +6,7 @@ import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.simulation.world.World;
-import dev.regent.simulation.world.base.Probe;
+import dev.regent.simulation.world.base.WorldProbe;
 import dev.regent.simulation.world.postgres.Postgres;
 import java.util.BitSet;
 
@@ -15,7 +15,7 @@ import java.util.BitSet;
  * What was acknowledged in {@code performance}, or lost by a person who accepted it by name, is
  * counted.
  */
-public final class NothingLost implements Probe {
+public final class NothingLost implements WorldProbe {
   private final World world;
   private final OneLine ledger;
   private final BitSet promised = new BitSet();

@@ -8,7 +8,7 @@ import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.journal.JournalEvent;
 import dev.regent.protocol.state.Phase;
-import dev.regent.simulation.world.base.Probe;
+import dev.regent.simulation.world.base.WorldProbe;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +20,7 @@ import java.util.TreeMap;
  * revision has one content, and every committed entry descends from all that were committed below
  * it.
  */
-public final class OneLine implements Probe {
+public final class OneLine implements WorldProbe {
   private final SortedMap<Revision, Entry> known = new TreeMap<>();
   private final TreeMap<Revision, Entry> committed = new TreeMap<>();
   private Optional<Entry> newest = Optional.empty();

@@ -8,7 +8,7 @@ import dev.regent.protocol.Token;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.simulation.world.World;
-import dev.regent.simulation.world.base.Probe;
+import dev.regent.simulation.world.base.WorldProbe;
 import java.util.BitSet;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -20,7 +20,7 @@ import java.util.TreeSet;
  * I5: a promote follows its committed grant. I6: nothing older than the last obeyed is obeyed. S5:
  * no timeline begins twice.
  */
-public final class OnlyAsAuthorised implements Probe {
+public final class OnlyAsAuthorised implements WorldProbe {
   private final World world;
   private final OneLine ledger;
   private final SortedMap<Session, Revision> obeyed = new TreeMap<>();

@@ -15,9 +15,9 @@ import java.util.Optional;
 final class CutsRun {
   private CutsRun() {}
 
-  static int run(List<String> arguments, Terminal terminal) throws Words.Wrong {
-    if (!Words.of("simulate", arguments, Map.of()).plain().isEmpty()) {
-      throw new Words.Wrong("not understood: " + arguments.getFirst());
+  static int run(List<String> arguments, Terminal terminal) throws CommandWords.Wrong {
+    if (!CommandWords.of("simulate", arguments, Map.of()).plain().isEmpty()) {
+      throw new CommandWords.Wrong("not understood: " + arguments.getFirst());
     }
     terminal
         .out()

@@ -4,8 +4,8 @@ import dev.regent.agent.cli.ExitCodes;
 import dev.regent.agent.cli.Terminal;
 import dev.regent.simulation.search.Bounds;
 import dev.regent.simulation.search.Layer;
-import dev.regent.simulation.search.Outcome;
 import dev.regent.simulation.search.Search;
+import dev.regent.simulation.search.SearchOutcome;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -14,10 +14,10 @@ import java.util.Map;
 final class ExploreRun {
   private ExploreRun() {}
 
-  static int run(List<String> arguments, Terminal terminal) throws Words.Wrong {
-    Words words = Words.of("simulate", arguments, Map.of("--large", false));
+  static int run(List<String> arguments, Terminal terminal) throws CommandWords.Wrong {
+    CommandWords words = CommandWords.of("simulate", arguments, Map.of("--large", false));
     if (!words.plain().isEmpty()) {
-      throw new Words.Wrong("not understood: " + words.plain().getFirst());
+      throw new CommandWords.Wrong("not understood: " + words.plain().getFirst());
     }
     boolean held = true;
     ProgressBar bar = ProgressBar.on(terminal, false);
@@ -31,7 +31,7 @@ final class ExploreRun {
 
   private static boolean search(Bounds bounds, Terminal terminal, ProgressBar bar) {
     long began = terminal.nanoTime().getAsLong();
-    Outcome outcome =
+    SearchOutcome outcome =
         Search.run(
             bounds,
             (visited, waiting) ->

@@ -44,7 +44,7 @@ final class FuzzRun {
   private int failures;
   private final SortedSet<String> reached = new TreeSet<>();
 
-  private FuzzRun(Words words, Terminal terminal) throws Words.Wrong {
+  private FuzzRun(CommandWords words, Terminal terminal) throws CommandWords.Wrong {
     this.terminal = terminal;
     this.first = words.number("--from", 1);
     this.count = words.number("--seeds", 1_000);
@@ -54,12 +54,12 @@ final class FuzzRun {
     this.directory = terminal.directory().resolve(words.text("--out").orElse(""));
     this.bar = ProgressBar.on(terminal, false);
     if (!words.plain().isEmpty()) {
-      throw new Words.Wrong("not understood: " + words.plain().getFirst());
+      throw new CommandWords.Wrong("not understood: " + words.plain().getFirst());
     }
   }
 
-  static int run(List<String> arguments, Terminal terminal) throws Words.Wrong {
-    return new FuzzRun(Words.of("simulate", arguments, OPTIONS), terminal).run();
+  static int run(List<String> arguments, Terminal terminal) throws CommandWords.Wrong {
+    return new FuzzRun(CommandWords.of("simulate", arguments, OPTIONS), terminal).run();
   }
 
   private int run() {

@@ -28,29 +28,29 @@ final class HistoryRun {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final double MILLI = 1e6;
 
-  private final Words words;
+  private final CommandWords words;
   private final Terminal terminal;
   private final PrintStream out;
 
-  private HistoryRun(Words words, Terminal terminal) {
+  private HistoryRun(CommandWords words, Terminal terminal) {
     this.words = words;
     this.terminal = terminal;
     this.out = terminal.out();
   }
 
   static int run(List<String> arguments, Terminal terminal)
-      throws Words.Wrong, BadDump, IOException {
-    return new HistoryRun(Words.of("simulate", arguments, OPTIONS), terminal).run();
+      throws CommandWords.Wrong, BadDump, IOException {
+    return new HistoryRun(CommandWords.of("simulate", arguments, OPTIONS), terminal).run();
   }
 
-  private int run() throws Words.Wrong, BadDump, IOException {
+  private int run() throws CommandWords.Wrong, BadDump, IOException {
     String name = words.text("--from-history").orElse("");
     Path file = terminal.directory().resolve(name);
     if (!words.plain().isEmpty()) {
-      throw new Words.Wrong("not understood: " + words.plain().getFirst());
+      throw new CommandWords.Wrong("not understood: " + words.plain().getFirst());
     }
     if (!Files.isRegularFile(file)) {
-      throw new Words.Wrong(
+      throw new CommandWords.Wrong(
           "there is no file %s; regent history --json --limit 1000 > %s makes one"
               .formatted(name, name));
     }
@@ -71,11 +71,11 @@ final class HistoryRun {
     return outcome.passed() ? ExitCodes.OK : ExitCodes.FAILED;
   }
 
-  private static String text(String name, Path file) throws Words.Wrong, IOException {
+  private static String text(String name, Path file) throws CommandWords.Wrong, IOException {
     try {
       return Files.readString(file);
     } catch (CharacterCodingException binary) {
-      throw new Words.Wrong(
+      throw new CommandWords.Wrong(
           name + ": not text in UTF-8; expected what regent history --json --limit 1000 prints");
     }
   }

@@ -12,7 +12,7 @@ import dev.regent.simulation.scenario.Recording;
 import dev.regent.simulation.scenario.Scenario;
 import dev.regent.simulation.scenario.Scenarios;
 import dev.regent.simulation.scenario.SchemeSettings;
-import dev.regent.simulation.scenario.Verb;
+import dev.regent.simulation.scenario.StepVerb;
 import dev.regent.simulation.scheme.Schemes;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -39,14 +39,14 @@ final class ScenarioRuns {
           "--html",
           true);
 
-  private final Words words;
+  private final CommandWords words;
   private final Terminal terminal;
   private final PrintStream out;
   private final ProgressBar bar;
   private long virtual;
   private int failed;
 
-  private ScenarioRuns(Words words, Terminal terminal) {
+  private ScenarioRuns(CommandWords words, Terminal terminal) {
     this.words = words;
     this.terminal = terminal;
     this.out = terminal.out();
@@ -54,13 +54,13 @@ final class ScenarioRuns {
   }
 
   static int run(List<String> arguments, Terminal terminal)
-      throws Words.Wrong, BadScenario, IOException {
-    return new ScenarioRuns(Words.of("simulate", arguments, OPTIONS), terminal).run();
+      throws CommandWords.Wrong, BadScenario, IOException {
+    return new ScenarioRuns(CommandWords.of("simulate", arguments, OPTIONS), terminal).run();
   }
 
-  private int run() throws Words.Wrong, BadScenario, IOException {
+  private int run() throws CommandWords.Wrong, BadScenario, IOException {
     if (words.has("--forms")) {
-      List.of(Verb.values()).forEach(verb -> out.println("  TIME " + verb.form()));
+      List.of(StepVerb.values()).forEach(verb -> out.println("  TIME " + verb.form()));
       out.println();
       List.of(Claim.values()).forEach(claim -> out.println("  " + claim.form()));
       return ExitCodes.OK;
@@ -75,7 +75,7 @@ final class ScenarioRuns {
     List<Scenario> chosen = chosen();
     Optional<Path> page = words.text("--html").map(terminal.directory()::resolve);
     if (page.isPresent() && chosen.size() != 1) {
-      throw new Words.Wrong("--html shows one scenario, got %d".formatted(chosen.size()));
+      throw new CommandWords.Wrong("--html shows one scenario, got %d".formatted(chosen.size()));
     }
     boolean passed = true;
     for (int i = 0; i < chosen.size(); i++) {
@@ -90,7 +90,8 @@ final class ScenarioRuns {
     return passed ? ExitCodes.OK : ExitCodes.FAILED;
   }
 
-  private boolean play(Scenario scenario, Optional<Path> page) throws Words.Wrong, IOException {
+  private boolean play(Scenario scenario, Optional<Path> page)
+      throws CommandWords.Wrong, IOException {
     HtmlFile html = new HtmlFile();
     boolean passed = !words.has("--compare") || compared(scenario, html);
     Play.Outcome outcome = Play.run(scenario);
@@ -105,12 +106,13 @@ final class ScenarioRuns {
   }
 
   /** The documented scheme's run, before Regent's; true when it shows what the document says. */
-  private boolean compared(Scenario scenario, HtmlFile html) throws Words.Wrong {
+  private boolean compared(Scenario scenario, HtmlFile html) throws CommandWords.Wrong {
     SchemeSettings scheme =
         scenario
             .scheme()
             .orElseThrow(() ->
-                new Words.Wrong(scenario.id() + " has no scheme to compare with; those of D have"));
+                new CommandWords.Wrong(
+                    scenario.id() + " has no scheme to compare with; those of D have"));
     Recording recording = Schemes.run(scenario);
     List<Judge.Finding> findings = Judge.judge(recording, scheme.expected());
     boolean shown = findings.stream().allMatch(Judge.Finding::met);
@@ -128,7 +130,7 @@ final class ScenarioRuns {
     return shown;
   }
 
-  private List<Scenario> chosen() throws Words.Wrong, BadScenario, IOException {
+  private List<Scenario> chosen() throws CommandWords.Wrong, BadScenario, IOException {
     if (words.has("--all")) {
       return Scenarios.all();
     }
@@ -136,7 +138,7 @@ final class ScenarioRuns {
     for (String word : words.plain()) {
       List<Scenario> found = Scenarios.find(word, terminal.directory());
       if (found.isEmpty()) {
-        throw new Words.Wrong(
+        throw new CommandWords.Wrong(
             "there is no scenario and no file %s; regent simulate list shows all".formatted(word));
       }
       chosen.addAll(found);

@@ -81,7 +81,7 @@ public final class SimulateCommand implements SubCommand {
   public int run(List<String> arguments, Terminal terminal) {
     try {
       return switch (arguments.isEmpty() ? "" : arguments.getFirst()) {
-        case "" -> throw new Words.Wrong("say what to simulate; see regent help simulate");
+        case "" -> throw new CommandWords.Wrong("say what to simulate; see regent help simulate");
         case "explore" -> ExploreRun.run(rest(arguments), terminal);
         case "cuts" -> CutsRun.run(rest(arguments), terminal);
         case "mutants" -> MutantsMain.run(rest(arguments), terminal.out());
@@ -90,7 +90,7 @@ public final class SimulateCommand implements SubCommand {
         case "--from-history" -> HistoryRun.run(arguments, terminal);
         default -> ScenarioRuns.run(arguments, terminal);
       };
-    } catch (Words.Wrong wrong) {
+    } catch (CommandWords.Wrong wrong) {
       terminal.err().println("regent: " + wrong.getMessage());
       return ExitCodes.USAGE;
     } catch (BadDump | BadScenario bad) {

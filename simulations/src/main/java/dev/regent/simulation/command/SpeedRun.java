@@ -30,19 +30,19 @@ final class SpeedRun {
   private final long seconds;
   private final long rounds;
 
-  private SpeedRun(Words words, Terminal terminal) throws Words.Wrong {
+  private SpeedRun(CommandWords words, Terminal terminal) throws CommandWords.Wrong {
     this.terminal = terminal;
     this.first = words.number("--from", 2_000_001);
     this.count = Math.max(1, words.number("--seeds", 30));
     this.seconds = words.number("--seconds", 60);
     this.rounds = words.number("--rounds", 20);
     if (!words.plain().isEmpty()) {
-      throw new Words.Wrong("not understood: " + words.plain().getFirst());
+      throw new CommandWords.Wrong("not understood: " + words.plain().getFirst());
     }
   }
 
-  static int run(List<String> arguments, Terminal terminal) throws Words.Wrong {
-    return new SpeedRun(Words.of("simulate", arguments, OPTIONS), terminal).run();
+  static int run(List<String> arguments, Terminal terminal) throws CommandWords.Wrong {
+    return new SpeedRun(CommandWords.of("simulate", arguments, OPTIONS), terminal).run();
   }
 
   private int run() {

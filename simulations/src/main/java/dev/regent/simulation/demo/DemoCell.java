@@ -1,10 +1,10 @@
 package dev.regent.simulation.demo;
 
 import dev.regent.protocol.NodeId;
-import dev.regent.simulation.drill.Answer;
 import dev.regent.simulation.drill.Await;
 import dev.regent.simulation.drill.CellStatus;
 import dev.regent.simulation.drill.ClientDatabase;
+import dev.regent.simulation.drill.CommandAnswer;
 import dev.regent.simulation.drill.DrilledCell;
 import dev.regent.simulation.drill.Login;
 import dev.regent.simulation.drill.Networks;
@@ -42,7 +42,7 @@ public final class DemoCell implements DrilledCell, AutoCloseable {
   private final DemoFiles files;
   private final HttpNodes http;
   private final Consumer<String> say;
-  private final Map<NodeId, Supervisor> supervisors = new TreeMap<>();
+  private final Map<NodeId, DaemonSupervisor> supervisors = new TreeMap<>();
 
   public DemoCell(DemoPlan plan, Consumer<String> say) {
     this.plan = plan;
@@ -171,7 +171,7 @@ public final class DemoCell implements DrilledCell, AutoCloseable {
   }
 
   private void start(DemoNode node, DaemonStart command) {
-    Supervisor supervisor = new Supervisor(node, command, say);
+    DaemonSupervisor supervisor = new DaemonSupervisor(node, command, say);
     supervisors.put(node.id(), supervisor);
     supervisor.release();
   }
@@ -253,7 +253,7 @@ public final class DemoCell implements DrilledCell, AutoCloseable {
   @Override
   public NodeControl control(NodeId id) {
     DemoNode node = plan.node(id);
-    Supervisor supervisor = Optional.ofNullable(supervisors.get(id)).orElseThrow();
+    DaemonSupervisor supervisor = Optional.ofNullable(supervisors.get(id)).orElseThrow();
     return new NodeControl() {
       @Override
       public Optional<Long> daemon() {
@@ -293,12 +293,12 @@ public final class DemoCell implements DrilledCell, AutoCloseable {
   }
 
   @Override
-  public Answer switchover(NodeId target) {
+  public CommandAnswer switchover(NodeId target) {
     return http.switchover(target);
   }
 
   /** Gives a command to that node and to no other; it hands it to the leader. */
-  public Answer ask(NodeId node, String command, Map<String, Object> fields) {
+  public CommandAnswer ask(NodeId node, String command, Map<String, Object> fields) {
     return http.ask(plan.api(plan.node(node)), command, fields);
   }
 
@@ -329,7 +329,7 @@ public final class DemoCell implements DrilledCell, AutoCloseable {
     supervisors
         .values()
         .forEach(one -> closing.add(Thread.ofVirtual().start(() -> one.close(limit))));
-    Place.join(closing);
+    CellPlace.join(closing);
     plan.place().endProcesses();
   }
 }

@@ -59,12 +59,12 @@ public final class DemoCommand implements SubCommand {
     Path base = terminal.directory().toAbsolutePath().normalize();
     Path wanted = base.resolve(options.directory().map(Path::of).orElse(DIRECTORY));
     var programs = new PostgresInstallation(screen::say).find();
-    Place place = Place.of(wanted, Planner.NODES, programs, screen::say);
+    CellPlace place = CellPlace.of(wanted, DemoPlanner.NODES, programs, screen::say);
     try (DemoLock _ = DemoLock.of(place.root())) {
       if (place.endProcesses()) {
         screen.say("ended what an earlier demo had left running in " + place.root());
       }
-      DemoPlan plan = new Planner(options, programs, screen::say).plan(place);
+      DemoPlan plan = new DemoPlanner(options, programs, screen::say).plan(place);
       return run(options, new DemoCell(plan, screen::say), screen, base.resolve(URLS));
     }
   }

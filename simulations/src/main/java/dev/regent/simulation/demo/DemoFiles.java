@@ -49,7 +49,7 @@ public final class DemoFiles {
    *
    * @throws CannotStart when something else is in it
    */
-  public static void clear(Place place) throws IOException {
+  public static void clear(CellPlace place) throws IOException {
     if (Files.notExists(place.root())) {
       return;
     }
@@ -64,7 +64,7 @@ public final class DemoFiles {
   }
 
   /** Makes the directory of a cell, which {@link #clear(Place)} may delete. */
-  public static void claim(Place place) throws IOException {
+  public static void claim(CellPlace place) throws IOException {
     makeDirectory(place.root(), OPEN);
     Files.writeString(place.root().resolve(MARKER), "regent demo\n");
   }

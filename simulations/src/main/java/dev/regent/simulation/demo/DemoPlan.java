@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
  * @param spares those of the nodes that the cell is formed without: they can be added
  */
 public record DemoPlan(
-    Place place,
+    CellPlace place,
     Programs programs,
     Terms terms,
     Optional<Vip> vip,

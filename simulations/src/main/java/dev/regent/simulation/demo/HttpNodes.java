@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.regent.protocol.NodeId;
-import dev.regent.simulation.drill.Answer;
 import dev.regent.simulation.drill.CellStatus;
+import dev.regent.simulation.drill.CommandAnswer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -102,8 +102,8 @@ final class HttpNodes {
   }
 
   /** Any node takes a command; the next one is asked only when one is not there at all. */
-  Answer switchover(NodeId target) {
-    Answer last = new Answer(0, "no node answered");
+  CommandAnswer switchover(NodeId target) {
+    CommandAnswer last = new CommandAnswer(0, "no node answered");
     for (URI node : nodes) {
       if (isAnswering(node)) {
         last = ask(node, "switchover", Map.of("target", target.name()));
@@ -116,13 +116,13 @@ final class HttpNodes {
   }
 
   /** Gives a command to one node; status 0 when it did not answer. */
-  Answer ask(URI node, String command, Map<String, Object> fields) {
+  CommandAnswer ask(URI node, String command, Map<String, Object> fields) {
     ObjectNode body = MAPPER.valueToTree(fields);
     body.putIfAbsent("by", body.textNode("drill"));
     try {
       return post(node.resolve(DATABASE + "/" + command), body.toString());
     } catch (IOException noAnswer) {
-      return new Answer(0, "%s did not answer: %s".formatted(node, noAnswer.getMessage()));
+      return new CommandAnswer(0, "%s did not answer: %s".formatted(node, noAnswer.getMessage()));
     }
   }
 
@@ -160,13 +160,13 @@ final class HttpNodes {
     }
   }
 
-  private Answer post(URI uri, String body) throws IOException {
+  private CommandAnswer post(URI uri, String body) throws IOException {
     HttpURLConnection connection = open(uri, COMMAND_MILLIS);
     connection.setRequestMethod("POST");
     connection.setRequestProperty("Content-Type", "application/json");
     connection.setDoOutput(true);
     connection.getOutputStream().write(body.getBytes(StandardCharsets.UTF_8));
-    return new Answer(connection.getResponseCode(), drain(connection));
+    return new CommandAnswer(connection.getResponseCode(), drain(connection));
   }
 
   private static String drain(HttpURLConnection connection) throws IOException {

@@ -37,7 +37,7 @@ public interface DrilledCell {
   Optional<CellStatus> status();
 
   /** Asks for a switchover. */
-  Answer switchover(NodeId target);
+  CommandAnswer switchover(NodeId target);
 
   /** One node's account of what happened, a line for each transition, oldest first. */
   List<String> history(NodeId node);

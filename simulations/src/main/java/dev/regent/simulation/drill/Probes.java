@@ -70,7 +70,7 @@ public final class Probes implements AutoCloseable {
     return probes;
   }
 
-  public Commits clientCommits() {
+  public WriterResults clientCommits() {
     return client.commits();
   }
 

@@ -22,7 +22,7 @@ public final class Writer implements AutoCloseable {
 
   private final Plan plan;
   private final Login login;
-  private final Commits commits = new Commits();
+  private final WriterResults commits = new WriterResults();
   private final Thread thread;
   private Optional<Sql> session = Optional.empty();
   private int at;
@@ -64,7 +64,7 @@ public final class Writer implements AutoCloseable {
     return writer;
   }
 
-  public Commits commits() {
+  public WriterResults commits() {
     return commits;
   }
 

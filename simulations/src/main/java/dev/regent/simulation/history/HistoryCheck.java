@@ -20,13 +20,13 @@ import java.util.TreeSet;
  * <p>For each key the list at the end is that order. Then, and only then, all is well when
  *
  * <ul>
- *   <li>every acknowledged append is in it (or {@link Violation.Lost});
+ *   <li>every acknowledged append is in it (or {@link Anomaly.Lost});
  *   <li>it has each value once, and only values that somebody tried to append and that were not
- *       refused ({@link Violation.Phantom});
+ *       refused ({@link Anomaly.Phantom});
  *   <li>every list that a client was given is a beginning of it, and an append that was asked for
- *       after another was acknowledged comes after it ({@link Violation.Reordered});
+ *       after another was acknowledged comes after it ({@link Anomaly.Reordered});
  *   <li>every list has all appends that were acknowledged before it was asked for ({@link
- *       Violation.Stale}).
+ *       Anomaly.Stale}).
  * </ul>
  *
  * <p>An append of unknown result may be in it or not. Time and memory grow with n log n.
@@ -36,7 +36,7 @@ public final class HistoryCheck {
   private final List<Operation> history;
   private final List<Integer> end;
   private final SortedMap<Integer, Integer> positions = new TreeMap<>();
-  private final List<Violation> found = new ArrayList<>();
+  private final List<Anomaly> found = new ArrayList<>();
 
   private HistoryCheck(int key, List<Operation> history, List<Integer> end) {
     this.key = key;
@@ -50,20 +50,20 @@ public final class HistoryCheck {
    * @param history of all clients, in any order
    * @param end each key's list, read when everything was over; a missing one is empty
    */
-  public static List<Violation> check(List<Operation> history, Map<Integer, List<Integer>> end) {
+  public static List<Anomaly> check(List<Operation> history, Map<Integer, List<Integer>> end) {
     SortedMap<Integer, List<Operation>> byKey = new TreeMap<>();
     end.keySet().forEach(key -> byKey.put(key, new ArrayList<>()));
     history.forEach(each -> byKey.computeIfAbsent(each.key(), key -> new ArrayList<>()).add(each));
-    List<Violation> found = new ArrayList<>();
+    List<Anomaly> found = new ArrayList<>();
     byKey.forEach((key, each) ->
         found.addAll(new HistoryCheck(key, each, end.getOrDefault(key, List.of())).check()));
     return found;
   }
 
-  private List<Violation> check() {
+  private List<Anomaly> check() {
     for (int at = 0; at < end.size(); at++) {
       if (positions.putIfAbsent(end.get(at), at) != null) {
-        found.add(new Violation.Phantom("key %d has %d twice".formatted(key, end.get(at))));
+        found.add(new Anomaly.Phantom("key %d has %d twice".formatted(key, end.get(at))));
       }
     }
     checkValues();
@@ -82,7 +82,7 @@ public final class HistoryCheck {
         }
         if (operation.result() instanceof Done && !positions.containsKey(value)) {
           found.add(
-              new Violation.Lost(
+              new Anomaly.Lost(
                   "key %d lacks %d, which client %d was told is there"
                       .formatted(key, value, operation.client())));
         }
@@ -91,7 +91,7 @@ public final class HistoryCheck {
     for (int value : positions.keySet()) {
       if (!possible.contains(value)) {
         found.add(
-            new Violation.Phantom("key %d has %d, which nobody appended".formatted(key, value)));
+            new Anomaly.Phantom("key %d has %d, which nobody appended".formatted(key, value)));
       }
     }
   }
@@ -104,7 +104,7 @@ public final class HistoryCheck {
               || (!list.isEmpty() && list.getLast() == value);
       if (!begins || !hasOwn) {
         found.add(
-            new Violation.Reordered(
+            new Anomaly.Reordered(
                 "key %d: client %d was given %s, which is no beginning of the list at the end"
                     .formatted(key, operation.client(), tail(list))));
       }
@@ -141,14 +141,14 @@ public final class HistoryCheck {
       int own = positions.getOrDefault(value, Integer.MAX_VALUE);
       if (own < newest) {
         found.add(
-            new Violation.Reordered(
+            new Anomaly.Reordered(
                 "key %d has %d before %d, which was acknowledged before %d was asked for"
                     .formatted(key, value, end.get(newest), value)));
       }
     }
     if (operation.result() instanceof Done(List<Integer> list) && list.size() <= newest) {
       found.add(
-          new Violation.Stale(
+          new Anomaly.Stale(
               "key %d: client %d was given %s without %d, which was acknowledged before"
                   .formatted(key, operation.client(), tail(list), end.get(newest))));
     }

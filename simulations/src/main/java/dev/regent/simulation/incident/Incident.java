@@ -7,8 +7,8 @@ import dev.regent.simulation.scenario.Recording;
 import dev.regent.simulation.scenario.Scenario;
 import dev.regent.simulation.scenario.ScenarioWriter;
 import dev.regent.simulation.scenario.Step;
+import dev.regent.simulation.scenario.StepVerb;
 import dev.regent.simulation.scenario.Times;
-import dev.regent.simulation.scenario.Verb;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -38,11 +38,11 @@ public final class Incident {
 
   private final String name;
   private final Dump dump;
-  private final Topology cell;
+  private final IncidentCell cell;
   private final Recorded recorded;
   private final List<Cause> causes;
 
-  private Incident(String name, Dump dump, Topology cell) {
+  private Incident(String name, Dump dump, IncidentCell cell) {
     this.name = name;
     this.dump = dump;
     this.cell = cell;
@@ -60,7 +60,7 @@ public final class Incident {
   public static Incident read(String file, String text) throws BadDump {
     Dump dump = DumpReader.read(file, text);
     String name = file.substring(file.lastIndexOf('/') + 1).replaceFirst("\\.json$", "");
-    return new Incident(name, dump, Topology.of(file, dump));
+    return new Incident(name, dump, IncidentCell.of(file, dump));
   }
 
   Recorded recorded() {
@@ -75,7 +75,7 @@ public final class Incident {
   private Optional<Step> lead() {
     return recorded.primary().equals(cell.first())
         ? Optional.empty()
-        : Optional.of(new Step(Duration.ZERO, Verb.SWITCHOVER_TO, List.of(recorded.primary())));
+        : Optional.of(new Step(Duration.ZERO, StepVerb.SWITCHOVER_TO, List.of(recorded.primary())));
   }
 
   /** What the replay decides before that belongs to its lead. */

@@ -32,7 +32,7 @@ record Recorded(List<Transition> formed, String primary, List<Moment> moments, i
    *
    * @param lead when the first transition is due: what caused it comes before it
    */
-  static Recorded of(Dump dump, Duration lead, Topology cell) {
+  static Recorded of(Dump dump, Duration lead, IncidentCell cell) {
     List<Transition> all = dump.transitions();
     int from = rest(all, cell.order().getFirst());
     List<Transition> formed = all.subList(0, from);
@@ -116,7 +116,7 @@ record Recorded(List<Transition> formed, String primary, List<Moment> moments, i
     return switch (transition.what()) {
       case PRIMARY_REVOKED, RESTART_PLANNED, PAUSED, PROMOTED, RESUMED -> transition.node();
       case SWITCHOVER_ABORTED, PRIMARY_FENCED -> transition.node();
-      case SWITCHOVER_STARTED -> new Words(transition).stopping();
+      case SWITCHOVER_STARTED -> new TransitionWords(transition).stopping();
       case GENESIS, LEADER_ELECTED, BOOTSTRAP_STARTED, PRIMARY_GRANTED -> Optional.empty();
       case SYNC_PLANNED, SYNC_SET_CHANGED, VOTER_REPLACED, RESUME_REQUESTED -> Optional.empty();
       case MODE_ORDERED, MODE_RELAXED -> Optional.empty();

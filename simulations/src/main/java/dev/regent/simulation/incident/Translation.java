@@ -4,7 +4,7 @@ import dev.regent.config.settings.Profile;
 import dev.regent.protocol.event.RevokeReason;
 import dev.regent.simulation.incident.Recorded.Moment;
 import dev.regent.simulation.scenario.Step;
-import dev.regent.simulation.scenario.Verb;
+import dev.regent.simulation.scenario.StepVerb;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +32,7 @@ final class Translation {
   private static final Duration REJOINING = Duration.ofMillis(2_500);
   private static final Duration LOOKING = Duration.ofMillis(1_500);
 
-  private final Topology cell;
+  private final IncidentCell cell;
   private final Profile profile;
   private final List<Moment> moments;
   private final List<Cause> causes = new ArrayList<>();
@@ -49,7 +49,7 @@ final class Translation {
   private String primary;
   private String leader;
 
-  private Translation(Topology cell, Recorded recorded) {
+  private Translation(IncidentCell cell, Recorded recorded) {
     this.cell = cell;
     this.profile = cell.settings().profile();
     this.moments = recorded.moments();
@@ -60,7 +60,7 @@ final class Translation {
   }
 
   /** One for each moment of the record, in order. */
-  static List<Cause> of(Topology cell, Recorded recorded) {
+  static List<Cause> of(IncidentCell cell, Recorded recorded) {
     Translation translation = new Translation(cell, recorded);
     for (int i = 0; i < recorded.moments().size(); i++) {
       translation.read(i);
@@ -90,7 +90,9 @@ final class Translation {
           case PRIMARY_GRANTED, SWITCHOVER_STARTED, LEADER_ELECTED -> it.node().stream().toList();
           case PROMOTED, RESUMED, RESUME_REQUESTED -> it.node().stream().toList();
           case SYNC_SET_CHANGED ->
-              it.isReason("joined") ? new Words(it).members().orElse(List.of()) : List.of();
+              it.isReason("joined")
+                  ? new TransitionWords(it).members().orElse(List.of())
+                  : List.of();
           case VOTER_REPLACED -> it.node().stream().toList();
           case GENESIS, BOOTSTRAP_STARTED, PRIMARY_REVOKED, PRIMARY_FENCED -> List.of();
           case RESTART_PLANNED, SWITCHOVER_ABORTED, SYNC_PLANNED, PAUSED -> List.of();
@@ -110,24 +112,24 @@ final class Translation {
     Duration earliest = Objects.requireNonNull(away.remove(node));
     Duration wanted = moment.at().minus(REJOINING);
     return new Step(
-        wanted.compareTo(earliest) < 0 ? earliest : wanted, Verb.POWER_ON, List.of(node));
+        wanted.compareTo(earliest) < 0 ? earliest : wanted, StepVerb.POWER_ON, List.of(node));
   }
 
   private Step takeAway(int index, Duration before, String node) {
     Moment moment = moments.get(index);
     away.put(node, moment.at().plus(AT_ONCE));
-    return step(moment, before, loss(index, node, Verb.POWER_OFF), node);
+    return step(moment, before, loss(index, node, StepVerb.POWER_OFF), node);
   }
 
   /** A node that has to be replaced as a voter lost its journal, with its power. */
-  private Verb loss(int index, String node, Verb otherwise) {
+  private StepVerb loss(int index, String node, StepVerb otherwise) {
     boolean isReplaced =
         soon(index, LATER)
             .anyMatch(it -> it.what() == Happening.VOTER_REPLACED && it.who().equals(node));
     if (isReplaced) {
       replacing.add(node);
     }
-    return isReplaced ? Verb.LOSE_JOURNAL : otherwise;
+    return isReplaced ? StepVerb.LOSE_JOURNAL : otherwise;
   }
 
   /** What was recorded from this moment on, for so long. */
@@ -148,16 +150,17 @@ final class Translation {
       case PRIMARY_REVOKED -> revoked(index);
       case PRIMARY_FENCED ->
           remark(moment, "a person's word has no step; the replay waits for the lease instead");
-      case RESTART_PLANNED -> cause(moment, step(moment, AT_ONCE, Verb.KILL_POSTMASTER, primary));
+      case RESTART_PLANNED ->
+          cause(moment, step(moment, AT_ONCE, StepVerb.KILL_POSTMASTER, primary));
       case SWITCHOVER_STARTED -> switchover(moment);
       case SWITCHOVER_ABORTED ->
           remark(moment, "what hindered it is not recorded; add it to the scenario");
       case SYNC_PLANNED, MODE_RELAXED -> follows(moment);
       case MODE_ORDERED ->
-          new Words(it)
+          new TransitionWords(it)
               .orderedMode()
               .ifPresentOrElse(
-                  mode -> cause(moment, step(moment, Duration.ZERO, Verb.SET_MODE, mode)),
+                  mode -> cause(moment, step(moment, Duration.ZERO, StepVerb.SET_MODE, mode)),
                   () -> remark(moment, "which mode was ordered is not recorded"));
       case SYNC_SET_CHANGED -> members(index);
       case MEMBERS_RECORDED, NODE_ADDED, VOTE_ORDERED, NODE_LEAVING, NODE_REMOVED ->
@@ -169,8 +172,8 @@ final class Translation {
       case COMMAND_SCHEDULED, SITE_CHANGED, SCHEDULE_ENDED, HOOK_RAN ->
           remark(moment, "no part of the replay");
       case VOTER_REPLACED -> replaced(moment);
-      case PAUSED -> cause(moment, step(moment, Duration.ZERO, Verb.PAUSE));
-      case RESUME_REQUESTED -> cause(moment, step(moment, Duration.ZERO, Verb.RESUME));
+      case PAUSED -> cause(moment, step(moment, Duration.ZERO, StepVerb.PAUSE));
+      case RESUME_REQUESTED -> cause(moment, step(moment, Duration.ZERO, StepVerb.RESUME));
     }
   }
 
@@ -190,8 +193,8 @@ final class Translation {
       follows(moment);
     } else {
       Duration silence = profile.election().electionTimeout().plus(NEWS);
-      Verb loss = loss(index, before, Verb.KILL_DAEMON);
-      Verb back = loss == Verb.KILL_DAEMON ? Verb.START_DAEMON : Verb.POWER_ON;
+      StepVerb loss = loss(index, before, StepVerb.KILL_DAEMON);
+      StepVerb back = loss == StepVerb.KILL_DAEMON ? StepVerb.START_DAEMON : StepVerb.POWER_ON;
       cause(
           moment, step(moment, silence, loss, before), step(moment, BRIEF.negated(), back, before));
     }
@@ -211,7 +214,7 @@ final class Translation {
 
   private void serves(Moment moment) {
     primary = moment.transition().node().orElse(primary);
-    new Words(moment.transition()).members().ifPresent(this::setMembers);
+    new TransitionWords(moment.transition()).members().ifPresent(this::setMembers);
     follows(moment);
   }
 
@@ -226,19 +229,20 @@ final class Translation {
     String name = moment.transition().reason().orElseThrow();
     switch (RevokeReason.valueOf(name.toUpperCase(Locale.ROOT).replace('-', '_'))) {
       case SILENT -> cause(moment, takeAway(index, silence(), node));
-      case POSTGRES_DOWN -> cause(moment, step(moment, AT_ONCE, Verb.KILL_POSTMASTER, node));
-      case POSTGRES_UNRESPONSIVE -> cause(moment, step(moment, LOOKING, Verb.HANG_POSTGRES, node));
-      case POSTGRES_STALLED -> cause(moment, step(moment, LOOKING, Verb.STALL_DATA, node));
+      case POSTGRES_DOWN -> cause(moment, step(moment, AT_ONCE, StepVerb.KILL_POSTMASTER, node));
+      case POSTGRES_UNRESPONSIVE ->
+          cause(moment, step(moment, LOOKING, StepVerb.HANG_POSTGRES, node));
+      case POSTGRES_STALLED -> cause(moment, step(moment, LOOKING, StepVerb.STALL_DATA, node));
       case SESSION_ENDED ->
           cause(
               moment,
-              step(moment, BRIEF.plus(BOOT), Verb.POWER_OFF, node),
-              step(moment, BRIEF, Verb.POWER_ON, node));
+              step(moment, BRIEF.plus(BOOT), StepVerb.POWER_OFF, node),
+              step(moment, BRIEF, StepVerb.POWER_ON, node));
       case LEASE_LOST ->
           cause(
               moment,
-              step(moment, profile.lease().guardAfter(), Verb.FREEZE_DAEMON, node),
-              step(moment, BOOT, Verb.WAKE_DAEMON, node));
+              step(moment, profile.lease().guardAfter(), StepVerb.FREEZE_DAEMON, node),
+              step(moment, BOOT, StepVerb.WAKE_DAEMON, node));
       case OPERATOR -> operator(moment);
       case PROMOTION_FAILED ->
           remark(moment, "why the promotion failed is not recorded; add it to the scenario");
@@ -252,28 +256,29 @@ final class Translation {
   }
 
   private void operator(Moment moment) {
-    Words words = new Words(moment.transition());
+    TransitionWords words = new TransitionWords(moment.transition());
     String remark = words.mayLose() ? "the acceptance of loss has no step and is left out" : "";
     Step step =
         words
             .preferred()
-            .map(target -> step(moment, Duration.ZERO, Verb.FAILOVER_TO, target))
-            .orElseGet(() -> step(moment, Duration.ZERO, Verb.ASK_FAILOVER, leader));
+            .map(target -> step(moment, Duration.ZERO, StepVerb.FAILOVER_TO, target))
+            .orElseGet(() -> step(moment, Duration.ZERO, StepVerb.ASK_FAILOVER, leader));
     causes.add(new Cause(moment, List.of(step), remark));
   }
 
   private void switchover(Moment moment) {
     String target = moment.transition().who();
     Step step =
-        new Words(moment.transition()).isImmediate()
-            ? step(moment, Duration.ZERO, Verb.ASK_SWITCHOVER_TO_AT_ONCE, leader, target)
-            : step(moment, Duration.ZERO, Verb.SWITCHOVER_TO, target);
+        new TransitionWords(moment.transition()).isImmediate()
+            ? step(moment, Duration.ZERO, StepVerb.ASK_SWITCHOVER_TO_AT_ONCE, leader, target)
+            : step(moment, Duration.ZERO, StepVerb.SWITCHOVER_TO, target);
     cause(moment, step);
   }
 
   private void members(int index) {
     Moment moment = moments.get(index);
-    List<String> now = new Words(moment.transition()).members().orElse(List.copyOf(members));
+    List<String> now =
+        new TransitionWords(moment.transition()).members().orElse(List.copyOf(members));
     List<String> lost = members.stream().filter(node -> !now.contains(node)).toList();
     List<Step> steps = new ArrayList<>();
     if (moment.transition().isReason("standby-lost")) {
@@ -296,15 +301,15 @@ final class Translation {
   /** One that is soon back was restarted by its agent, which says so at once; others are lost. */
   private Step loses(int index, String node) {
     boolean isSoonBack = soon(index, SOON).anyMatch(it -> joins(it, node));
-    boolean isReplaced = loss(index, node, Verb.POWER_OFF) == Verb.LOSE_JOURNAL;
+    boolean isReplaced = loss(index, node, StepVerb.POWER_OFF) == StepVerb.LOSE_JOURNAL;
     return isSoonBack && !isReplaced
-        ? step(moments.get(index), NEWS, Verb.KILL_POSTMASTER, node)
+        ? step(moments.get(index), NEWS, StepVerb.KILL_POSTMASTER, node)
         : takeAway(index, profile.lease().suspectTime().plus(NEWS), node);
   }
 
   private static boolean joins(Transition transition, String node) {
     return transition.isReason("joined")
-        && new Words(transition).members().filter(all -> all.contains(node)).isPresent();
+        && new TransitionWords(transition).members().filter(all -> all.contains(node)).isPresent();
   }
 
   private void replaced(Moment moment) {
@@ -317,11 +322,11 @@ final class Translation {
     Duration before = profile.lease().ttl().plus(BRIEF);
     cause(
         moment,
-        step(moment, before.plus(BOOT), Verb.LOSE_JOURNAL, node),
-        step(moment, before, Verb.POWER_ON, node));
+        step(moment, before.plus(BOOT), StepVerb.LOSE_JOURNAL, node),
+        step(moment, before, StepVerb.POWER_ON, node));
   }
 
-  private static Step step(Moment moment, Duration before, Verb verb, String... places) {
+  private static Step step(Moment moment, Duration before, StepVerb verb, String... places) {
     Duration at = moment.at().minus(before);
     return new Step(at.isNegative() ? Duration.ZERO : at, verb, List.of(places));
   }

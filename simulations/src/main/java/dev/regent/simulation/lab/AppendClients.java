@@ -5,9 +5,9 @@ import dev.regent.simulation.drill.DrillFailed;
 import dev.regent.simulation.drill.Networks;
 import dev.regent.simulation.drill.Scene;
 import dev.regent.simulation.drill.Sql;
+import dev.regent.simulation.history.Anomaly;
 import dev.regent.simulation.history.HistoryCheck;
 import dev.regent.simulation.history.Operation;
-import dev.regent.simulation.history.Violation;
 import dev.regent.simulation.world.base.SplitMix;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -62,7 +62,7 @@ final class AppendClients implements AutoCloseable {
   List<String> violations(Scene scene) throws SQLException {
     return HistoryCheck.check(history(), AppendClient.lists(scene.primary(), scene.cell().client()))
         .stream()
-        .map(Violation::text)
+        .map(Anomaly::text)
         .toList();
   }
 

@@ -35,14 +35,14 @@ final class ChangeTrial {
   }
 
   /** Two machines and a witness, and two machines that take their place; standbys confirm none. */
-  static Shape shape(Profile profile) {
-    Shape usual = Shape.usual();
-    return new Shape(
+  static CellShape shape(Profile profile) {
+    CellShape usual = CellShape.usual();
+    return new CellShape(
         usual.dataNodes(),
         usual.witnesses(),
         List.of(new NodeId("c"), new NodeId("d")),
         new DemoPlan.Terms(profile, ProtectionMode.PERFORMANCE, 1, List.of()),
-        Shape.Disk.SHARED);
+        CellShape.Disk.SHARED);
   }
 
   /** Runs it; prints what clients noticed of each change; gives an exit code. */

@@ -1,8 +1,8 @@
 package dev.regent.simulation.lab;
 
 import dev.regent.protocol.NodeId;
+import dev.regent.simulation.demo.CellPlace;
 import dev.regent.simulation.demo.DemoFiles;
-import dev.regent.simulation.demo.Place;
 import dev.regent.simulation.drill.DrillFailed;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,7 +24,7 @@ public final class Disks {
   private Disks() {}
 
   /** Before anything of a node is written. */
-  static void mount(Place place, List<NodeId> nodes) throws IOException {
+  static void mount(CellPlace place, List<NodeId> nodes) throws IOException {
     for (NodeId node : nodes) {
       Path directory = place.files(node.name()).directory();
       Files.createDirectories(directory);
@@ -39,7 +39,7 @@ public final class Disks {
    * Disks in files, one for each data node, that can be stalled. Their syncs cost what those of the
    * file's disk cost.
    */
-  public static void mountFiles(Place place, List<NodeId> nodes) throws IOException {
+  public static void mountFiles(CellPlace place, List<NodeId> nodes) throws IOException {
     DemoFiles.claim(place);
     for (NodeId node : nodes) {
       Path directory = place.files(node.name()).directory();
@@ -52,22 +52,22 @@ public final class Disks {
   }
 
   /** From now on whoever writes to a node's disk waits. */
-  public static void freeze(Place place, NodeId node) {
+  public static void freeze(CellPlace place, NodeId node) {
     Shell.run(List.of("fsfreeze", "-f", place.files(node.name()).directory().toString()));
   }
 
   /** Whoever waited goes on. */
-  public static void thaw(Place place, NodeId node) {
+  public static void thaw(CellPlace place, NodeId node) {
     Shell.run(List.of("fsfreeze", "-u", place.files(node.name()).directory().toString()));
   }
 
   /** Whoever waited goes on; nothing where the disk of that node was not stalled. */
-  static void thawIfFrozen(Place place, NodeId node) {
+  static void thawIfFrozen(CellPlace place, NodeId node) {
     thawUnder(place.files(node.name()).directory());
   }
 
   /** Lets go whoever waits for a disk, so that it can be ended; nothing where none is stalled. */
-  public static void thawAll(Place place) {
+  public static void thawAll(CellPlace place) {
     thawUnder(place.root());
   }
 

@@ -27,11 +27,11 @@ final class FaultRuns {
   static int run(Site site, List<String> names, Screen screen) throws IOException {
     List<String> onSmall = names.stream().filter(HostFaults::fillsDisks).toList();
     List<String> usual = names.stream().filter(name -> !HostFaults.fillsDisks(name)).toList();
-    return run(site, Shape.usual(), usual, screen)
-        + run(site, Shape.usual().with(Shape.Disk.SMALL), onSmall, screen);
+    return run(site, CellShape.usual(), usual, screen)
+        + run(site, CellShape.usual().with(CellShape.Disk.SMALL), onSmall, screen);
   }
 
-  private static int run(Site site, Shape shape, List<String> names, Screen screen)
+  private static int run(Site site, CellShape shape, List<String> names, Screen screen)
       throws IOException {
     return names.isEmpty() ? 0 : Lab.with(site, shape, lab -> runOn(lab, names, screen));
   }

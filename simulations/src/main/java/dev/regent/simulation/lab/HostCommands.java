@@ -8,12 +8,12 @@ import dev.regent.protocol.NodeId;
 import dev.regent.simulation.demo.DemoCell;
 import dev.regent.simulation.demo.DemoFiles;
 import dev.regent.simulation.demo.DemoNode;
-import dev.regent.simulation.drill.Answer;
 import dev.regent.simulation.drill.Await;
-import dev.regent.simulation.drill.ByHand;
 import dev.regent.simulation.drill.CellStatus;
+import dev.regent.simulation.drill.CommandAnswer;
 import dev.regent.simulation.drill.DrillFailed;
 import dev.regent.simulation.drill.Load;
+import dev.regent.simulation.drill.ManualActions;
 import dev.regent.simulation.drill.NodeControl;
 import dev.regent.simulation.drill.Server;
 import dev.regent.simulation.drill.Signals;
@@ -235,8 +235,8 @@ final class HostCommands {
         STOP_LIMIT, "the daemon of %s ends".formatted(node), () -> control.daemon().isEmpty());
   }
 
-  private ByHand byHand(NodeId node) {
-    return new ByHand(cell, wanted(node));
+  private ManualActions byHand(NodeId node) {
+    return new ManualActions(cell, wanted(node));
   }
 
   private Server wanted(NodeId node) {
@@ -356,7 +356,7 @@ final class HostCommands {
 
   private void ask(NodeId node, LabStep.Ask ask) {
     Map<String, Object> fields = ask.fields();
-    Answer answer = cell.ask(node, ask.command(), fields);
+    CommandAnswer answer = cell.ask(node, ask.command(), fields);
     tell.accept(
         "%s answers to %s %s: %s"
             .formatted(

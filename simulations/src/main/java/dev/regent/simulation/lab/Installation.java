@@ -1,6 +1,6 @@
 package dev.regent.simulation.lab;
 
-import dev.regent.simulation.command.Words;
+import dev.regent.simulation.command.CommandWords;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -14,10 +14,10 @@ import java.util.Optional;
 public record Installation(Path file, String debian) {
 
   /** As the command line says; empty when it names no package. */
-  static Optional<Installation> of(Words words, Path directory) throws Words.Wrong {
+  static Optional<Installation> of(CommandWords words, Path directory) throws CommandWords.Wrong {
     String debian = words.text("--debian").orElse(HostImage.NEWEST);
     if (!HostImage.releases().contains(debian)) {
-      throw new Words.Wrong(
+      throw new CommandWords.Wrong(
           "--debian is one of %s, got: %s"
               .formatted(String.join(", ", HostImage.releases()), debian));
     }
@@ -28,10 +28,11 @@ public record Installation(Path file, String debian) {
   }
 
   /** A package that is there. */
-  static Path existing(String name, Path directory) throws Words.Wrong {
+  static Path existing(String name, Path directory) throws CommandWords.Wrong {
     Path file = directory.resolve(name).toAbsolutePath().normalize();
     if (!name.endsWith(".deb") || !Files.isRegularFile(file)) {
-      throw new Words.Wrong("%s is no package; ./regent package deb makes one".formatted(name));
+      throw new CommandWords.Wrong(
+          "%s is no package; ./regent package deb makes one".formatted(name));
     }
     return file;
   }

@@ -13,18 +13,18 @@ import java.util.function.Function;
  * client's host; then, and when this process is told to end, everything is removed.
  */
 final class Lab {
-  private final Shape shape;
+  private final CellShape shape;
   private final Stage stage;
   private final DemoCell cell;
   private Optional<InstalledHosts> installed = Optional.empty();
 
-  private Lab(Shape shape, Stage stage, DemoCell cell) {
+  private Lab(CellShape shape, Stage stage, DemoCell cell) {
     this.shape = shape;
     this.stage = stage;
     this.cell = cell;
   }
 
-  Shape shape() {
+  CellShape shape() {
     return shape;
   }
 
@@ -46,7 +46,7 @@ final class Lab {
    *
    * @throws CannotStart when it cannot be built, or does not become ready
    */
-  static <T> T with(Site site, Shape shape, Function<Lab, T> work) throws IOException {
+  static <T> T with(Site site, CellShape shape, Function<Lab, T> work) throws IOException {
     Optional<HostImage> image = HostImage.of(site);
     return Stage.with(
         site,

@@ -6,7 +6,7 @@ import dev.regent.agent.cli.Terminal;
 import dev.regent.agent.process.Libc;
 import dev.regent.config.settings.Profile;
 import dev.regent.protocol.NodeId;
-import dev.regent.simulation.command.Words;
+import dev.regent.simulation.command.CommandWords;
 import dev.regent.simulation.demo.CannotStart;
 import dev.regent.simulation.demo.DemoLock;
 import dev.regent.simulation.demo.DemoPlan;
@@ -73,8 +73,8 @@ public final class LabCommand implements SubCommand {
     // One address is another server in another lab: no connection may be kept for later.
     System.setProperty("http.keepAlive", "false");
     try {
-      return run(Words.of(name(), arguments, OPTIONS), terminal);
-    } catch (Words.Wrong wrong) {
+      return run(CommandWords.of(name(), arguments, OPTIONS), terminal);
+    } catch (CommandWords.Wrong wrong) {
       terminal.err().println("regent: " + wrong.getMessage());
       return ExitCodes.USAGE;
     } catch (BadScenario bad) {
@@ -89,8 +89,8 @@ public final class LabCommand implements SubCommand {
     }
   }
 
-  private static int run(Words words, Terminal terminal)
-      throws Words.Wrong, BadScenario, IOException {
+  private static int run(CommandWords words, Terminal terminal)
+      throws CommandWords.Wrong, BadScenario, IOException {
     Screen screen = new Screen(terminal);
     Site site = Site.of(words, terminal, screen, "lab");
     List<String> plain = words.plain();
@@ -108,37 +108,37 @@ public final class LabCommand implements SubCommand {
       case "upgrade" -> upgrade(site, shape(words), next(site, rest, terminal), screen);
       case "list" -> list(terminal);
       default ->
-          throw new Words.Wrong(
+          throw new CommandWords.Wrong(
               "say up, down, shell, run, table, torture, change, sites, upgrade or list;"
                   + " see regent help lab");
     };
   }
 
-  private static Profile profile(Words words) throws Words.Wrong {
+  private static Profile profile(CommandWords words) throws CommandWords.Wrong {
     return switch (words.text("--profile").orElse("default")) {
       case "default" -> Profile.DEFAULT;
       case "fast" -> Profile.FAST;
-      default -> throw new Words.Wrong("--profile is default or fast");
+      default -> throw new CommandWords.Wrong("--profile is default or fast");
     };
   }
 
-  private static Shape shape(Words words) throws Words.Wrong {
+  private static CellShape shape(CommandWords words) throws CommandWords.Wrong {
     int data =
         switch (words.text("--data-nodes").orElse("2")) {
           case "2" -> 2;
           case "3" -> 3;
-          default -> throw new Words.Wrong("--data-nodes is 2 or 3");
+          default -> throw new CommandWords.Wrong("--data-nodes is 2 or 3");
         };
     int spares = (int) words.between("--spares", 0, 0, DATA_NODES.size() - data);
-    return new Shape(
+    return new CellShape(
         DATA_NODES.subList(0, data),
         data == 2 ? List.of(new NodeId("w")) : List.of(),
         DATA_NODES.subList(data, data + spares),
         DemoPlan.Terms.usual(profile(words)),
-        Shape.Disk.SHARED);
+        CellShape.Disk.SHARED);
   }
 
-  private static int up(Site site, Shape shape, Screen screen) throws IOException {
+  private static int up(Site site, CellShape shape, Screen screen) throws IOException {
     Network.check();
     try (DemoLock _ = lock(site)) {
       return Lab.with(
@@ -199,12 +199,12 @@ public final class LabCommand implements SubCommand {
     }
   }
 
-  private static int shell(Site site, List<String> rest) throws Words.Wrong {
+  private static int shell(Site site, List<String> rest) throws CommandWords.Wrong {
     Network.check();
     String wanted = Topology.prefix(site.id()) + (rest.isEmpty() ? "" : rest.getFirst());
     List<String> there = Network.namespaces(site.id());
     if (rest.size() != 1 || !there.contains(wanted)) {
-      throw new Words.Wrong(
+      throw new CommandWords.Wrong(
           there.isEmpty()
               ? "lab %s is not up: regent lab up --id %s".formatted(site.id(), site.id())
               : "say a host of lab %s: %s"
@@ -221,15 +221,15 @@ public final class LabCommand implements SubCommand {
   /** What is to be run, and where what came of the scenarios goes. */
   private record Chosen(List<Scenario> scenarios, List<String> faults, Optional<TrialFile> file) {}
 
-  private static Chosen chosen(Words words, List<String> names, Terminal terminal)
-      throws Words.Wrong, BadScenario, IOException {
+  private static Chosen chosen(CommandWords words, List<String> names, Terminal terminal)
+      throws CommandWords.Wrong, BadScenario, IOException {
     Optional<TrialFile> file =
         words.text("--json").map(terminal.directory()::resolve).map(TrialFile::new);
     if (words.has("--continue") && file.isEmpty()) {
-      throw new Words.Wrong("--continue goes with --json FILE");
+      throw new CommandWords.Wrong("--continue goes with --json FILE");
     }
     if (names.isEmpty() && !words.has("--all")) {
-      throw new Words.Wrong("say which scenarios, or --all; regent lab list shows them");
+      throw new CommandWords.Wrong("say which scenarios, or --all; regent lab list shows them");
     }
     List<Scenario> scenarios =
         words.has("--all") ? Scenarios.all() : scenarios(names, terminal.directory());
@@ -242,13 +242,13 @@ public final class LabCommand implements SubCommand {
   }
 
   private static List<Scenario> scenarios(List<String> names, Path directory)
-      throws Words.Wrong, BadScenario, IOException {
+      throws CommandWords.Wrong, BadScenario, IOException {
     List<Scenario> scenarios = new ArrayList<>();
     for (String name : names) {
       if (!FaultRuns.has(name)) {
         List<Scenario> found = Scenarios.find(name, directory);
         if (found.isEmpty()) {
-          throw new Words.Wrong(
+          throw new CommandWords.Wrong(
               "there is no scenario, fault or file %s; regent lab list shows all".formatted(name));
         }
         scenarios.addAll(found);
@@ -258,15 +258,15 @@ public final class LabCommand implements SubCommand {
   }
 
   private static int table(List<String> files, Terminal terminal)
-      throws Words.Wrong, BadScenario, IOException {
+      throws CommandWords.Wrong, BadScenario, IOException {
     if (files.isEmpty()) {
-      throw new Words.Wrong("say the files that regent lab run --json wrote");
+      throw new CommandWords.Wrong("say the files that regent lab run --json wrote");
     }
     SortedMap<String, TrialRecord> trials = new TreeMap<>();
     for (String file : files) {
       Path path = terminal.directory().resolve(file);
       if (!Files.isRegularFile(path)) {
-        throw new Words.Wrong("there is no file " + file);
+        throw new CommandWords.Wrong("there is no file " + file);
       }
       trials.putAll(new TrialFile(path).read());
     }
@@ -286,10 +286,11 @@ public final class LabCommand implements SubCommand {
   /** True when none failed, and not all of them were skipped. */
   private static boolean runScenarios(Site site, Chosen chosen, Screen screen) throws IOException {
     boolean isOne = chosen.scenarios().size() == 1;
-    List<Trial> trials = new LabRuns(site, screen, isOne, chosen.file()).run(chosen.scenarios());
-    long failed = trials.stream().filter(Trial::failed).count();
-    long skipped = trials.stream().filter(Trial::skipped).count();
-    long disturbed = trials.stream().filter(Trial::disturbed).count();
+    List<ScenarioOutcomes> trials =
+        new LabRuns(site, screen, isOne, chosen.file()).run(chosen.scenarios());
+    long failed = trials.stream().filter(ScenarioOutcomes::failed).count();
+    long skipped = trials.stream().filter(ScenarioOutcomes::skipped).count();
+    long disturbed = trials.stream().filter(ScenarioOutcomes::disturbed).count();
     screen.print(
         "%n%d scenarios: %d passed on real hosts, %d failed, %d disturbed, %d skipped%n"
             .formatted(
@@ -301,18 +302,19 @@ public final class LabCommand implements SubCommand {
     return failed == 0 && skipped < trials.size();
   }
 
-  private static int torture(Site site, Words words, Screen screen)
-      throws Words.Wrong, IOException {
+  private static int torture(Site site, CommandWords words, Screen screen)
+      throws CommandWords.Wrong, IOException {
     long seed = words.number("--seed", 1);
     Duration length = Duration.ofMinutes(words.number("--minutes", 2));
-    Shape shape = shape(words);
+    CellShape shape = shape(words);
     Network.check();
     try (DemoLock _ = lock(site)) {
       return Lab.with(site, shape, lab -> Torture.run(lab, seed, length, screen));
     }
   }
 
-  private static int change(Site site, Words words, Screen screen) throws Words.Wrong, IOException {
+  private static int change(Site site, CommandWords words, Screen screen)
+      throws CommandWords.Wrong, IOException {
     Profile profile = profile(words);
     Network.check();
     try (DemoLock _ = lock(site)) {
@@ -320,10 +322,11 @@ public final class LabCommand implements SubCommand {
     }
   }
 
-  private static int sites(Site site, Words words, Screen screen) throws Words.Wrong, IOException {
+  private static int sites(Site site, CommandWords words, Screen screen)
+      throws CommandWords.Wrong, IOException {
     for (String option : List.of("--package", "--profile", "--data-nodes", "--spares")) {
       if (words.has(option)) {
-        throw new Words.Wrong("sites takes no " + option);
+        throw new CommandWords.Wrong("sites takes no " + option);
       }
     }
     Network.check();
@@ -333,14 +336,16 @@ public final class LabCommand implements SubCommand {
   }
 
   /** The package that is to follow. */
-  private static Path next(Site site, List<String> rest, Terminal terminal) throws Words.Wrong {
+  private static Path next(Site site, List<String> rest, Terminal terminal)
+      throws CommandWords.Wrong {
     if (rest.size() != 1 || site.installation().isEmpty()) {
-      throw new Words.Wrong("say the new package, and the one before it with --package");
+      throw new CommandWords.Wrong("say the new package, and the one before it with --package");
     }
     return Installation.existing(rest.getFirst(), terminal.directory());
   }
 
-  private static int upgrade(Site site, Shape shape, Path next, Screen screen) throws IOException {
+  private static int upgrade(Site site, CellShape shape, Path next, Screen screen)
+      throws IOException {
     Network.check();
     try (DemoLock _ = lock(site)) {
       return Lab.with(site, shape, lab -> UpgradeTrial.run(lab, next, screen));

@@ -22,7 +22,7 @@ final class LabRuns {
   private final Screen screen;
   private final boolean isTold;
   private final Optional<TrialFile> file;
-  private final List<Trial> trials = new ArrayList<>();
+  private final List<ScenarioOutcomes> trials = new ArrayList<>();
 
   /**
    * Prints to a screen.
@@ -38,18 +38,18 @@ final class LabRuns {
   }
 
   /** Runs all; a line of the table is printed as each ends. */
-  List<Trial> run(List<Scenario> scenarios) throws IOException {
-    screen.print(Trial.header());
-    Map<Shape, List<Scenario>> byShape = new LinkedHashMap<>();
+  List<ScenarioOutcomes> run(List<Scenario> scenarios) throws IOException {
+    screen.print(ScenarioOutcomes.header());
+    Map<CellShape, List<Scenario>> byShape = new LinkedHashMap<>();
     for (Scenario scenario : scenarios) {
       Optional<String> obstacle = LabSteps.obstacle(scenario);
       if (obstacle.isPresent()) {
-        ended(scenario, new Trial.Skipped(obstacle.get()));
+        ended(scenario, new ScenarioOutcomes.Skipped(obstacle.get()));
       } else {
-        byShape.computeIfAbsent(Shape.of(scenario), shape -> new ArrayList<>()).add(scenario);
+        byShape.computeIfAbsent(CellShape.of(scenario), shape -> new ArrayList<>()).add(scenario);
       }
     }
-    for (Map.Entry<Shape, List<Scenario>> group : byShape.entrySet()) {
+    for (Map.Entry<CellShape, List<Scenario>> group : byShape.entrySet()) {
       List<Scenario> left = group.getValue();
       while (!left.isEmpty()) {
         List<Scenario> next = left;
@@ -69,9 +69,9 @@ final class LabRuns {
       try {
         LabOutcome outcome = ScenarioRun.run(scenario, lab, promised, number + 1);
         isWell = outcome.measures().redundantAfter().isPresent() && !LabSteps.changesCell(scenario);
-        ended(scenario, new Trial.Ran(outcome));
+        ended(scenario, new ScenarioOutcomes.Ran(outcome));
       } catch (DrillFailed failed) {
-        ended(scenario, new Trial.Broken(failed.what()));
+        ended(scenario, new ScenarioOutcomes.Broken(failed.what()));
       }
       if (trials.getLast().failed()) {
         keepLogs(lab, scenario);
@@ -92,18 +92,18 @@ final class LabRuns {
             .formatted(logs, lab.cell().plan().root()));
   }
 
-  private void ended(Scenario scenario, Trial.Real real) {
-    Trial trial = new Trial(scenario, Play.run(scenario), real);
+  private void ended(Scenario scenario, ScenarioOutcomes.Real real) {
+    ScenarioOutcomes trial = new ScenarioOutcomes(scenario, Play.run(scenario), real);
     trials.add(trial);
     screen.print(trial.line() + "\n");
     file.ifPresent(it -> keep(it, trial));
     boolean isWrong = trial.failed() || trial.disturbed();
-    if (real instanceof Trial.Ran(LabOutcome outcome) && (isWrong || isTold)) {
+    if (real instanceof ScenarioOutcomes.Ran(LabOutcome outcome) && (isWrong || isTold)) {
       explain(outcome);
     }
   }
 
-  private static void keep(TrialFile file, Trial trial) {
+  private static void keep(TrialFile file, ScenarioOutcomes trial) {
     try {
       file.append(TrialRecord.of(trial));
     } catch (IOException failed) {

@@ -3,7 +3,7 @@ package dev.regent.simulation.lab;
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.scenario.Scenario;
 import dev.regent.simulation.scenario.Step;
-import dev.regent.simulation.scenario.Verb;
+import dev.regent.simulation.scenario.StepVerb;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
@@ -28,19 +28,19 @@ final class LabSteps {
   private static final String ONE_MACHINE = "all hosts of one machine have its machine-id";
   private static final String NO_COPY = "nobody kept a copy of a journal of that time";
 
-  private static final Set<Verb> CHANGING =
+  private static final Set<StepVerb> CHANGING =
       EnumSet.of(
-          Verb.ADD_NODE,
-          Verb.ADD_VOTER,
-          Verb.REMOVE_NODE,
-          Verb.GIVE_VOTE,
-          Verb.TAKE_VOTE,
-          Verb.SET_MODE,
-          Verb.ASK_MODE);
+          StepVerb.ADD_NODE,
+          StepVerb.ADD_VOTER,
+          StepVerb.REMOVE_NODE,
+          StepVerb.GIVE_VOTE,
+          StepVerb.TAKE_VOTE,
+          StepVerb.SET_MODE,
+          StepVerb.ASK_MODE);
 
   private final SortedMap<String, String> cast;
   private final List<String> nodes;
-  private final Map<Verb, Function<Words, LabStep>> actions = new EnumMap<>(Verb.class);
+  private final Map<StepVerb, Function<Words, LabStep>> actions = new EnumMap<>(StepVerb.class);
 
   /**
    * Of one cell.
@@ -83,80 +83,86 @@ final class LabSteps {
   }
 
   private void network() {
-    actions.put(Verb.ISOLATE, words -> new LabStep.Cut(around(words.name(0)), Traffic.ALL));
-    cut(Verb.CUT, Verb.CUT_BOTH, Traffic.ALL);
-    cut(Verb.CUT_CONTROL, Verb.CUT_CONTROL_BOTH, Traffic.CONTROL);
-    cut(Verb.CUT_REPLICATION, Verb.CUT_REPLICATION_BOTH, Traffic.REPLICATION);
-    actions.put(Verb.RECONNECT, words -> new LabStep.Reconnect(words.oneWay(0), Traffic.ALL));
+    actions.put(StepVerb.ISOLATE, words -> new LabStep.Cut(around(words.name(0)), Traffic.ALL));
+    cut(StepVerb.CUT, StepVerb.CUT_BOTH, Traffic.ALL);
+    cut(StepVerb.CUT_CONTROL, StepVerb.CUT_CONTROL_BOTH, Traffic.CONTROL);
+    cut(StepVerb.CUT_REPLICATION, StepVerb.CUT_REPLICATION_BOTH, Traffic.REPLICATION);
+    actions.put(StepVerb.RECONNECT, words -> new LabStep.Reconnect(words.oneWay(0), Traffic.ALL));
     actions.put(
-        Verb.RECONNECT_REPLICATION,
+        StepVerb.RECONNECT_REPLICATION,
         words -> new LabStep.Reconnect(words.oneWay(0), Traffic.REPLICATION));
-    actions.put(Verb.LOSE, words -> new LabStep.Lose(words.oneWay(1), words.percent()));
-    actions.put(Verb.LOSE_BOTH, words -> new LabStep.Lose(words.bothWays(1), words.percent()));
-    cannot(NO_NETEM, Verb.DELAY, Verb.DELAY_BOTH, Verb.DUPLICATE, Verb.DUPLICATE_BOTH);
-    cannot(NO_NETEM, Verb.LATE, Verb.LATE_BOTH);
-    actions.put(Verb.MEND, words -> new LabStep.Mend(words.oneWay(0)));
-    actions.put(Verb.MEND_BOTH, words -> new LabStep.Mend(words.bothWays(0)));
-    actions.put(Verb.HEAL, _ -> new LabStep.Heal());
-    actions.put(Verb.LOSE_ARP, words -> new LabStep.Unheard(words.name(0)));
-    cannot(NO_LIES, Verb.MISLEAD, Verb.MISLEAD_ONE);
+    actions.put(StepVerb.LOSE, words -> new LabStep.Lose(words.oneWay(1), words.percent()));
+    actions.put(StepVerb.LOSE_BOTH, words -> new LabStep.Lose(words.bothWays(1), words.percent()));
+    cannot(
+        NO_NETEM, StepVerb.DELAY, StepVerb.DELAY_BOTH, StepVerb.DUPLICATE, StepVerb.DUPLICATE_BOTH);
+    cannot(NO_NETEM, StepVerb.LATE, StepVerb.LATE_BOTH);
+    actions.put(StepVerb.MEND, words -> new LabStep.Mend(words.oneWay(0)));
+    actions.put(StepVerb.MEND_BOTH, words -> new LabStep.Mend(words.bothWays(0)));
+    actions.put(StepVerb.HEAL, _ -> new LabStep.Heal());
+    actions.put(StepVerb.LOSE_ARP, words -> new LabStep.Unheard(words.name(0)));
+    cannot(NO_LIES, StepVerb.MISLEAD, StepVerb.MISLEAD_ONE);
   }
 
-  private void cut(Verb oneWay, Verb bothWays, Traffic traffic) {
+  private void cut(StepVerb oneWay, StepVerb bothWays, Traffic traffic) {
     actions.put(oneWay, words -> new LabStep.Cut(words.oneWay(0), traffic));
     actions.put(bothWays, words -> new LabStep.Cut(words.bothWays(0), traffic));
   }
 
   private void machines() {
-    hurt(Verb.POWER_OFF, HostOperation.POWER_OFF);
-    hurt(Verb.POWER_ON, HostOperation.POWER_ON);
-    hurt(Verb.FREEZE, HostOperation.FREEZE);
-    hurt(Verb.WAKE, HostOperation.WAKE);
-    hurt(Verb.KILL_DAEMON, HostOperation.KILL_DAEMON);
-    hurt(Verb.START_DAEMON, HostOperation.START_DAEMON);
-    hurt(Verb.STOP_DAEMON, HostOperation.STOP_DAEMON);
-    hurt(Verb.FREEZE_DAEMON, HostOperation.FREEZE_DAEMON);
-    hurt(Verb.WAKE_DAEMON, HostOperation.WAKE_DAEMON);
-    hurt(Verb.KILL_GUARD, HostOperation.KILL_GUARD);
-    hurt(Verb.FILL_DISK, HostOperation.FILL_DISK);
-    hurt(Verb.STALL_DISK, HostOperation.STALL_DISK);
-    hurt(Verb.MEND_DISK, HostOperation.MEND_DISK);
-    hurt(Verb.LOSE_JOURNAL, HostOperation.LOSE_JOURNAL);
-    hurt(Verb.LOSE_DATA, HostOperation.LOSE_DATA);
-    hurt(Verb.FOREIGN_DATA, HostOperation.FOREIGN_DATA);
-    hurt(Verb.REJOIN, HostOperation.REJOIN);
-    cannot(ONE_DISK, Verb.STALL_DATA, Verb.STALL_JOURNAL, Verb.FILL_DATA, Verb.FILL_JOURNAL);
-    cannot(ONE_CLOCK, Verb.SET_CLOCK_AHEAD, Verb.SET_CLOCK_BACK);
-    cannot(ONE_MACHINE, Verb.REPLACE_MACHINE);
-    cannot(NO_COPY, Verb.SET_JOURNAL_BACK);
+    hurt(StepVerb.POWER_OFF, HostOperation.POWER_OFF);
+    hurt(StepVerb.POWER_ON, HostOperation.POWER_ON);
+    hurt(StepVerb.FREEZE, HostOperation.FREEZE);
+    hurt(StepVerb.WAKE, HostOperation.WAKE);
+    hurt(StepVerb.KILL_DAEMON, HostOperation.KILL_DAEMON);
+    hurt(StepVerb.START_DAEMON, HostOperation.START_DAEMON);
+    hurt(StepVerb.STOP_DAEMON, HostOperation.STOP_DAEMON);
+    hurt(StepVerb.FREEZE_DAEMON, HostOperation.FREEZE_DAEMON);
+    hurt(StepVerb.WAKE_DAEMON, HostOperation.WAKE_DAEMON);
+    hurt(StepVerb.KILL_GUARD, HostOperation.KILL_GUARD);
+    hurt(StepVerb.FILL_DISK, HostOperation.FILL_DISK);
+    hurt(StepVerb.STALL_DISK, HostOperation.STALL_DISK);
+    hurt(StepVerb.MEND_DISK, HostOperation.MEND_DISK);
+    hurt(StepVerb.LOSE_JOURNAL, HostOperation.LOSE_JOURNAL);
+    hurt(StepVerb.LOSE_DATA, HostOperation.LOSE_DATA);
+    hurt(StepVerb.FOREIGN_DATA, HostOperation.FOREIGN_DATA);
+    hurt(StepVerb.REJOIN, HostOperation.REJOIN);
+    cannot(
+        ONE_DISK,
+        StepVerb.STALL_DATA,
+        StepVerb.STALL_JOURNAL,
+        StepVerb.FILL_DATA,
+        StepVerb.FILL_JOURNAL);
+    cannot(ONE_CLOCK, StepVerb.SET_CLOCK_AHEAD, StepVerb.SET_CLOCK_BACK);
+    cannot(ONE_MACHINE, StepVerb.REPLACE_MACHINE);
+    cannot(NO_COPY, StepVerb.SET_JOURNAL_BACK);
   }
 
   private void servers() {
-    hurt(Verb.KILL_POSTMASTER, HostOperation.KILL_POSTMASTER);
-    cannot(NO_ORPHAN, Verb.KILL_POSTMASTER_ONLY);
-    hurt(Verb.STOP_POSTGRES, HostOperation.STOP_POSTGRES);
-    hurt(Verb.START_POSTGRES, HostOperation.START_POSTGRES);
-    hurt(Verb.HANG_POSTGRES, HostOperation.HANG_POSTGRES);
-    hurt(Verb.WAKE_POSTGRES, HostOperation.WAKE_POSTGRES);
-    hurt(Verb.HANG_POSTMASTER, HostOperation.HANG_POSTMASTER);
-    hurt(Verb.WAKE_POSTMASTER, HostOperation.WAKE_POSTMASTER);
-    hurt(Verb.PROMOTE_BY_HAND, HostOperation.PROMOTE);
-    hurt(Verb.PAUSE_REPLAY, HostOperation.HOLD_REPLAY);
-    hurt(Verb.RESUME_REPLAY, HostOperation.GO_ON_WITH_REPLAY);
-    cannot(NO_PACE, Verb.REPLAY_AT);
-    hurt(Verb.LOAD, HostOperation.LOAD);
-    hurt(Verb.END_LOAD, HostOperation.END_LOAD);
-    hurt(Verb.TAKE_CONNECTIONS, HostOperation.TAKE_CONNECTIONS);
-    hurt(Verb.FREE_CONNECTIONS, HostOperation.FREE_CONNECTIONS);
-    hurt(Verb.CANCEL_COMMITS, HostOperation.CANCEL_COMMITS);
-    hurt(Verb.REMOVE_OLD_WAL, HostOperation.DROP_OLD_WAL);
+    hurt(StepVerb.KILL_POSTMASTER, HostOperation.KILL_POSTMASTER);
+    cannot(NO_ORPHAN, StepVerb.KILL_POSTMASTER_ONLY);
+    hurt(StepVerb.STOP_POSTGRES, HostOperation.STOP_POSTGRES);
+    hurt(StepVerb.START_POSTGRES, HostOperation.START_POSTGRES);
+    hurt(StepVerb.HANG_POSTGRES, HostOperation.HANG_POSTGRES);
+    hurt(StepVerb.WAKE_POSTGRES, HostOperation.WAKE_POSTGRES);
+    hurt(StepVerb.HANG_POSTMASTER, HostOperation.HANG_POSTMASTER);
+    hurt(StepVerb.WAKE_POSTMASTER, HostOperation.WAKE_POSTMASTER);
+    hurt(StepVerb.PROMOTE_BY_HAND, HostOperation.PROMOTE);
+    hurt(StepVerb.PAUSE_REPLAY, HostOperation.HOLD_REPLAY);
+    hurt(StepVerb.RESUME_REPLAY, HostOperation.GO_ON_WITH_REPLAY);
+    cannot(NO_PACE, StepVerb.REPLAY_AT);
+    hurt(StepVerb.LOAD, HostOperation.LOAD);
+    hurt(StepVerb.END_LOAD, HostOperation.END_LOAD);
+    hurt(StepVerb.TAKE_CONNECTIONS, HostOperation.TAKE_CONNECTIONS);
+    hurt(StepVerb.FREE_CONNECTIONS, HostOperation.FREE_CONNECTIONS);
+    hurt(StepVerb.CANCEL_COMMITS, HostOperation.CANCEL_COMMITS);
+    hurt(StepVerb.REMOVE_OLD_WAL, HostOperation.DROP_OLD_WAL);
   }
 
-  private void hurt(Verb verb, HostOperation operation) {
+  private void hurt(StepVerb verb, HostOperation operation) {
     actions.put(verb, words -> new LabStep.Hurt(new NodeId(words.name(0)), operation));
   }
 
-  private void cannot(String why, Verb... verbs) {
+  private void cannot(String why, StepVerb... verbs) {
     Stream.of(verbs).forEach(verb -> actions.put(verb, _ -> new LabStep.Cannot(why)));
   }
 
@@ -165,40 +171,42 @@ final class LabSteps {
   }
 
   private void operators() {
-    actions.put(Verb.SWITCHOVER, _ -> ask("switchover", Map.of()));
-    actions.put(Verb.SWITCHOVER_TO, words -> ask("switchover", words.target(0)));
-    actions.put(Verb.FAILOVER_TO, words -> ask("failover", words.target(0)));
+    actions.put(StepVerb.SWITCHOVER, _ -> ask("switchover", Map.of()));
+    actions.put(StepVerb.SWITCHOVER_TO, words -> ask("switchover", words.target(0)));
+    actions.put(StepVerb.FAILOVER_TO, words -> ask("failover", words.target(0)));
     actions.put(
-        Verb.FAILOVER_ACCEPTING,
+        StepVerb.FAILOVER_ACCEPTING,
         words -> ask("failover", Map.of("target", words.name(0), "acceptDataLoss", true)));
-    actions.put(Verb.CONFIRM_FENCED, words -> ask("confirm-fenced", Map.of("node", words.name(0))));
     actions.put(
-        Verb.CONFIRM_GONE, words -> ask("confirm-voter-gone", Map.of("node", words.name(0))));
-    actions.put(Verb.PAUSE, _ -> ask("pause", Map.of()));
-    actions.put(Verb.RESUME, _ -> ask("resume", Map.of()));
-    actions.put(Verb.ADD_NODE, words -> ask("add-node", Map.of("node", words.name(0))));
+        StepVerb.CONFIRM_FENCED, words -> ask("confirm-fenced", Map.of("node", words.name(0))));
     actions.put(
-        Verb.ADD_VOTER, words -> ask("add-node", Map.of("node", words.name(0), "vote", true)));
-    actions.put(Verb.REMOVE_NODE, words -> ask("remove-node", Map.of("node", words.name(0))));
-    actions.put(Verb.GIVE_VOTE, words -> ask("give-vote", Map.of("node", words.name(0))));
-    actions.put(Verb.TAKE_VOTE, words -> ask("take-vote", Map.of("node", words.name(0))));
-    actions.put(Verb.RESTART_IN_TURN, words -> ask("restart", Map.of("node", words.name(0))));
-    actions.put(Verb.COPY_ANEW, words -> ask("reinit", Map.of("node", words.name(0))));
-    actions.put(Verb.BEGIN_MAINTENANCE, words -> ask("set-node", maintenance(words, true)));
-    actions.put(Verb.END_MAINTENANCE, words -> ask("set-node", maintenance(words, false)));
-    actions.put(Verb.SET_MODE, words -> ask("set-mode", Map.of("mode", words.name(0))));
-    actions.put(Verb.ASK_MODE, words -> words.ask("set-mode", Map.of("mode", words.name(1))));
-    actions.put(Verb.ASK_SWITCHOVER, words -> words.ask("switchover", Map.of()));
-    actions.put(Verb.ASK_SWITCHOVER_TO, words -> words.ask("switchover", words.target(1)));
+        StepVerb.CONFIRM_GONE, words -> ask("confirm-voter-gone", Map.of("node", words.name(0))));
+    actions.put(StepVerb.PAUSE, _ -> ask("pause", Map.of()));
+    actions.put(StepVerb.RESUME, _ -> ask("resume", Map.of()));
+    actions.put(StepVerb.ADD_NODE, words -> ask("add-node", Map.of("node", words.name(0))));
     actions.put(
-        Verb.ASK_SWITCHOVER_AT_ONCE, words -> words.ask("switchover", Map.of("immediate", true)));
+        StepVerb.ADD_VOTER, words -> ask("add-node", Map.of("node", words.name(0), "vote", true)));
+    actions.put(StepVerb.REMOVE_NODE, words -> ask("remove-node", Map.of("node", words.name(0))));
+    actions.put(StepVerb.GIVE_VOTE, words -> ask("give-vote", Map.of("node", words.name(0))));
+    actions.put(StepVerb.TAKE_VOTE, words -> ask("take-vote", Map.of("node", words.name(0))));
+    actions.put(StepVerb.RESTART_IN_TURN, words -> ask("restart", Map.of("node", words.name(0))));
+    actions.put(StepVerb.COPY_ANEW, words -> ask("reinit", Map.of("node", words.name(0))));
+    actions.put(StepVerb.BEGIN_MAINTENANCE, words -> ask("set-node", maintenance(words, true)));
+    actions.put(StepVerb.END_MAINTENANCE, words -> ask("set-node", maintenance(words, false)));
+    actions.put(StepVerb.SET_MODE, words -> ask("set-mode", Map.of("mode", words.name(0))));
+    actions.put(StepVerb.ASK_MODE, words -> words.ask("set-mode", Map.of("mode", words.name(1))));
+    actions.put(StepVerb.ASK_SWITCHOVER, words -> words.ask("switchover", Map.of()));
+    actions.put(StepVerb.ASK_SWITCHOVER_TO, words -> words.ask("switchover", words.target(1)));
     actions.put(
-        Verb.ASK_SWITCHOVER_TO_AT_ONCE,
+        StepVerb.ASK_SWITCHOVER_AT_ONCE,
+        words -> words.ask("switchover", Map.of("immediate", true)));
+    actions.put(
+        StepVerb.ASK_SWITCHOVER_TO_AT_ONCE,
         words -> words.ask("switchover", Map.of("target", words.name(1), "immediate", true)));
-    actions.put(Verb.ASK_FAILOVER, words -> words.ask("failover", Map.of()));
-    actions.put(Verb.ASK_FAILOVER_TO, words -> words.ask("failover", words.target(1)));
-    actions.put(Verb.ASK_PAUSE, words -> words.ask("pause", Map.of()));
-    actions.put(Verb.ASK_RESUME, words -> words.ask("resume", Map.of()));
+    actions.put(StepVerb.ASK_FAILOVER, words -> words.ask("failover", Map.of()));
+    actions.put(StepVerb.ASK_FAILOVER_TO, words -> words.ask("failover", words.target(1)));
+    actions.put(StepVerb.ASK_PAUSE, words -> words.ask("pause", Map.of()));
+    actions.put(StepVerb.ASK_RESUME, words -> words.ask("resume", Map.of()));
   }
 
   private List<Way> around(String node) {

@@ -1,7 +1,7 @@
 package dev.regent.simulation.lab;
 
 import dev.regent.protocol.MonotonicTime;
-import dev.regent.simulation.scenario.Look;
+import dev.regent.simulation.scenario.NodeSight;
 import dev.regent.simulation.scenario.Recording.Change;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -13,12 +13,12 @@ import java.util.TreeMap;
 /** How nodes look from outside, as probes report it. Safe for many threads. */
 final class Lanes {
   private final List<Seen> seen = new ArrayList<>();
-  private final SortedMap<String, Look> last = new TreeMap<>();
+  private final SortedMap<String, NodeSight> last = new TreeMap<>();
 
-  private record Seen(MonotonicTime at, String node, Look look) {}
+  private record Seen(MonotonicTime at, String node, NodeSight look) {}
 
   /** From that time on the node looks so; a node's times do not go back. */
-  synchronized void show(MonotonicTime at, String node, Look look) {
+  synchronized void show(MonotonicTime at, String node, NodeSight look) {
     if (!look.equals(last.put(node, look))) {
       seen.add(new Seen(at, node, look));
     }
@@ -34,7 +34,7 @@ final class Lanes {
 
   /** Every change in order of time, in nanoseconds from a start; what was before counts at 0. */
   synchronized List<Change> since(MonotonicTime start) {
-    SortedMap<String, Look> first = new TreeMap<>();
+    SortedMap<String, NodeSight> first = new TreeMap<>();
     List<Change> changes = new ArrayList<>();
     for (Seen each : seen) {
       if (each.at().isBefore(start)) {

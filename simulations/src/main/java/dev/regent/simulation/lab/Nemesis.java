@@ -34,7 +34,7 @@ final class Nemesis {
   private final List<String> nodes;
   private final List<String> dataNodes;
 
-  Nemesis(long seed, Shape shape) {
+  Nemesis(long seed, CellShape shape) {
     this.chance = new SplitMix(seed);
     this.nodes = shape.names();
     this.dataNodes = shape.dataNodes().stream().map(NodeId::name).toList();

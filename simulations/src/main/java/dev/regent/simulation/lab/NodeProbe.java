@@ -6,7 +6,7 @@ import dev.regent.simulation.drill.Login;
 import dev.regent.simulation.drill.Server;
 import dev.regent.simulation.drill.Sql;
 import dev.regent.simulation.drill.Ticks;
-import dev.regent.simulation.scenario.Look;
+import dev.regent.simulation.scenario.NodeSight;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
@@ -33,7 +33,7 @@ final class NodeProbe implements Runnable {
   private final HostCommands commands;
   private final Lanes lanes;
   private Optional<Sql> session = Optional.empty();
-  private Look.Part before = Look.Part.DOWN;
+  private NodeSight.Part before = NodeSight.Part.DOWN;
   private MonotonicTime answered = Ticks.now();
 
   NodeProbe(Server server, Login login, HostCommands commands, Lanes lanes) {
@@ -46,19 +46,20 @@ final class NodeProbe implements Runnable {
   @Override
   public void run() {
     NodeId node = server.node();
-    Look.Part part = part();
+    NodeSight.Part part = part();
     MonotonicTime now = Ticks.now();
-    boolean ceased = before == Look.Part.PRIMARY && part != Look.Part.PRIMARY;
+    boolean ceased = before == NodeSight.Part.PRIMARY && part != NodeSight.Part.PRIMARY;
     boolean reachable = !commands.isOff(node) && !commands.isFrozen(node);
-    lanes.show(ceased ? answered : now, node.name(), new Look(part, reachable && hasVip(), false));
+    lanes.show(
+        ceased ? answered : now, node.name(), new NodeSight(part, reachable && hasVip(), false));
     before = part;
     answered = now;
   }
 
-  private Look.Part part() {
+  private NodeSight.Part part() {
     if (commands.isOff(server.node())) {
       drop();
-      return Look.Part.OFF;
+      return NodeSight.Part.OFF;
     }
     try {
       if (session.isEmpty()) {
@@ -66,23 +67,23 @@ final class NodeProbe implements Runnable {
       }
       String seen = session.get().value(LOOK);
       return seen.equals(WRITABLE)
-          ? Look.Part.PRIMARY
-          : seen.equals(STANDBY) ? Look.Part.STANDBY : Look.Part.CLOSED;
+          ? NodeSight.Part.PRIMARY
+          : seen.equals(STANDBY) ? NodeSight.Part.STANDBY : NodeSight.Part.CLOSED;
     } catch (SQLException failed) {
       drop();
       return part(failed);
     }
   }
 
-  private static Look.Part part(SQLException failure) {
+  private static NodeSight.Part part(SQLException failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof SocketTimeoutException) {
-        return Look.Part.FROZEN;
+        return NodeSight.Part.FROZEN;
       }
     }
     String state = Optional.ofNullable(failure.getSQLState()).orElse("");
     boolean refused = state.startsWith("28") || state.startsWith("53");
-    return refused ? Look.Part.CLOSED : Look.Part.DOWN;
+    return refused ? NodeSight.Part.CLOSED : NodeSight.Part.DOWN;
   }
 
   private static boolean hasVip() {

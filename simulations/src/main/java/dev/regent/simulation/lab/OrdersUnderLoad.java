@@ -68,7 +68,7 @@ final class OrdersUnderLoad {
     RedundancyWatch.awaitCalm(cell, LIMIT);
     Topology topology = lab.network().topology();
     HostCommands commands = new HostCommands(cell, lab.network(), screen::say);
-    Watch watch = Watch.start(cell, topology, commands, new Watch.Run(1, BEAT));
+    LabProbes watch = LabProbes.start(cell, topology, commands, new LabProbes.Run(1, BEAT));
     AppendClients lists = AppendClients.start(cell, topology, new SplitMix(1));
     List<String> problems = new ArrayList<>();
     try (watch;
@@ -97,7 +97,7 @@ final class OrdersUnderLoad {
   }
 
   /** Prints what writers noticed, and gives what they should not have. */
-  private List<String> noticed(Watch watch) {
+  private List<String> noticed(LabProbes watch) {
     List<ChangeSeen> all = spans.stream().map(span -> seen(span, watch)).toList();
     screen.print(ChangeSeen.header());
     all.forEach(each -> screen.print(each.line()));
@@ -113,7 +113,7 @@ final class OrdersUnderLoad {
     return List.of();
   }
 
-  private static ChangeSeen seen(Span span, Watch watch) {
+  private static ChangeSeen seen(Span span, LabProbes watch) {
     return new ChangeSeen(
         span.order(),
         span.effect(),

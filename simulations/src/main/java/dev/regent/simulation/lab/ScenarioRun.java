@@ -104,7 +104,8 @@ final class ScenarioRun {
   private LabOutcome run(AcknowledgedRows promised, int number) {
     HostCommands commands = new HostCommands(cell, lab.network(), text -> mark(Kind.DEED, text));
     var watch =
-        Watch.start(cell, lab.network().topology(), commands, new Watch.Run(number, beat()));
+        LabProbes.start(
+            cell, lab.network().topology(), commands, new LabProbes.Run(number, beat()));
     try (watch;
         RedundancyWatch redundancy = RedundancyWatch.start(cell)) {
       Observed observed = perform(commands, redundancy);
@@ -176,7 +177,7 @@ final class ScenarioRun {
     return new Mark(Math.max(0, at.since(start).toNanos()), kind, text);
   }
 
-  private LabOutcome outcome(Observed observed, Watch watch, AcknowledgedRows promised) {
+  private LabOutcome outcome(Observed observed, LabProbes watch, AcknowledgedRows promised) {
     MonotonicTime judged = observed.judged();
     Duration dual = DualWrites.proven(watch.placedCommits());
     List<String> broken = new ArrayList<>();
@@ -205,7 +206,7 @@ final class ScenarioRun {
             watch.vipHolders().stream().map(this::text).toList()));
   }
 
-  private Recording recording(Observed observed, Watch watch, int lost, List<String> broken) {
+  private Recording recording(Observed observed, LabProbes watch, int lost, List<String> broken) {
     MonotonicTime judged = observed.judged();
     return new Recording(
         cell.nodes().stream().map(NodeId::name).toList(),
@@ -246,7 +247,7 @@ final class ScenarioRun {
   }
 
   /** In a cell that came good the primary has the VIP, and nobody else. */
-  private Optional<String> vipTrouble(Observed observed, Watch watch) {
+  private Optional<String> vipTrouble(Observed observed, LabProbes watch) {
     List<String> holders = watch.lastHolders();
     String primary = Scene.of(cell).primary().node().name();
     return observed.redundantAfter().isEmpty() || holders.equals(List.of(primary))

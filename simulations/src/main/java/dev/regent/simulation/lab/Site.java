@@ -1,7 +1,7 @@
 package dev.regent.simulation.lab;
 
 import dev.regent.agent.cli.Terminal;
-import dev.regent.simulation.command.Words;
+import dev.regent.simulation.command.CommandWords;
 import dev.regent.simulation.demo.Screen;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -28,11 +28,11 @@ public record Site(
   }
 
   /** As the command line says. */
-  public static Site of(Words words, Terminal terminal, Screen screen, String otherwise)
-      throws Words.Wrong {
+  public static Site of(CommandWords words, Terminal terminal, Screen screen, String otherwise)
+      throws CommandWords.Wrong {
     String id = words.text("--id").orElse(otherwise);
     if (!id.matches("[a-z0-9]{1,12}")) {
-      throw new Words.Wrong("--id is 1 to 12 small letters and digits, got: " + id);
+      throw new CommandWords.Wrong("--id is 1 to 12 small letters and digits, got: " + id);
     }
     Path base = terminal.directory().toAbsolutePath().normalize();
     return new Site(

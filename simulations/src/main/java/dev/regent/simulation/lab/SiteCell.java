@@ -3,15 +3,15 @@ package dev.regent.simulation.lab;
 import dev.regent.agent.cli.Main;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.NodeId;
+import dev.regent.simulation.demo.CellPlace;
 import dev.regent.simulation.demo.DaemonCommand;
 import dev.regent.simulation.demo.DemoCell;
 import dev.regent.simulation.demo.DemoNode;
 import dev.regent.simulation.demo.DemoPlan;
-import dev.regent.simulation.demo.Place;
 import dev.regent.simulation.demo.Screen;
-import dev.regent.simulation.drill.Answer;
 import dev.regent.simulation.drill.Await;
 import dev.regent.simulation.drill.CellStatus;
+import dev.regent.simulation.drill.CommandAnswer;
 import dev.regent.simulation.drill.Commit;
 import dev.regent.simulation.drill.DrillFailed;
 import dev.regent.simulation.drill.Rows;
@@ -32,11 +32,11 @@ record SiteCell(DemoCell cell, Stage stage) {
   static final Duration LIMIT = Duration.ofMinutes(3);
 
   /** A secured cell on those hosts, with so little room for WAL that a cut can outlast it. */
-  static SiteCell plan(Stage stage, Place place, String vip, Screen screen) {
+  static SiteCell plan(Stage stage, CellPlace place, String vip, Screen screen) {
     Topology all = stage.network().topology();
     Topology own = new Topology(all.id(), place.nodes().stream().map(all::host).toList());
-    DemoPlan usual = Shape.usual().plan(own, place, stage.programs());
-    SortedMap<String, String> settings = Shape.settings();
+    DemoPlan usual = CellShape.usual().plan(own, place, stage.programs());
+    SortedMap<String, String> settings = CellShape.settings();
     settings.put("max_slot_wal_keep_size", "128MB");
     settings.put("wal_keep_size", "64MB");
     DemoPlan plan =
@@ -140,7 +140,7 @@ record SiteCell(DemoCell cell, Stage stage) {
         .count();
   }
 
-  Answer ask(String command, Map<String, Object> fields) {
+  CommandAnswer ask(String command, Map<String, Object> fields) {
     return cell.ask(head(), command, fields);
   }
 

@@ -5,8 +5,8 @@ import dev.regent.protocol.Lsn;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.simulation.demo.Screen;
 import dev.regent.simulation.drill.AcknowledgedRows;
-import dev.regent.simulation.drill.Answer;
 import dev.regent.simulation.drill.Await;
+import dev.regent.simulation.drill.CommandAnswer;
 import dev.regent.simulation.drill.Commit;
 import dev.regent.simulation.drill.DrillFailed;
 import dev.regent.simulation.drill.DualWrites;
@@ -179,7 +179,7 @@ final class SitesTrial {
   }
 
   private boolean mayMove(SiteCell to) {
-    Answer answer =
+    CommandAnswer answer =
         sites.other(to).ask("switchover", Map.of("target", to.head().name(), "dryRun", true));
     return answer.status() == HttpURLConnection.HTTP_OK;
   }
@@ -192,7 +192,7 @@ final class SitesTrial {
             .flatMap(node -> second.cell().control(node).daemon().stream())
             .toList();
     daemons.forEach(Signals::freeze);
-    Answer answer = first.cell().switchover(second.head());
+    CommandAnswer answer = first.cell().switchover(second.head());
     require(answer.isAccepted(), "the move gave " + answer);
     Await.until(SiteCell.LIMIT, "the first site hands over", first::isStandby);
     screen.lines(first.order("failover --accept-data-loss"));
@@ -324,7 +324,7 @@ final class SitesTrial {
     awaitWrites(probes, first);
     Await.until(
         SiteCell.LIMIT, "the second site misses the first", () -> !second.status().redundant());
-    Answer refusal = second.ask("failover", Map.of());
+    CommandAnswer refusal = second.ask("failover", Map.of());
     Matcher loss = LOSS.matcher(refusal.text());
     require(!refusal.isAccepted() && loss.find(), "a failover without consent gave " + refusal);
     Lsn said = Lsn.parse(loss.group(1));

@@ -2,11 +2,11 @@ package dev.regent.simulation.lab;
 
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.demo.CannotStart;
+import dev.regent.simulation.demo.CellPlace;
 import dev.regent.simulation.demo.DemoFiles;
 import dev.regent.simulation.demo.DemoLock;
 import dev.regent.simulation.demo.DemoPlan;
 import dev.regent.simulation.demo.Ending;
-import dev.regent.simulation.demo.Place;
 import dev.regent.simulation.demo.PostgresInstallation;
 import dev.regent.simulation.drill.Networks;
 import dev.regent.simulation.drill.Programs;
@@ -27,12 +27,12 @@ import java.util.function.Function;
 public final class Stage {
   private final Site site;
   private final Network network;
-  private final Place place;
+  private final CellPlace place;
   private final Programs programs;
   private Runnable first = () -> {};
   private boolean filesWanted;
 
-  private Stage(Site site, Network network, Place place, Programs programs) {
+  private Stage(Site site, Network network, CellPlace place, Programs programs) {
     this.site = site;
     this.network = network;
     this.place = place;
@@ -48,7 +48,7 @@ public final class Stage {
   public static <T> T with(Site site, Function<Stage, T> work) throws IOException {
     Network.check();
     try (DemoLock _ = DemoLock.of(LabState.file(site.id()))) {
-      return with(site, Shape.usual().topology(site.id()), work);
+      return with(site, CellShape.usual().topology(site.id()), work);
     }
   }
 
@@ -64,7 +64,7 @@ public final class Stage {
   static <T> T with(Site site, Topology topology, Function<Stage, T> work) throws IOException {
     Programs programs = new PostgresInstallation(site.say()).find();
     List<String> names = topology.nodes().stream().map(Host::name).toList();
-    Place place = Place.of(site.directory(), names, programs, site.say());
+    CellPlace place = CellPlace.of(site.directory(), names, programs, site.say());
     clean(site);
     LabState.ofThisProcess(place.root(), names).write(LabState.file(site.id()));
     Stage stage = new Stage(site, new Network(topology), place, programs);
@@ -85,7 +85,7 @@ public final class Stage {
   }
 
   /** Where the files go. */
-  public Place place() {
+  public CellPlace place() {
     return place;
   }
 
@@ -185,13 +185,14 @@ public final class Stage {
   /** The plan of a cell of Regent's on these hosts, with the VIP. */
   public DemoPlan plan(DemoPlan.Terms terms) {
     WorldSettings usual = WorldSettings.usual(0);
-    return new Shape(usual.dataNodes(), usual.witnesses(), usual.spares(), terms, Shape.Disk.SHARED)
+    return new CellShape(
+            usual.dataNodes(), usual.witnesses(), usual.spares(), terms, CellShape.Disk.SHARED)
         .plan(network.topology(), place, programs);
   }
 
   /** What the servers of every cell here are told beside its own settings. */
   public static SortedMap<String, String> serverSettings() {
-    return Shape.settings();
+    return CellShape.settings();
   }
 
   /** The files are to stay until the next lab of this id, or until it is told to be down. */
@@ -218,7 +219,7 @@ public final class Stage {
     }
   }
 
-  private static void delete(Place place) throws IOException {
+  private static void delete(CellPlace place) throws IOException {
     Disks.unmount(place.root());
     DemoFiles.clear(place);
   }
@@ -226,9 +227,9 @@ public final class Stage {
   /** Ends and removes what a lab of this id has left; gives whether there was anything. */
   static boolean clean(Site site) throws IOException {
     Optional<LabState> state = LabState.read(LabState.file(site.id()));
-    Optional<Place> place = state.map(left -> new Place(left.root(), left.nodes()));
+    Optional<CellPlace> place = state.map(left -> new CellPlace(left.root(), left.nodes()));
     place.ifPresent(Disks::thawAll);
-    boolean ran = place.map(Place::endProcesses).orElse(false);
+    boolean ran = place.map(CellPlace::endProcesses).orElse(false);
     boolean there = Network.remove(site.id());
     if (place.isPresent()) {
       delete(place.get());

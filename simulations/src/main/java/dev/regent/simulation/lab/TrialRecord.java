@@ -42,11 +42,11 @@ record TrialRecord(
     }
   }
 
-  static TrialRecord of(Trial trial) {
+  static TrialRecord of(ScenarioOutcomes trial) {
     String id = trial.scenario().id();
     Summary simulated = Summary.of(trial.simulated().recording());
     return switch (trial.real()) {
-      case Trial.Ran(LabOutcome outcome) ->
+      case ScenarioOutcomes.Ran(LabOutcome outcome) ->
           new TrialRecord(
               id,
               outcome.verdict().name().toLowerCase(Locale.ROOT),
@@ -54,9 +54,9 @@ record TrialRecord(
               simulated,
               Optional.of(Summary.of(outcome)),
               Optional.of(Probes.of(outcome.measures())));
-      case Trial.Skipped(String why) ->
+      case ScenarioOutcomes.Skipped(String why) ->
           new TrialRecord(id, SKIPPED, why, simulated, Optional.empty(), Optional.empty());
-      case Trial.Broken(String why) ->
+      case ScenarioOutcomes.Broken(String why) ->
           new TrialRecord(id, "failed", why, simulated, Optional.empty(), Optional.empty());
     };
   }

@@ -2,9 +2,9 @@ package dev.regent.simulation.lab;
 
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.demo.CannotStart;
+import dev.regent.simulation.demo.CellPlace;
 import dev.regent.simulation.demo.DemoCell;
 import dev.regent.simulation.demo.DemoPlan;
-import dev.regent.simulation.demo.Place;
 import dev.regent.simulation.demo.Screen;
 import dev.regent.simulation.demo.SecondSite;
 import dev.regent.simulation.drill.Await;
@@ -39,9 +39,12 @@ record TwoSites(Stage stage, SiteCell first, SiteCell second) {
     Path root = stage.place().root();
     return new TwoSites(
         stage,
-        SiteCell.plan(stage, new Place(root, List.of("a", "b", "w")), Topology.vip(), screen),
+        SiteCell.plan(stage, new CellPlace(root, List.of("a", "b", "w")), Topology.vip(), screen),
         SiteCell.plan(
-            stage, new Place(root.resolve("second"), List.of("c", "d", "v")), SECOND_VIP, screen));
+            stage,
+            new CellPlace(root.resolve("second"), List.of("c", "d", "v")),
+            SECOND_VIP,
+            screen));
   }
 
   /** Returns when the first serves and the second follows. */

@@ -1,6 +1,6 @@
 package dev.regent.simulation.mutants;
 
-import dev.regent.simulation.script.Fault;
+import dev.regent.simulation.script.FaultKind;
 import dev.regent.simulation.script.Trial;
 import dev.regent.simulation.script.Variants;
 import dev.regent.simulation.world.base.Nanos;
@@ -17,7 +17,7 @@ public final class Bridge {
 
   /** Runs one seed. */
   public static String seed(long seed, int seconds, List<String> trouble) {
-    List<Fault> kinds = trouble.stream().map(Fault::valueOf).toList();
+    List<FaultKind> kinds = trouble.stream().map(FaultKind::valueOf).toList();
     return firstLine(
         Trial.run(Variants.of(seed), seconds * Nanos.SECOND, kinds).failure().orElse(""));
   }

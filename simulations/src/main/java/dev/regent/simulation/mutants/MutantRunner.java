@@ -29,17 +29,17 @@ public final class MutantRunner {
   }
 
   /** Judges them all, telling each verdict as it falls, one at a time. */
-  public List<Verdict> run(List<Mutant> mutants, Consumer<Verdict> each) {
+  public List<MutantVerdict> run(List<Mutant> mutants, Consumer<MutantVerdict> each) {
     return mutants.parallelStream().map(mutant -> told(judge(mutant), each)).toList();
   }
 
-  private synchronized Verdict told(Verdict verdict, Consumer<Verdict> each) {
+  private synchronized MutantVerdict told(MutantVerdict verdict, Consumer<MutantVerdict> each) {
     each.accept(verdict);
     return verdict;
   }
 
   /** Judges one. */
-  public Verdict judge(Mutant mutant) {
+  public MutantVerdict judge(Mutant mutant) {
     long began = System.nanoTime();
     Tried tried =
         switch (Plant.in(mutant, root)) {
@@ -47,13 +47,13 @@ public final class MutantRunner {
           case Plant.Planted.Source source -> compile(mutant, source.text());
         };
     Duration took = Duration.ofNanos(System.nanoTime() - began);
-    return new Verdict(mutant, tried.outcome(), tried.seeds(), took);
+    return new MutantVerdict(mutant, tried.outcome(), tried.seeds(), took);
   }
 
   /** An outcome, and how many seeds it took. */
-  private record Tried(Verdict.Outcome outcome, int seeds) {
+  private record Tried(MutantVerdict.Outcome outcome, int seeds) {
     static Tried unfit(String why) {
-      return new Tried(new Verdict.Outcome.Unfit(why), 0);
+      return new Tried(new MutantVerdict.Outcome.Unfit(why), 0);
     }
   }
 
@@ -78,10 +78,11 @@ public final class MutantRunner {
       long seed = seeds.first() + run - 1;
       String failure = mutated.seed(seed, seeds);
       if (!failure.isEmpty()) {
-        return new Tried(new Verdict.Outcome.Found("seed " + seed + ", " + seeds, failure), run);
+        return new Tried(
+            new MutantVerdict.Outcome.Found("seed " + seed + ", " + seeds, failure), run);
       }
     }
-    return new Tried(new Verdict.Outcome.Survived(), seeds.count());
+    return new Tried(new MutantVerdict.Outcome.Survived(), seeds.count());
   }
 
   /** A scene that fails without the mutant too proves nothing. */
@@ -92,7 +93,7 @@ public final class MutantRunner {
     }
     String failure = mutated.scene(scene);
     return failure.isEmpty()
-        ? new Tried(new Verdict.Outcome.Survived(), 0)
-        : new Tried(new Verdict.Outcome.Found(scene.toString(), failure), 0);
+        ? new Tried(new MutantVerdict.Outcome.Survived(), 0)
+        : new Tried(new MutantVerdict.Outcome.Found(scene.toString(), failure), 0);
   }
 }

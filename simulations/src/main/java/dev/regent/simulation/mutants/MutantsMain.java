@@ -37,21 +37,21 @@ public final class MutantsMain {
     }
     List<Mutant> mutants =
         MutantList.all().stream().filter(mutant -> options.wants(mutant.id())).toList();
-    List<Verdict> verdicts =
+    List<MutantVerdict> verdicts =
         new MutantRunner(Path.of(options.root()))
             .run(mutants, verdict -> print(verdict, options, out));
-    long found = verdicts.stream().filter(Verdict::isFound).count();
+    long found = verdicts.stream().filter(MutantVerdict::isFound).count();
     long unfit =
-        verdicts.stream().filter(it -> it.outcome() instanceof Verdict.Outcome.Unfit).count();
+        verdicts.stream().filter(it -> it.outcome() instanceof MutantVerdict.Outcome.Unfit).count();
     long survived = verdicts.size() - found - unfit;
     out.printf("%d mutants, %d found, %d survived", verdicts.size(), found, survived);
     out.println(unfit == 0 ? "" : ", " + unfit + " unfit");
     return found == verdicts.size() && !verdicts.isEmpty() ? 0 : 1;
   }
 
-  private static void print(Verdict verdict, MutantsOptions options, PrintStream out) {
+  private static void print(MutantVerdict verdict, MutantsOptions options, PrintStream out) {
     out.println(verdict.line());
-    if (options.why() && verdict.outcome() instanceof Verdict.Outcome.Found found) {
+    if (options.why() && verdict.outcome() instanceof MutantVerdict.Outcome.Found found) {
       out.println("    " + verdict.mutant().why() + ": " + found.failure());
     }
   }

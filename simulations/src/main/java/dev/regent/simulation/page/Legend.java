@@ -1,6 +1,6 @@
 package dev.regent.simulation.page;
 
-import dev.regent.simulation.scenario.Look;
+import dev.regent.simulation.scenario.NodeSight;
 import dev.regent.simulation.scenario.Recording;
 import java.util.List;
 import java.util.Locale;
@@ -14,13 +14,13 @@ final class Legend {
 
   static String of(List<Panel> panels) {
     List<Recording> runs = panels.stream().map(Panel::recording).toList();
-    SortedSet<Look.Part> parts =
+    SortedSet<NodeSight.Part> parts =
         runs.stream()
             .flatMap(run -> run.changes().stream())
             .map(change -> change.look().part())
             .collect(Collectors.toCollection(TreeSet::new));
     StringBuilder html = new StringBuilder("<ul class=\"legend\">\n");
-    for (Look.Part part : parts.reversed()) {
+    for (NodeSight.Part part : parts.reversed()) {
       item(html, "part " + part.name().toLowerCase(Locale.ROOT), meaning(part));
     }
     if (runs.stream().anyMatch(run -> !run.leases().isEmpty())) {
@@ -41,7 +41,7 @@ final class Legend {
     html.append("<li><i class=\"%s\"></i>%s</li>\n".formatted(key, meaning));
   }
 
-  private static String meaning(Look.Part part) {
+  private static String meaning(NodeSight.Part part) {
     return switch (part) {
       case OFF -> "off";
       case WITNESS -> "witness: votes, has no database";

@@ -1,6 +1,6 @@
 package dev.regent.simulation.page;
 
-import dev.regent.simulation.scenario.Look;
+import dev.regent.simulation.scenario.NodeSight;
 import dev.regent.simulation.scenario.Recording;
 import dev.regent.simulation.scenario.Recording.Kind;
 import dev.regent.simulation.scenario.Recording.Mark;
@@ -69,7 +69,7 @@ final class Picture {
   }
 
   private void faults() {
-    List<List<Trouble>> rows = Rows.of(troubles, scale);
+    List<List<Trouble>> rows = TroubleRows.of(troubles, scale);
     for (int i = 0; i < rows.size(); i++) {
       row("faults", i == 0 ? "faults" : "");
       for (Trouble each : rows.get(i)) {
@@ -89,7 +89,7 @@ final class Picture {
             .formatted(
                 "fault"
                     + (trouble.lasts() ? "" : " once")
-                    + (Rows.isLate(trouble, scale) ? " late" : ""),
+                    + (TroubleRows.isLate(trouble, scale) ? " late" : ""),
                 scale.span(trouble.from(), trouble.to()),
                 Markup.text(trouble.text() + ", " + time),
                 Markup.text(trouble.text())));
@@ -113,14 +113,14 @@ final class Picture {
 
   /** A database's part goes on while the address or the lead moves. */
   private void segments(String node) {
-    for (Look.Part part : Look.Part.values()) {
+    for (NodeSight.Part part : NodeSight.Part.values()) {
       recording
           .spans(moment -> moment.of(node).part() == part)
           .forEach(span -> segment(part, span));
     }
   }
 
-  private void segment(Look.Part look, Span span) {
+  private void segment(NodeSight.Part look, Span span) {
     if (span.length() <= 0) {
       return;
     }

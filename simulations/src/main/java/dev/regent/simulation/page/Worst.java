@@ -1,6 +1,6 @@
 package dev.regent.simulation.page;
 
-import dev.regent.simulation.scenario.Look;
+import dev.regent.simulation.scenario.NodeSight;
 import dev.regent.simulation.scenario.Recording;
 import dev.regent.simulation.scenario.Recording.Span;
 import dev.regent.simulation.world.base.Nanos;
@@ -27,13 +27,13 @@ final class Worst {
 
   /** When clients could commit at this node and at another one. */
   static List<Span> bothWritable(Recording recording, String node) {
-    return recording.spans(
-        moment -> moment.of(node).part() == Look.Part.PRIMARY && writable(recording, moment) > 1);
+    return recording.spans(moment ->
+        moment.of(node).part() == NodeSight.Part.PRIMARY && writable(recording, moment) > 1);
   }
 
   private static long writable(Recording recording, Recording.Moment moment) {
     return recording.nodes().stream()
-        .filter(node -> moment.of(node).part() == Look.Part.PRIMARY)
+        .filter(node -> moment.of(node).part() == NodeSight.Part.PRIMARY)
         .count();
   }
 

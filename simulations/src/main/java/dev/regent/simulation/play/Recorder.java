@@ -8,7 +8,7 @@ import dev.regent.protocol.Revision;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.simulation.checks.OneLine;
-import dev.regent.simulation.scenario.Look;
+import dev.regent.simulation.scenario.NodeSight;
 import dev.regent.simulation.scenario.Recording;
 import dev.regent.simulation.scenario.Recording.Ack;
 import dev.regent.simulation.scenario.Recording.Change;
@@ -33,7 +33,7 @@ final class Recorder implements Inspector {
   private final Cluster cluster;
   private final World world;
   private final OneLine ledger;
-  private final SortedMap<NodeId, Look> looks = new TreeMap<>();
+  private final SortedMap<NodeId, NodeSight> looks = new TreeMap<>();
   private final List<Change> changes = new ArrayList<>();
   private final List<Mark> marks = new ArrayList<>();
   private final SortedMap<NodeId, Armed> armed = new TreeMap<>();
@@ -66,8 +66,8 @@ final class Recorder implements Inspector {
     }
     leader = world.leader().map(Node::id);
     for (Node node : world.nodes()) {
-      Look look = look(node);
-      Look before = looks.put(node.id(), look);
+      NodeSight look = look(node);
+      NodeSight before = looks.put(node.id(), look);
       if (!look.equals(before)) {
         changes.add(new Change(now(), node.id().name(), look));
       }
@@ -92,31 +92,31 @@ final class Recorder implements Inspector {
     return node.clock().virtualAt(right.deadline().plus(budget)) - start;
   }
 
-  private Look look(Node node) {
-    return new Look(part(node), node.hasVip(), leader.filter(node.id()::equals).isPresent());
+  private NodeSight look(Node node) {
+    return new NodeSight(part(node), node.hasVip(), leader.filter(node.id()::equals).isPresent());
   }
 
-  private static Look.Part part(Node node) {
+  private static NodeSight.Part part(Node node) {
     if (!node.isPowered()) {
-      return Look.Part.OFF;
+      return NodeSight.Part.OFF;
     }
     if (node.isFrozen()) {
-      return Look.Part.FROZEN;
+      return NodeSight.Part.FROZEN;
     }
-    return node.postgres().map(Recorder::part).orElse(Look.Part.WITNESS);
+    return node.postgres().map(Recorder::part).orElse(NodeSight.Part.WITNESS);
   }
 
-  private static Look.Part part(Postgres server) {
+  private static NodeSight.Part part(Postgres server) {
     if (server.isOpenPrimary()) {
-      return Look.Part.PRIMARY;
+      return NodeSight.Part.PRIMARY;
     }
     if (server.life().isEmpty()) {
-      return server.isWritable() ? Look.Part.CLOSED : Look.Part.DOWN;
+      return server.isWritable() ? NodeSight.Part.CLOSED : NodeSight.Part.DOWN;
     }
     if (server.life().get().isFrozen()) {
-      return Look.Part.FROZEN;
+      return NodeSight.Part.FROZEN;
     }
-    return server.isInRecovery() ? Look.Part.STANDBY : Look.Part.CLOSED;
+    return server.isInRecovery() ? NodeSight.Part.STANDBY : NodeSight.Part.CLOSED;
   }
 
   @Override

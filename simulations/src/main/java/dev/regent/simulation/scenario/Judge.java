@@ -85,11 +85,11 @@ public final class Judge {
   }
 
   private static Condition isPrimary(String node) {
-    return moment -> moment.of(node).part() == Look.Part.PRIMARY;
+    return moment -> moment.of(node).part() == NodeSight.Part.PRIMARY;
   }
 
   private static Condition isStandby(String node) {
-    return moment -> moment.of(node).part() == Look.Part.STANDBY;
+    return moment -> moment.of(node).part() == NodeSight.Part.STANDBY;
   }
 
   private static Condition hasVip(String node) {
@@ -97,11 +97,11 @@ public final class Judge {
   }
 
   private boolean areTwoPrimaries(Recording.Moment moment) {
-    return count(moment, Look.Part.PRIMARY) > 1;
+    return count(moment, NodeSight.Part.PRIMARY) > 1;
   }
 
   private boolean isNobodyPrimary(Recording.Moment moment) {
-    return count(moment, Look.Part.PRIMARY) == 0;
+    return count(moment, NodeSight.Part.PRIMARY) == 0;
   }
 
   private boolean isVipNowhere(Recording.Moment moment) {
@@ -111,8 +111,10 @@ public final class Judge {
   private boolean isAllDataGone(Recording.Moment moment) {
     return recording.nodes().stream()
         .map(node -> moment.of(node).part())
-        .allMatch(
-            part -> part == Look.Part.EMPTY || part == Look.Part.WITNESS || part == Look.Part.OFF);
+        .allMatch(part ->
+            part == NodeSight.Part.EMPTY
+                || part == NodeSight.Part.WITNESS
+                || part == NodeSight.Part.OFF);
   }
 
   private boolean areTwoVips(Recording.Moment moment) {
@@ -122,13 +124,13 @@ public final class Judge {
   private boolean isVipReadOnly(Recording.Moment moment) {
     return recording.nodes().stream()
             .map(moment::of)
-            .anyMatch(look -> look.vip() && look.part() == Look.Part.STANDBY)
+            .anyMatch(look -> look.vip() && look.part() == NodeSight.Part.STANDBY)
         && recording.nodes().stream()
             .map(moment::of)
-            .noneMatch(look -> look.vip() && look.part() == Look.Part.PRIMARY);
+            .noneMatch(look -> look.vip() && look.part() == NodeSight.Part.PRIMARY);
   }
 
-  private long count(Recording.Moment moment, Look.Part part) {
+  private long count(Recording.Moment moment, NodeSight.Part part) {
     return recording.nodes().stream().filter(node -> moment.of(node).part() == part).count();
   }
 
@@ -146,12 +148,12 @@ public final class Judge {
 
   /** Whoever only wakes up as the primary that it was is not promoted. */
   private int promotions() {
-    SortedMap<String, Look.Part> before = new TreeMap<>();
+    SortedMap<String, NodeSight.Part> before = new TreeMap<>();
     int promotions = 0;
     for (Recording.Change change : recording.changes()) {
-      Look.Part part = change.look().part();
-      Look.Part was = part == Look.Part.FROZEN ? part : before.put(change.node(), part);
-      boolean begins = part == Look.Part.PRIMARY && was != Look.Part.PRIMARY;
+      NodeSight.Part part = change.look().part();
+      NodeSight.Part was = part == NodeSight.Part.FROZEN ? part : before.put(change.node(), part);
+      boolean begins = part == NodeSight.Part.PRIMARY && was != NodeSight.Part.PRIMARY;
       promotions += begins && change.at() > 0 ? 1 : 0;
     }
     return promotions;

@@ -243,12 +243,12 @@ public final class ScenarioReader {
 
   private Optional<Step> step(Duration at, ScenarioText.Element element, List<String> said) {
     Optional<Step> step =
-        Stream.of(Verb.values())
+        Stream.of(StepVerb.values())
             .flatMap(
                 verb -> verb.match(said, words).stream().map(found -> new Step(at, verb, found)))
             .findFirst();
     if (step.isEmpty()) {
-      unknown(text, element, said, Stream.of(Verb.values()).map(Verb::form).toList());
+      unknown(text, element, said, Stream.of(StepVerb.values()).map(StepVerb::form).toList());
     }
     return step;
   }

@@ -9,7 +9,7 @@ import java.util.List;
  * @param at since the cell was at rest
  * @param places what stands in the places of the verb's form, in order
  */
-public record Step(Duration at, Verb verb, List<String> places) {
+public record Step(Duration at, StepVerb verb, List<String> places) {
   public Step {
     places = List.copyOf(places);
   }

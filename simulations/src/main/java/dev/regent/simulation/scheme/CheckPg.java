@@ -4,7 +4,7 @@ import dev.regent.simulation.scheme.Routers.Script;
 import dev.regent.simulation.scheme.Routers.Scripts;
 import dev.regent.simulation.scheme.cell.Cell;
 import dev.regent.simulation.scheme.cell.Database;
-import dev.regent.simulation.scheme.cell.Host;
+import dev.regent.simulation.scheme.cell.SchemeHost;
 import dev.regent.simulation.scheme.vrrp.Check;
 import dev.regent.simulation.scheme.vrrp.Notify;
 
@@ -47,7 +47,7 @@ final class CheckPg implements OnKeepalived {
     common.bootServers();
   }
 
-  private Check.Result check(Host host) {
+  private Check.Result check(SchemeHost host) {
     Database database = host.database();
     if (!database.hasProcesses()) {
       if (!stopsKeepalived) {
@@ -66,7 +66,7 @@ final class CheckPg implements OnKeepalived {
   }
 
   /** Section 1.8, as printed: deletes the data, then copies; keepalived is started by hand. */
-  private void rejoin(Host host, Host primary) {
+  private void rejoin(SchemeHost host, SchemeHost primary) {
     cell.action(host, "rm -rf data, then pg_basebackup from " + primary);
     host.database()
         .copy(

@@ -1,7 +1,7 @@
 package dev.regent.simulation.scheme;
 
 import dev.regent.simulation.scheme.cell.Cell;
-import dev.regent.simulation.scheme.cell.Times;
+import dev.regent.simulation.scheme.cell.SchemeTimes;
 import dev.regent.simulation.world.WorldSettings;
 
 /**
@@ -30,9 +30,9 @@ record Common(
   record Usual(String daemonEnds, String isolatedNic, boolean bootsServer) {}
 
   static Common of(WorldSettings settings, Knobs knobs, Usual usual) {
-    Times small = Times.usual();
-    Times times =
-        new Times(
+    SchemeTimes small = SchemeTimes.usual();
+    SchemeTimes times =
+        new SchemeTimes(
             knobs.time("machine.boot", "20s"),
             small.start(),
             knobs.time("server.recovery", "2s"),

@@ -1,7 +1,7 @@
 package dev.regent.simulation.scheme;
 
 import dev.regent.simulation.scheme.cell.Cell;
-import dev.regent.simulation.scheme.cell.Host;
+import dev.regent.simulation.scheme.cell.SchemeHost;
 import dev.regent.simulation.world.base.Life;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -34,19 +34,19 @@ final class Gateway {
     if (cell.witnesses().isEmpty()) {
       throw new IllegalArgumentException("gateway.pinged needs a witness, which is the gateway");
     }
-    for (Host host : cell.dataHosts()) {
+    for (SchemeHost host : cell.dataHosts()) {
       loop(host, cell.random().between(1, each));
       host.onBoot(() -> loop(host, 0));
     }
   }
 
-  private void loop(Host host, long first) {
+  private void loop(SchemeHost host, long first) {
     Life life = host.process("ping");
     cell.agenda().after(first, life, () -> ping(host, life));
   }
 
-  private void ping(Host host, Life life) {
-    Host gateway = cell.witnesses().getFirst();
+  private void ping(SchemeHost host, Life life) {
+    SchemeHost gateway = cell.witnesses().getFirst();
     boolean answers = gateway.runs() && cell.wires().daemonsConnect(host.id(), gateway.id());
     int count = answers ? 0 : failed.getOrDefault(host.toString(), 0) + 1;
     boolean wasStopped = failed.getOrDefault(host.toString(), 0) >= failures;

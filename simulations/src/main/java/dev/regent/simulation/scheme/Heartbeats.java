@@ -1,7 +1,7 @@
 package dev.regent.simulation.scheme;
 
 import dev.regent.simulation.scheme.cell.Cell;
-import dev.regent.simulation.scheme.cell.Host;
+import dev.regent.simulation.scheme.cell.SchemeHost;
 import java.util.BitSet;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -23,14 +23,14 @@ final class Heartbeats {
   }
 
   /** {@code update sr_delay set sr_date = now()} */
-  void write(Host primary) {
+  void write(SchemeHost primary) {
     int row = cell.clients().writeUnasked(primary);
     rows.set(row);
     times.put(row, primary.clock());
   }
 
   /** Whether {@code now() - sr_date < interval '60'} on this node, by its own time of day. */
-  boolean isFresh(Host host) {
+  boolean isFresh(SchemeHost host) {
     int row = host.database().log().lastOf(rows);
     long written = times.getOrDefault(row, 0L);
     return host.clock() - written < window;

@@ -4,7 +4,7 @@ import dev.regent.simulation.scheme.Routers.Script;
 import dev.regent.simulation.scheme.Routers.Scripts;
 import dev.regent.simulation.scheme.cell.Cell;
 import dev.regent.simulation.scheme.cell.Database;
-import dev.regent.simulation.scheme.cell.Host;
+import dev.regent.simulation.scheme.cell.SchemeHost;
 import dev.regent.simulation.scheme.vrrp.Check;
 import dev.regent.simulation.scheme.vrrp.Notify;
 import dev.regent.simulation.world.base.Nanos;
@@ -55,7 +55,7 @@ final class Lecture implements OnKeepalived {
   }
 
   /** {@code check_pg.sh}: a standby is always well; a primary is, when it answers. */
-  private Check.Result check(Host host) {
+  private Check.Result check(SchemeHost host) {
     Database database = host.database();
     return switch (database.state()) {
       case HUNG -> Check.Result.HANGS;
@@ -72,7 +72,7 @@ final class Lecture implements OnKeepalived {
     };
   }
 
-  private Notify scripts(Host host) {
+  private Notify scripts(SchemeHost host) {
     return new Notify() {
       @Override
       public void master() {
@@ -90,7 +90,7 @@ final class Lecture implements OnKeepalived {
 
   /** {@code failover.sh} */
   @Override
-  public void failover(Host host) {
+  public void failover(SchemeHost host) {
     if (!host.database().isStandby()) {
       return;
     }
@@ -102,14 +102,14 @@ final class Lecture implements OnKeepalived {
   }
 
   /** The script restarts what it promoted. */
-  private void restart(Host host) {
+  private void restart(SchemeHost host) {
     cell.action(host, "failover.sh restarts PostgreSQL");
     host.database().stop();
     cell.after(Nanos.SECOND / 2, host.database()::start);
   }
 
   /** Section 4 of the switchover: edits its settings and starts it, and rewinds nothing. */
-  private static void rejoin(Host host, Host primary) {
+  private static void rejoin(SchemeHost host, SchemeHost primary) {
     host.database().follow(primary);
     host.database().start();
   }

@@ -1,38 +1,38 @@
 package dev.regent.simulation.scheme;
 
-import dev.regent.simulation.scheme.cell.Host;
+import dev.regent.simulation.scheme.cell.SchemeHost;
 
 /** A scheme whose daemon is keepalived, and whose operator does by hand what it does not. */
 interface OnKeepalived extends Scheme {
   Routers routers();
 
   @Override
-  default boolean leads(Host host) {
+  default boolean leads(SchemeHost host) {
     return routers().isMaster(host);
   }
 
   @Override
-  default void daemonEnds(Host host) {
+  default void daemonEnds(SchemeHost host) {
     routers().end(host);
   }
 
   @Override
-  default void daemonStarts(Host host) {
+  default void daemonStarts(SchemeHost host) {
     routers().of(host).start();
   }
 
   @Override
-  default void daemonFreezes(Host host) {
+  default void daemonFreezes(SchemeHost host) {
     routers().freeze(host);
   }
 
   @Override
-  default void daemonWakes(Host host) {
+  default void daemonWakes(SchemeHost host) {
     routers().wake(host);
   }
 
   @Override
-  default void switchover(Host to) {
+  default void switchover(SchemeHost to) {
     Operator.switchover(to);
   }
 }

@@ -3,7 +3,7 @@ package dev.regent.simulation.scheme;
 import dev.regent.simulation.scheme.Routers.Script;
 import dev.regent.simulation.scheme.Routers.Scripts;
 import dev.regent.simulation.scheme.cell.Cell;
-import dev.regent.simulation.scheme.cell.Host;
+import dev.regent.simulation.scheme.cell.SchemeHost;
 import dev.regent.simulation.scheme.vrrp.Check;
 import dev.regent.simulation.scheme.vrrp.Notify;
 import dev.regent.simulation.world.base.Life;
@@ -40,7 +40,7 @@ final class OpenGauss implements OnKeepalived {
     this.operator = new Operator(cell, knobs, OpenGauss::rebuild);
   }
 
-  private Scripts scripts(Host host) {
+  private Scripts scripts(SchemeHost host) {
     Notify checker =
         new Notify() {
           @Override
@@ -65,7 +65,7 @@ final class OpenGauss implements OnKeepalived {
   }
 
   /** One check; a failure ends this keepalived, and with it the checking. */
-  private void check(Host host, Life life) {
+  private void check(SchemeHost host, Life life) {
     if (host != cell.primary() && standbyAsksPrimary) {
       askPrimary(host, life);
     } else if (connects(host)) {
@@ -76,14 +76,14 @@ final class OpenGauss implements OnKeepalived {
   }
 
   /** {@code TCP_CHECK}: the kernel takes the connection for a server that hangs, too. */
-  private static boolean connects(Host host) {
+  private static boolean connects(SchemeHost host) {
     return switch (host.database().state()) {
       case RUNNING, HUNG -> true;
       case STOPPED, STARTING, ORPHANED, EMPTY -> false;
     };
   }
 
-  private void retry(Host host, Life life) {
+  private void retry(SchemeHost host, Life life) {
     if (connects(host)) {
       cell.agenda().after(delayLoop, life, () -> check(host, life));
     } else {
@@ -93,8 +93,8 @@ final class OpenGauss implements OnKeepalived {
   }
 
   /** {@code MISC_CHECK} with {@code check.sh}: a query on the primary's node by ssh. */
-  private void askPrimary(Host host, Life life) {
-    Host asked = cell.primary();
+  private void askPrimary(SchemeHost host, Life life) {
+    SchemeHost asked = cell.primary();
     boolean hangs =
         !asked.runs()
             || !cell.wires().daemonsConnect(host.id(), asked.id())
@@ -110,13 +110,13 @@ final class OpenGauss implements OnKeepalived {
     }
   }
 
-  private void primaryIsLost(Host host) {
+  private void primaryIsLost(SchemeHost host) {
     cell.decision(host, "check.sh failed on " + cell.primary());
     failover(host, host);
   }
 
   /** {@code failoverdb.sh}: {@code pkill keepalived}, then {@code gs_ctl failover} over there. */
-  private void failover(Host script, Host promoted) {
+  private void failover(SchemeHost script, SchemeHost promoted) {
     cell.action(script, "failoverdb.sh");
     routers.of(script).stop();
     boolean isReached = promoted.runs() && cell.wires().daemonsConnect(script.id(), promoted.id());
@@ -126,7 +126,7 @@ final class OpenGauss implements OnKeepalived {
   }
 
   /** {@code gs_ctl build}, which the document leaves to the reader; keepalived stays dead. */
-  private static void rebuild(Host host, Host primary) {
+  private static void rebuild(SchemeHost host, SchemeHost primary) {
     host.database().rewind(primary, host.database()::start);
   }
 }

@@ -2,7 +2,7 @@ package dev.regent.simulation.scheme;
 
 import dev.regent.simulation.scheme.cell.Cell;
 import dev.regent.simulation.scheme.cell.Database;
-import dev.regent.simulation.scheme.cell.Host;
+import dev.regent.simulation.scheme.cell.SchemeHost;
 import dev.regent.simulation.world.base.Nanos;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -17,7 +17,7 @@ final class Operator {
 
   private final Cell cell;
   private final long after;
-  private final BiConsumer<Host, Host> rejoin;
+  private final BiConsumer<SchemeHost, SchemeHost> rejoin;
   private final SortedMap<String, Long> downSince = new TreeMap<>();
   private final SortedMap<String, Boolean> done = new TreeMap<>();
 
@@ -25,7 +25,7 @@ final class Operator {
    * An operator who does {@code rejoin} to a server and the primary, so long after the server went
    * down; never when the time is 0, as it is unless a scenario says so.
    */
-  Operator(Cell cell, Knobs knobs, BiConsumer<Host, Host> rejoin) {
+  Operator(Cell cell, Knobs knobs, BiConsumer<SchemeHost, SchemeHost> rejoin) {
     this.cell = cell;
     this.after = knobs.time("operator.rejoins-after", "0s");
     this.rejoin = rejoin;
@@ -42,7 +42,7 @@ final class Operator {
     cell.after(LOOKS_EACH, this::look);
   }
 
-  private void look(Host host) {
+  private void look(SchemeHost host) {
     Database.State state = host.database().state();
     boolean isDown = state == Database.State.STOPPED || state == Database.State.EMPTY;
     if (!isDown) {
@@ -64,9 +64,9 @@ final class Operator {
   }
 
   /** Stops the primary, promotes the other, and starts the old one as its standby. */
-  static void switchover(Host to) {
+  static void switchover(SchemeHost to) {
     Cell cell = to.cell();
-    Host from =
+    SchemeHost from =
         cell.dataHosts().stream()
             .filter(host -> host.database().isPrimary())
             .findFirst()

@@ -3,7 +3,7 @@ package dev.regent.simulation.scheme;
 import dev.regent.simulation.scheme.Routers.Script;
 import dev.regent.simulation.scheme.Routers.Scripts;
 import dev.regent.simulation.scheme.cell.Cell;
-import dev.regent.simulation.scheme.cell.Host;
+import dev.regent.simulation.scheme.cell.SchemeHost;
 import dev.regent.simulation.scheme.patroni.PatroniCluster;
 import dev.regent.simulation.scheme.patroni.PatroniSettings;
 import dev.regent.simulation.scheme.patroni.PatroniSettings.Proxy;
@@ -53,7 +53,7 @@ final class PatroniScheme implements Scheme {
             knobs.number("haproxy.rise", 2)));
   }
 
-  private Check.Result check(Host host) {
+  private Check.Result check(SchemeHost host) {
     return cluster.hasProxy(host) ? Check.Result.SUCCESS : Check.Result.FAILURE;
   }
 
@@ -64,12 +64,12 @@ final class PatroniScheme implements Scheme {
   }
 
   @Override
-  public boolean leads(Host host) {
+  public boolean leads(SchemeHost host) {
     return cluster.leads(host);
   }
 
   @Override
-  public void daemonEnds(Host host) {
+  public void daemonEnds(SchemeHost host) {
     switch (daemon) {
       case "haproxy" -> cluster.proxy(host).end();
       case "keepalived" -> routers.end(host);
@@ -84,7 +84,7 @@ final class PatroniScheme implements Scheme {
   }
 
   @Override
-  public void daemonStarts(Host host) {
+  public void daemonStarts(SchemeHost host) {
     switch (daemon) {
       case "haproxy" -> cluster.startProxy(host);
       case "keepalived" -> routers.of(host).start();
@@ -93,7 +93,7 @@ final class PatroniScheme implements Scheme {
   }
 
   @Override
-  public void daemonFreezes(Host host) {
+  public void daemonFreezes(SchemeHost host) {
     switch (daemon) {
       case "haproxy" -> cluster.proxy(host).freeze(cell.now());
       case "keepalived" -> routers.freeze(host);
@@ -102,7 +102,7 @@ final class PatroniScheme implements Scheme {
   }
 
   @Override
-  public void daemonWakes(Host host) {
+  public void daemonWakes(SchemeHost host) {
     switch (daemon) {
       case "haproxy" -> cluster.proxy(host).wake(cell.now());
       case "keepalived" -> routers.wake(host);
@@ -111,12 +111,12 @@ final class PatroniScheme implements Scheme {
   }
 
   @Override
-  public void switchover(Host to) {
+  public void switchover(SchemeHost to) {
     cluster.switchover(to);
   }
 
   @Override
-  public void failover(Host to) {
+  public void failover(SchemeHost to) {
     cluster.switchover(to);
   }
 

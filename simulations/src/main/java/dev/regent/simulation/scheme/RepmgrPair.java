@@ -4,7 +4,7 @@ import dev.regent.simulation.scheme.Routers.Script;
 import dev.regent.simulation.scheme.Routers.Scripts;
 import dev.regent.simulation.scheme.cell.Cell;
 import dev.regent.simulation.scheme.cell.Database;
-import dev.regent.simulation.scheme.cell.Host;
+import dev.regent.simulation.scheme.cell.SchemeHost;
 import dev.regent.simulation.scheme.vrrp.Check;
 import dev.regent.simulation.scheme.vrrp.Notify;
 import dev.regent.simulation.world.base.Nanos;
@@ -45,7 +45,7 @@ final class RepmgrPair implements OnKeepalived {
   @Override
   public void begin() {
     routers.begin(host -> host == cell.primary());
-    for (Host host : cell.dataHosts()) {
+    for (SchemeHost host : cell.dataHosts()) {
       repmgrd(host).start();
       if (common.bootsDaemon()) {
         host.onBoot(repmgrd(host)::start);
@@ -57,7 +57,7 @@ final class RepmgrPair implements OnKeepalived {
     }
   }
 
-  private Repmgrd repmgrd(Host host) {
+  private Repmgrd repmgrd(SchemeHost host) {
     int place = cell.dataHosts().indexOf(host);
     if (place < 0) {
       throw new IllegalArgumentException("no daemon of this scheme on " + host);
@@ -69,7 +69,7 @@ final class RepmgrPair implements OnKeepalived {
    * {@code check_postgres.sh}: the pipe's exit status is that of awk, so a failed psql is told only
    * by its empty output, which is neither t nor f.
    */
-  private static Check.Result check(Host host) {
+  private static Check.Result check(SchemeHost host) {
     Database database = host.database();
     return switch (database.state()) {
       case HUNG -> Check.Result.HANGS;
@@ -82,7 +82,7 @@ final class RepmgrPair implements OnKeepalived {
   }
 
   /** Docker starts a container again whose server ended by itself. */
-  private void watchContainer(Host host) {
+  private void watchContainer(SchemeHost host) {
     Database database = host.database();
     boolean hasFailed =
         host.runs() && database.state() == Database.State.STOPPED && !database.isStoppedInOrder();
@@ -94,7 +94,7 @@ final class RepmgrPair implements OnKeepalived {
         () -> watchContainer(host));
   }
 
-  private void startContainer(Host host) {
+  private void startContainer(SchemeHost host) {
     Database database = host.database();
     if (database.state() != Database.State.STOPPED) {
       return;
@@ -115,31 +115,31 @@ final class RepmgrPair implements OnKeepalived {
   }
 
   @Override
-  public void daemonEnds(Host host) {
+  public void daemonEnds(SchemeHost host) {
     repmgrd(host).life().end();
     routers.end(host);
   }
 
   @Override
-  public void daemonStarts(Host host) {
+  public void daemonStarts(SchemeHost host) {
     repmgrd(host).start();
     routers.of(host).start();
   }
 
   @Override
-  public void daemonFreezes(Host host) {
+  public void daemonFreezes(SchemeHost host) {
     repmgrd(host).life().freeze(cell.now());
     routers.freeze(host);
   }
 
   @Override
-  public void daemonWakes(Host host) {
+  public void daemonWakes(SchemeHost host) {
     repmgrd(host).life().wake(cell.now());
     routers.wake(host);
   }
 
   @Override
-  public void serverStartedByHand(Host host) {
+  public void serverStartedByHand(SchemeHost host) {
     startContainer(host);
   }
 

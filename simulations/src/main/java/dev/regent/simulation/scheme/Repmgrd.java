@@ -2,7 +2,7 @@ package dev.regent.simulation.scheme;
 
 import dev.regent.simulation.scheme.cell.Cell;
 import dev.regent.simulation.scheme.cell.Database;
-import dev.regent.simulation.scheme.cell.Host;
+import dev.regent.simulation.scheme.cell.SchemeHost;
 import dev.regent.simulation.world.base.Life;
 import dev.regent.simulation.world.base.Nanos;
 import java.util.Comparator;
@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 final class Repmgrd {
   private static final long MONITORS_EACH = 2 * Nanos.SECOND;
 
-  private final Host host;
+  private final SchemeHost host;
   private final Cell cell;
   private final Settings settings;
   private Life life = new Life("repmgrd");
@@ -42,7 +42,7 @@ final class Repmgrd {
     }
   }
 
-  Repmgrd(Host host, Settings settings) {
+  Repmgrd(SchemeHost host, Settings settings) {
     this.host = host;
     this.cell = host.cell();
     this.settings = settings;
@@ -86,12 +86,12 @@ final class Repmgrd {
     cell.agenda().after(next, mine, () -> monitor(mine));
   }
 
-  private boolean sees(Host other) {
+  private boolean sees(SchemeHost other) {
     return cell.reachable(host).anyMatch(each -> each == other) && other.database().admits();
   }
 
   /** Everybody but the failed primary who has a say. */
-  private List<Host> siblings(Host failed) {
+  private List<SchemeHost> siblings(SchemeHost failed) {
     return Stream.concat(
             cell.dataHosts().stream().filter(other -> other.database().isInRecovery()),
             settings.witness ? cell.witnesses().stream() : Stream.of())
@@ -99,9 +99,9 @@ final class Repmgrd {
         .toList();
   }
 
-  private void elect(Host failed) {
-    List<Host> siblings = siblings(failed);
-    List<Host> visible =
+  private void elect(SchemeHost failed) {
+    List<SchemeHost> siblings = siblings(failed);
+    List<SchemeHost> visible =
         siblings.stream()
             .filter(other -> cell.reachable(host).anyMatch(each -> each == other))
             .filter(other -> !other.hasData() || other.database().isStandby())
@@ -118,20 +118,20 @@ final class Repmgrd {
     }
   }
 
-  private boolean canSee(Host other, Host failed) {
+  private boolean canSee(SchemeHost other, SchemeHost failed) {
     return failed.database().admits() && cell.wires().daemonsConnect(other.id(), failed.id());
   }
 
-  private Host best(List<Host> visible) {
+  private SchemeHost best(List<SchemeHost> visible) {
     return Stream.concat(Stream.of(host), visible.stream())
-        .filter(Host::hasData)
+        .filter(SchemeHost::hasData)
         .max(
-            Comparator.<Host>comparingInt(other -> other.database().log().size())
+            Comparator.<SchemeHost>comparingInt(other -> other.database().log().size())
                 .thenComparing(other -> other.id(), Comparator.reverseOrder()))
         .orElseThrow();
   }
 
-  private void lead(List<Host> visible) {
-    visible.stream().filter(Host::hasData).forEach(other -> other.database().follow(host));
+  private void lead(List<SchemeHost> visible) {
+    visible.stream().filter(SchemeHost::hasData).forEach(other -> other.database().follow(host));
   }
 }

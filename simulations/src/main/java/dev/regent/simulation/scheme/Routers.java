@@ -1,10 +1,10 @@
 package dev.regent.simulation.scheme;
 
 import dev.regent.simulation.scheme.cell.Cell;
-import dev.regent.simulation.scheme.cell.Host;
+import dev.regent.simulation.scheme.cell.SchemeHost;
 import dev.regent.simulation.scheme.vrrp.Check;
 import dev.regent.simulation.scheme.vrrp.Notify;
-import dev.regent.simulation.scheme.vrrp.Router;
+import dev.regent.simulation.scheme.vrrp.VrrpRouter;
 import dev.regent.simulation.scheme.vrrp.VrrpSettings;
 import dev.regent.simulation.scheme.vrrp.VrrpSettings.TrackSettings;
 import java.util.ArrayList;
@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 final class Routers {
   private final Common common;
   private final Cell cell;
-  private final List<Router> routers = new ArrayList<>();
+  private final List<VrrpRouter> routers = new ArrayList<>();
 
   /**
    * What a document's {@code keepalived.conf} says.
@@ -35,15 +35,15 @@ final class Routers {
     static final Script NONE = new Script(1, "10s", 1, 1);
   }
 
-  Routers(Common common, Knobs knobs, Usual usual, Function<Host, Scripts> scripts) {
+  Routers(Common common, Knobs knobs, Usual usual, Function<SchemeHost, Scripts> scripts) {
     this.common = common;
     this.cell = common.cell();
     VrrpSettings first = settings(knobs, usual, "", usual.primary);
     VrrpSettings others = settings(knobs, usual, "standby-", usual.standby);
-    for (Host host : cell.dataHosts()) {
+    for (SchemeHost host : cell.dataHosts()) {
       Scripts mine = scripts.apply(host);
       VrrpSettings settings = host == cell.primary() ? first : others;
-      routers.add(new Router(host, settings, mine.check, mine.onChange));
+      routers.add(new VrrpRouter(host, settings, mine.check, mine.onChange));
     }
     routers.forEach(router -> router.peers(routers));
   }
@@ -66,7 +66,7 @@ final class Routers {
             knobs.number("check.rise", script.rise)));
   }
 
-  Router of(Host host) {
+  VrrpRouter of(SchemeHost host) {
     int place = cell.dataHosts().indexOf(host);
     if (place < 0) {
       throw new IllegalArgumentException("no keepalived on " + host);
@@ -75,8 +75,8 @@ final class Routers {
   }
 
   /** At rest: the primary has the address; the check says this of each node. */
-  void begin(Predicate<Host> checkSucceeds) {
-    for (Host host : cell.dataHosts()) {
+  void begin(Predicate<SchemeHost> checkSucceeds) {
+    for (SchemeHost host : cell.dataHosts()) {
       of(host).beginAtRest(host == cell.primary(), checkSucceeds.test(host));
       if (common.bootsDaemon()) {
         host.onBoot(() -> of(host).start());
@@ -84,11 +84,11 @@ final class Routers {
     }
   }
 
-  boolean isMaster(Host host) {
+  boolean isMaster(SchemeHost host) {
     return host.hasData() && of(host).isMaster();
   }
 
-  void end(Host host) {
+  void end(SchemeHost host) {
     if (common.daemonCrashes()) {
       of(host).die();
     } else {
@@ -96,11 +96,11 @@ final class Routers {
     }
   }
 
-  void freeze(Host host) {
+  void freeze(SchemeHost host) {
     of(host).life().freeze(cell.now());
   }
 
-  void wake(Host host) {
+  void wake(SchemeHost host) {
     of(host).life().wake(cell.now());
   }
 }

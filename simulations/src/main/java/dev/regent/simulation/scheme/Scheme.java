@@ -1,6 +1,6 @@
 package dev.regent.simulation.scheme;
 
-import dev.regent.simulation.scheme.cell.Host;
+import dev.regent.simulation.scheme.cell.SchemeHost;
 
 /** What runs on the machines of a cell by a document's advice, as far as a scenario touches it. */
 interface Scheme {
@@ -8,27 +8,27 @@ interface Scheme {
   void begin();
 
   /** Whether this node leads the others. */
-  boolean leads(Host host);
+  boolean leads(SchemeHost host);
 
   /** The daemon that controls availability on this node ends, or as the settings say is stopped. */
-  void daemonEnds(Host host);
+  void daemonEnds(SchemeHost host);
 
-  void daemonStarts(Host host);
+  void daemonStarts(SchemeHost host);
 
-  void daemonFreezes(Host host);
+  void daemonFreezes(SchemeHost host);
 
-  void daemonWakes(Host host);
+  void daemonWakes(SchemeHost host);
 
   /** The operator starts the server as it is on disk. */
-  default void serverStartedByHand(Host host) {
+  default void serverStartedByHand(SchemeHost host) {
     host.database().start();
   }
 
   /** The operator hands the primary over to this node. */
-  void switchover(Host to);
+  void switchover(SchemeHost to);
 
   /** The operator promotes this node, whatever the others do. */
-  default void failover(Host to) {
+  default void failover(SchemeHost to) {
     to.database().promote(() -> {});
   }
 

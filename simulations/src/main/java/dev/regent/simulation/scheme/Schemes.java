@@ -4,8 +4,8 @@ import dev.regent.simulation.scenario.Recording;
 import dev.regent.simulation.scenario.Scenario;
 import dev.regent.simulation.scenario.SchemeSettings;
 import dev.regent.simulation.scheme.cell.Cell;
-import dev.regent.simulation.scheme.cell.Host;
-import dev.regent.simulation.scheme.cell.Recorder;
+import dev.regent.simulation.scheme.cell.SchemeHost;
+import dev.regent.simulation.scheme.cell.SchemeRecorder;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -72,7 +72,7 @@ public final class Schemes {
     SortedMap<String, String> cast = cast(common.cell());
     Steps steps = new Steps(common, scheme, cast);
     scenario.steps().forEach(steps::schedule);
-    return new Recorder(common.cell(), scheme::leads).run(scenario.length().toNanos(), cast);
+    return new SchemeRecorder(common.cell(), scheme::leads).run(scenario.length().toNanos(), cast);
   }
 
   private static SortedMap<String, String> cast(Cell cell) {
@@ -85,7 +85,7 @@ public final class Schemes {
     return cast;
   }
 
-  private static void put(SortedMap<String, String> cast, String word, List<Host> hosts) {
+  private static void put(SortedMap<String, String> cast, String word, List<SchemeHost> hosts) {
     hosts.stream().findFirst().ifPresent(host -> cast.put(word, host.toString()));
   }
 }

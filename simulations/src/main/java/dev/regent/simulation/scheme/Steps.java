@@ -5,7 +5,7 @@ import dev.regent.simulation.scenario.Recording.Kind;
 import dev.regent.simulation.scenario.Step;
 import dev.regent.simulation.scheme.cell.Cell;
 import dev.regent.simulation.scheme.cell.Database;
-import dev.regent.simulation.scheme.cell.Host;
+import dev.regent.simulation.scheme.cell.SchemeHost;
 import dev.regent.simulation.scheme.cell.Wires;
 import dev.regent.simulation.world.base.Link;
 import dev.regent.simulation.world.base.Nanos;
@@ -149,7 +149,7 @@ final class Steps {
     }
   }
 
-  private void isolate(Host host) {
+  private void isolate(SchemeHost host) {
     wires().isolate(host.id());
     if (common.isolationIsSeen()) {
       host.link(false);
@@ -190,18 +190,18 @@ final class Steps {
 
   private NodeId node(String word) {
     return cell.hosts().stream()
-        .map(Host::id)
+        .map(SchemeHost::id)
         .filter(id -> id.name().equals(cast.getOrDefault(word, word)))
         .findFirst()
         .orElseThrow(() -> new IllegalArgumentException("this cell has no " + word));
   }
 
-  private Host host(Step step) {
+  private SchemeHost host(Step step) {
     return cell.host(node(step.places().getFirst()));
   }
 
   private Database server(Step step) {
-    Host host = host(step);
+    SchemeHost host = host(step);
     if (!host.hasData()) {
       throw new IllegalArgumentException(host + " has no server: " + step.text());
     }

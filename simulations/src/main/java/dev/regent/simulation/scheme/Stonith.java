@@ -1,7 +1,7 @@
 package dev.regent.simulation.scheme;
 
 import dev.regent.simulation.scheme.cell.Cell;
-import dev.regent.simulation.scheme.cell.Host;
+import dev.regent.simulation.scheme.cell.SchemeHost;
 
 /**
  * The fencing device that document 001 recommends: it takes the power from the other node before a
@@ -20,7 +20,7 @@ final class Stonith {
   }
 
   /** Fences the others as far as possible, then does {@code what}. */
-  void thenOrSilent(Host host, Runnable what) {
+  void thenOrSilent(SchemeHost host, Runnable what) {
     switch (device) {
       case "answers" -> {
         cell.dataHosts().stream()

@@ -8,8 +8,8 @@ import dev.regent.protocol.Token;
 import dev.regent.protocol.journal.JournalEvent;
 import dev.regent.simulation.world.World;
 import dev.regent.simulation.world.base.Nanos;
-import dev.regent.simulation.world.base.Probe;
 import dev.regent.simulation.world.base.SplitMix;
+import dev.regent.simulation.world.base.WorldProbe;
 import java.util.BitSet;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -18,7 +18,7 @@ import java.util.TreeSet;
  * Trouble at the steps of the protocol: chance alone seldom hits the milliseconds between a grant
  * and its promotion. Knows which fault struck at which step.
  */
-final class Ambush implements Probe {
+final class Ambush implements WorldProbe {
   private static final int SHARE_PERCENT = 8;
   private static final long LONGEST = 40 * Nanos.MILLI;
 

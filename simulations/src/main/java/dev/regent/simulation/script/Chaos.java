@@ -2,7 +2,7 @@ package dev.regent.simulation.script;
 
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.scenario.Step;
-import dev.regent.simulation.scenario.Verb;
+import dev.regent.simulation.scenario.StepVerb;
 import dev.regent.simulation.world.World;
 import dev.regent.simulation.world.base.Nanos;
 import dev.regent.simulation.world.base.SplitMix;
@@ -28,18 +28,18 @@ public final class Chaos {
 
   private static final List<String> MODES = List.of("performance", "availability", "protection");
 
-  private static final List<Verb> ORDERS =
+  private static final List<StepVerb> ORDERS =
       List.of(
-          Verb.ADD_NODE,
-          Verb.ADD_VOTER,
-          Verb.REMOVE_NODE,
-          Verb.GIVE_VOTE,
-          Verb.TAKE_VOTE,
-          Verb.RESTART_IN_TURN,
-          Verb.COPY_ANEW,
-          Verb.BEGIN_MAINTENANCE,
-          Verb.END_MAINTENANCE,
-          Verb.END_MAINTENANCE);
+          StepVerb.ADD_NODE,
+          StepVerb.ADD_VOTER,
+          StepVerb.REMOVE_NODE,
+          StepVerb.GIVE_VOTE,
+          StepVerb.TAKE_VOTE,
+          StepVerb.RESTART_IN_TURN,
+          StepVerb.COPY_ANEW,
+          StepVerb.BEGIN_MAINTENANCE,
+          StepVerb.END_MAINTENANCE,
+          StepVerb.END_MAINTENANCE);
 
   private static final int SEEDS_FOR_ONE_WITH_MODES = 3;
 
@@ -47,7 +47,7 @@ public final class Chaos {
   private final SplitMix random;
   private final Director director;
   private final List<Step> steps = new ArrayList<>();
-  private final List<Fault> kinds;
+  private final List<FaultKind> kinds;
   private boolean over;
   private boolean journalLost;
 
@@ -59,29 +59,29 @@ public final class Chaos {
   }
 
   /** Of these kinds only. */
-  Chaos(World world, SplitMix random, List<Fault> kinds) {
+  Chaos(World world, SplitMix random, List<FaultKind> kinds) {
     this.world = world;
     this.random = random;
     this.director = new Director(world, new TreeMap<>());
     this.kinds = List.copyOf(kinds);
   }
 
-  private List<Fault> swarm() {
-    EnumSet<Fault> some = EnumSet.noneOf(Fault.class);
+  private List<FaultKind> swarm() {
+    EnumSet<FaultKind> some = EnumSet.noneOf(FaultKind.class);
     int share = (int) random.between(10, 60);
-    for (Fault fault : EnumSet.range(Fault.ISOLATE, Fault.SLOW_REPLAY)) {
+    for (FaultKind fault : EnumSet.range(FaultKind.ISOLATE, FaultKind.SLOW_REPLAY)) {
       if (random.percent(share)) {
         some.add(fault);
       }
     }
     // By the seed, not by chance: the others bring the same trouble as without it.
     if (world.settings().seed() % SEEDS_FOR_ONE_WITH_MODES == 0) {
-      some.add(Fault.SET_MODE);
+      some.add(FaultKind.SET_MODE);
     }
-    return some.isEmpty() ? List.of(Fault.POWER) : List.copyOf(some);
+    return some.isEmpty() ? List.of(FaultKind.POWER) : List.copyOf(some);
   }
 
-  public List<Fault> kinds() {
+  public List<FaultKind> kinds() {
     return kinds;
   }
 
@@ -107,18 +107,18 @@ public final class Chaos {
             random.between(Nanos.SECOND, 9 * Nanos.SECOND),
             () -> {
               if (!over) {
-                strike(Fault.MEMBERS);
+                strike(FaultKind.MEMBERS);
                 orderMembers();
               }
             });
   }
 
   /** One more fault, now; none once the trouble is over. */
-  Optional<Fault> strike() {
+  Optional<FaultKind> strike() {
     if (over) {
       return Optional.empty();
     }
-    Fault fault = random.oneOf(kinds);
+    FaultKind fault = random.oneOf(kinds);
     strike(fault);
     return Optional.of(fault);
   }
@@ -137,7 +137,7 @@ public final class Chaos {
             });
   }
 
-  private void strike(Fault fault) {
+  private void strike(FaultKind fault) {
     Node node = random.oneOf(world.nodes());
     if (node.isFrozen()) {
       return;
@@ -147,41 +147,45 @@ public final class Chaos {
       case ISOLATE -> others(node).forEach(other -> cutBoth(node.id(), other));
       case CUT_PAIR -> cutBoth(node.id(), random.oneOf(others(node)));
       case CUT_ONE_WAY -> cutForAWhile(node.id(), random.oneOf(others(node)));
-      case BAD_LINKS -> spoil(link -> link.percent(Verb.LOSE, 40).percent(Verb.DUPLICATE, 30));
-      case LATE_MESSAGES -> spoil(link -> link.percent(Verb.LATE, 10));
+      case BAD_LINKS ->
+          spoil(link -> link.percent(StepVerb.LOSE, 40).percent(StepVerb.DUPLICATE, 30));
+      case LATE_MESSAGES -> spoil(link -> link.percent(StepVerb.LATE, 10));
       case SLOW_LINKS -> spoil(Spoiling::slow);
-      case FREEZE_NODE -> untilHealed(node, Verb.FREEZE, Verb.WAKE);
-      case FREEZE_DAEMON -> untilHealed(node, Verb.FREEZE_DAEMON, Verb.WAKE_DAEMON);
-      case FREEZE_POSTGRES -> untilHealed(node, Verb.HANG_POSTGRES, Verb.WAKE_POSTGRES);
+      case FREEZE_NODE -> untilHealed(node, StepVerb.FREEZE, StepVerb.WAKE);
+      case FREEZE_DAEMON -> untilHealed(node, StepVerb.FREEZE_DAEMON, StepVerb.WAKE_DAEMON);
+      case FREEZE_POSTGRES -> untilHealed(node, StepVerb.HANG_POSTGRES, StepVerb.WAKE_POSTGRES);
       case HANG_POSTMASTER -> hangPostmaster(node);
       case CUT_REPLICATION -> cutReplication();
-      case POWER -> untilHealed(node, Verb.POWER_OFF, Verb.POWER_ON);
-      case KILL_DAEMON -> untilHealed(node, Verb.KILL_DAEMON, Verb.START_DAEMON);
+      case POWER -> untilHealed(node, StepVerb.POWER_OFF, StepVerb.POWER_ON);
+      case KILL_DAEMON -> untilHealed(node, StepVerb.KILL_DAEMON, StepVerb.START_DAEMON);
       case KILL_GUARD -> killGuard(node);
       case KILL_POSTMASTER -> node.postgres().ifPresent(_ -> killPostmaster(node));
       case WALL_CLOCK -> setClock(node);
       case WRONG_HINTS ->
-          world.nodes().forEach(each -> act(Verb.MISLEAD_ONE, each.id().name(), text(someNodes())));
+          world
+              .nodes()
+              .forEach(each -> act(StepVerb.MISLEAD_ONE, each.id().name(), text(someNodes())));
       case SWITCHOVER -> switchover(node);
       case FAILOVER -> failover(node);
-      case PAUSE -> untilHealed(node, Verb.ASK_PAUSE, Verb.ASK_RESUME);
+      case PAUSE -> untilHealed(node, StepVerb.ASK_PAUSE, StepVerb.ASK_RESUME);
       case LOSE_JOURNAL -> loseJournal(node);
       case LOAD -> load();
       case PAUSE_REPLAY ->
-          node.postgres().ifPresent(_ -> untilHealed(node, Verb.PAUSE_REPLAY, Verb.RESUME_REPLAY));
+          node.postgres()
+              .ifPresent(_ -> untilHealed(node, StepVerb.PAUSE_REPLAY, StepVerb.RESUME_REPLAY));
       case SLOW_REPLAY -> slowReplay();
-      case SET_MODE -> act(Verb.ASK_MODE, node.id().name(), random.oneOf(MODES));
+      case SET_MODE -> act(StepVerb.ASK_MODE, node.id().name(), random.oneOf(MODES));
       case MEMBERS -> act(random.oneOf(ORDERS), node.id().name());
     }
   }
 
-  private void act(Verb verb, String... places) {
+  private void act(StepVerb verb, String... places) {
     Step step = new Step(Duration.ofNanos(world.now()), verb, List.of(places));
     steps.add(step);
     director.perform(step);
   }
 
-  private void untilHealed(Node node, Verb harm, Verb mend) {
+  private void untilHealed(Node node, StepVerb harm, StepVerb mend) {
     act(harm, node.id().name());
     heal(() -> act(mend, node.id().name()));
   }
@@ -195,25 +199,25 @@ public final class Chaos {
     boolean hears =
         node.postgres().filter(own -> own.isHung() || own.orphanLife().isPresent()).isEmpty();
     if (hears) {
-      untilHealed(node, Verb.KILL_GUARD, Verb.START_DAEMON);
+      untilHealed(node, StepVerb.KILL_GUARD, StepVerb.START_DAEMON);
     }
   }
 
   /** Nor the other way round: the signal of a guard that just died is not there at once. */
   private void hangPostmaster(Node node) {
     if (node.postgres().isPresent() && node.guard().isPresent()) {
-      untilHealed(node, Verb.HANG_POSTMASTER, Verb.WAKE_POSTMASTER);
+      untilHealed(node, StepVerb.HANG_POSTMASTER, StepVerb.WAKE_POSTMASTER);
     }
   }
 
   private void killPostmaster(Node node) {
     boolean leavesOrphan = random.percent(50) && node.guard().isPresent();
-    act(leavesOrphan ? Verb.KILL_POSTMASTER_ONLY : Verb.KILL_POSTMASTER, node.id().name());
+    act(leavesOrphan ? StepVerb.KILL_POSTMASTER_ONLY : StepVerb.KILL_POSTMASTER, node.id().name());
   }
 
   private void setClock(Node node) {
     long by = random.between(-100_000, 100_000);
-    Verb verb = by < 0 ? Verb.SET_CLOCK_BACK : Verb.SET_CLOCK_AHEAD;
+    StepVerb verb = by < 0 ? StepVerb.SET_CLOCK_BACK : StepVerb.SET_CLOCK_AHEAD;
     act(verb, node.id().name(), Math.abs(by) + "ms");
   }
 
@@ -223,24 +227,27 @@ public final class Chaos {
     target.ifPresentOrElse(
         to ->
             act(
-                atOnce ? Verb.ASK_SWITCHOVER_TO_AT_ONCE : Verb.ASK_SWITCHOVER_TO,
+                atOnce ? StepVerb.ASK_SWITCHOVER_TO_AT_ONCE : StepVerb.ASK_SWITCHOVER_TO,
                 node.id().name(),
                 to),
-        () -> act(atOnce ? Verb.ASK_SWITCHOVER_AT_ONCE : Verb.ASK_SWITCHOVER, node.id().name()));
+        () ->
+            act(
+                atOnce ? StepVerb.ASK_SWITCHOVER_AT_ONCE : StepVerb.ASK_SWITCHOVER,
+                node.id().name()));
   }
 
   private void failover(Node node) {
     someServer()
         .ifPresentOrElse(
-            to -> act(Verb.ASK_FAILOVER_TO, node.id().name(), to),
-            () -> act(Verb.ASK_FAILOVER, node.id().name()));
+            to -> act(StepVerb.ASK_FAILOVER_TO, node.id().name(), to),
+            () -> act(StepVerb.ASK_FAILOVER, node.id().name()));
   }
 
   private void cutReplication() {
     String from = random.oneOf(world.servers()).node().name();
     String to = random.oneOf(world.servers()).node().name();
-    act(Verb.CUT_REPLICATION, from, to);
-    heal(() -> act(Verb.RECONNECT_REPLICATION, from, to));
+    act(StepVerb.CUT_REPLICATION, from, to);
+    heal(() -> act(StepVerb.RECONNECT_REPLICATION, from, to));
   }
 
   /**
@@ -256,10 +263,10 @@ public final class Chaos {
       journalLost = true;
       long seconds = world.settings().seed() % 40;
       if (seconds % 2 == 0) {
-        untilHealed(node, Verb.LOSE_JOURNAL, Verb.POWER_ON);
+        untilHealed(node, StepVerb.LOSE_JOURNAL, StepVerb.POWER_ON);
       } else {
-        act(Verb.SET_JOURNAL_BACK, node.id().name(), seconds + "s");
-        heal(() -> act(Verb.POWER_ON, node.id().name()));
+        act(StepVerb.SET_JOURNAL_BACK, node.id().name(), seconds + "s");
+        heal(() -> act(StepVerb.POWER_ON, node.id().name()));
       }
     }
   }
@@ -271,13 +278,13 @@ public final class Chaos {
             .filter(Postgres::isOpenPrimary)
             .findFirst()
             .orElseGet(() -> random.oneOf(world.servers()));
-    untilHealed(world.node(server.node()), Verb.LOAD, Verb.END_LOAD);
+    untilHealed(world.node(server.node()), StepVerb.LOAD, StepVerb.END_LOAD);
   }
 
   private void slowReplay() {
     String server = random.oneOf(world.servers()).node().name();
-    act(Verb.REPLAY_AT, String.valueOf(random.oneOf(PACES)), server);
-    heal(() -> act(Verb.REPLAY_AT, String.valueOf(Strain.USUAL_REPLAY), server));
+    act(StepVerb.REPLAY_AT, String.valueOf(random.oneOf(PACES)), server);
+    heal(() -> act(StepVerb.REPLAY_AT, String.valueOf(Strain.USUAL_REPLAY), server));
   }
 
   private List<NodeId> others(Node node) {
@@ -306,8 +313,8 @@ public final class Chaos {
   }
 
   private void cutForAWhile(NodeId from, NodeId to) {
-    act(Verb.CUT, from.name(), to.name());
-    heal(() -> act(Verb.RECONNECT, from.name(), to.name()));
+    act(StepVerb.CUT, from.name(), to.name());
+    heal(() -> act(StepVerb.RECONNECT, from.name(), to.name()));
   }
 
   private void spoil(Consumer<Spoiling> how) {
@@ -334,17 +341,17 @@ public final class Chaos {
       this.to = to;
     }
 
-    private Spoiling percent(Verb verb, int most) {
+    private Spoiling percent(StepVerb verb, int most) {
       act(verb, String.valueOf(random.between(0, most)), from, to);
       return this;
     }
 
     private void slow() {
-      act(Verb.DELAY, random.between(10, 800) + "ms", from, to);
+      act(StepVerb.DELAY, random.between(10, 800) + "ms", from, to);
     }
 
     private void mend() {
-      act(Verb.MEND, from, to);
+      act(StepVerb.MEND, from, to);
     }
   }
 

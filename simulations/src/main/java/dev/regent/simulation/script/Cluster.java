@@ -6,12 +6,12 @@ import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;
-import dev.regent.simulation.checks.Checks;
 import dev.regent.simulation.checks.OneLine;
+import dev.regent.simulation.checks.WorldChecks;
 import dev.regent.simulation.world.World;
 import dev.regent.simulation.world.WorldSettings;
 import dev.regent.simulation.world.base.Nanos;
-import dev.regent.simulation.world.base.Probe;
+import dev.regent.simulation.world.base.WorldProbe;
 import dev.regent.simulation.world.node.Node;
 import java.time.Duration;
 import java.util.List;
@@ -30,11 +30,11 @@ public final class Cluster {
   private static final int LINES = 60;
 
   private final World world;
-  private final Checks checks;
+  private final WorldChecks checks;
 
   private Cluster(WorldSettings settings) {
     this.world = new World(settings);
-    this.checks = Checks.over(world);
+    this.checks = WorldChecks.over(world);
   }
 
   /** A cell that was just switched on. */
@@ -67,7 +67,7 @@ public final class Cluster {
   public void requireNothingLost() {
     try {
       checks.rows().atTheEnd();
-    } catch (Probe.Violation broken) {
+    } catch (WorldProbe.Violation broken) {
       throw failure(broken.toString(), broken);
     }
   }

@@ -5,8 +5,8 @@ import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.simulation.scenario.Step;
+import dev.regent.simulation.scenario.StepVerb;
 import dev.regent.simulation.scenario.Times;
-import dev.regent.simulation.scenario.Verb;
 import dev.regent.simulation.world.World;
 import dev.regent.simulation.world.base.Link;
 import dev.regent.simulation.world.base.Nanos;
@@ -31,7 +31,7 @@ public final class Director {
 
   private final World world;
   private final SortedMap<String, String> cast;
-  private final Map<Verb, Consumer<Scene>> actions = new EnumMap<>(Verb.class);
+  private final Map<StepVerb, Consumer<Scene>> actions = new EnumMap<>(StepVerb.class);
 
   /**
    * A director.
@@ -54,143 +54,155 @@ public final class Director {
 
   /** What happens to cables, messages and opinions. */
   private void network() {
-    actions.put(Verb.ISOLATE, scene -> isolate(scene.node(0)));
-    actions.put(Verb.CUT, scene -> scene.oneWay(0, link -> link.cut(true)));
-    actions.put(Verb.CUT_BOTH, scene -> scene.bothWays(0, link -> link.cut(true)));
-    actions.put(Verb.CUT_CONTROL, scene -> scene.oneWay(0, link -> link.cutMessages(true)));
-    actions.put(Verb.CUT_CONTROL_BOTH, scene -> scene.bothWays(0, link -> link.cutMessages(true)));
-    actions.put(Verb.CUT_REPLICATION, scene -> scene.oneWay(0, link -> link.cutStreams(true)));
+    actions.put(StepVerb.ISOLATE, scene -> isolate(scene.node(0)));
+    actions.put(StepVerb.CUT, scene -> scene.oneWay(0, link -> link.cut(true)));
+    actions.put(StepVerb.CUT_BOTH, scene -> scene.bothWays(0, link -> link.cut(true)));
+    actions.put(StepVerb.CUT_CONTROL, scene -> scene.oneWay(0, link -> link.cutMessages(true)));
     actions.put(
-        Verb.CUT_REPLICATION_BOTH, scene -> scene.bothWays(0, link -> link.cutStreams(true)));
-    actions.put(Verb.RECONNECT, scene -> scene.oneWay(0, link -> link.cut(false)));
+        StepVerb.CUT_CONTROL_BOTH, scene -> scene.bothWays(0, link -> link.cutMessages(true)));
+    actions.put(StepVerb.CUT_REPLICATION, scene -> scene.oneWay(0, link -> link.cutStreams(true)));
     actions.put(
-        Verb.RECONNECT_REPLICATION, scene -> scene.oneWay(0, link -> link.cutStreams(false)));
-    actions.put(Verb.LOSE, scene -> scene.oneWay(1, link -> link.losing(scene.percent())));
-    actions.put(Verb.LOSE_BOTH, scene -> scene.bothWays(1, link -> link.losing(scene.percent())));
+        StepVerb.CUT_REPLICATION_BOTH, scene -> scene.bothWays(0, link -> link.cutStreams(true)));
+    actions.put(StepVerb.RECONNECT, scene -> scene.oneWay(0, link -> link.cut(false)));
     actions.put(
-        Verb.DELAY, scene -> scene.oneWay(1, link -> link.delaying(Nanos.MILLI, scene.nanos(0))));
+        StepVerb.RECONNECT_REPLICATION, scene -> scene.oneWay(0, link -> link.cutStreams(false)));
+    actions.put(StepVerb.LOSE, scene -> scene.oneWay(1, link -> link.losing(scene.percent())));
     actions.put(
-        Verb.DELAY_BOTH,
+        StepVerb.LOSE_BOTH, scene -> scene.bothWays(1, link -> link.losing(scene.percent())));
+    actions.put(
+        StepVerb.DELAY,
+        scene -> scene.oneWay(1, link -> link.delaying(Nanos.MILLI, scene.nanos(0))));
+    actions.put(
+        StepVerb.DELAY_BOTH,
         scene -> scene.bothWays(1, link -> link.delaying(Nanos.MILLI, scene.nanos(0))));
     actions.put(
-        Verb.DUPLICATE, scene -> scene.oneWay(1, link -> link.duplicating(scene.percent())));
+        StepVerb.DUPLICATE, scene -> scene.oneWay(1, link -> link.duplicating(scene.percent())));
     actions.put(
-        Verb.DUPLICATE_BOTH, scene -> scene.bothWays(1, link -> link.duplicating(scene.percent())));
-    actions.put(Verb.LATE, scene -> scene.oneWay(1, link -> link.late(scene.percent())));
-    actions.put(Verb.LATE_BOTH, scene -> scene.bothWays(1, link -> link.late(scene.percent())));
-    actions.put(Verb.MEND, scene -> scene.oneWay(0, Link::heal));
-    actions.put(Verb.MEND_BOTH, scene -> scene.bothWays(0, Link::heal));
-    actions.put(Verb.HEAL, scene -> heal());
-    actions.put(Verb.LOSE_ARP, scene -> world.segment().lose(scene.node(0)));
-    actions.put(Verb.MISLEAD, scene -> world.nodes().forEach(node -> node.hint(scene.nodes(0))));
-    actions.put(Verb.MISLEAD_ONE, scene -> scene.machine().hint(scene.nodes(1)));
+        StepVerb.DUPLICATE_BOTH,
+        scene -> scene.bothWays(1, link -> link.duplicating(scene.percent())));
+    actions.put(StepVerb.LATE, scene -> scene.oneWay(1, link -> link.late(scene.percent())));
+    actions.put(StepVerb.LATE_BOTH, scene -> scene.bothWays(1, link -> link.late(scene.percent())));
+    actions.put(StepVerb.MEND, scene -> scene.oneWay(0, Link::heal));
+    actions.put(StepVerb.MEND_BOTH, scene -> scene.bothWays(0, Link::heal));
+    actions.put(StepVerb.HEAL, scene -> heal());
+    actions.put(StepVerb.LOSE_ARP, scene -> world.segment().lose(scene.node(0)));
+    actions.put(
+        StepVerb.MISLEAD, scene -> world.nodes().forEach(node -> node.hint(scene.nodes(0))));
+    actions.put(StepVerb.MISLEAD_ONE, scene -> scene.machine().hint(scene.nodes(1)));
   }
 
   /** What happens to machines, processes and disks. */
   private void processes() {
-    actions.put(Verb.POWER_OFF, scene -> scene.machine().powerOff());
-    actions.put(Verb.POWER_ON, scene -> scene.machine().start());
-    actions.put(Verb.FREEZE, scene -> scene.machine().freeze());
-    actions.put(Verb.WAKE, scene -> scene.machine().wake());
-    actions.put(Verb.KILL_DAEMON, scene -> scene.machine().killDaemon());
-    actions.put(Verb.START_DAEMON, scene -> scene.machine().startDaemon());
-    actions.put(Verb.FREEZE_DAEMON, scene -> scene.machine().freezeDaemon(true));
-    actions.put(Verb.WAKE_DAEMON, scene -> scene.machine().freezeDaemon(false));
-    actions.put(Verb.KILL_GUARD, scene -> scene.machine().killGuard(true));
+    actions.put(StepVerb.POWER_OFF, scene -> scene.machine().powerOff());
+    actions.put(StepVerb.POWER_ON, scene -> scene.machine().start());
+    actions.put(StepVerb.FREEZE, scene -> scene.machine().freeze());
+    actions.put(StepVerb.WAKE, scene -> scene.machine().wake());
+    actions.put(StepVerb.KILL_DAEMON, scene -> scene.machine().killDaemon());
+    actions.put(StepVerb.START_DAEMON, scene -> scene.machine().startDaemon());
+    actions.put(StepVerb.FREEZE_DAEMON, scene -> scene.machine().freezeDaemon(true));
+    actions.put(StepVerb.WAKE_DAEMON, scene -> scene.machine().freezeDaemon(false));
+    actions.put(StepVerb.KILL_GUARD, scene -> scene.machine().killGuard(true));
     actions.put(
-        Verb.KILL_POSTMASTER, scene -> scene.server(server -> server.killPostmaster(false)));
+        StepVerb.KILL_POSTMASTER, scene -> scene.server(server -> server.killPostmaster(false)));
     actions.put(
-        Verb.KILL_POSTMASTER_ONLY, scene -> scene.server(server -> server.killPostmaster(true)));
-    actions.put(Verb.STOP_DAEMON, scene -> scene.machine().stopDaemon());
-    actions.put(Verb.STOP_POSTGRES, scene -> scene.server(server -> new ByHand(server).stop()));
-    actions.put(Verb.START_POSTGRES, scene -> scene.byHand(ByHand::start));
-    actions.put(Verb.PROMOTE_BY_HAND, scene -> scene.byHand(ByHand::promote));
-    actions.put(Verb.SET_CLOCK_AHEAD, scene -> scene.machine().clock().jumpWall(scene.time(1)));
+        StepVerb.KILL_POSTMASTER_ONLY,
+        scene -> scene.server(server -> server.killPostmaster(true)));
+    actions.put(StepVerb.STOP_DAEMON, scene -> scene.machine().stopDaemon());
+    actions.put(StepVerb.STOP_POSTGRES, scene -> scene.server(server -> new ByHand(server).stop()));
+    actions.put(StepVerb.START_POSTGRES, scene -> scene.byHand(ByHand::start));
+    actions.put(StepVerb.PROMOTE_BY_HAND, scene -> scene.byHand(ByHand::promote));
+    actions.put(StepVerb.SET_CLOCK_AHEAD, scene -> scene.machine().clock().jumpWall(scene.time(1)));
     actions.put(
-        Verb.SET_CLOCK_BACK, scene -> scene.machine().clock().jumpWall(scene.time(1).negated()));
+        StepVerb.SET_CLOCK_BACK,
+        scene -> scene.machine().clock().jumpWall(scene.time(1).negated()));
     servers();
   }
 
   /** What a server's users and its machine ask of it. */
   private void servers() {
-    actions.put(Verb.PAUSE_REPLAY, scene -> scene.byHand(hand -> hand.holdReplay(true)));
-    actions.put(Verb.RESUME_REPLAY, scene -> scene.byHand(hand -> hand.holdReplay(false)));
+    actions.put(StepVerb.PAUSE_REPLAY, scene -> scene.byHand(hand -> hand.holdReplay(true)));
+    actions.put(StepVerb.RESUME_REPLAY, scene -> scene.byHand(hand -> hand.holdReplay(false)));
     actions.put(
-        Verb.REPLAY_AT,
+        StepVerb.REPLAY_AT,
         scene -> scene.server(1, server -> server.strain().replayAt(scene.number())));
-    actions.put(Verb.LOAD, scene -> scene.server(server -> server.strain().load(true)));
-    actions.put(Verb.END_LOAD, scene -> scene.server(server -> server.strain().load(false)));
-    actions.put(Verb.TAKE_CONNECTIONS, scene -> scene.byHand(hand -> hand.crowd(true)));
-    actions.put(Verb.FREE_CONNECTIONS, scene -> scene.byHand(hand -> hand.crowd(false)));
-    actions.put(Verb.CANCEL_COMMITS, scene -> scene.byHand(ByHand::cancelCommits));
-    actions.put(Verb.REMOVE_OLD_WAL, scene -> scene.byHand(ByHand::dropOldWal));
-    actions.put(Verb.STALL_DISK, scene -> scene.volumes(Volume::stall));
-    actions.put(Verb.STALL_DATA, scene -> scene.server(server -> server.volume().stall()));
-    actions.put(Verb.STALL_JOURNAL, scene -> scene.machine().disk().volume().stall());
-    actions.put(Verb.FILL_DISK, scene -> scene.volumes(Volume::fill));
-    actions.put(Verb.FILL_DATA, scene -> scene.server(server -> server.volume().fill()));
-    actions.put(Verb.FILL_JOURNAL, scene -> scene.machine().disk().volume().fill());
-    actions.put(Verb.MEND_DISK, scene -> scene.volumes(Volume::mend));
-    actions.put(Verb.HANG_POSTGRES, scene -> scene.machine().freezePostgres(true));
-    actions.put(Verb.WAKE_POSTGRES, scene -> scene.machine().freezePostgres(false));
-    actions.put(Verb.HANG_POSTMASTER, scene -> scene.server(server -> server.hangPostmaster(true)));
+    actions.put(StepVerb.LOAD, scene -> scene.server(server -> server.strain().load(true)));
+    actions.put(StepVerb.END_LOAD, scene -> scene.server(server -> server.strain().load(false)));
+    actions.put(StepVerb.TAKE_CONNECTIONS, scene -> scene.byHand(hand -> hand.crowd(true)));
+    actions.put(StepVerb.FREE_CONNECTIONS, scene -> scene.byHand(hand -> hand.crowd(false)));
+    actions.put(StepVerb.CANCEL_COMMITS, scene -> scene.byHand(ByHand::cancelCommits));
+    actions.put(StepVerb.REMOVE_OLD_WAL, scene -> scene.byHand(ByHand::dropOldWal));
+    actions.put(StepVerb.STALL_DISK, scene -> scene.volumes(Volume::stall));
+    actions.put(StepVerb.STALL_DATA, scene -> scene.server(server -> server.volume().stall()));
+    actions.put(StepVerb.STALL_JOURNAL, scene -> scene.machine().disk().volume().stall());
+    actions.put(StepVerb.FILL_DISK, scene -> scene.volumes(Volume::fill));
+    actions.put(StepVerb.FILL_DATA, scene -> scene.server(server -> server.volume().fill()));
+    actions.put(StepVerb.FILL_JOURNAL, scene -> scene.machine().disk().volume().fill());
+    actions.put(StepVerb.MEND_DISK, scene -> scene.volumes(Volume::mend));
+    actions.put(StepVerb.HANG_POSTGRES, scene -> scene.machine().freezePostgres(true));
+    actions.put(StepVerb.WAKE_POSTGRES, scene -> scene.machine().freezePostgres(false));
     actions.put(
-        Verb.WAKE_POSTMASTER, scene -> scene.server(server -> server.hangPostmaster(false)));
+        StepVerb.HANG_POSTMASTER, scene -> scene.server(server -> server.hangPostmaster(true)));
+    actions.put(
+        StepVerb.WAKE_POSTMASTER, scene -> scene.server(server -> server.hangPostmaster(false)));
   }
 
   /** What is lost, and what people order. */
   private void people() {
-    actions.put(Verb.LOSE_JOURNAL, scene -> scene.loseJournal());
-    actions.put(Verb.SET_JOURNAL_BACK, scene -> scene.setJournalBack());
-    actions.put(Verb.LOSE_DATA, scene -> scene.server(Postgres::loseDisk));
-    actions.put(Verb.FOREIGN_DATA, scene -> scene.byHand(ByHand::takeForeignData));
-    actions.put(Verb.REJOIN, scene -> scene.rejoin());
+    actions.put(StepVerb.LOSE_JOURNAL, scene -> scene.loseJournal());
+    actions.put(StepVerb.SET_JOURNAL_BACK, scene -> scene.setJournalBack());
+    actions.put(StepVerb.LOSE_DATA, scene -> scene.server(Postgres::loseDisk));
+    actions.put(StepVerb.FOREIGN_DATA, scene -> scene.byHand(ByHand::takeForeignData));
+    actions.put(StepVerb.REJOIN, scene -> scene.rejoin());
     actions.put(
-        Verb.REPLACE_MACHINE,
+        StepVerb.REPLACE_MACHINE,
         scene -> scene.machine().replaceMachine("another than " + scene.node(0)));
-    actions.put(Verb.SWITCHOVER, scene -> ask(switchover(Optional.empty(), false)));
-    actions.put(Verb.SWITCHOVER_TO, scene -> ask(switchover(scene.target(0), false)));
-    actions.put(Verb.FAILOVER_TO, scene -> ask(new Command.Failover(scene.target(0), false, BY)));
+    actions.put(StepVerb.SWITCHOVER, scene -> ask(switchover(Optional.empty(), false)));
+    actions.put(StepVerb.SWITCHOVER_TO, scene -> ask(switchover(scene.target(0), false)));
     actions.put(
-        Verb.FAILOVER_ACCEPTING, scene -> ask(new Command.Failover(scene.target(0), true, BY)));
-    actions.put(Verb.CONFIRM_FENCED, scene -> ask(new Command.ConfirmFenced(scene.node(0), BY)));
-    actions.put(Verb.CONFIRM_GONE, scene -> ask(new Command.ConfirmVoterGone(scene.node(0), BY)));
-    actions.put(Verb.PAUSE, scene -> ask(new Command.Pause(BY)));
-    actions.put(Verb.RESUME, scene -> ask(new Command.Resume(BY)));
+        StepVerb.FAILOVER_TO, scene -> ask(new Command.Failover(scene.target(0), false, BY)));
     actions.put(
-        Verb.ASK_SWITCHOVER, scene -> scene.machine().ask(switchover(Optional.empty(), false)));
+        StepVerb.FAILOVER_ACCEPTING, scene -> ask(new Command.Failover(scene.target(0), true, BY)));
     actions.put(
-        Verb.ASK_SWITCHOVER_TO, scene -> scene.machine().ask(switchover(scene.target(1), false)));
+        StepVerb.CONFIRM_FENCED, scene -> ask(new Command.ConfirmFenced(scene.node(0), BY)));
     actions.put(
-        Verb.ASK_SWITCHOVER_AT_ONCE,
+        StepVerb.CONFIRM_GONE, scene -> ask(new Command.ConfirmVoterGone(scene.node(0), BY)));
+    actions.put(StepVerb.PAUSE, scene -> ask(new Command.Pause(BY)));
+    actions.put(StepVerb.RESUME, scene -> ask(new Command.Resume(BY)));
+    actions.put(
+        StepVerb.ASK_SWITCHOVER, scene -> scene.machine().ask(switchover(Optional.empty(), false)));
+    actions.put(
+        StepVerb.ASK_SWITCHOVER_TO,
+        scene -> scene.machine().ask(switchover(scene.target(1), false)));
+    actions.put(
+        StepVerb.ASK_SWITCHOVER_AT_ONCE,
         scene -> scene.machine().ask(switchover(Optional.empty(), true)));
     actions.put(
-        Verb.ASK_SWITCHOVER_TO_AT_ONCE,
+        StepVerb.ASK_SWITCHOVER_TO_AT_ONCE,
         scene -> scene.machine().ask(switchover(scene.target(1), true)));
     actions.put(
-        Verb.ASK_FAILOVER,
+        StepVerb.ASK_FAILOVER,
         scene -> scene.machine().ask(new Command.Failover(Optional.empty(), false, BY)));
     actions.put(
-        Verb.ASK_FAILOVER_TO,
+        StepVerb.ASK_FAILOVER_TO,
         scene -> scene.machine().ask(new Command.Failover(scene.target(1), false, BY)));
-    actions.put(Verb.ASK_PAUSE, scene -> scene.machine().ask(new Command.Pause(BY)));
-    actions.put(Verb.ASK_RESUME, scene -> scene.machine().ask(new Command.Resume(BY)));
-    actions.put(Verb.SET_MODE, scene -> ask(scene.mode(0)));
+    actions.put(StepVerb.ASK_PAUSE, scene -> scene.machine().ask(new Command.Pause(BY)));
+    actions.put(StepVerb.ASK_RESUME, scene -> scene.machine().ask(new Command.Resume(BY)));
+    actions.put(StepVerb.SET_MODE, scene -> ask(scene.mode(0)));
     members();
-    actions.put(Verb.ASK_MODE, scene -> scene.machine().ask(scene.mode(1)));
+    actions.put(StepVerb.ASK_MODE, scene -> scene.machine().ask(scene.mode(1)));
   }
 
   /** Who belongs to the database, and who votes. */
   private void members() {
-    actions.put(Verb.ADD_NODE, scene -> ask(new Command.AddNode(scene.node(0), false, BY)));
-    actions.put(Verb.ADD_VOTER, scene -> ask(new Command.AddNode(scene.node(0), true, BY)));
-    actions.put(Verb.REMOVE_NODE, scene -> ask(new Command.RemoveNode(scene.node(0), BY)));
-    actions.put(Verb.GIVE_VOTE, scene -> ask(new Command.SetVote(scene.node(0), true, BY)));
-    actions.put(Verb.TAKE_VOTE, scene -> ask(new Command.SetVote(scene.node(0), false, BY)));
-    actions.put(Verb.RESTART_IN_TURN, scene -> ask(task(scene, NodeTask.Kind.RESTART)));
-    actions.put(Verb.COPY_ANEW, scene -> ask(task(scene, NodeTask.Kind.COPY)));
-    actions.put(Verb.BEGIN_MAINTENANCE, scene -> ask(maintenance(scene.node(0), true, BY)));
-    actions.put(Verb.END_MAINTENANCE, scene -> ask(maintenance(scene.node(0), false, BY)));
+    actions.put(StepVerb.ADD_NODE, scene -> ask(new Command.AddNode(scene.node(0), false, BY)));
+    actions.put(StepVerb.ADD_VOTER, scene -> ask(new Command.AddNode(scene.node(0), true, BY)));
+    actions.put(StepVerb.REMOVE_NODE, scene -> ask(new Command.RemoveNode(scene.node(0), BY)));
+    actions.put(StepVerb.GIVE_VOTE, scene -> ask(new Command.SetVote(scene.node(0), true, BY)));
+    actions.put(StepVerb.TAKE_VOTE, scene -> ask(new Command.SetVote(scene.node(0), false, BY)));
+    actions.put(StepVerb.RESTART_IN_TURN, scene -> ask(task(scene, NodeTask.Kind.RESTART)));
+    actions.put(StepVerb.COPY_ANEW, scene -> ask(task(scene, NodeTask.Kind.COPY)));
+    actions.put(StepVerb.BEGIN_MAINTENANCE, scene -> ask(maintenance(scene.node(0), true, BY)));
+    actions.put(StepVerb.END_MAINTENANCE, scene -> ask(maintenance(scene.node(0), false, BY)));
   }
 
   private static Command task(Scene scene, NodeTask.Kind kind) {

@@ -1,12 +1,12 @@
 package dev.regent.simulation.script;
 
-import dev.regent.simulation.checks.Checks;
+import dev.regent.simulation.checks.WorldChecks;
 import dev.regent.simulation.scenario.Step;
 import dev.regent.simulation.world.World;
 import dev.regent.simulation.world.WorldSettings;
 import dev.regent.simulation.world.base.Nanos;
-import dev.regent.simulation.world.base.Probe;
 import dev.regent.simulation.world.base.SplitMix;
+import dev.regent.simulation.world.base.WorldProbe;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -18,13 +18,13 @@ public final class Trial {
   private static final int LINES = 120;
 
   private final World world;
-  private final Checks checks;
+  private final WorldChecks checks;
   private final Chaos chaos;
   private Optional<Ambush> ambush = Optional.empty();
 
-  private Trial(WorldSettings settings, List<Fault> kinds) {
+  private Trial(WorldSettings settings, List<FaultKind> kinds) {
     this.world = new World(settings);
-    this.checks = Checks.over(world);
+    this.checks = WorldChecks.over(world);
     SplitMix random = new SplitMix(settings.seed() ^ 0x5DEECE66DL);
     this.chaos = kinds.isEmpty() ? new Chaos(world, random) : new Chaos(world, random, kinds);
   }
@@ -52,7 +52,7 @@ public final class Trial {
   }
 
   /** The same with these kinds of trouble only; with all kinds by chance where none is named. */
-  public static Outcome run(WorldSettings settings, long trouble, List<Fault> kinds) {
+  public static Outcome run(WorldSettings settings, long trouble, List<FaultKind> kinds) {
     return new Trial(settings, kinds).run(trouble, false);
   }
 
@@ -92,7 +92,7 @@ public final class Trial {
 
   private static String text(RuntimeException broken) {
     StringBuilder text = new StringBuilder(broken.toString());
-    if (!(broken instanceof Probe.Violation)) {
+    if (!(broken instanceof WorldProbe.Violation)) {
       for (int i = 0; i < Math.min(12, broken.getStackTrace().length); i++) {
         text.append("\n    at ").append(broken.getStackTrace()[i]);
       }

@@ -17,7 +17,7 @@ final class Explorer implements Space.Sink {
   private final long mostStates;
   private final Search.Watch watch;
   private final StateTable table = new StateTable();
-  private Optional<Outcome.Trace> trace = Optional.empty();
+  private Optional<SearchOutcome.Trace> trace = Optional.empty();
   private long transitions;
   private int current;
 
@@ -27,11 +27,11 @@ final class Explorer implements Space.Sink {
     this.watch = watch;
   }
 
-  static Outcome explore(Space space, long mostStates, Search.Watch watch) {
+  static SearchOutcome explore(Space space, long mostStates, Search.Watch watch) {
     return new Explorer(space, mostStates, watch).run();
   }
 
-  private Outcome run() {
+  private SearchOutcome run() {
     met(space.start());
     int depth = 0;
     int levelEnd = table.size();
@@ -49,7 +49,7 @@ final class Explorer implements Space.Sink {
     boolean deeper = table.size() > levelEnd;
     boolean complete = current == table.size() && trace.isEmpty();
     int reached = trace.map(found -> found.steps().size()).orElse(deeper ? depth + 1 : depth);
-    return new Outcome(table.size(), transitions, reached, complete, trace);
+    return new SearchOutcome(table.size(), transitions, reached, complete, trace);
   }
 
   @Override
@@ -66,7 +66,7 @@ final class Explorer implements Space.Sink {
       transitions++;
       List<String> steps = way(current);
       steps.add(how.get());
-      trace = Optional.of(new Outcome.Trace(List.copyOf(steps), what));
+      trace = Optional.of(new SearchOutcome.Trace(List.copyOf(steps), what));
     }
   }
 
@@ -74,7 +74,8 @@ final class Explorer implements Space.Sink {
     if (table.add(state, current)) {
       space
           .violation(state)
-          .ifPresent(what -> trace = Optional.of(new Outcome.Trace(way(table.size() - 1), what)));
+          .ifPresent(
+              what -> trace = Optional.of(new SearchOutcome.Trace(way(table.size() - 1), what)));
     }
   }
 

@@ -16,12 +16,12 @@ import java.util.Optional;
 final class LeaseChecks {
   private LeaseChecks() {}
 
-  static Optional<String> violation(List<DataNode> nodes, MonotonicTime now) {
-    List<DataNode> writable = nodes.stream().filter(DataNode::isWritable).toList();
+  static Optional<String> violation(List<DataNodeState> nodes, MonotonicTime now) {
+    List<DataNodeState> writable = nodes.stream().filter(DataNodeState::isWritable).toList();
     if (writable.size() > 1) {
       return Optional.of("I1: two writable PostgreSQL: " + names(writable));
     }
-    List<DataNode> holders = nodes.stream().filter(node -> node.holds(now)).toList();
+    List<DataNodeState> holders = nodes.stream().filter(node -> node.holds(now)).toList();
     if (holders.size() > 1) {
       return Optional.of("V1: two hold a live lease: " + names(holders));
     }
@@ -31,11 +31,11 @@ final class LeaseChecks {
         .map(node -> "I11: writable past its lease: " + names(List.of(node)));
   }
 
-  private static boolean isGuarded(DataNode node, MonotonicTime now) {
+  private static boolean isGuarded(DataNodeState node, MonotonicTime now) {
     return node.guard().paused() || node.killedBy().filter(now::isBefore).isPresent();
   }
 
-  private static List<String> names(List<DataNode> nodes) {
+  private static List<String> names(List<DataNodeState> nodes) {
     return nodes.stream()
         .map(node -> node.agent().setup().self() + " token=" + node.agent().lease().token())
         .toList();

@@ -23,13 +23,13 @@ final class LeaseRow {
   private LeaseRow() {}
 
   static int[] spending(int[] row, int bound) {
-    return Rows.put(row, bound, row[bound] - 1);
+    return SortedInts.put(row, bound, row[bound] - 1);
   }
 
   /** With more messages on their way; the same row if all are known. */
   static int[] posting(int[] row, int[] more) {
     int[] posts = Arrays.copyOfRange(row, POSTS, row.length);
-    int[] all = Rows.with(posts, more);
+    int[] all = SortedInts.with(posts, more);
     if (all.length == posts.length) {
       return row;
     }

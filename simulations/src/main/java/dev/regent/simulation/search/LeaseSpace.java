@@ -46,7 +46,7 @@ final class LeaseSpace implements Space {
     this.voters =
         new VoterSteps(
             new VoterSteps.Shell(
-                core, bounds.timings(), Message.LeaseAck.class::isInstance, new Slots()),
+                core, bounds.timings(), Message.LeaseAck.class::isInstance, new VoterSlots()),
             posts);
     this.nodes = new NodeSteps(core, posts);
     this.script = new Script(plot, posts);
@@ -77,7 +77,7 @@ final class LeaseSpace implements Space {
   /** A data node in recovery that obeys the first entry of the plot. */
   private int instructed(NodeId node, MonotonicTime now) {
     Session session = Cast.session(node, 1);
-    DataNode booted =
+    DataNodeState booted =
         NodeTurn.booted(
             core, Cast.agent(node, bounds.timings()), NodeTurn.guard(session, false), now);
     int number = nodes.of(booted.forgetting());
@@ -170,7 +170,7 @@ final class LeaseSpace implements Space {
       way.sink().broken(way.words(), step.broken().get());
       return;
     }
-    int[] next = Rows.put(LeaseRow.posting(row, step.sent()), index, step.next());
+    int[] next = SortedInts.put(LeaseRow.posting(row, step.sent()), index, step.next());
     if (!Arrays.equals(next, row)) {
       Replica before = voters.state(row[index]).replica();
       if (!before.equals(voters.state(step.next()).replica())) {
@@ -234,7 +234,7 @@ final class LeaseSpace implements Space {
     NodeSteps.Step step = nodes.step(row[LeaseRow.VOTERS + index], act);
     int[] next = LeaseRow.sending(row, LeaseRow.ROUNDS + index, step.requests().all());
     next = LeaseRow.sending(next, LeaseRow.RELEASES + index, step.releases().all());
-    return Rows.put(next, LeaseRow.VOTERS + index, step.next());
+    return SortedInts.put(next, LeaseRow.VOTERS + index, step.next());
   }
 
   /**
@@ -242,7 +242,7 @@ final class LeaseSpace implements Space {
    * out notices at once: to V1 a slot that ran out and an empty one are the same.
    */
   private void tick(int[] row, Sink sink) {
-    int[] next = Rows.put(row, LeaseRow.TICKS, row[LeaseRow.TICKS] + 1);
+    int[] next = SortedInts.put(row, LeaseRow.TICKS, row[LeaseRow.TICKS] + 1);
     MonotonicTime now = atHolder(next[LeaseRow.TICKS]);
     MonotonicTime byVoters = atVoter(next[LeaseRow.TICKS]);
     for (int i = 0; i < LeaseRow.VOTERS; i++) {
@@ -260,7 +260,7 @@ final class LeaseSpace implements Space {
 
   @Override
   public Optional<String> violation(int[] row) {
-    List<DataNode> both =
+    List<DataNodeState> both =
         Arrays.stream(row, LeaseRow.VOTERS, LeaseRow.VOTERS + LeaseRow.NODES)
             .mapToObj(nodes::node)
             .toList();

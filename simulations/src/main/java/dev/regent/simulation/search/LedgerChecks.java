@@ -112,7 +112,7 @@ final class LedgerChecks {
       if (!descends(known, decided.get(i), decided.get(i - 1).revision())) {
         return Optional.of(
             "I4: committed %s does not descend from committed %s"
-                .formatted(Words.of(decided.get(i)), Words.of(decided.get(i - 1))));
+                .formatted(TraceWords.of(decided.get(i)), TraceWords.of(decided.get(i - 1))));
       }
     }
     return Optional.empty();

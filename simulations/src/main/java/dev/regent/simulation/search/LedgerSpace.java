@@ -117,7 +117,7 @@ final class LedgerSpace implements Space {
     }
 
     Actor spending(int bound) {
-      return new Actor(new Numbers(Rows.put(row(), bound, row()[bound] - 1)), index, sink);
+      return new Actor(new Numbers(SortedInts.put(row(), bound, row()[bound] - 1)), index, sink);
     }
 
     int firstPost() {
@@ -204,7 +204,7 @@ final class LedgerSpace implements Space {
     if (actor.row()[CRASHES] > 0) {
       for (VoterSteps.Torn torn : step.torn()) {
         VoterSteps.Step after = steps.restart(torn.left(), Timeless.NOW);
-        int[] all = Rows.with(after.sent(), torn.sent());
+        int[] all = SortedInts.with(after.sent(), torn.sent());
         tell(
             actor.spending(CRASHES),
             new VoterSteps.Step(after.next(), new Numbers(all), List.of(), after.broken()),
@@ -221,8 +221,8 @@ final class LedgerSpace implements Space {
     int[] row = actor.row();
     int[] committed = Arrays.copyOfRange(row, COMMITTED + 1, actor.firstPost());
     int[] sent = Arrays.copyOfRange(row, actor.firstPost(), row.length);
-    int[] moreCommitted = Rows.with(committed, committedBy(step.next()));
-    int[] moreSent = Rows.with(sent, step.sent());
+    int[] moreCommitted = SortedInts.with(committed, committedBy(step.next()));
+    int[] moreSent = SortedInts.with(sent, step.sent());
     boolean changes =
         step.next() != actor.voter()
             || moreCommitted.length != committed.length

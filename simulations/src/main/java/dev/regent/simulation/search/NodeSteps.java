@@ -21,7 +21,7 @@ final class NodeSteps {
 
   private final Core core;
   private final Names<Post> posts;
-  private final Names<DataNode> nodes = new Names<>();
+  private final Names<DataNodeState> nodes = new Names<>();
   private final Names<Timed> acts = new Names<>();
   private final Map<Long, Step> known = new HashMap<>();
 
@@ -30,11 +30,11 @@ final class NodeSteps {
     this.posts = posts;
   }
 
-  DataNode node(int number) {
+  DataNodeState node(int number) {
     return nodes.value(number);
   }
 
-  int of(DataNode node) {
+  int of(DataNodeState node) {
     return nodes.of(node);
   }
 
@@ -65,9 +65,9 @@ final class NodeSteps {
     int[] releases = new int[0];
     for (Post post : turn.sent()) {
       if (post.message() instanceof Message.LeaseRequest) {
-        requests = Rows.with(requests, posts.of(post));
+        requests = SortedInts.with(requests, posts.of(post));
       } else if (post.message() instanceof Message.Release) {
-        releases = Rows.with(releases, posts.of(post));
+        releases = SortedInts.with(releases, posts.of(post));
       }
     }
     return new Step(

@@ -54,10 +54,10 @@ final class NodeTurn {
   private final List<Post> sent = new ArrayList<>();
   private AgentState agent;
   private GuardState guard;
-  private DataNode.Server server;
+  private DataNodeState.Server server;
   private Answer answer = new Answer.Done();
 
-  NodeTurn(Core core, DataNode node, MonotonicTime now) {
+  NodeTurn(Core core, DataNodeState node, MonotonicTime now) {
     this.core = core;
     this.now = now;
     this.agent = node.agent();
@@ -66,9 +66,10 @@ final class NodeTurn {
   }
 
   /** A node that has just booted: its guard runs, PostgreSQL does not. */
-  static DataNode booted(Core core, AgentSetup setup, GuardState guard, MonotonicTime now) {
+  static DataNodeState booted(Core core, AgentSetup setup, GuardState guard, MonotonicTime now) {
     GuardState served = core.guard(guard, new GuardInput.TakeOver(PIPE), now).next();
-    return new DataNode(core.agent(setup, takeOver(served), now), served, DataNode.Server.DOWN);
+    return new DataNodeState(
+        core.agent(setup, takeOver(served), now), served, DataNodeState.Server.DOWN);
   }
 
   static GuardState guard(Session session, boolean paused) {
@@ -86,8 +87,8 @@ final class NodeTurn {
         Optional.empty());
   }
 
-  DataNode after() {
-    return new DataNode(agent, guard, server).forgetting();
+  DataNodeState after() {
+    return new DataNodeState(agent, guard, server).forgetting();
   }
 
   List<Post> sent() {
@@ -121,7 +122,7 @@ final class NodeTurn {
 
   private void reboot() {
     Session session = Cast.session(agent.setup().self(), (int) agent.session().start() + 1);
-    DataNode born = booted(core, agent.setup(), guard(session, guard.paused()), now);
+    DataNodeState born = booted(core, agent.setup(), guard(session, guard.paused()), now);
     agent = born.agent();
     guard = born.guard();
     server = born.server();
@@ -217,18 +218,18 @@ final class NodeTurn {
     switch (effect) {
       case GuardEffect.Reply reply -> answer = reply.answer();
       case GuardEffect.KillAll kill -> {
-        server = kill.spare().isPresent() ? server : DataNode.Server.DOWN;
+        server = kill.spare().isPresent() ? server : DataNodeState.Server.DOWN;
         guard(new GuardInput.Killed(kill.asker(), kill.spare().isEmpty(), List.of()));
       }
       case GuardEffect.StartPostgres start -> {
-        server = DataNode.Server.STANDBY;
+        server = DataNodeState.Server.STANDBY;
         guard(new GuardInput.PostgresStarted(start.asker(), PID));
       }
       case GuardEffect.SignalPromote signal -> promote(signal);
       case GuardEffect.Store store -> guard(new GuardInput.Stored(store, Optional.empty()));
       case GuardEffect.Scan scan -> {
-        List<Long> roots = server == DataNode.Server.DOWN ? List.of() : List.of(PID);
-        boolean recovery = server != DataNode.Server.WRITABLE;
+        List<Long> roots = server == DataNodeState.Server.DOWN ? List.of() : List.of(PID);
+        boolean recovery = server != DataNodeState.Server.WRITABLE;
         guard(new GuardInput.Scanned(scan.epoch(), roots, recovery));
       }
       case GuardEffect.Welcome _, GuardEffect.ClosePipe _, GuardEffect.ReportGone _ -> {}
@@ -239,7 +240,7 @@ final class NodeTurn {
   private void promote(GuardEffect.SignalPromote signal) {
     boolean may = GuardRules.mayPromote(guard, signal.token(), now);
     if (may) {
-      server = DataNode.Server.WRITABLE;
+      server = DataNodeState.Server.WRITABLE;
     }
     Optional<String> refusal = may ? Optional.empty() : Optional.of("too late");
     guard(new GuardInput.PromoteEnded(signal.asker(), refusal));

@@ -19,6 +19,6 @@ record Post(NodeId from, NodeId to, Message message) {
   /** For people. */
   @Override
   public String toString() {
-    return from + " -> " + to + " " + Words.of(message);
+    return from + " -> " + to + " " + TraceWords.of(message);
   }
 }

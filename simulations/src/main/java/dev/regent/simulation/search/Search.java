@@ -11,20 +11,20 @@ public final class Search {
   }
 
   /** Searches the real core. The same bounds give the same outcome. */
-  public static Outcome run(Bounds bounds) {
+  public static SearchOutcome run(Bounds bounds) {
     return run(bounds, Core.REAL);
   }
 
   /** As {@link #run(Bounds)}, under somebody's eyes. */
-  public static Outcome run(Bounds bounds, Watch watch) {
+  public static SearchOutcome run(Bounds bounds, Watch watch) {
     return run(bounds, Core.REAL, watch);
   }
 
-  static Outcome run(Bounds bounds, Core core) {
+  static SearchOutcome run(Bounds bounds, Core core) {
     return run(bounds, core, (_, _) -> {});
   }
 
-  private static Outcome run(Bounds bounds, Core core, Watch watch) {
+  private static SearchOutcome run(Bounds bounds, Core core, Watch watch) {
     Space space =
         switch (bounds) {
           case LedgerBounds ledger -> new LedgerSpace(ledger, core);

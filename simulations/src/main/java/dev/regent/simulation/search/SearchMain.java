@@ -40,7 +40,7 @@ public final class SearchMain {
 
   private static int search(Bounds bounds) {
     long began = System.nanoTime();
-    Outcome outcome = Search.run(bounds);
+    SearchOutcome outcome = Search.run(bounds);
     double seconds = (System.nanoTime() - began) / 1e9;
     System.out.printf("%s%n  %s, %.1f s%n", bounds, outcome.summary(), seconds);
     outcome.trace().ifPresent(trace -> System.out.println(trace.text()));

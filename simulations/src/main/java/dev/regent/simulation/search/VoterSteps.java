@@ -131,7 +131,7 @@ final class VoterSteps {
     for (Effect effect : effects) {
       if (effect instanceof Effect.Send(NodeId to, Message message)
           && shell.travels().test(message)) {
-        numbers = Rows.with(numbers, posts.of(new Post(self, to, plain(message))));
+        numbers = SortedInts.with(numbers, posts.of(new Post(self, to, plain(message))));
       }
     }
     return numbers;

@@ -9,9 +9,9 @@ import dev.regent.protocol.message.Envelope;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.simulation.world.base.Agenda;
 import dev.regent.simulation.world.base.NodeClock;
-import dev.regent.simulation.world.base.Probe;
 import dev.regent.simulation.world.base.Sim;
 import dev.regent.simulation.world.base.SplitMix;
+import dev.regent.simulation.world.base.WorldProbe;
 import dev.regent.simulation.world.node.Node;
 import dev.regent.simulation.world.node.Segment;
 import dev.regent.simulation.world.node.VoterHost;
@@ -30,7 +30,7 @@ public final class World {
 
   private final WorldSettings settings;
   private final Sim sim;
-  private final Probes probes = new Probes();
+  private final WorldProbes probes = new WorldProbes();
   private final Mail mail = new Mail(envelope -> node(envelope.to()).receive(envelope));
   private final Clients clients;
   private final Segment segment;
@@ -97,7 +97,7 @@ public final class World {
     clients.start(allServers);
   }
 
-  public void watch(Probe probe) {
+  public void watch(WorldProbe probe) {
     probes.add(probe);
   }
 

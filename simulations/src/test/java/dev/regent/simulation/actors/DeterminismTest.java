@@ -2,7 +2,7 @@ package dev.regent.simulation.actors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.simulation.checks.Checks;
+import dev.regent.simulation.checks.WorldChecks;
 import dev.regent.simulation.script.Chaos;
 import dev.regent.simulation.world.World;
 import dev.regent.simulation.world.base.Nanos;
@@ -36,7 +36,7 @@ class DeterminismTest {
 
   private static Run run(long seed, int failuresPerMille) {
     World world = new World(Cells.settings(seed).at(new ActorFidelity(failuresPerMille)));
-    Checks.over(world);
+    WorldChecks.over(world);
     world.start();
     new Chaos(world, new SplitMix(seed)).begin();
     long moments = 0;

@@ -3,28 +3,28 @@ package dev.regent.simulation.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.regent.simulation.bench.contender.Entry;
+import dev.regent.simulation.bench.contender.ComparedSystem;
 import dev.regent.simulation.bench.report.Strike;
-import dev.regent.simulation.command.Words;
+import dev.regent.simulation.command.CommandWords;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class BenchPlanTest {
   @Test
-  void allAsShippedWhenNothingIsSaid() throws Words.Wrong {
+  void allAsShippedWhenNothingIsSaid() throws CommandWords.Wrong {
     BenchPlan plan = plan();
     assertThat(plan.runs()).isEqualTo(5);
-    assertThat(plan.entries().stream().map(Entry::label))
+    assertThat(plan.entries().stream().map(ComparedSystem::label))
         .containsExactly(
             "regent default sync", "patroni default sync", "pg_auto_failover default sync");
     assertThat(plan.strikes()).hasSize(9).startsWith(new Strike("postmaster-killed", "none"));
   }
 
   @Test
-  void everyProductInEverySetting() throws Words.Wrong {
+  void everyProductInEverySetting() throws CommandWords.Wrong {
     BenchPlan plan =
         plan("--against", "patroni", "--settings", "default,fast", "--mode", "sync,async");
-    assertThat(plan.entries().stream().map(Entry::label))
+    assertThat(plan.entries().stream().map(ComparedSystem::label))
         .containsExactly(
             "regent default sync",
             "patroni default sync",
@@ -37,14 +37,14 @@ class BenchPlanTest {
   }
 
   @Test
-  void faultsComeInTheirOwnOrder() throws Words.Wrong {
+  void faultsComeInTheirOwnOrder() throws CommandWords.Wrong {
     assertThat(plan("--only", "switchover,postmaster-killed").strikes())
         .extracting(Strike::fault)
         .containsExactly("postmaster-killed", "switchover");
   }
 
   @Test
-  void eachFaultUnderEachLoad() throws Words.Wrong {
+  void eachFaultUnderEachLoad() throws CommandWords.Wrong {
     assertThat(plan("--only", "switchover,node-killed", "--load", "none,bulk").strikes())
         .containsExactly(
             new Strike("switchover", "none"),
@@ -56,16 +56,16 @@ class BenchPlanTest {
   }
 
   @Test
-  void nobodyElseWhenToldSo() throws Words.Wrong {
+  void nobodyElseWhenToldSo() throws CommandWords.Wrong {
     assertThat(plan("--against", "none").entries()).hasSize(1);
   }
 
   @Test
-  void oneOfThemAloneWhenToldSo() throws Words.Wrong {
-    assertThat(plan("--systems", "patroni").entries().stream().map(Entry::label))
+  void oneOfThemAloneWhenToldSo() throws CommandWords.Wrong {
+    assertThat(plan("--systems", "patroni").entries().stream().map(ComparedSystem::label))
         .containsExactly("patroni default sync");
     assertThatThrownBy(() -> plan("--against", "none", "--systems", "patroni"))
-        .isInstanceOf(Words.Wrong.class);
+        .isInstanceOf(CommandWords.Wrong.class);
   }
 
   @Test
@@ -75,7 +75,7 @@ class BenchPlanTest {
     assertThatThrownBy(() -> plan("--runs", "0")).hasMessage("--runs is 1 to 100, got: 0");
   }
 
-  private static BenchPlan plan(String... words) throws Words.Wrong {
-    return BenchPlan.of(Words.of("bench", List.of(words), BenchPlan.OPTIONS));
+  private static BenchPlan plan(String... words) throws CommandWords.Wrong {
+    return BenchPlan.of(CommandWords.of("bench", List.of(words), BenchPlan.OPTIONS));
   }
 }

@@ -3,20 +3,20 @@ package dev.regent.simulation.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.regent.simulation.command.Words;
+import dev.regent.simulation.command.CommandWords;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class CostPlanTest {
   @Test
-  void everythingOnceWhenNothingIsSaid() throws Words.Wrong {
+  void everythingOnceWhenNothingIsSaid() throws CommandWords.Wrong {
     assertThat(plan())
         .isEqualTo(new CostPlan(1, true, true, Duration.ofSeconds(60), List.of(1, 10, 100, 1000)));
   }
 
   @Test
-  void oneCellHasNoFleetAndAFleetNoCell() throws Words.Wrong {
+  void oneCellHasNoFleetAndAFleetNoCell() throws CommandWords.Wrong {
     assertThat(plan("--only", "cell", "--against", "none"))
         .isEqualTo(new CostPlan(1, true, false, Duration.ofSeconds(60), List.of()));
     assertThat(plan("--only", "fleet", "--databases", "7", "--rest", "10", "--runs", "2"))
@@ -32,7 +32,7 @@ class CostPlanTest {
         .hasMessage("--against takes [patroni, none], got: stolon");
   }
 
-  private static CostPlan plan(String... words) throws Words.Wrong {
-    return CostPlan.of(Words.of("bench", List.of(words), CostPlan.OPTIONS));
+  private static CostPlan plan(String... words) throws CommandWords.Wrong {
+    return CostPlan.of(CommandWords.of("bench", List.of(words), CostPlan.OPTIONS));
   }
 }

@@ -11,9 +11,9 @@ import dev.regent.simulation.demo.CannotStart;
 import dev.regent.simulation.demo.DemoCell;
 import dev.regent.simulation.demo.DemoNode;
 import dev.regent.simulation.demo.DemoPlan;
-import dev.regent.simulation.drill.Answer;
 import dev.regent.simulation.drill.Await;
 import dev.regent.simulation.drill.CellStatus;
+import dev.regent.simulation.drill.CommandAnswer;
 import dev.regent.simulation.drill.NodeControl;
 import dev.regent.simulation.drill.RedundancyWatch;
 import dev.regent.simulation.drill.Ticks;
@@ -246,7 +246,7 @@ class ClientsTest {
   }
 
   private static void switchOver(DemoCell cell, NodeId target) {
-    Answer answer = cell.switchover(target);
+    CommandAnswer answer = cell.switchover(target);
     assertThat(answer.isAccepted()).as(answer.text()).isTrue();
   }
 

@@ -61,8 +61,9 @@ class DemoCellTest {
             "none",
             Optional.empty());
     var programs = new PostgresInstallation(System.out::println).find();
-    Place place = Place.of(directory.resolve("demo"), Planner.NODES, programs, System.out::println);
-    return new Planner(options, programs, System.out::println).plan(place);
+    CellPlace place =
+        CellPlace.of(directory.resolve("demo"), DemoPlanner.NODES, programs, System.out::println);
+    return new DemoPlanner(options, programs, System.out::println).plan(place);
   }
 
   @AfterAll

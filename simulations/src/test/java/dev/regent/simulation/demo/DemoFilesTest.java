@@ -122,7 +122,7 @@ class DemoFilesTest {
             1,
             "none",
             Optional.empty());
-    return new Planner(options, new Programs(Path.of("/usr/bin"), "postgres"), line -> {})
-        .plan(new Place(directory.resolve("demo"), Planner.NODES));
+    return new DemoPlanner(options, new Programs(Path.of("/usr/bin"), "postgres"), line -> {})
+        .plan(new CellPlace(directory.resolve("demo"), DemoPlanner.NODES));
   }
 }

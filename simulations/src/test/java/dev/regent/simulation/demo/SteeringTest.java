@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.regent.protocol.NodeId;
-import dev.regent.simulation.drill.Answer;
 import dev.regent.simulation.drill.Await;
 import dev.regent.simulation.drill.CellStatus;
+import dev.regent.simulation.drill.CommandAnswer;
 import dev.regent.simulation.drill.RedundancyWatch;
 import dev.regent.simulation.drill.Server;
 import dev.regent.simulation.drill.Signals;
@@ -178,7 +178,7 @@ class SteeringTest {
     awaitText("/cluster", "scheduled_switchover");
     assertThat(send(WITNESS, "DELETE /switchover", "")).isEqualTo("scheduled switchover deleted");
 
-    Answer pause = cell.ask(primary, "pause", Map.of("at", at, "by", "<i>ann</i>"));
+    CommandAnswer pause = cell.ask(primary, "pause", Map.of("at", at, "by", "<i>ann</i>"));
     try (Browser browser = Browser.open(profile, url(WITNESS, "/ui/"))) {
       browser.await("#later", "asked by <i>ann</i>");
       browser.value("document.querySelector('#settings').open = true");
@@ -189,7 +189,7 @@ class SteeringTest {
     }
   }
 
-  private void awaitState(Answer accepted, String state) throws IOException {
+  private void awaitState(CommandAnswer accepted, String state) throws IOException {
     assertThat(accepted.isAccepted()).as(accepted.text()).isTrue();
     awaitText(
         new ObjectMapper().readTree(accepted.text()).get("operation").asText(),

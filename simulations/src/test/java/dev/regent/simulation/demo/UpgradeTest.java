@@ -82,7 +82,7 @@ class UpgradeTest {
   }
 
   static DemoPlan withNewNode(DemoPlan plan) {
-    Place place = new Place(plan.root(), List.of("a", "b", "w", NEW.name()));
+    CellPlace place = new CellPlace(plan.root(), List.of("a", "b", "w", NEW.name()));
     DemoNode.Ports ports = plan.nodes().getFirst().ports();
     DemoNode node =
         new DemoNode(

@@ -124,8 +124,8 @@ final class BareCell implements DrilledCell, AutoCloseable {
   }
 
   @Override
-  public Answer switchover(NodeId target) {
-    return new Answer(404, "there is nobody to ask");
+  public CommandAnswer switchover(NodeId target) {
+    return new CommandAnswer(404, "there is nobody to ask");
   }
 
   @Override

@@ -40,41 +40,41 @@ class HistoryCheckTest {
 
   @Test
   void anAcknowledgedAppendThatIsMissingIsLost() {
-    assertThat(check(SOUND.subList(0, 1))).anySatisfy(is(Violation.Lost.class));
-    assertThat(check(SOUND, 1, 3)).anySatisfy(is(Violation.Lost.class));
+    assertThat(check(SOUND.subList(0, 1))).anySatisfy(is(Anomaly.Lost.class));
+    assertThat(check(SOUND, 1, 3)).anySatisfy(is(Anomaly.Lost.class));
   }
 
   @Test
   void aListThatIsMissingAltogetherIsLost() {
-    assertThat(HistoryCheck.check(SOUND, Map.of())).anySatisfy(is(Violation.Lost.class));
+    assertThat(HistoryCheck.check(SOUND, Map.of())).anySatisfy(is(Anomaly.Lost.class));
   }
 
   @Test
   void aValueThatNobodyAppendedIsAPhantom() {
-    assertThat(check(SOUND, 1, 3, 2, 6)).singleElement().satisfies(is(Violation.Phantom.class));
+    assertThat(check(SOUND, 1, 3, 2, 6)).singleElement().satisfies(is(Anomaly.Phantom.class));
   }
 
   @Test
   void aRefusedAppendThatIsThereIsAPhantom() {
-    assertThat(check(SOUND, 1, 3, 2, 5)).singleElement().satisfies(is(Violation.Phantom.class));
+    assertThat(check(SOUND, 1, 3, 2, 5)).singleElement().satisfies(is(Anomaly.Phantom.class));
   }
 
   @Test
   void aValueThatIsThereTwiceIsAPhantom() {
-    assertThat(check(SOUND, 1, 3, 2, 3)).singleElement().satisfies(is(Violation.Phantom.class));
+    assertThat(check(SOUND, 1, 3, 2, 3)).singleElement().satisfies(is(Anomaly.Phantom.class));
   }
 
   @Test
   void aListThatIsNoBeginningOfTheEndIsReordered() {
     assertThat(check(with(SOUND, read(95, 99, List.of(1, 2, 3))), 1, 3, 2))
-        .anySatisfy(is(Violation.Reordered.class));
+        .anySatisfy(is(Anomaly.Reordered.class));
   }
 
   @Test
   void anAcknowledgedAppendBeforeAnEarlierOneIsReordered() {
     List<Operation> history =
         List.of(append(1, 10, 20, new Unknown()), append(2, 5, 8, new Done(List.of(2))));
-    assertThat(check(history, 1, 2)).anySatisfy(is(Violation.Reordered.class));
+    assertThat(check(history, 1, 2)).anySatisfy(is(Anomaly.Reordered.class));
     assertThat(check(history, 2, 1)).isEmpty();
   }
 
@@ -82,7 +82,7 @@ class HistoryCheckTest {
   void aListWithoutWhatWasAcknowledgedBeforeIsStale() {
     assertThat(check(with(SOUND, read(56, 58, List.of(1, 3))), 1, 3, 2))
         .singleElement()
-        .satisfies(is(Violation.Stale.class));
+        .satisfies(is(Anomaly.Stale.class));
     assertThat(check(with(SOUND, read(40, 58, List.of(1, 3))), 1, 3, 2)).isEmpty();
   }
 
@@ -93,7 +93,7 @@ class HistoryCheckTest {
     assertThat(HistoryCheck.check(history, Map.of(KEY, List.of(1, 3, 2), 8, List.of(9)))).isEmpty();
   }
 
-  private static List<Violation> check(List<Operation> history, Integer... end) {
+  private static List<Anomaly> check(List<Operation> history, Integer... end) {
     return HistoryCheck.check(history, Map.of(KEY, List.of(end)));
   }
 
@@ -103,7 +103,7 @@ class HistoryCheckTest {
     return longer;
   }
 
-  private static Consumer<Violation> is(Class<? extends Violation> kind) {
+  private static Consumer<Anomaly> is(Class<? extends Anomaly> kind) {
     return violation -> assertThat(violation).isInstanceOf(kind);
   }
 

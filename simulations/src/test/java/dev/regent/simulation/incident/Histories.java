@@ -13,7 +13,7 @@ import dev.regent.simulation.scenario.Step;
 import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.script.Director;
 import dev.regent.simulation.world.base.Nanos;
-import dev.regent.simulation.world.base.Probe;
+import dev.regent.simulation.world.base.WorldProbe;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** What the API of a cell would tell after a scenario. */
-final class Histories implements Probe {
+final class Histories implements WorldProbe {
   private static final Instant BEGAN = Instant.parse("2026-03-04T05:06:07Z");
 
   private final Cluster cluster;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
+import dev.regent.simulation.demo.CellPlace;
 import dev.regent.simulation.demo.DemoCell;
 import dev.regent.simulation.demo.DemoPlan;
-import dev.regent.simulation.demo.Place;
 import dev.regent.simulation.drill.Programs;
-import dev.regent.simulation.scenario.Look;
+import dev.regent.simulation.scenario.NodeSight;
 import dev.regent.simulation.scenario.Recording;
 import dev.regent.simulation.scenario.Recording.Change;
 import dev.regent.simulation.scenario.Recording.Mark;
@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 
 /** What is read from files and threads, and what it means. */
 class LabFilesTest {
-  private static final Look PRIMARY = new Look(Look.Part.PRIMARY, true, false);
-  private static final Look DOWN = new Look(Look.Part.DOWN, false, false);
+  private static final NodeSight PRIMARY = new NodeSight(NodeSight.Part.PRIMARY, true, false);
+  private static final NodeSight DOWN = new NodeSight(NodeSight.Part.DOWN, false, false);
 
   @Test
   void aStateIsReadAsItWasWritten() {
@@ -67,12 +67,12 @@ class LabFilesTest {
 
   @Test
   void everyBlowHasItsHand() {
-    Topology topology = Shape.usual().topology("one");
+    Topology topology = CellShape.usual().topology("one");
     DemoPlan plan =
-        Shape.usual()
+        CellShape.usual()
             .plan(
                 topology,
-                new Place(Path.of("/nowhere"), Shape.usual().names()),
+                new CellPlace(Path.of("/nowhere"), CellShape.usual().names()),
                 new Programs(Path.of("/nowhere"), "postgres"));
     HostCommands commands =
         new HostCommands(new DemoCell(plan, text -> {}), new Network(topology), text -> {});

@@ -8,7 +8,7 @@ import dev.regent.simulation.scenario.Scenario;
 import dev.regent.simulation.scenario.ScenarioReader;
 import dev.regent.simulation.scenario.Scenarios;
 import dev.regent.simulation.scenario.Step;
-import dev.regent.simulation.scenario.Verb;
+import dev.regent.simulation.scenario.StepVerb;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -70,7 +70,7 @@ class LabStepsTest {
     assertThat(LabSteps.changesCell(scenario("kill daemon a"))).isFalse();
     Scenario replaced = Scenarios.find("members-machines-replaced", Path.of("")).getFirst();
     assertThat(LabSteps.obstacle(replaced)).isEmpty();
-    assertThat(Shape.of(replaced).topology("one").nodes())
+    assertThat(CellShape.of(replaced).topology("one").nodes())
         .extracting(Host::name)
         .containsExactly("a", "b", "c", "d", "w");
   }
@@ -90,11 +90,11 @@ class LabStepsTest {
 
   @Test
   void scenariosGetTheDisksThatTheyHurtAndPrioritiesAreKept() throws BadScenario, IOException {
-    assertThat(Shape.of(scenario("fill disk a")).disk()).isEqualTo(Shape.Disk.SMALL);
-    assertThat(Shape.of(scenario("stall disk a")).disk()).isEqualTo(Shape.Disk.STALLABLE);
-    assertThat(Shape.of(scenario("kill daemon a"))).isEqualTo(Shape.usual());
+    assertThat(CellShape.of(scenario("fill disk a")).disk()).isEqualTo(CellShape.Disk.SMALL);
+    assertThat(CellShape.of(scenario("stall disk a")).disk()).isEqualTo(CellShape.Disk.STALLABLE);
+    assertThat(CellShape.of(scenario("kill daemon a"))).isEqualTo(CellShape.usual());
     Scenario preferred = Scenarios.find("peers-42-one-priority-raised", Path.of("")).getFirst();
-    assertThat(Shape.of(preferred).terms().priorities())
+    assertThat(CellShape.of(preferred).terms().priorities())
         .isEqualTo(preferred.settings().priorities())
         .isNotEmpty();
   }
@@ -124,7 +124,7 @@ class LabStepsTest {
 
   @Test
   void everyVerbHasADeed() {
-    for (Verb verb : Verb.values()) {
+    for (StepVerb verb : StepVerb.values()) {
       List<String> places =
           Stream.of(verb.form().split(" "))
               .filter(word -> word.matches("[A-Z]+"))

@@ -81,7 +81,7 @@ class LabTest {
 
   @Test
   void leftoversOfACrashAreRemovedByTheirNames() {
-    new Network(Shape.usual().topology(ID)).build();
+    new Network(CellShape.usual().topology(ID)).build();
     assertThat(Network.namespaces(ID)).hasSize(6);
     assertThat(lab("down", "--id", ID)).isEqualTo(ExitCodes.OK);
     assertThat(Network.namespaces(ID)).isEmpty();

@@ -30,7 +30,7 @@ class NemesisTest {
   }
 
   private static List<Nemesis.Episode> episodes(long seed) {
-    Nemesis nemesis = new Nemesis(seed, Shape.usual());
+    Nemesis nemesis = new Nemesis(seed, CellShape.usual());
     return Stream.generate(nemesis::next).limit(300).toList();
   }
 }

@@ -53,41 +53,42 @@ class MutantsTest {
     Mutant mutant =
         MutantList.all().stream().filter(one -> one.id().equals(id)).findFirst().orElseThrow();
 
-    assertThat(RUNNER.judge(mutant).outcome()).isInstanceOf(Verdict.Outcome.Found.class);
+    assertThat(RUNNER.judge(mutant).outcome()).isInstanceOf(MutantVerdict.Outcome.Found.class);
   }
 
   @Test
   @EnabledIfSystemProperty(named = "regent.mutants", matches = "all")
   void allAreFound() {
-    List<Verdict> verdicts =
+    List<MutantVerdict> verdicts =
         RUNNER.run(MutantList.all(), verdict -> System.out.println(verdict.line()));
-    assertThat(verdicts).hasSameSizeAs(MutantList.all()).allMatch(Verdict::isFound);
+    assertThat(verdicts).hasSameSizeAs(MutantList.all()).allMatch(MutantVerdict::isFound);
   }
 
   @Test
   void whatHarmsNobodySurvives() {
     Mutant harmless = mutant("restsUntil()));", "restsUntil() /* as before */));");
 
-    assertThat(RUNNER.judge(harmless).outcome()).isEqualTo(new Verdict.Outcome.Survived());
+    assertThat(RUNNER.judge(harmless).outcome()).isEqualTo(new MutantVerdict.Outcome.Survived());
   }
 
   @Test
   void whatDoesNotFitIsSaidWithItsFile() {
-    Verdict verdict = RUNNER.judge(mutant("no such text", ""));
+    MutantVerdict verdict = RUNNER.judge(mutant("no such text", ""));
 
     assertThat(verdict.outcome())
         .isInstanceOfSatisfying(
-            Verdict.Outcome.Unfit.class,
+            MutantVerdict.Outcome.Unfit.class,
             unfit -> assertThat(unfit.why()).contains("Follower.java"));
   }
 
   @Test
   void whatDoesNotCompileIsSaid() {
-    Verdict verdict = RUNNER.judge(mutant("restsUntil()));", "restsUntil()"));
+    MutantVerdict verdict = RUNNER.judge(mutant("restsUntil()));", "restsUntil()"));
 
     assertThat(verdict.outcome())
         .isInstanceOfSatisfying(
-            Verdict.Outcome.Unfit.class, unfit -> assertThat(unfit.why()).contains("compile"));
+            MutantVerdict.Outcome.Unfit.class,
+            unfit -> assertThat(unfit.why()).contains("compile"));
   }
 
   @Test

@@ -6,7 +6,7 @@ import dev.regent.simulation.scenario.BadScenario;
 import dev.regent.simulation.scenario.Scenario;
 import dev.regent.simulation.scenario.ScenarioReader;
 import dev.regent.simulation.scenario.Step;
-import dev.regent.simulation.scenario.Verb;
+import dev.regent.simulation.scenario.StepVerb;
 import org.junit.jupiter.api.Test;
 
 class PlayTest {
@@ -58,7 +58,9 @@ class PlayTest {
     Shrinking.Result result = Shrinking.of(failover("primary stays primary"));
 
     assertThat(result.outcome().passed()).isFalse();
-    assertThat(result.scenario().steps()).extracting(Step::verb).containsExactly(Verb.POWER_OFF);
+    assertThat(result.scenario().steps())
+        .extracting(Step::verb)
+        .containsExactly(StepVerb.POWER_OFF);
   }
 
   @Test

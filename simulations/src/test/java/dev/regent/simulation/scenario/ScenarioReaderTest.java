@@ -41,8 +41,8 @@ class ScenarioReaderTest {
     assertThat(scenario.settings().priorities()).containsExactly(0, 1000);
     assertThat(scenario.steps())
         .containsExactly(
-            new Step(Duration.ZERO, Verb.CUT, List.of("primary", "standby2")),
-            new Step(Duration.ofMillis(2_500), Verb.HEAL, List.of()));
+            new Step(Duration.ZERO, StepVerb.CUT, List.of("primary", "standby2")),
+            new Step(Duration.ofMillis(2_500), StepVerb.HEAL, List.of()));
     assertThat(scenario.length()).isEqualTo(Duration.ofMillis(17_500));
     assertThat(scenario.expected())
         .containsExactly(new Expectation(Claim.PRIMARY_WITHIN, List.of("standby", "350ms")));
@@ -133,10 +133,11 @@ class ScenarioReaderTest {
   @Test
   void everyVerbAndClaimIsReadInItsOwnForm() {
     List<String> nodes = List.of("node");
-    for (Verb verb : Verb.values()) {
+    for (StepVerb verb : StepVerb.values()) {
       List<String> said = said(verb.form());
       assertThat(
-              List.of(Verb.values()).stream().filter(each -> each.match(said, nodes).isPresent()))
+              List.of(StepVerb.values()).stream()
+                  .filter(each -> each.match(said, nodes).isPresent()))
           .as(verb.form())
           .containsExactly(verb);
     }

@@ -1,6 +1,6 @@
 package dev.regent.simulation.script;
 
-import dev.regent.simulation.checks.Checks;
+import dev.regent.simulation.checks.WorldChecks;
 import dev.regent.simulation.world.World;
 import dev.regent.simulation.world.base.Nanos;
 import dev.regent.simulation.world.base.SplitMix;
@@ -49,7 +49,7 @@ public final class TraceDigests {
     MessageDigest hash = MessageDigest.getInstance("SHA-256");
     World world = new World(Variants.of(seed));
     world.sim().trace().tell(line -> hash.update(line.getBytes(StandardCharsets.UTF_8)));
-    Checks.over(world);
+    WorldChecks.over(world);
     world.start();
     new Chaos(world, new SplitMix(seed)).begin();
     world.run(TROUBLE);

@@ -21,7 +21,7 @@ class ExplorerTest {
       for (int i = 0; i < state.length; i++) {
         if (state[i] < most) {
           int counter = i;
-          sink.reached(Rows.put(state, i, state[i] + 1), () -> "up " + counter);
+          sink.reached(SortedInts.put(state, i, state[i] + 1), () -> "up " + counter);
         }
       }
     }
@@ -36,15 +36,16 @@ class ExplorerTest {
 
   @Test
   void meetsEachStateOnceAndEachStepOnce() {
-    Outcome outcome = Explorer.explore(new Counters(999, List.of()), Long.MAX_VALUE, (_, _) -> {});
+    SearchOutcome outcome =
+        Explorer.explore(new Counters(999, List.of()), Long.MAX_VALUE, (_, _) -> {});
 
     assertThat(outcome)
-        .isEqualTo(new Outcome(1_000_000, 2 * 999 * 1000, 2 * 999, true, Optional.empty()));
+        .isEqualTo(new SearchOutcome(1_000_000, 2 * 999 * 1000, 2 * 999, true, Optional.empty()));
   }
 
   @Test
   void goesAShortestWay() {
-    Outcome outcome =
+    SearchOutcome outcome =
         Explorer.explore(new Counters(200, List.of(130, 1)), Long.MAX_VALUE, (_, _) -> {});
 
     assertThat(outcome.complete()).isFalse();
@@ -63,7 +64,7 @@ class ExplorerTest {
 
   @Test
   void saysWhenItGivesUp() {
-    Outcome outcome = Explorer.explore(new Counters(200, List.of()), 1000, (_, _) -> {});
+    SearchOutcome outcome = Explorer.explore(new Counters(200, List.of()), 1000, (_, _) -> {});
 
     assertThat(outcome.complete()).isFalse();
     assertThat(outcome.trace()).isEmpty();

@@ -41,7 +41,7 @@ class SearchNoticesTest {
 
   @Test
   void theTraceIsAShortestOne() {
-    Outcome outcome = Search.run(ledger(2, 0), BrokenCores.promisingLowerTerms());
+    SearchOutcome outcome = Search.run(ledger(2, 0), BrokenCores.promisingLowerTerms());
 
     assertThat(outcome.trace().orElseThrow().steps())
         .containsExactly(
@@ -98,6 +98,6 @@ class SearchNoticesTest {
   }
 
   private static String found(Bounds bounds, Core core) {
-    return Search.run(bounds, core).trace().map(Outcome.Trace::violation).orElse("nothing");
+    return Search.run(bounds, core).trace().map(SearchOutcome.Trace::violation).orElse("nothing");
   }
 }

@@ -11,9 +11,9 @@ class SearchTest {
   @EnumSource(Layer.class)
   void noStateWithinTheSmallBoundsBreaksARule(Layer layer) {
     for (Bounds bounds : layer.small()) {
-      Outcome outcome = Search.run(bounds);
+      SearchOutcome outcome = Search.run(bounds);
 
-      assertThat(outcome.trace().map(Outcome.Trace::text)).as("%s", bounds).isEmpty();
+      assertThat(outcome.trace().map(SearchOutcome.Trace::text)).as("%s", bounds).isEmpty();
       assertThat(outcome.complete()).as("%s", bounds).isTrue();
     }
   }

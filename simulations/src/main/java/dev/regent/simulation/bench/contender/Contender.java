@@ -15,7 +15,7 @@ import java.util.Optional;
  *
  * <p>Everything that runs in the namespace of a host belongs to the system on that host.
  */
-public sealed interface Contender permits RegentCell, PatroniCluster, AutoFailoverPair {
+public sealed interface Contender permits RegentCell, PatroniContender, AutoFailoverPair {
   /** How long a system may take until it is ready for a fault. */
   Duration READY_LIMIT = Duration.ofMinutes(3);
 

@@ -6,8 +6,8 @@ import dev.regent.protocol.ProtectionMode;
 import dev.regent.simulation.demo.CannotStart;
 import dev.regent.simulation.demo.DemoCell;
 import dev.regent.simulation.demo.DemoPlan;
-import dev.regent.simulation.drill.Answer;
 import dev.regent.simulation.drill.CellStatus;
+import dev.regent.simulation.drill.CommandAnswer;
 import dev.regent.simulation.drill.DrillFailed;
 import dev.regent.simulation.drill.Login;
 import dev.regent.simulation.drill.Server;
@@ -73,7 +73,7 @@ final class RegentCell implements Contender {
 
   @Override
   public void switchover(NodeId from, NodeId to) {
-    Answer answer = cell.switchover(to);
+    CommandAnswer answer = cell.switchover(to);
     if (!answer.isAccepted()) {
       throw new DrillFailed("the switchover was refused: " + answer.text());
     }

@@ -71,7 +71,7 @@ public final class CellMeasurement {
   }
 
   private CellCost.Measured measure() {
-    hosts().forEach(node -> Wire.count(stage, node));
+    hosts().forEach(node -> WireCounters.count(stage, node));
     if (!Await.holds(CALM_LIMIT, () -> contender.missing().isEmpty())) {
       throw new DrillFailed("not ready: " + contender.missing().orElse(""));
     }
@@ -103,12 +103,12 @@ public final class CellMeasurement {
     }
   }
 
-  private record Snapshot(Census census, Wire wire) {}
+  private record Snapshot(Census census, WireCounters wire) {}
 
   private SortedMap<NodeId, Snapshot> snapshots() {
     SortedMap<NodeId, Snapshot> snapshots = new TreeMap<>();
     for (NodeId node : hosts()) {
-      snapshots.put(node, new Snapshot(census(node), Wire.of(stage, node)));
+      snapshots.put(node, new Snapshot(census(node), WireCounters.of(stage, node)));
     }
     return snapshots;
   }
@@ -134,7 +134,7 @@ public final class CellMeasurement {
     SortedMap<Long, String> names = new TreeMap<>();
     now.forEach((node, snapshot) ->
         snapshot.census().parts().keySet().stream()
-            .filter(Part::isControl)
+            .filter(Component::isControl)
             .forEach(part ->
                 snapshot
                     .census()

@@ -80,7 +80,7 @@ final class CellTable {
 
   private static List<CellCost.PartCost> control(CellCost.HostCost host) {
     return host.parts().entrySet().stream()
-        .filter(part -> !part.getKey().equals(Part.POSTGRESQL.id()))
+        .filter(part -> !part.getKey().equals(Component.POSTGRESQL.id()))
         .map(part -> part.getValue())
         .toList();
   }
@@ -222,7 +222,7 @@ final class CellTable {
             median(
                 measured,
                 one -> cost(one, host, part).map(it -> 100.0 * it.restCpuMs() / one.restMs())),
-            part.equals(Part.POSTGRESQL.id())
+            part.equals(Component.POSTGRESQL.id())
                 ? "not counted"
                 : median(measured, one -> syncs(one, host + " " + part)));
   }

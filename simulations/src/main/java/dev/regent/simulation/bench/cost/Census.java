@@ -12,7 +12,7 @@ import java.util.TreeMap;
  *
  * @param parts those that have a process, with all their processes
  */
-record Census(SortedMap<Part, List<Member>> parts) {
+record Census(SortedMap<Component, List<Member>> parts) {
   Census {
     parts = new TreeMap<>(parts);
   }
@@ -22,14 +22,14 @@ record Census(SortedMap<Part, List<Member>> parts) {
 
   /** Of these processes; one that has ended meanwhile is not in it. */
   static Census of(List<Long> processes) {
-    SortedMap<Part, List<Member>> parts = new TreeMap<>();
+    SortedMap<Component, List<Member>> parts = new TreeMap<>();
     for (long process : processes) {
-      Part.of(process).ifPresent(part -> add(parts, part, process));
+      Component.of(process).ifPresent(part -> add(parts, part, process));
     }
     return new Census(parts);
   }
 
-  private static void add(SortedMap<Part, List<Member>> parts, Part part, long process) {
+  private static void add(SortedMap<Component, List<Member>> parts, Component part, long process) {
     try {
       ProcessUse use = ProcessUse.of(process);
       parts.computeIfAbsent(part, _ -> new ArrayList<>()).add(new Member(process, use));
@@ -38,28 +38,28 @@ record Census(SortedMap<Part, List<Member>> parts) {
     }
   }
 
-  private List<Member> members(Part part) {
+  private List<Member> members(Component part) {
     return parts.getOrDefault(part, List.of());
   }
 
-  List<Long> processes(Part part) {
+  List<Long> processes(Component part) {
     return members(part).stream().map(Member::process).toList();
   }
 
-  private long cpuMillis(Part part) {
+  private long cpuMillis(Component part) {
     return members(part).stream().mapToLong(member -> member.use().cpuTicks()).sum()
         * ProcessUse.TICK_MILLIS;
   }
 
   /** Processor time of everything but PostgreSQL. */
   long controlCpuMillis() {
-    return parts.keySet().stream().filter(Part::isControl).mapToLong(this::cpuMillis).sum();
+    return parts.keySet().stream().filter(Component::isControl).mapToLong(this::cpuMillis).sum();
   }
 
   /** What each part has now, and used since an earlier moment. */
   SortedMap<String, CellCost.PartCost> since(Census before) {
     SortedMap<String, CellCost.PartCost> costs = new TreeMap<>();
-    for (Part part : parts.keySet()) {
+    for (Component part : parts.keySet()) {
       costs.put(
           part.id(),
           new CellCost.PartCost(

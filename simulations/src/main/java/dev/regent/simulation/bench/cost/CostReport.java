@@ -1,7 +1,7 @@
 package dev.regent.simulation.bench.cost;
 
 import dev.regent.simulation.bench.fleet.FleetCost;
-import dev.regent.simulation.bench.report.Json;
+import dev.regent.simulation.bench.report.JsonReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -67,6 +67,6 @@ public record CostReport(
 
   /** As its file has it. */
   public String json() {
-    return Json.of(this);
+    return JsonReport.of(this);
   }
 }

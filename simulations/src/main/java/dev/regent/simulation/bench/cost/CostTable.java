@@ -1,7 +1,7 @@
 package dev.regent.simulation.bench.cost;
 
 import dev.regent.simulation.bench.fleet.FleetCost;
-import dev.regent.simulation.bench.report.Facts;
+import dev.regent.simulation.bench.report.BenchConditions;
 import dev.regent.simulation.bench.report.Spread;
 import java.util.List;
 import java.util.Locale;
@@ -51,7 +51,7 @@ public final class CostTable {
             ofFleets(report),
             skipped(report),
             problems(report),
-            Facts.table(report.versions(), report.settings(), report.machine()));
+            BenchConditions.table(report.versions(), report.settings(), report.machine()));
   }
 
   /** One run of a system in a line, as it comes. */

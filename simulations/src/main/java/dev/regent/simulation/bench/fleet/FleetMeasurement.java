@@ -142,13 +142,13 @@ public final class FleetMeasurement {
     Standstill standstill = new Standstill();
     try (Beat _ = Beat.start("standstill", Standstill.BEAT, Thread::new, standstill)) {
       FleetCost.Rest rest = rest(witness, simulated);
-      long lag = simulated.progress().map(Progress::lagMs).orElse(0L);
+      long lag = simulated.progress().map(FleetProgress::lagMs).orElse(0L);
       long before = ProcessUse.of(witness).cpuTicks();
       stage.run(hosts, List.of("nft", "-f", "-"), dead(stage.address(hosts)));
       simulated.strike();
       Await.holds(FAILOVER_LIMIT, () -> hasMoved(simulated, order.databases()));
       long cpuMs = (ProcessUse.of(witness).cpuTicks() - before) * ProcessUse.TICK_MILLIS;
-      Progress end = simulated.progress().orElseThrow();
+      FleetProgress end = simulated.progress().orElseThrow();
       Await.pass(CALM);
       return new FleetCost.Measured(
           readyMs,
@@ -180,7 +180,7 @@ public final class FleetMeasurement {
           "not ready within %d s: %s of %d databases; logs: %s"
               .formatted(
                   READY_LIMIT.toSeconds(),
-                  simulated.progress().map(Progress::ready).orElse(0),
+                  simulated.progress().map(FleetProgress::ready).orElse(0),
                   order.databases(),
                   stage.place().root()));
     }
@@ -219,7 +219,8 @@ public final class FleetMeasurement {
     if (simulated.progress().filter(it -> it.ready() == order.databases()).isEmpty()) {
       problems.add(
           "at rest only %s of %d databases were redundant"
-              .formatted(simulated.progress().map(Progress::ready).orElse(0), order.databases()));
+              .formatted(
+                  simulated.progress().map(FleetProgress::ready).orElse(0), order.databases()));
     }
     return new FleetCost.Rest(
         windowMs,
@@ -243,7 +244,7 @@ public final class FleetMeasurement {
     return simulated.progress().filter(progress -> progress.moved() == databases).isPresent();
   }
 
-  private Optional<FleetCost.Failover> failover(Progress end) {
+  private Optional<FleetCost.Failover> failover(FleetProgress end) {
     if (end.moved() < order.databases()) {
       problems.add(
           "only %d of %d databases moved within %d s; the last of them after %d ms"

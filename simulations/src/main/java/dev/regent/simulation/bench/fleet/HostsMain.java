@@ -9,8 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 /**
- * The process of {@link SimulatedHosts}. Says {@link Progress} each second on its standard output;
- * {@code strike} on its standard input kills the host of a; it ends with its input.
+ * The process of {@link SimulatedHosts}. Says {@link FleetProgress} each second on its standard
+ * output; {@code strike} on its standard input kills the host of a; it ends with its input.
  */
 public final class HostsMain {
   static final String STRIKE = "strike";

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicReference;
 /** The running {@link HostsMain}, and what it said last. */
 final class HostsProcess implements AutoCloseable {
   private final Process process;
-  private final AtomicReference<Optional<Progress>> latest =
+  private final AtomicReference<Optional<FleetProgress>> latest =
       new AtomicReference<>(Optional.empty());
 
   private HostsProcess(Process process) {
@@ -36,7 +36,7 @@ final class HostsProcess implements AutoCloseable {
   private void listen() {
     try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
       for (String line = output.readLine(); line != null; line = output.readLine()) {
-        Progress.parse(line).ifPresent(progress -> latest.set(Optional.of(progress)));
+        FleetProgress.parse(line).ifPresent(progress -> latest.set(Optional.of(progress)));
       }
     } catch (IOException gone) {
       // It ended; whoever waits for it sees that.
@@ -48,7 +48,7 @@ final class HostsProcess implements AutoCloseable {
    *
    * @throws DrillFailed when it has ended
    */
-  Optional<Progress> progress() {
+  Optional<FleetProgress> progress() {
     if (!process.isAlive()) {
       throw new DrillFailed("the simulated nodes ended with %d".formatted(process.exitValue()));
     }

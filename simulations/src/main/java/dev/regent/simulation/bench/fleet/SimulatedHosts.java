@@ -8,9 +8,9 @@ import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.message.Envelope;
 import dev.regent.simulation.world.base.Agenda;
-import dev.regent.simulation.world.base.Probe;
 import dev.regent.simulation.world.base.Sim;
 import dev.regent.simulation.world.base.SplitMix;
+import dev.regent.simulation.world.base.WorldProbe;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -54,7 +54,7 @@ final class SimulatedHosts {
 
   SimulatedHosts(LoadResult.Loaded settings) {
     SplitMix random = new SplitMix(1);
-    this.sim = Sim.of(agenda, random, new Probe() {});
+    this.sim = Sim.of(agenda, random, new WorldProbe() {});
     for (DatabaseSettings database : settings.cell().databases()) {
       duos.put(database.name(), new Duo(sim, settings, database, this::carry));
     }
@@ -144,12 +144,12 @@ final class SimulatedHosts {
     return duos.values().stream().anyMatch(Duo::isReady);
   }
 
-  private Progress progress() {
+  private FleetProgress progress() {
     int ready = struck ? 0 : (int) duos.values().stream().filter(Duo::isReady).count();
     List<Long> moved = new ArrayList<>();
     duos.values().forEach(duo -> duo.wrote().ifPresent(at -> moved.add((at - struckAt) / MILLI)));
     moved.sort(Long::compare);
-    return new Progress(
+    return new FleetProgress(
         ready,
         moved.size(),
         moved.isEmpty() ? 0 : moved.getFirst(),

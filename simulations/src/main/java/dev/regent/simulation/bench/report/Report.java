@@ -25,7 +25,7 @@ public record Report(
     SortedMap<String, String> versions,
     SortedMap<String, String> settings,
     List<Long> floorMs,
-    List<Outcome> outcomes) {
+    List<RunOutcome> outcomes) {
   /** Among the machine's facts. */
   public static final String BEGUN = "begun at";
 
@@ -38,8 +38,8 @@ public record Report(
   }
 
   /** With one more. */
-  public Report with(Outcome outcome) {
-    List<Outcome> more = new ArrayList<>(outcomes);
+  public Report with(RunOutcome outcome) {
+    List<RunOutcome> more = new ArrayList<>(outcomes);
     more.add(outcome);
     return new Report(machine, versions, settings, floorMs, more);
   }
@@ -88,7 +88,7 @@ public record Report(
     SortedMap<String, String> machines = new TreeMap<>(machine);
     other.machine.forEach((what, value) ->
         machines.merge(what, value, (old, more) -> old.contains(more) ? old : old + "; " + more));
-    Stream<Outcome> more =
+    Stream<RunOutcome> more =
         other.outcomes.stream()
             .filter(outcome -> !has(outcome.contender(), outcome.strike(), outcome.run()));
     return new Report(
@@ -97,13 +97,13 @@ public record Report(
         both(file, settings, other.settings),
         Stream.concat(floorMs.stream(), other.floorMs.stream()).toList(),
         Stream.concat(outcomes.stream(), more)
-            .sorted(Comparator.comparingInt(Outcome::run))
+            .sorted(Comparator.comparingInt(RunOutcome::run))
             .toList());
   }
 
   private static Report read(Path file) {
     try {
-      return Json.read(file, Report.class);
+      return JsonReport.read(file, Report.class);
     } catch (IOException wrong) {
       throw new CannotStart(
           "%s: no results of regent bench failover to go on with: %s"
@@ -134,15 +134,15 @@ public record Report(
 
   /** The faults that were tried, and under which load, in the order in which they first came. */
   List<Strike> strikes() {
-    return outcomes.stream().map(Outcome::strike).distinct().toList();
+    return outcomes.stream().map(RunOutcome::strike).distinct().toList();
   }
 
   /** The systems with their settings, in the order in which they first came. */
   List<String> contenders() {
-    return outcomes.stream().map(Outcome::contender).distinct().toList();
+    return outcomes.stream().map(RunOutcome::contender).distinct().toList();
   }
 
-  Stream<Outcome> of(String contender, Strike strike) {
+  Stream<RunOutcome> of(String contender, Strike strike) {
     return outcomes.stream()
         .filter(outcome -> outcome.contender().equals(contender))
         .filter(outcome -> outcome.strike().equals(strike));
@@ -150,6 +150,6 @@ public record Report(
 
   /** As its file has it. */
   public String json() {
-    return Json.of(this);
+    return JsonReport.of(this);
   }
 }

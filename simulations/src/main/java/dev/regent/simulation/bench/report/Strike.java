@@ -5,6 +5,6 @@ public record Strike(String fault, String load) {
   /** As in running text. */
   @Override
   public String toString() {
-    return load.equals(Outcome.NO_LOAD) ? fault : "%s under load %s".formatted(fault, load);
+    return load.equals(RunOutcome.NO_LOAD) ? fault : "%s under load %s".formatted(fault, load);
   }
 }

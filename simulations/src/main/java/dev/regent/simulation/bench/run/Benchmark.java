@@ -1,8 +1,8 @@
 package dev.regent.simulation.bench.run;
 
+import dev.regent.simulation.bench.contender.ComparedSystem;
 import dev.regent.simulation.bench.contender.Contender;
-import dev.regent.simulation.bench.contender.Entry;
-import dev.regent.simulation.bench.report.Outcome;
+import dev.regent.simulation.bench.report.RunOutcome;
 import dev.regent.simulation.bench.report.Strike;
 import dev.regent.simulation.demo.CannotStart;
 import dev.regent.simulation.drill.DrillFailed;
@@ -27,9 +27,9 @@ public final class Benchmark {
 
   private final Site site;
   private final Wanted wanted;
-  private final Consumer<Outcome> hears;
+  private final Consumer<RunOutcome> hears;
 
-  public Benchmark(Site site, Wanted wanted, Consumer<Outcome> hears) {
+  public Benchmark(Site site, Wanted wanted, Consumer<RunOutcome> hears) {
     this.site = site;
     this.wanted = wanted;
     this.hears = hears;
@@ -37,15 +37,15 @@ public final class Benchmark {
 
   /** Whether one run of a fault is still to be measured. */
   public interface Wanted {
-    boolean is(Entry entry, Strike strike, int run);
+    boolean is(ComparedSystem entry, Strike strike, int run);
   }
 
   /** Every outcome is told as it comes. */
-  public void run(List<Entry> entries, List<Strike> strikes, int runs) throws IOException {
+  public void run(List<ComparedSystem> entries, List<Strike> strikes, int runs) throws IOException {
     List<Strike> plain = strikes.stream().filter(it -> !needsDisks(it)).toList();
     List<Strike> onDisks = strikes.stream().filter(Benchmark::needsDisks).toList();
     for (int run = 1; run <= runs; run++) {
-      for (Entry entry : entries) {
+      for (ComparedSystem entry : entries) {
         run(entry, plain, run);
         run(entry, onDisks, run);
       }
@@ -53,10 +53,10 @@ public final class Benchmark {
   }
 
   private static boolean needsDisks(Strike strike) {
-    return Troubles.stallsDisks(strike.fault());
+    return BenchFaults.stallsDisks(strike.fault());
   }
 
-  private void run(Entry entry, List<Strike> all, int run) throws IOException {
+  private void run(ComparedSystem entry, List<Strike> all, int run) throws IOException {
     List<Strike> strikes = all.stream().filter(it -> wanted.is(entry, it, run)).toList();
     List<Strike> left = strikes;
     for (int start = 0; !left.isEmpty() && start < strikes.size() * STARTS_MAX_PER_FAULT; start++) {
@@ -67,10 +67,10 @@ public final class Benchmark {
   }
 
   /** One system, up or not, in one run. */
-  private record Turn(Stage stage, Entry entry, Contender contender, int run) {}
+  private record Turn(Stage stage, ComparedSystem entry, Contender contender, int run) {}
 
   /** Gives those that are left when the system is no longer good for them. */
-  private List<Strike> onStage(Stage stage, Entry entry, List<Strike> strikes, int run) {
+  private List<Strike> onStage(Stage stage, ComparedSystem entry, List<Strike> strikes, int run) {
     Turn turn = new Turn(stage, entry, entry.on(stage), run);
     stage.endFirst(turn.contender()::close);
     try {
@@ -93,9 +93,10 @@ public final class Benchmark {
   private boolean isWellAfter(Turn turn, Strike strike, int number) {
     try {
       Load load = Loads.named(strike.load()).orElseThrow();
-      Trouble trouble = Troubles.named(strike.fault());
-      Round.Result result =
-          Round.run(turn.stage(), turn.contender(), new Round.Plan(trouble, load, number));
+      BenchFault trouble = BenchFaults.named(strike.fault());
+      BenchRound.Result result =
+          BenchRound.run(
+              turn.stage(), turn.contender(), new BenchRound.Plan(trouble, load, number));
       if (!result.problems().isEmpty()) {
         keepLogs(turn, strike);
       }
@@ -117,9 +118,9 @@ public final class Benchmark {
     site.say().accept("logs: " + site.keepLogs(turn.stage().place().root(), name));
   }
 
-  private static Outcome outcome(
-      Turn turn, Strike strike, Optional<Outcome.Measured> measured, List<String> problems) {
-    return new Outcome(
+  private static RunOutcome outcome(
+      Turn turn, Strike strike, Optional<RunOutcome.Measured> measured, List<String> problems) {
+    return new RunOutcome(
         turn.entry().product().id(),
         turn.entry().level().id(),
         turn.entry().mode().id(),

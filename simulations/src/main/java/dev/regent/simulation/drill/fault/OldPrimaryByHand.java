@@ -1,9 +1,9 @@
 package dev.regent.simulation.drill.fault;
 
 import dev.regent.simulation.drill.Await;
-import dev.regent.simulation.drill.ByHand;
 import dev.regent.simulation.drill.DrillFailed;
 import dev.regent.simulation.drill.Fault;
+import dev.regent.simulation.drill.ManualActions;
 import dev.regent.simulation.drill.Scene;
 import dev.regent.simulation.drill.Signals;
 import dev.regent.simulation.drill.Sql;
@@ -40,7 +40,7 @@ record OldPrimaryByHand() implements Fault {
       @Override
       public void heal() {
         try {
-          new ByHand(scene.cell(), scene.primary()).start();
+          new ManualActions(scene.cell(), scene.primary()).start();
           awaitAnswer(scene);
           Await.pass(LOOK);
         } finally {

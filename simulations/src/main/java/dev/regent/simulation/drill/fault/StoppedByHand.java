@@ -1,7 +1,7 @@
 package dev.regent.simulation.drill.fault;
 
-import dev.regent.simulation.drill.ByHand;
 import dev.regent.simulation.drill.Fault;
+import dev.regent.simulation.drill.ManualActions;
 import dev.regent.simulation.drill.Scene;
 
 /** Somebody stops the primary's server in good order, with pg_ctl. */
@@ -19,6 +19,6 @@ record StoppedByHand() implements Fault {
   @Override
   public Ready prepare(Scene scene) {
     // Its end is not waited for: it may meet a server that Regent has started since.
-    return new ByHand(scene.cell(), scene.primary())::stop;
+    return new ManualActions(scene.cell(), scene.primary())::stop;
   }
 }

@@ -39,7 +39,7 @@ record SwitchoverDirty() implements Fault {
           "INSERT INTO dirty SELECT id, repeat('x', 990) FROM generate_series(1, " + ROWS + ") id");
     }
     awaitCaughtUp(scene);
-    return () -> Switchover.order(scene);
+    return () -> SwitchoverFault.order(scene);
   }
 
   /**

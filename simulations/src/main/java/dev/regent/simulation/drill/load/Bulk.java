@@ -21,7 +21,7 @@ record Bulk() implements Load {
         place,
         UNDER_WAY,
         () ->
-            Session.start(
+            LoadSession.start(
                 List.of(place.primary(), place.standby()),
                 place.client(),
                 Bulk::load,

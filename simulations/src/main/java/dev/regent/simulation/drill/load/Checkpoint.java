@@ -22,8 +22,8 @@ record Checkpoint() implements Load {
         Sql superuser = Sql.at(place.primary(), place.superuser(), Sql.Patience.LONG)) {
       superuser.run("CHECKPOINT");
       Bulk.load(client);
-      Session checkpoint =
-          Session.start(
+      LoadSession checkpoint =
+          LoadSession.start(
               List.of(place.primary()),
               place.superuser(),
               sql -> sql.run("CHECKPOINT"),

@@ -9,7 +9,7 @@ import java.util.Optional;
 /** All loads, the least first. */
 public final class Loads {
   private static final List<Load> ALL =
-      List.of(Load.none(), new Clients(), new Bulk(), new Checkpoint(), new Backlog());
+      List.of(Load.none(), new PgbenchLoad(), new Bulk(), new Checkpoint(), new BacklogLoad());
 
   private Loads() {}
 
@@ -25,6 +25,6 @@ public final class Loads {
 
   /** The one called bulk, on this server alone, whenever it takes writes; not waited for. */
   public static Load.Running bulkAt(Server server, Login client) {
-    return Session.start(List.of(server), client, Bulk::load, Thread::new);
+    return LoadSession.start(List.of(server), client, Bulk::load, Thread::new);
   }
 }

@@ -16,33 +16,33 @@ import dev.regent.simulation.script.Cluster;
 public final class AdoptedTooEarly implements Directed {
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(62);
+    Cluster cluster = SceneKit.usual(62);
     cluster.world().mail().keep(AdoptedTooEarly::isKept);
     cluster.ask(new Command.Pause("test"));
-    Stage.step(cluster, Stage.seconds(5), () -> isAcceptedByTheWitness(cluster));
+    SceneKit.step(cluster, SceneKit.seconds(5), () -> isAcceptedByTheWitness(cluster));
     long terms = term(cluster);
 
-    cluster.killDaemon(Stage.W).startDaemon(Stage.W);
-    cluster.until("the next leader", Stage.seconds(10), () -> term(cluster) > terms);
-    cluster.runFor(Stage.seconds(2));
+    cluster.killDaemon(SceneKit.W).startDaemon(SceneKit.W);
+    cluster.until("the next leader", SceneKit.seconds(10), () -> term(cluster) > terms);
+    cluster.runFor(SceneKit.seconds(2));
 
-    cluster.powerOff(Stage.W).world().mail().pass();
+    cluster.powerOff(SceneKit.W).world().mail().pass();
     cluster.forLonger(cluster.thanElection());
-    Stage.require(cluster.count(LedgerEvent.Paused.class) == 0, "nothing was ever paused");
-    cluster.powerOn(Stage.W).settle();
+    SceneKit.require(cluster.count(LedgerEvent.Paused.class) == 0, "nothing was ever paused");
+    cluster.powerOn(SceneKit.W).settle();
   }
 
   /** No Accept arrives, and whoever is elected has heard the witness. */
   private static boolean isKept(Envelope envelope) {
     boolean fromADataNodeToTheOther =
-        !envelope.from().equals(Stage.W) && !envelope.to().equals(Stage.W);
+        !envelope.from().equals(SceneKit.W) && !envelope.to().equals(SceneKit.W);
     return envelope.message() instanceof Message.Accept
         || (envelope.message() instanceof Message.Promise && fromADataNodeToTheOther);
   }
 
   private static boolean isAcceptedByTheWitness(Cluster cluster) {
     return cluster
-        .node(Stage.W)
+        .node(SceneKit.W)
         .disk()
         .recovered()
         .accepted()
@@ -52,7 +52,7 @@ public final class AdoptedTooEarly implements Directed {
 
   /** The highest term that anybody was promised. */
   private static long term(Cluster cluster) {
-    return Math.max(promised(cluster, Stage.A), promised(cluster, Stage.B));
+    return Math.max(promised(cluster, SceneKit.A), promised(cluster, SceneKit.B));
   }
 
   private static long promised(Cluster cluster, NodeId node) {

@@ -13,23 +13,23 @@ import dev.regent.simulation.world.Mail;
 public final class DelayedInstruction implements Directed {
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(42);
+    Cluster cluster = SceneKit.usual(42);
     Mail mail = cluster.world().mail();
     mail.keep(DelayedInstruction::isForTheFirst);
-    cluster.runFor(Stage.seconds(1)).world().mail().pass();
+    cluster.runFor(SceneKit.seconds(1)).world().mail().pass();
     Envelope old = mail.kept().getFirst();
-    cluster.powerOff(Stage.B).runFor(Stage.seconds(3)).powerOn(Stage.B).settle();
+    cluster.powerOff(SceneKit.B).runFor(SceneKit.seconds(3)).powerOn(SceneKit.B).settle();
 
     mail.keep(DelayedInstruction::isForTheFirst);
-    cluster.killDaemon(Stage.A).startDaemon(Stage.A).runFor(Stage.millis(300));
+    cluster.killDaemon(SceneKit.A).startDaemon(SceneKit.A).runFor(SceneKit.millis(300));
     mail.deliver(old::equals);
-    cluster.runFor(Stage.millis(200));
+    cluster.runFor(SceneKit.millis(200));
 
     mail.pass();
     cluster.settle();
   }
 
   private static boolean isForTheFirst(Envelope envelope) {
-    return envelope.message() instanceof Instruction && envelope.to().equals(Stage.A);
+    return envelope.message() instanceof Instruction && envelope.to().equals(SceneKit.A);
   }
 }

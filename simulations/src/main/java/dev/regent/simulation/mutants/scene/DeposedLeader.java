@@ -13,15 +13,16 @@ public final class DeposedLeader implements Directed {
 
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(4);
-    Entry entry = cluster.node(Stage.W).disk().recovered().accepted().orElseThrow();
-    Term higher = cluster.node(Stage.W).disk().recovered().promised().next();
+    Cluster cluster = SceneKit.usual(4);
+    Entry entry = cluster.node(SceneKit.W).disk().recovered().accepted().orElseThrow();
+    Term higher = cluster.node(SceneKit.W).disk().recovered().promised().next();
 
-    Stage.arrives(cluster, Stage.B, Stage.W, new Message.AcceptRefused(entry.revision(), higher));
+    SceneKit.arrives(
+        cluster, SceneKit.B, SceneKit.W, new Message.AcceptRefused(entry.revision(), higher));
 
-    Stage.require(
-        !cluster.node(Stage.W).voter().orElseThrow().state().orElseThrow().isLeading(),
+    SceneKit.require(
+        !cluster.node(SceneKit.W).voter().orElseThrow().state().orElseThrow().isLeading(),
         "whoever meets a higher term leads no more");
-    cluster.runFor(Stage.seconds(1)).settle();
+    cluster.runFor(SceneKit.seconds(1)).settle();
   }
 }

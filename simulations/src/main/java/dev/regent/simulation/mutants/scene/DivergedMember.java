@@ -14,22 +14,23 @@ public final class DivergedMember implements Directed {
   @Override
   public void play() {
     Cluster cluster = Cluster.settled(WorldSettings.usual(45).in(ProtectionMode.PROTECTION));
-    Stage.require(cluster.primary().equals(Stage.A), "a is the primary at first");
-    cluster.powerOff(Stage.A);
-    Stage.step(
+    SceneKit.require(cluster.primary().equals(SceneKit.A), "a is the primary at first");
+    cluster.powerOff(SceneKit.A);
+    SceneKit.step(
         cluster,
-        Stage.seconds(20),
-        () -> cluster.node(Stage.B).guard().orElseThrow().state().work().promoting());
-    cluster.isolate(Stage.B);
-    Stage.step(cluster, Stage.seconds(5), () -> cluster.world().server(Stage.B).isWritable());
-    Stage.require(cluster.state().phase() instanceof Phase.Granted, "b is only granted");
+        SceneKit.seconds(20),
+        () -> cluster.node(SceneKit.B).guard().orElseThrow().state().work().promoting());
+    cluster.isolate(SceneKit.B);
+    SceneKit.step(
+        cluster, SceneKit.seconds(5), () -> cluster.world().server(SceneKit.B).isWritable());
+    SceneKit.require(cluster.state().phase() instanceof Phase.Granted, "b is only granted");
 
-    cluster.killGuard(Stage.B).runFor(Stage.seconds(1)).heal().powerOn(Stage.A);
+    cluster.killGuard(SceneKit.B).runFor(SceneKit.seconds(1)).heal().powerOn(SceneKit.A);
     cluster.until(
         "a is granted",
-        Stage.seconds(30),
-        () -> cluster.holder().filter(Stage.A::equals).isPresent());
+        SceneKit.seconds(30),
+        () -> cluster.holder().filter(SceneKit.A::equals).isPresent());
 
-    cluster.startDaemon(Stage.B).settle();
+    cluster.startDaemon(SceneKit.B).settle();
   }
 }

@@ -16,11 +16,11 @@ public final class ForeignGenesis implements Directed {
   public void play() {
     Cluster cluster = Cluster.of(WorldSettings.usual(33));
     cluster.world().mail().keep(envelope -> envelope.message() instanceof Message.Form);
-    Stage.step(
+    SceneKit.step(
         cluster,
-        Stage.seconds(5),
-        () -> cluster.node(Stage.A).disk().recovered().confirmed().isPresent());
-    List<Voter> vector = cluster.node(Stage.A).disk().recovered().confirmed().get().vector();
+        SceneKit.seconds(5),
+        () -> cluster.node(SceneKit.A).disk().recovered().confirmed().isPresent());
+    List<Voter> vector = cluster.node(SceneKit.A).disk().recovered().confirmed().get().vector();
     List<Voter> other =
         vector.stream()
             .map(voter -> new Voter(voter.node(), new Incarnation(7), voter.machine()))
@@ -28,9 +28,9 @@ public final class ForeignGenesis implements Directed {
 
     Entry genesis =
         Genesis.of(other, "settings", cluster.world().settings().mode(), cluster.thanLease());
-    Stage.arrives(cluster, Stage.W, Stage.A, new Message.Form(1, genesis));
+    SceneKit.arrives(cluster, SceneKit.W, SceneKit.A, new Message.Form(1, genesis));
 
-    cluster.runFor(Stage.millis(50)).world().mail().pass();
+    cluster.runFor(SceneKit.millis(50)).world().mail().pass();
     cluster.settle();
   }
 }

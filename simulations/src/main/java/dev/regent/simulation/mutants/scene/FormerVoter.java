@@ -18,15 +18,15 @@ public final class FormerVoter implements Directed {
   @Override
   public void play() {
     WorldSettings settings = WorldSettings.usual(40).threeDataNodes().withSpares(List.of(D));
-    Cluster cluster = Cluster.settled(settings).runFor(Stage.seconds(5));
+    Cluster cluster = Cluster.settled(settings).runFor(SceneKit.seconds(5));
     NodeId standby = cluster.standbys().getFirst();
     cluster.ask(new Command.AddNode(D, true, BY));
-    cluster.until("the newcomer votes", Stage.seconds(60), () -> votes(cluster, D));
+    cluster.until("the newcomer votes", SceneKit.seconds(60), () -> votes(cluster, D));
 
     cluster.ask(new Command.SetVote(standby, false, BY));
-    cluster.until("it votes no more", Stage.seconds(20), () -> !votes(cluster, standby));
+    cluster.until("it votes no more", SceneKit.seconds(20), () -> !votes(cluster, standby));
     cluster.ask(new Command.SetVote(standby, true, BY));
-    cluster.until("it votes again", Stage.seconds(20), () -> votes(cluster, standby));
+    cluster.until("it votes again", SceneKit.seconds(20), () -> votes(cluster, standby));
     cluster.settle();
   }
 

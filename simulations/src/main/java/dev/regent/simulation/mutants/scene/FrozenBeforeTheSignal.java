@@ -10,15 +10,15 @@ import dev.regent.simulation.script.Cluster;
 public final class FrozenBeforeTheSignal implements Directed {
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(17);
-    cluster.powerOff(Stage.A);
-    Stage.step(
+    Cluster cluster = SceneKit.usual(17);
+    cluster.powerOff(SceneKit.A);
+    SceneKit.step(
         cluster,
-        Stage.seconds(15),
-        () -> cluster.node(Stage.B).guard().orElseThrow().state().work().promoting());
+        SceneKit.seconds(15),
+        () -> cluster.node(SceneKit.B).guard().orElseThrow().state().work().promoting());
 
-    cluster.freeze(Stage.B).runFor(Stage.seconds(6)).wake(Stage.B);
+    cluster.freeze(SceneKit.B).runFor(SceneKit.seconds(6)).wake(SceneKit.B);
 
-    cluster.runFor(Stage.seconds(1)).powerOn(Stage.A).settle();
+    cluster.runFor(SceneKit.seconds(1)).powerOn(SceneKit.A).settle();
   }
 }

@@ -11,9 +11,9 @@ import java.util.Optional;
 public final class FrozenTarget implements Directed {
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(3);
-    cluster.ask(new Command.Switchover(Optional.of(Stage.B), false, "test"));
-    cluster.runFor(Stage.millis(30)).freeze(Stage.B).runFor(Stage.seconds(30));
-    cluster.wake(Stage.B).settle();
+    Cluster cluster = SceneKit.usual(3);
+    cluster.ask(new Command.Switchover(Optional.of(SceneKit.B), false, "test"));
+    cluster.runFor(SceneKit.millis(30)).freeze(SceneKit.B).runFor(SceneKit.seconds(30));
+    cluster.wake(SceneKit.B).settle();
   }
 }

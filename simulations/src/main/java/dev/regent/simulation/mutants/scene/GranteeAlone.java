@@ -11,19 +11,19 @@ import dev.regent.simulation.script.Cluster;
 public final class GranteeAlone implements Directed {
   @Override
   public void play() {
-    Cluster cluster = Stage.three(24);
-    cluster.world().sim().network().link(Stage.A, Stage.C).cutStreams(true);
-    cluster.runFor(Stage.millis(1_500)).powerOff(Stage.A);
-    Stage.step(cluster, Stage.seconds(12), () -> isGranted(cluster));
+    Cluster cluster = SceneKit.three(24);
+    cluster.world().sim().network().link(SceneKit.A, SceneKit.C).cutStreams(true);
+    cluster.runFor(SceneKit.millis(1_500)).powerOff(SceneKit.A);
+    SceneKit.step(cluster, SceneKit.seconds(12), () -> isGranted(cluster));
 
-    cluster.powerOff(Stage.B).runFor(Stage.seconds(8)).powerOn(Stage.B);
+    cluster.powerOff(SceneKit.B).runFor(SceneKit.seconds(8)).powerOn(SceneKit.B);
 
-    cluster.expectPrimary(Stage.B, Stage.seconds(30));
-    cluster.heal().powerOn(Stage.A).settle();
+    cluster.expectPrimary(SceneKit.B, SceneKit.seconds(30));
+    cluster.heal().powerOn(SceneKit.A).settle();
   }
 
   private static boolean isGranted(Cluster cluster) {
     return cluster.state().phase() instanceof Phase.Granted granted
-        && granted.holder().node().equals(Stage.B);
+        && granted.holder().node().equals(SceneKit.B);
   }
 }

@@ -7,9 +7,9 @@ import dev.regent.simulation.script.Cluster;
 public final class GuardAndDaemonDie implements Directed {
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(18);
-    cluster.node(Stage.A).killGuard(false);
-    cluster.runFor(Stage.millis(1_200)).startDaemon(Stage.A);
-    cluster.runFor(Stage.seconds(1)).settle();
+    Cluster cluster = SceneKit.usual(18);
+    cluster.node(SceneKit.A).killGuard(false);
+    cluster.runFor(SceneKit.millis(1_200)).startDaemon(SceneKit.A);
+    cluster.runFor(SceneKit.seconds(1)).settle();
   }
 }

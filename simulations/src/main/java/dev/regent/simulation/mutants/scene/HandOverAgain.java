@@ -11,20 +11,20 @@ public final class HandOverAgain implements Directed {
 
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(10);
-    cluster.cutBoth(Stage.A, Stage.W);
+    Cluster cluster = SceneKit.usual(10);
+    cluster.cutBoth(SceneKit.A, SceneKit.W);
     cluster.until(
         "handed over",
-        Stage.seconds(12),
-        () -> cluster.world().leader().filter(now -> now.id().equals(Stage.B)).isPresent());
-    cluster.runFor(Stage.millis(300));
+        SceneKit.seconds(12),
+        () -> cluster.world().leader().filter(now -> now.id().equals(SceneKit.B)).isPresent());
+    cluster.runFor(SceneKit.millis(300));
     long elections = cluster.count(LedgerEvent.LeaderElected.class);
-    Term term = cluster.node(Stage.B).disk().recovered().promised();
+    Term term = cluster.node(SceneKit.B).disk().recovered().promised();
 
-    Stage.arrives(cluster, Stage.B, Stage.W, new Message.HandOver(term));
+    SceneKit.arrives(cluster, SceneKit.B, SceneKit.W, new Message.HandOver(term));
 
-    cluster.runFor(Stage.seconds(1));
-    Stage.require(
+    cluster.runFor(SceneKit.seconds(1));
+    SceneKit.require(
         cluster.count(LedgerEvent.LeaderElected.class) == elections,
         "it rests, and does not stand");
     cluster.heal().settle();

@@ -7,8 +7,8 @@ import dev.regent.simulation.script.Cluster;
 public final class HungPrimary implements Directed {
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(6);
-    cluster.node(Stage.A).freezePostgres(true);
-    cluster.expectPrimary(Stage.B, Stage.seconds(12)).settle();
+    Cluster cluster = SceneKit.usual(6);
+    cluster.node(SceneKit.A).freezePostgres(true);
+    cluster.expectPrimary(SceneKit.B, SceneKit.seconds(12)).settle();
   }
 }

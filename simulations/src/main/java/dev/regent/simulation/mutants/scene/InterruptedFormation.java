@@ -13,12 +13,12 @@ public final class InterruptedFormation implements Directed {
   public void play() {
     for (int millis = 0; millis < 40; millis++) {
       Cluster cluster = Cluster.of(WorldSettings.usual(100 + millis));
-      cluster.runFor(Stage.millis(millis)).powerOff(Stage.B);
-      if (!cluster.node(Stage.B).disk().recovered().isFormed()) {
-        cluster.loseJournal(Stage.B);
+      cluster.runFor(SceneKit.millis(millis)).powerOff(SceneKit.B);
+      if (!cluster.node(SceneKit.B).disk().recovered().isFormed()) {
+        cluster.loseJournal(SceneKit.B);
       }
-      cluster.runFor(Stage.millis(300)).powerOn(Stage.B);
-      cluster.until("all vote", Stage.seconds(30), () -> allVote(cluster));
+      cluster.runFor(SceneKit.millis(300)).powerOn(SceneKit.B);
+      cluster.until("all vote", SceneKit.seconds(30), () -> allVote(cluster));
     }
   }
 

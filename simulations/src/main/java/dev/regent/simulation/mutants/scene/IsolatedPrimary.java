@@ -8,13 +8,13 @@ public final class IsolatedPrimary implements Directed {
 
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(15);
+    Cluster cluster = SceneKit.usual(15);
 
-    cluster.isolate(Stage.A).runFor(Stage.seconds(6));
+    cluster.isolate(SceneKit.A).runFor(SceneKit.seconds(6));
 
-    Stage.require(!cluster.world().server(Stage.A).isWritable(), "it is fenced");
-    Stage.require(
-        !cluster.node(Stage.A).guard().orElseThrow().state().rights().fired(),
+    SceneKit.require(!cluster.world().server(SceneKit.A).isWritable(), "it is fenced");
+    SceneKit.require(
+        !cluster.node(SceneKit.A).guard().orElseThrow().state().rights().fired(),
         "its guard had nothing to kill");
     cluster.heal().settle();
   }

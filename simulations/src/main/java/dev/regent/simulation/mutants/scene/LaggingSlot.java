@@ -14,21 +14,21 @@ public final class LaggingSlot implements Directed {
 
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(13);
+    Cluster cluster = SceneKit.usual(13);
     long grants = cluster.count(LedgerEvent.PrimaryGranted.class);
     cluster.world().mail().keep(LaggingSlot::isForTheLaggardOrOfTheHolder);
 
-    cluster.killPostmaster(Stage.A, false).runFor(Stage.millis(800));
+    cluster.killPostmaster(SceneKit.A, false).runFor(SceneKit.millis(800));
 
-    Stage.require(
+    SceneKit.require(
         cluster.count(LedgerEvent.PrimaryGranted.class) == grants, "the wait is not over");
     cluster.world().mail().pass();
     cluster.settle();
   }
 
   private static boolean isForTheLaggardOrOfTheHolder(Envelope envelope) {
-    boolean news = Stage.is(envelope, Message.Accept.class, Stage.W);
-    return (news && envelope.to().equals(Stage.B))
-        || Stage.is(envelope, Message.BeatReply.class, Stage.A);
+    boolean news = SceneKit.is(envelope, Message.Accept.class, SceneKit.W);
+    return (news && envelope.to().equals(SceneKit.B))
+        || SceneKit.is(envelope, Message.BeatReply.class, SceneKit.A);
   }
 }

@@ -8,12 +8,12 @@ import dev.regent.simulation.script.Cluster;
 public final class LaggingThird implements Directed {
   @Override
   public void play() {
-    Cluster cluster = Stage.three(24);
-    cluster.world().sim().network().link(Stage.A, Stage.C).cutStreams(true);
-    cluster.runFor(Stage.millis(1_500)).powerOff(Stage.A);
+    Cluster cluster = SceneKit.three(24);
+    cluster.world().sim().network().link(SceneKit.A, SceneKit.C).cutStreams(true);
+    cluster.runFor(SceneKit.millis(1_500)).powerOff(SceneKit.A);
 
-    NodeId next = cluster.expectPrimaryOtherThan(Stage.A, Stage.seconds(12));
-    Stage.require(next.equals(Stage.B), "b has every row");
-    cluster.heal().powerOn(Stage.A).settle();
+    NodeId next = cluster.expectPrimaryOtherThan(SceneKit.A, SceneKit.seconds(12));
+    SceneKit.require(next.equals(SceneKit.B), "b has every row");
+    cluster.heal().powerOn(SceneKit.A).settle();
   }
 }

@@ -15,23 +15,24 @@ public final class LateAccept implements Directed {
 
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(1);
+    Cluster cluster = SceneKit.usual(1);
     Mail mail = cluster.world().mail();
     mail.keep(envelope -> envelope.message() instanceof Message.Accept);
-    cluster.ask(new Command.Pause("test")).cut(Stage.W, Stage.A).cut(Stage.W, Stage.B);
+    cluster.ask(new Command.Pause("test")).cut(SceneKit.W, SceneKit.A).cut(SceneKit.W, SceneKit.B);
     Term old = promised(cluster);
 
-    Stage.step(cluster, Stage.seconds(5), () -> promised(cluster).isAbove(old));
+    SceneKit.step(cluster, SceneKit.seconds(5), () -> promised(cluster).isAbove(old));
     mail.deliver(envelope ->
-        Stage.is(envelope, Message.Accept.class, Stage.W) && envelope.to().equals(Stage.B));
-    cluster.runFor(Stage.millis(20));
+        SceneKit.is(envelope, Message.Accept.class, SceneKit.W)
+            && envelope.to().equals(SceneKit.B));
+    cluster.runFor(SceneKit.millis(20));
 
-    mail.deliver(envelope -> !envelope.from().equals(Stage.W));
+    mail.deliver(envelope -> !envelope.from().equals(SceneKit.W));
     mail.pass();
     cluster.heal().settle();
   }
 
   private static Term promised(Cluster cluster) {
-    return cluster.node(Stage.B).disk().recovered().promised();
+    return cluster.node(SceneKit.B).disk().recovered().promised();
   }
 }

@@ -19,37 +19,37 @@ public final class LateConfirmation implements Directed {
     Cluster cluster = Cluster.of(WorldSettings.usual(32));
     Mail mail = cluster.world().mail();
     mail.keep(envelope -> isConfirmation(envelope) || isAskedOfItself(envelope));
-    Stage.step(
-        cluster, Stage.seconds(5), () -> mail.kept().stream().anyMatch(this::isConfirmation));
-    cluster.powerOff(Stage.W).loseJournal(Stage.B).powerOn(Stage.B);
+    SceneKit.step(
+        cluster, SceneKit.seconds(5), () -> mail.kept().stream().anyMatch(this::isConfirmation));
+    cluster.powerOff(SceneKit.W).loseJournal(SceneKit.B).powerOn(SceneKit.B);
 
     mail.keep(envelope -> isConfirmation(envelope) || isHello(envelope));
-    cluster.powerOn(Stage.W).runFor(Stage.millis(20));
-    Stage.arrives(cluster, Stage.A, Stage.W, hello(cluster));
-    cluster.runFor(Stage.seconds(1));
+    cluster.powerOn(SceneKit.W).runFor(SceneKit.millis(20));
+    SceneKit.arrives(cluster, SceneKit.A, SceneKit.W, hello(cluster));
+    cluster.runFor(SceneKit.seconds(1));
     mail.deliver(this::isConfirmation);
-    cluster.runFor(Stage.millis(200));
+    cluster.runFor(SceneKit.millis(200));
 
     mail.pass();
     cluster.settle();
   }
 
   private static Message.Hello hello(Cluster cluster) {
-    Incarnation journal = cluster.node(Stage.A).disk().recovered().incarnation().orElseThrow();
+    Incarnation journal = cluster.node(SceneKit.A).disk().recovered().incarnation().orElseThrow();
     return new Message.Hello(
         journal, 0, "settings", "machine-a", Optional.empty(), Optional.empty());
   }
 
   private boolean isConfirmation(Envelope envelope) {
-    return Stage.is(envelope, Message.VectorConfirmed.class, Stage.A);
+    return SceneKit.is(envelope, Message.VectorConfirmed.class, SceneKit.A);
   }
 
   private static boolean isHello(Envelope envelope) {
-    return Stage.is(envelope, Message.Hello.class, Stage.A);
+    return SceneKit.is(envelope, Message.Hello.class, SceneKit.A);
   }
 
   private static boolean isAskedOfItself(Envelope envelope) {
-    return Stage.is(envelope, Message.ConfirmVector.class, Stage.W)
-        && envelope.to().equals(Stage.W);
+    return SceneKit.is(envelope, Message.ConfirmVector.class, SceneKit.W)
+        && envelope.to().equals(SceneKit.W);
   }
 }

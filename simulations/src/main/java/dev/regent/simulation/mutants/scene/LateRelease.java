@@ -14,16 +14,17 @@ import java.util.Optional;
 public final class LateRelease implements Directed {
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(38);
+    Cluster cluster = SceneKit.usual(38);
     Token former = cluster.state().phase().leasable().orElseThrow();
     Session holder = cluster.state().phase().lastHolder().orElseThrow();
-    cluster.ask(new Command.Switchover(Optional.of(Stage.B), false, "test"));
-    cluster.expectPrimary(Stage.B, Stage.seconds(3)).settle();
+    cluster.ask(new Command.Switchover(Optional.of(SceneKit.B), false, "test"));
+    cluster.expectPrimary(SceneKit.B, SceneKit.seconds(3)).settle();
 
-    Stage.arrives(cluster, Stage.A, Stage.W, new Message.Release(former, holder, new Round(1)));
+    SceneKit.arrives(
+        cluster, SceneKit.A, SceneKit.W, new Message.Release(former, holder, new Round(1)));
 
-    LeaseSlot slot = cluster.node(Stage.W).voter().orElseThrow().state().orElseThrow().slot();
-    Stage.require(slot instanceof LeaseSlot.Held, "the slot is still taken");
+    LeaseSlot slot = cluster.node(SceneKit.W).voter().orElseThrow().state().orElseThrow().slot();
+    SceneKit.require(slot instanceof LeaseSlot.Held, "the slot is still taken");
     cluster.settle();
   }
 }

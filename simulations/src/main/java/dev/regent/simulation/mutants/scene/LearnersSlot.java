@@ -12,15 +12,17 @@ import dev.regent.simulation.script.Cluster;
 public final class LearnersSlot implements Directed {
   @Override
   public void play() {
-    Cluster cluster = Stage.three(39);
-    cluster.runFor(Stage.seconds(6)).world().mail().keep(LearnersSlot::isOfTheOldHolder);
-    cluster.loseJournal(Stage.C).powerOn(Stage.C);
+    Cluster cluster = SceneKit.three(39);
+    cluster.runFor(SceneKit.seconds(6)).world().mail().keep(LearnersSlot::isOfTheOldHolder);
+    cluster.loseJournal(SceneKit.C).powerOn(SceneKit.C);
     cluster.until(
-        "it votes", Stage.seconds(9), () -> cluster.node(Stage.C).disk().recovered().isVoter());
+        "it votes",
+        SceneKit.seconds(9),
+        () -> cluster.node(SceneKit.C).disk().recovered().isVoter());
 
-    cluster.killPostmaster(Stage.A, false);
+    cluster.killPostmaster(SceneKit.A, false);
 
-    cluster.expectPrimary(Stage.B, Stage.seconds(12)).runFor(Stage.seconds(4));
+    cluster.expectPrimary(SceneKit.B, SceneKit.seconds(12)).runFor(SceneKit.seconds(4));
     cluster.world().mail().pass();
     cluster.settle();
   }
@@ -29,6 +31,6 @@ public final class LearnersSlot implements Directed {
     boolean lease =
         envelope.message() instanceof Message.Release
             || envelope.message() instanceof Message.LeaseRequest;
-    return lease && envelope.from().equals(Stage.A) && envelope.to().equals(Stage.C);
+    return lease && envelope.from().equals(SceneKit.A) && envelope.to().equals(SceneKit.C);
   }
 }

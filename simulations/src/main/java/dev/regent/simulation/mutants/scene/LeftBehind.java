@@ -10,13 +10,17 @@ import dev.regent.simulation.script.Cluster;
 public final class LeftBehind implements Directed {
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(22);
-    cluster.isolate(Stage.B).runFor(Stage.seconds(8)).powerOff(Stage.A).powerOff(Stage.W);
-    cluster.powerOff(Stage.B).runFor(Stage.seconds(1)).heal();
-    cluster.powerOn(Stage.W).powerOn(Stage.B).runFor(Stage.seconds(25));
+    Cluster cluster = SceneKit.usual(22);
+    cluster
+        .isolate(SceneKit.B)
+        .runFor(SceneKit.seconds(8))
+        .powerOff(SceneKit.A)
+        .powerOff(SceneKit.W);
+    cluster.powerOff(SceneKit.B).runFor(SceneKit.seconds(1)).heal();
+    cluster.powerOn(SceneKit.W).powerOn(SceneKit.B).runFor(SceneKit.seconds(25));
 
-    Stage.require(!cluster.world().server(Stage.B).isWritable(), "it was left behind");
-    cluster.powerOn(Stage.A).settle();
-    Stage.require(cluster.primary().equals(Stage.A), "only a has every row");
+    SceneKit.require(!cluster.world().server(SceneKit.B).isWritable(), "it was left behind");
+    cluster.powerOn(SceneKit.A).settle();
+    SceneKit.require(cluster.primary().equals(SceneKit.A), "only a has every row");
   }
 }

@@ -8,12 +8,12 @@ public final class LonelyLeader implements Directed {
 
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(8);
-    cluster.cut(Stage.A, Stage.W).cut(Stage.B, Stage.W).runFor(Stage.millis(500));
+    Cluster cluster = SceneKit.usual(8);
+    cluster.cut(SceneKit.A, SceneKit.W).cut(SceneKit.B, SceneKit.W).runFor(SceneKit.millis(500));
 
-    cluster.killPostmaster(Stage.A, false);
+    cluster.killPostmaster(SceneKit.A, false);
 
-    cluster.expectPrimary(Stage.B, Stage.seconds(15));
+    cluster.expectPrimary(SceneKit.B, SceneKit.seconds(15));
     cluster.heal().settle();
   }
 }

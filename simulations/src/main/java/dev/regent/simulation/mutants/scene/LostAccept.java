@@ -11,17 +11,17 @@ import dev.regent.simulation.script.Cluster;
 public final class LostAccept implements Directed {
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(37);
-    cluster.world().mail().keep(e -> Stage.is(e, Message.Accept.class, Stage.W));
+    Cluster cluster = SceneKit.usual(37);
+    cluster.world().mail().keep(e -> SceneKit.is(e, Message.Accept.class, SceneKit.W));
 
-    cluster.ask(new Command.Pause("test")).runFor(Stage.millis(50)).world().mail().pass();
+    cluster.ask(new Command.Pause("test")).runFor(SceneKit.millis(50)).world().mail().pass();
 
     cluster.until(
-        "paused", Stage.millis(700), () -> cluster.state().phase() instanceof Phase.Paused);
-    cluster.runFor(Stage.seconds(2));
-    Stage.require(cluster.leader().equals(Stage.W), "the leader is the same");
-    Stage.require(
+        "paused", SceneKit.millis(700), () -> cluster.state().phase() instanceof Phase.Paused);
+    cluster.runFor(SceneKit.seconds(2));
+    SceneKit.require(cluster.leader().equals(SceneKit.W), "the leader is the same");
+    SceneKit.require(
         cluster.events().getLast() instanceof LedgerEvent.Paused, "and decided nothing else");
-    cluster.ask(new Command.Resume("test")).runFor(Stage.seconds(1)).settle();
+    cluster.ask(new Command.Resume("test")).runFor(SceneKit.seconds(1)).settle();
   }
 }

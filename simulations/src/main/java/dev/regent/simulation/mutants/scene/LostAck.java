@@ -15,21 +15,21 @@ import dev.regent.simulation.script.Cluster;
 public final class LostAck implements Directed {
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(5);
+    Cluster cluster = SceneKit.usual(5);
     long elections = cluster.count(LedgerEvent.LeaderElected.class);
     cluster.world().mail().keep(LostAck::isAck);
 
-    cluster.ask(new Command.Pause("test")).runFor(Stage.millis(640)).world().mail().pass();
+    cluster.ask(new Command.Pause("test")).runFor(SceneKit.millis(640)).world().mail().pass();
 
     cluster.until(
-        "paused", Stage.seconds(2), () -> cluster.state().phase() instanceof Phase.Paused);
-    cluster.runFor(Stage.seconds(1));
-    Stage.require(
+        "paused", SceneKit.seconds(2), () -> cluster.state().phase() instanceof Phase.Paused);
+    cluster.runFor(SceneKit.seconds(1));
+    SceneKit.require(
         cluster.count(LedgerEvent.LeaderElected.class) == elections, "the leader is the same");
-    cluster.ask(new Command.Resume("test")).runFor(Stage.seconds(1)).settle();
+    cluster.ask(new Command.Resume("test")).runFor(SceneKit.seconds(1)).settle();
   }
 
   private static boolean isAck(Envelope envelope) {
-    return envelope.message() instanceof Message.Accepted && !envelope.from().equals(Stage.W);
+    return envelope.message() instanceof Message.Accepted && !envelope.from().equals(SceneKit.W);
   }
 }

@@ -10,21 +10,21 @@ import dev.regent.simulation.script.Cluster;
 public final class LostStandby implements Directed {
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(29);
-    cluster.powerOff(Stage.B).runFor(Stage.millis(800));
+    Cluster cluster = SceneKit.usual(29);
+    cluster.powerOff(SceneKit.B).runFor(SceneKit.millis(800));
     requireService(cluster, 6);
-    cluster.powerOn(Stage.B).settle();
+    cluster.powerOn(SceneKit.B).settle();
 
-    cluster.freeze(Stage.B).runFor(Stage.millis(500));
+    cluster.freeze(SceneKit.B).runFor(SceneKit.millis(500));
     requireService(cluster, 6);
-    cluster.wake(Stage.B).settle();
+    cluster.wake(SceneKit.B).settle();
   }
 
   private static void requireService(Cluster cluster, int seconds) {
     int before = cluster.world().acknowledged();
     cluster.until(
         "writes are acknowledged",
-        Stage.seconds(seconds),
+        SceneKit.seconds(seconds),
         () -> cluster.world().acknowledged() > before + 2);
   }
 }

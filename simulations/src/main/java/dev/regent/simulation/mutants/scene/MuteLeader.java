@@ -11,12 +11,12 @@ public final class MuteLeader implements Directed {
 
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(7);
-    cluster.world().mail().keep(e -> Stage.is(e, Message.Accept.class, Stage.W));
+    Cluster cluster = SceneKit.usual(7);
+    cluster.world().mail().keep(e -> SceneKit.is(e, Message.Accept.class, SceneKit.W));
 
-    cluster.killPostmaster(Stage.A, false);
+    cluster.killPostmaster(SceneKit.A, false);
 
-    cluster.expectPrimary(Stage.B, Stage.seconds(15));
+    cluster.expectPrimary(SceneKit.B, SceneKit.seconds(15));
     cluster.world().mail().pass();
     cluster.settle();
   }

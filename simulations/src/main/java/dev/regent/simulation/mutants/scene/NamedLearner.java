@@ -15,34 +15,35 @@ import dev.regent.simulation.script.Cluster;
 public final class NamedLearner implements Directed {
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(70);
+    Cluster cluster = SceneKit.usual(70);
     cluster.world().mail().keep(NamedLearner::isRequestToTheStandby);
-    cluster.runFor(Stage.millis(2_500));
+    cluster.runFor(SceneKit.millis(2_500));
     cluster.world().mail().keep(sent -> isOfTheAgent(sent) || isBeatToTheLearner(sent));
-    cluster.loseJournal(Stage.A).powerOn(Stage.A);
+    cluster.loseJournal(SceneKit.A).powerOn(SceneKit.A);
     cluster.until(
         "a revocation",
-        Stage.seconds(5),
+        SceneKit.seconds(5),
         () -> cluster.count(LedgerEvent.PrimaryRevoked.class) > 0);
-    Stage.require(
+    SceneKit.require(
         cluster.count(LedgerEvent.VoterReplaced.class) > 0, "the successor is named before");
 
-    cluster.runFor(Stage.millis(20));
-    Revision revocation = cluster.node(Stage.A).disk().recovered().acceptedRevision();
+    cluster.runFor(SceneKit.millis(20));
+    Revision revocation = cluster.node(SceneKit.A).disk().recovered().acceptedRevision();
     cluster.world().mail().deliver(sent -> isBeatBefore(sent, revocation));
 
-    cluster.runFor(Stage.seconds(3)).world().mail().pass();
+    cluster.runFor(SceneKit.seconds(3)).world().mail().pass();
     cluster.settle();
   }
 
   private static boolean isRequestToTheStandby(Envelope envelope) {
-    return Stage.is(envelope, Message.LeaseRequest.class, Stage.A) && envelope.to().equals(Stage.B);
+    return SceneKit.is(envelope, Message.LeaseRequest.class, SceneKit.A)
+        && envelope.to().equals(SceneKit.B);
   }
 
   /** It is slower to start than the voter. */
   private static boolean isOfTheAgent(Envelope envelope) {
-    return Stage.is(envelope, Message.Report.class, Stage.A)
-        || Stage.is(envelope, Message.Release.class, Stage.A)
+    return SceneKit.is(envelope, Message.Report.class, SceneKit.A)
+        || SceneKit.is(envelope, Message.Release.class, SceneKit.A)
         || isRequestToTheStandby(envelope);
   }
 
@@ -53,6 +54,7 @@ public final class NamedLearner implements Directed {
   }
 
   private static boolean isBeatToTheLearner(Envelope envelope) {
-    return Stage.is(envelope, Message.Beat.class, Stage.W) && envelope.to().equals(Stage.A);
+    return SceneKit.is(envelope, Message.Beat.class, SceneKit.W)
+        && envelope.to().equals(SceneKit.A);
   }
 }

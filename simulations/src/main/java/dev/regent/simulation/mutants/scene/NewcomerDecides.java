@@ -17,30 +17,30 @@ import java.util.Optional;
 public final class NewcomerDecides implements Directed {
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(31);
+    Cluster cluster = SceneKit.usual(31);
     cluster.world().mail().keep(NewcomerDecides::isReplacementForOthers);
-    cluster.loseJournal(Stage.B).runFor(Stage.seconds(5)).powerOn(Stage.B);
-    Stage.step(cluster, Stage.seconds(20), () -> replacement(cluster).isPresent());
+    cluster.loseJournal(SceneKit.B).runFor(SceneKit.seconds(5)).powerOn(SceneKit.B);
+    SceneKit.step(cluster, SceneKit.seconds(20), () -> replacement(cluster).isPresent());
 
     Revision revision = replacement(cluster).orElseThrow().revision();
-    Voter newcomer = cluster.node(Stage.B).disk().recovered().signature();
-    Stage.arrives(cluster, Stage.B, Stage.W, new Message.Accepted(revision, newcomer));
-    cluster.runFor(Stage.millis(700));
+    Voter newcomer = cluster.node(SceneKit.B).disk().recovered().signature();
+    SceneKit.arrives(cluster, SceneKit.B, SceneKit.W, new Message.Accepted(revision, newcomer));
+    cluster.runFor(SceneKit.millis(700));
 
-    Stage.require(!cluster.node(Stage.B).disk().recovered().isVoter(), "it is a learner");
+    SceneKit.require(!cluster.node(SceneKit.B).disk().recovered().isVoter(), "it is a learner");
     cluster.world().mail().pass();
-    cluster.runFor(Stage.seconds(1)).settle();
+    cluster.runFor(SceneKit.seconds(1)).settle();
   }
 
   private static boolean isReplacementForOthers(Envelope envelope) {
-    return envelope.to().equals(Stage.A)
+    return envelope.to().equals(SceneKit.A)
         && envelope.message() instanceof Message.Accept accept
         && accept.entry().event() instanceof LedgerEvent.VoterReplaced;
   }
 
   private static Optional<Entry> replacement(Cluster cluster) {
     return cluster
-        .node(Stage.B)
+        .node(SceneKit.B)
         .disk()
         .recovered()
         .accepted()

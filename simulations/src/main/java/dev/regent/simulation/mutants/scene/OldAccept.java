@@ -10,13 +10,13 @@ public final class OldAccept implements Directed {
 
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(3);
-    Entry old = cluster.node(Stage.B).disk().recovered().accepted().orElseThrow();
-    cluster.powerOff(Stage.B).runFor(Stage.seconds(6)).powerOn(Stage.B).settle();
-    cluster.until("w leads", Stage.seconds(60), () -> cluster.leader().equals(Stage.W));
+    Cluster cluster = SceneKit.usual(3);
+    Entry old = cluster.node(SceneKit.B).disk().recovered().accepted().orElseThrow();
+    cluster.powerOff(SceneKit.B).runFor(SceneKit.seconds(6)).powerOn(SceneKit.B).settle();
+    cluster.until("w leads", SceneKit.seconds(60), () -> cluster.leader().equals(SceneKit.W));
 
-    Stage.arrives(cluster, Stage.W, Stage.B, new Message.Accept(old));
+    SceneKit.arrives(cluster, SceneKit.W, SceneKit.B, new Message.Accept(old));
 
-    cluster.runFor(Stage.seconds(1)).settle();
+    cluster.runFor(SceneKit.seconds(1)).settle();
   }
 }

@@ -10,12 +10,12 @@ import dev.regent.simulation.script.Cluster;
 public final class OldLife implements Directed {
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(41);
-    cluster.world().mail().keep(e -> Stage.is(e, Message.Report.class, Stage.A));
+    Cluster cluster = SceneKit.usual(41);
+    cluster.world().mail().keep(e -> SceneKit.is(e, Message.Report.class, SceneKit.A));
 
-    cluster.killGuard(Stage.A).runFor(Stage.millis(1_200)).startDaemon(Stage.A);
+    cluster.killGuard(SceneKit.A).runFor(SceneKit.millis(1_200)).startDaemon(SceneKit.A);
 
-    cluster.runFor(Stage.seconds(2)).world().mail().pass();
+    cluster.runFor(SceneKit.seconds(2)).world().mail().pass();
     cluster.settle();
   }
 }

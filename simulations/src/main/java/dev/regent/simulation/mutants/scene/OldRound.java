@@ -13,19 +13,19 @@ import dev.regent.simulation.world.Mail;
 public final class OldRound implements Directed {
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(39);
+    Cluster cluster = SceneKit.usual(39);
     Mail mail = cluster.world().mail();
     mail.keep(envelope -> envelope.message() instanceof Message.LeaseAck);
-    cluster.runFor(Stage.millis(800));
+    cluster.runFor(SceneKit.millis(800));
     mail.keep(envelope -> envelope.message() instanceof Message.LeaseAck || asksOthers(envelope));
-    cluster.runFor(Stage.millis(800));
+    cluster.runFor(SceneKit.millis(800));
     Envelope own = last(mail);
 
-    mail.deliver(envelope -> Stage.is(envelope, Message.LeaseAck.class, Stage.W));
+    mail.deliver(envelope -> SceneKit.is(envelope, Message.LeaseAck.class, SceneKit.W));
     mail.deliver(own::equals);
 
     mail.pass();
-    cluster.runFor(Stage.seconds(1)).settle();
+    cluster.runFor(SceneKit.seconds(1)).settle();
   }
 
   private static boolean asksOthers(Envelope envelope) {
@@ -35,7 +35,7 @@ public final class OldRound implements Directed {
 
   private static Envelope last(Mail mail) {
     return mail.kept().stream()
-        .filter(envelope -> Stage.is(envelope, Message.LeaseAck.class, Stage.A))
+        .filter(envelope -> SceneKit.is(envelope, Message.LeaseAck.class, SceneKit.A))
         .reduce((one, later) -> later)
         .orElseThrow();
   }

@@ -12,13 +12,14 @@ public final class OldSession implements Directed {
 
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(12);
+    Cluster cluster = SceneKit.usual(12);
     Session holder = cluster.state().phase().lastHolder().orElseThrow();
     Token token = cluster.state().phase().leasable().orElseThrow();
     Session later = new Session(holder.node(), holder.start() + 1, 1);
 
-    Stage.arrives(cluster, Stage.A, Stage.W, new Message.LeaseRequest(token, later, new Round(1)));
+    SceneKit.arrives(
+        cluster, SceneKit.A, SceneKit.W, new Message.LeaseRequest(token, later, new Round(1)));
 
-    cluster.runFor(Stage.seconds(1)).settle();
+    cluster.runFor(SceneKit.seconds(1)).settle();
   }
 }

@@ -13,14 +13,14 @@ public final class OneOfBothLost implements Directed {
   @Override
   public void play() {
     Cluster cluster = Cluster.settled(WorldSettings.usual(32).threeDataNodes().confirmedBy(2));
-    Stage.require(cluster.primary().equals(Stage.A), "a is the primary at first");
-    cluster.powerOff(Stage.C);
-    Stage.step(cluster, Stage.seconds(10), () -> cluster.state().sync().confirmations() == 1);
+    SceneKit.require(cluster.primary().equals(SceneKit.A), "a is the primary at first");
+    cluster.powerOff(SceneKit.C);
+    SceneKit.step(cluster, SceneKit.seconds(10), () -> cluster.state().sync().confirmations() == 1);
 
-    cluster.killPostmaster(Stage.A, false).expectPrimary(Stage.B, Stage.seconds(10));
+    cluster.killPostmaster(SceneKit.A, false).expectPrimary(SceneKit.B, SceneKit.seconds(10));
 
-    Stage.require(cluster.count(LedgerEvent.RestartPlanned.class) == 0, "nobody waited for a");
+    SceneKit.require(cluster.count(LedgerEvent.RestartPlanned.class) == 0, "nobody waited for a");
     cluster.requireNothingLost();
-    cluster.powerOn(Stage.C).settle();
+    cluster.powerOn(SceneKit.C).settle();
   }
 }

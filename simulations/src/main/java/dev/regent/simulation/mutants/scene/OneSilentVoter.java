@@ -10,12 +10,12 @@ public final class OneSilentVoter implements Directed {
 
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(11);
+    Cluster cluster = SceneKit.usual(11);
 
-    cluster.cutBoth(Stage.A, Stage.B).runFor(Stage.seconds(15));
+    cluster.cutBoth(SceneKit.A, SceneKit.B).runFor(SceneKit.seconds(15));
 
-    Stage.require(cluster.count(LedgerEvent.PrimaryRevoked.class) == 0, "nobody is revoked");
-    Stage.require(
+    SceneKit.require(cluster.count(LedgerEvent.PrimaryRevoked.class) == 0, "nobody is revoked");
+    SceneKit.require(
         cluster.world().now() - cluster.world().lastAcknowledged() < Nanos.SECOND, "writes");
     cluster.heal().settle();
   }

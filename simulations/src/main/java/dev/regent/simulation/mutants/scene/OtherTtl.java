@@ -21,30 +21,30 @@ public final class OtherTtl implements Directed {
   }
 
   private static void shorterAtTheVoters() {
-    Cluster cluster = Stage.usual(41);
-    for (NodeId node : List.of(Stage.W, Stage.B)) {
+    Cluster cluster = SceneKit.usual(41);
+    for (NodeId node : List.of(SceneKit.W, SceneKit.B)) {
       restart(cluster, node, Profile.FAST);
-      cluster.runFor(Stage.seconds(6));
+      cluster.runFor(SceneKit.seconds(6));
     }
-    cluster.isolate(Stage.A).expectPrimary(Stage.B, Stage.seconds(15));
+    cluster.isolate(SceneKit.A).expectPrimary(SceneKit.B, SceneKit.seconds(15));
     cluster.heal().settle();
   }
 
   private static void shorterAfterTheCut() {
-    Cluster cluster = Stage.usual(42);
-    cluster.isolate(Stage.A);
-    restart(cluster, Stage.W, Profile.FAST);
-    restart(cluster, Stage.B, Profile.FAST);
-    cluster.expectPrimary(Stage.B, Stage.seconds(15));
+    Cluster cluster = SceneKit.usual(42);
+    cluster.isolate(SceneKit.A);
+    restart(cluster, SceneKit.W, Profile.FAST);
+    restart(cluster, SceneKit.B, Profile.FAST);
+    cluster.expectPrimary(SceneKit.B, SceneKit.seconds(15));
     cluster.heal().settle();
   }
 
   private static void longerAtTheHolder() {
     Cluster cluster = Cluster.settled(WorldSettings.usual(43).with(Profile.FAST));
     restart(cluster, cluster.primary(), Profile.DEFAULT);
-    cluster.runFor(Stage.seconds(6));
+    cluster.runFor(SceneKit.seconds(6));
     NodeId old = cluster.primary();
-    cluster.isolate(old).expectPrimaryOtherThan(old, Stage.seconds(15));
+    cluster.isolate(old).expectPrimaryOtherThan(old, SceneKit.seconds(15));
     cluster.heal().settle();
   }
 

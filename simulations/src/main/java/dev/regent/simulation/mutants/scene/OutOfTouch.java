@@ -15,15 +15,15 @@ public final class OutOfTouch implements Directed {
 
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(9);
-    cluster.cutBoth(Stage.A, Stage.W);
-    link(cluster, Stage.A, Stage.B).cutStreams(true);
-    link(cluster, Stage.B, Stage.A).cutStreams(true);
-    cluster.runFor(Stage.seconds(15));
+    Cluster cluster = SceneKit.usual(9);
+    cluster.cutBoth(SceneKit.A, SceneKit.W);
+    link(cluster, SceneKit.A, SceneKit.B).cutStreams(true);
+    link(cluster, SceneKit.B, SceneKit.A).cutStreams(true);
+    cluster.runFor(SceneKit.seconds(15));
 
-    Stage.require(
+    SceneKit.require(
         cluster.world().now() - cluster.world().lastAcknowledged() < Nanos.SECOND, "writes");
-    Stage.require(cluster.count(LedgerEvent.PrimaryRevoked.class) == 0, "nobody is revoked");
+    SceneKit.require(cluster.count(LedgerEvent.PrimaryRevoked.class) == 0, "nobody is revoked");
     cluster.heal().settle();
   }
 

@@ -10,14 +10,14 @@ import dev.regent.simulation.world.base.Nanos;
 public final class PausedCell implements Directed {
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(45);
-    Life server = cluster.world().server(Stage.A).life().orElseThrow();
+    Cluster cluster = SceneKit.usual(45);
+    Life server = cluster.world().server(SceneKit.A).life().orElseThrow();
 
-    cluster.ask(new Command.Pause("test")).runFor(Stage.seconds(15));
+    cluster.ask(new Command.Pause("test")).runFor(SceneKit.seconds(15));
 
-    Stage.require(server.isRunning(), "it was not killed");
-    Stage.require(
+    SceneKit.require(server.isRunning(), "it was not killed");
+    SceneKit.require(
         cluster.world().now() - cluster.world().lastAcknowledged() < Nanos.SECOND, "it serves");
-    cluster.ask(new Command.Resume("test")).runFor(Stage.seconds(1)).settle();
+    cluster.ask(new Command.Resume("test")).runFor(SceneKit.seconds(1)).settle();
   }
 }

@@ -11,21 +11,21 @@ import java.util.Optional;
 public final class PerformanceAfterAPromise implements Directed {
   @Override
   public void play() {
-    Cluster cluster = Stage.three(31);
-    cluster.world().sim().network().link(Stage.A, Stage.C).cutStreams(true);
-    Stage.step(
+    Cluster cluster = SceneKit.three(31);
+    cluster.world().sim().network().link(SceneKit.A, SceneKit.C).cutStreams(true);
+    SceneKit.step(
         cluster,
-        Stage.seconds(20),
-        () -> cluster.state().sync().members().equals(List.of(Stage.B)));
+        SceneKit.seconds(20),
+        () -> cluster.state().sync().members().equals(List.of(SceneKit.B)));
     cluster.ask(
         new Command.SetMode(Optional.of(ProtectionMode.PERFORMANCE), Optional.empty(), "test"));
-    Stage.step(
-        cluster, Stage.seconds(5), () -> cluster.state().mode() == ProtectionMode.PERFORMANCE);
+    SceneKit.step(
+        cluster, SceneKit.seconds(5), () -> cluster.state().mode() == ProtectionMode.PERFORMANCE);
 
-    cluster.node(Stage.B).freezePostgres(true);
-    cluster.powerOff(Stage.A).runFor(Stage.seconds(20));
+    cluster.node(SceneKit.B).freezePostgres(true);
+    cluster.powerOff(SceneKit.A).runFor(SceneKit.seconds(20));
 
-    cluster.node(Stage.B).freezePostgres(false);
-    cluster.heal().powerOn(Stage.A).settle();
+    cluster.node(SceneKit.B).freezePostgres(false);
+    cluster.heal().powerOn(SceneKit.A).settle();
   }
 }

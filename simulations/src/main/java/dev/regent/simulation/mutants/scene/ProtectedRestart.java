@@ -13,12 +13,12 @@ public final class ProtectedRestart implements Directed {
   @Override
   public void play() {
     Cluster cluster = Cluster.settled(WorldSettings.usual(44).in(ProtectionMode.PROTECTION));
-    cluster.powerOff(Stage.B).runFor(Stage.seconds(3)).killPostmaster(Stage.A, false);
+    cluster.powerOff(SceneKit.B).runFor(SceneKit.seconds(3)).killPostmaster(SceneKit.A, false);
 
-    cluster.runFor(Stage.seconds(10));
+    cluster.runFor(SceneKit.seconds(10));
 
-    Stage.require(cluster.world().server(Stage.A).isWritable(), "it is promoted again");
-    Stage.require(!cluster.world().server(Stage.A).isOpenPrimary(), "and closed");
-    cluster.powerOn(Stage.B).settle();
+    SceneKit.require(cluster.world().server(SceneKit.A).isWritable(), "it is promoted again");
+    SceneKit.require(!cluster.world().server(SceneKit.A).isOpenPrimary(), "and closed");
+    cluster.powerOn(SceneKit.B).settle();
   }
 }

@@ -19,14 +19,15 @@ public final class QuickResume implements Directed {
   }
 
   private static void resumed(long seed) {
-    Cluster cluster = Stage.usual(seed);
+    Cluster cluster = SceneKit.usual(seed);
     cluster.ask(new Command.Pause("test"));
-    Stage.step(cluster, Stage.seconds(2), () -> cluster.state().phase() instanceof Phase.Paused);
-    cluster.runFor(Stage.millis(20)).ask(new Command.Resume("test"));
+    SceneKit.step(
+        cluster, SceneKit.seconds(2), () -> cluster.state().phase() instanceof Phase.Paused);
+    cluster.runFor(SceneKit.millis(20)).ask(new Command.Resume("test"));
 
-    cluster.runFor(Stage.seconds(8));
+    cluster.runFor(SceneKit.seconds(8));
 
-    Stage.require(
+    SceneKit.require(
         cluster.count(LedgerEvent.PrimaryRevoked.class) == 0, "the resumed primary goes on");
   }
 }

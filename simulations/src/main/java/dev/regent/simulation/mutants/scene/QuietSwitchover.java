@@ -11,17 +11,19 @@ import java.util.Optional;
 public final class QuietSwitchover implements Directed {
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(20);
-    cluster.ask(new Command.Switchover(Optional.of(Stage.B), false, "test"));
-    cluster.expectPrimary(Stage.B, Stage.seconds(3));
-    Postgres old = cluster.world().server(Stage.A);
+    Cluster cluster = SceneKit.usual(20);
+    cluster.ask(new Command.Switchover(Optional.of(SceneKit.B), false, "test"));
+    cluster.expectPrimary(SceneKit.B, SceneKit.seconds(3));
+    Postgres old = cluster.world().server(SceneKit.A);
     cluster.until(
-        "a follows", Stage.seconds(3), () -> old.isFollowing(cluster.world().server(Stage.B)));
+        "a follows",
+        SceneKit.seconds(3),
+        () -> old.isFollowing(cluster.world().server(SceneKit.B)));
     Life standby = old.life().orElseThrow();
 
-    cluster.runFor(Stage.seconds(6));
+    cluster.runFor(SceneKit.seconds(6));
 
-    Stage.require(old.life().filter(now -> now == standby).isPresent(), "nobody killed it");
+    SceneKit.require(old.life().filter(now -> now == standby).isPresent(), "nobody killed it");
     cluster.settle();
   }
 }

@@ -7,19 +7,19 @@ import dev.regent.simulation.script.Cluster;
 public final class Rebuilt implements Directed {
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(48);
-    cluster.isolate(Stage.A).expectPrimary(Stage.B, Stage.seconds(8));
-    cluster.runFor(Stage.seconds(2)).heal();
-    Stage.step(cluster, Stage.seconds(10), () -> isBroken(cluster));
+    Cluster cluster = SceneKit.usual(48);
+    cluster.isolate(SceneKit.A).expectPrimary(SceneKit.B, SceneKit.seconds(8));
+    cluster.runFor(SceneKit.seconds(2)).heal();
+    SceneKit.step(cluster, SceneKit.seconds(10), () -> isBroken(cluster));
 
-    cluster.powerOff(Stage.A).runFor(Stage.seconds(1)).powerOn(Stage.A);
+    cluster.powerOff(SceneKit.A).runFor(SceneKit.seconds(1)).powerOn(SceneKit.A);
 
-    cluster.runFor(Stage.seconds(1)).settle();
+    cluster.runFor(SceneKit.seconds(1)).settle();
   }
 
   private static boolean isBroken(Cluster cluster) {
     return cluster
-        .node(Stage.A)
+        .node(SceneKit.A)
         .agent()
         .flatMap(agent -> agent.state())
         .flatMap(known -> known.facts().observed())

@@ -8,13 +8,13 @@ import dev.regent.simulation.script.Cluster;
 public final class RestartAlone implements Directed {
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(26);
-    cluster.powerOff(Stage.B).runFor(Stage.seconds(8));
+    Cluster cluster = SceneKit.usual(26);
+    cluster.powerOff(SceneKit.B).runFor(SceneKit.seconds(8));
 
-    cluster.killPostmaster(Stage.A, false).runFor(Stage.seconds(4));
+    cluster.killPostmaster(SceneKit.A, false).runFor(SceneKit.seconds(4));
 
-    Stage.require(cluster.isServing(Stage.A), "it serves again");
-    Stage.require(cluster.count(LedgerEvent.PrimaryRevoked.class) == 0, "nobody is revoked");
-    cluster.powerOn(Stage.B).settle();
+    SceneKit.require(cluster.isServing(SceneKit.A), "it serves again");
+    SceneKit.require(cluster.count(LedgerEvent.PrimaryRevoked.class) == 0, "nobody is revoked");
+    cluster.powerOn(SceneKit.B).settle();
   }
 }

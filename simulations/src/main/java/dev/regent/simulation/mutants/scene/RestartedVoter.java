@@ -12,12 +12,12 @@ import dev.regent.simulation.script.Cluster;
 public final class RestartedVoter implements Directed {
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(35);
+    Cluster cluster = SceneKit.usual(35);
     cluster.world().mail().keep(RestartedVoter::isOfTheOldHolder);
 
-    cluster.killDaemon(Stage.W).startDaemon(Stage.W).killPostmaster(Stage.A, false);
+    cluster.killDaemon(SceneKit.W).startDaemon(SceneKit.W).killPostmaster(SceneKit.A, false);
 
-    cluster.expectPrimary(Stage.B, Stage.seconds(12)).runFor(Stage.seconds(4));
+    cluster.expectPrimary(SceneKit.B, SceneKit.seconds(12)).runFor(SceneKit.seconds(4));
     cluster.world().mail().pass();
     cluster.settle();
   }
@@ -27,6 +27,6 @@ public final class RestartedVoter implements Directed {
     boolean lease =
         envelope.message() instanceof Message.Release
             || envelope.message() instanceof Message.LeaseRequest;
-    return lease && envelope.from().equals(Stage.A) && envelope.to().equals(Stage.W);
+    return lease && envelope.from().equals(SceneKit.A) && envelope.to().equals(SceneKit.W);
   }
 }

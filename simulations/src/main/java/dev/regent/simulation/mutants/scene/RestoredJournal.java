@@ -11,14 +11,14 @@ import dev.regent.simulation.script.Cluster;
 public final class RestoredJournal implements Directed {
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(31).powerOff(Stage.B);
-    cluster.until("k = 0", Stage.seconds(10), () -> cluster.state().sync().isAlone());
-    cluster.runFor(Stage.seconds(5));
+    Cluster cluster = SceneKit.usual(31).powerOff(SceneKit.B);
+    cluster.until("k = 0", SceneKit.seconds(10), () -> cluster.state().sync().isAlone());
+    cluster.runFor(SceneKit.seconds(5));
 
-    cluster.setJournalBack(Stage.W, Stage.seconds(10)).powerOff(Stage.A);
-    cluster.powerOn(Stage.W).powerOn(Stage.B).runFor(Stage.seconds(30));
+    cluster.setJournalBack(SceneKit.W, SceneKit.seconds(10)).powerOff(SceneKit.A);
+    cluster.powerOn(SceneKit.W).powerOn(SceneKit.B).runFor(SceneKit.seconds(30));
     cluster.requireNothingLost();
 
-    cluster.powerOn(Stage.A).settle();
+    cluster.powerOn(SceneKit.A).settle();
   }
 }

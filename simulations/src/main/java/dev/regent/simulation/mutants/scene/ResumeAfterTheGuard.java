@@ -9,12 +9,13 @@ import dev.regent.simulation.script.Cluster;
 public final class ResumeAfterTheGuard implements Directed {
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(21);
-    cluster.ask(new Command.Pause("test")).runFor(Stage.seconds(6));
+    Cluster cluster = SceneKit.usual(21);
+    cluster.ask(new Command.Pause("test")).runFor(SceneKit.seconds(6));
     cluster.ask(new Command.Resume("test"));
-    Stage.step(cluster, Stage.seconds(2), () -> cluster.state().phase() instanceof Phase.Resuming);
+    SceneKit.step(
+        cluster, SceneKit.seconds(2), () -> cluster.state().phase() instanceof Phase.Resuming);
 
-    cluster.killGuard(Stage.A).runFor(Stage.seconds(2)).startDaemon(Stage.A);
+    cluster.killGuard(SceneKit.A).runFor(SceneKit.seconds(2)).startDaemon(SceneKit.A);
 
     cluster.settle();
   }

@@ -8,26 +8,34 @@ import dev.regent.simulation.script.Cluster;
 public final class ResumeAfterWaking implements Directed {
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(47);
-    cluster.freeze(Stage.A).expectPrimary(Stage.B, Stage.seconds(7)).runFor(Stage.seconds(1));
-    cluster.ask(new Command.Pause("test")).runFor(Stage.seconds(1));
-    cluster.killPostmaster(Stage.B, false).runFor(Stage.seconds(1));
+    Cluster cluster = SceneKit.usual(47);
+    cluster
+        .freeze(SceneKit.A)
+        .expectPrimary(SceneKit.B, SceneKit.seconds(7))
+        .runFor(SceneKit.seconds(1));
+    cluster.ask(new Command.Pause("test")).runFor(SceneKit.seconds(1));
+    cluster.killPostmaster(SceneKit.B, false).runFor(SceneKit.seconds(1));
 
     long before = lastReport(cluster);
-    Stage.step(cluster.wake(Stage.A), Stage.seconds(2), () -> lastReport(cluster) != before);
-    cluster.cut(Stage.A, Stage.W).ask(new Command.Resume("test")).runFor(Stage.millis(100)).heal();
+    SceneKit.step(
+        cluster.wake(SceneKit.A), SceneKit.seconds(2), () -> lastReport(cluster) != before);
+    cluster
+        .cut(SceneKit.A, SceneKit.W)
+        .ask(new Command.Resume("test"))
+        .runFor(SceneKit.millis(100))
+        .heal();
 
-    cluster.runFor(Stage.seconds(10));
+    cluster.runFor(SceneKit.seconds(10));
     cluster.ask(new Command.Resume("test")).settle().requireNothingLost();
   }
 
   /** The number of the last one that the leader has of the frozen node. */
   private static long lastReport(Cluster cluster) {
     return cluster
-        .node(Stage.W)
+        .node(SceneKit.W)
         .voter()
         .flatMap(voter -> voter.state())
-        .flatMap(state -> state.observations().report(Stage.A))
+        .flatMap(state -> state.observations().report(SceneKit.A))
         .orElseThrow()
         .what()
         .sequence();

@@ -12,13 +12,13 @@ public final class ReturningVoter implements Directed {
 
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(6);
+    Cluster cluster = SceneKit.usual(6);
     long elections = cluster.count(LedgerEvent.LeaderElected.class);
     for (int millis = 0; millis < 1_500; millis += 100) {
-      cluster.isolate(Stage.B).runFor(Stage.millis(2_000 + millis)).heal();
-      cluster.runFor(Stage.seconds(2));
+      cluster.isolate(SceneKit.B).runFor(SceneKit.millis(2_000 + millis)).heal();
+      cluster.runFor(SceneKit.seconds(2));
     }
-    Stage.require(
+    SceneKit.require(
         cluster.count(LedgerEvent.LeaderElected.class) == elections, "the leader is the same");
     cluster.settle();
   }

@@ -18,16 +18,16 @@ public final class RevokedPromotion implements Directed {
   }
 
   private static void revoked(int millis) {
-    Cluster cluster = Stage.usual(43 + millis);
-    cluster.powerOff(Stage.A);
-    Stage.step(
+    Cluster cluster = SceneKit.usual(43 + millis);
+    cluster.powerOff(SceneKit.A);
+    SceneKit.step(
         cluster,
-        Stage.seconds(15),
-        () -> cluster.node(Stage.B).guard().orElseThrow().state().work().promoting());
+        SceneKit.seconds(15),
+        () -> cluster.node(SceneKit.B).guard().orElseThrow().state().work().promoting());
 
-    cluster.runFor(Stage.millis(millis));
+    cluster.runFor(SceneKit.millis(millis));
     cluster.ask(new Command.Failover(Optional.empty(), true, "test"));
 
-    cluster.runFor(Stage.seconds(1));
+    cluster.runFor(SceneKit.seconds(1));
   }
 }

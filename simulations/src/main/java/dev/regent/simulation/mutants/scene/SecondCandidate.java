@@ -10,13 +10,13 @@ public final class SecondCandidate implements Directed {
 
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(2);
-    cluster.powerOff(Stage.W).runFor(Stage.seconds(4));
-    Term term = cluster.node(Stage.B).disk().recovered().promised();
+    Cluster cluster = SceneKit.usual(2);
+    cluster.powerOff(SceneKit.W).runFor(SceneKit.seconds(4));
+    Term term = cluster.node(SceneKit.B).disk().recovered().promised();
 
-    Stage.arrives(cluster, Stage.W, Stage.B, new Message.Prepare(term, true));
-    Stage.arrives(cluster, Stage.W, Stage.B, new Message.Prepare(new Term(1), true));
+    SceneKit.arrives(cluster, SceneKit.W, SceneKit.B, new Message.Prepare(term, true));
+    SceneKit.arrives(cluster, SceneKit.W, SceneKit.B, new Message.Prepare(new Term(1), true));
 
-    cluster.runFor(Stage.seconds(1)).powerOn(Stage.W).settle();
+    cluster.runFor(SceneKit.seconds(1)).powerOn(SceneKit.W).settle();
   }
 }

@@ -11,15 +11,16 @@ import dev.regent.simulation.script.Cluster;
 public final class ShieldedVoter implements Directed {
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(34);
-    Entry entry = cluster.node(Stage.A).disk().recovered().accepted().orElseThrow();
-    Term higher = cluster.node(Stage.A).disk().recovered().promised().next();
-    cluster.world().mail().keep(e -> Stage.is(e, Message.PreVoteReply.class, Stage.A));
+    Cluster cluster = SceneKit.usual(34);
+    Entry entry = cluster.node(SceneKit.A).disk().recovered().accepted().orElseThrow();
+    Term higher = cluster.node(SceneKit.A).disk().recovered().promised().next();
+    cluster.world().mail().keep(e -> SceneKit.is(e, Message.PreVoteReply.class, SceneKit.A));
 
-    Stage.arrives(cluster, Stage.B, Stage.A, new Message.PreVote(higher, entry.revision()));
+    SceneKit.arrives(
+        cluster, SceneKit.B, SceneKit.A, new Message.PreVote(higher, entry.revision()));
 
-    cluster.runFor(Stage.millis(100));
-    Stage.require(
+    cluster.runFor(SceneKit.millis(100));
+    SceneKit.require(
         cluster.world().mail().kept().stream()
             .map(Envelope::message)
             .map(Message.PreVoteReply.class::cast)

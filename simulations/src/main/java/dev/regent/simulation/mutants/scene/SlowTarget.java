@@ -11,15 +11,15 @@ import java.util.Optional;
 public final class SlowTarget implements Directed {
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(27);
-    cluster.ask(new Command.Switchover(Optional.of(Stage.B), false, "test"));
-    Stage.step(
-        cluster, Stage.seconds(2), () -> cluster.state().phase() instanceof Phase.SwitchingOver);
-    cluster.world().sim().network().link(Stage.A, Stage.B).cutStreams(true);
+    Cluster cluster = SceneKit.usual(27);
+    cluster.ask(new Command.Switchover(Optional.of(SceneKit.B), false, "test"));
+    SceneKit.step(
+        cluster, SceneKit.seconds(2), () -> cluster.state().phase() instanceof Phase.SwitchingOver);
+    cluster.world().sim().network().link(SceneKit.A, SceneKit.B).cutStreams(true);
 
-    cluster.runFor(Stage.seconds(30));
+    cluster.runFor(SceneKit.seconds(30));
 
-    Stage.require(cluster.count(LedgerEvent.SwitchoverAborted.class) == 1, "it is aborted");
+    SceneKit.require(cluster.count(LedgerEvent.SwitchoverAborted.class) == 1, "it is aborted");
     cluster.heal().settle();
   }
 }

@@ -10,12 +10,12 @@ import dev.regent.simulation.script.Cluster;
 public final class StallBeforeDeath implements Directed {
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(29);
-    cluster.world().server(Stage.B).volume().stall();
-    cluster.runFor(Stage.millis(1_500));
-    cluster.world().server(Stage.B).volume().mend();
-    cluster.runFor(Stage.millis(10));
-    cluster.powerOff(Stage.A).expectPrimary(Stage.B, Stage.seconds(12));
-    cluster.powerOn(Stage.A).settle();
+    Cluster cluster = SceneKit.usual(29);
+    cluster.world().server(SceneKit.B).volume().stall();
+    cluster.runFor(SceneKit.millis(1_500));
+    cluster.world().server(SceneKit.B).volume().mend();
+    cluster.runFor(SceneKit.millis(10));
+    cluster.powerOff(SceneKit.A).expectPrimary(SceneKit.B, SceneKit.seconds(12));
+    cluster.powerOn(SceneKit.A).settle();
   }
 }

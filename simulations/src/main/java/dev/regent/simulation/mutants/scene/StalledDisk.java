@@ -8,12 +8,12 @@ public final class StalledDisk implements Directed {
 
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(17);
-    cluster.world().server(Stage.A).volume().stall();
-    cluster.runFor(Stage.seconds(10));
-    Stage.require(cluster.isServing(Stage.B), "the standby serves");
+    Cluster cluster = SceneKit.usual(17);
+    cluster.world().server(SceneKit.A).volume().stall();
+    cluster.runFor(SceneKit.seconds(10));
+    SceneKit.require(cluster.isServing(SceneKit.B), "the standby serves");
 
-    cluster.world().server(Stage.A).volume().mend();
+    cluster.world().server(SceneKit.A).volume().mend();
     cluster.settle();
   }
 }

@@ -10,18 +10,18 @@ public final class StartingForEver implements Directed {
 
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(16);
-    cluster.powerOff(Stage.B).runFor(Stage.seconds(8));
-    Postgres server = cluster.world().server(Stage.A);
+    Cluster cluster = SceneKit.usual(16);
+    cluster.powerOff(SceneKit.B).runFor(SceneKit.seconds(8));
+    Postgres server = cluster.world().server(SceneKit.A);
     Life before = server.life().orElseThrow();
-    cluster.killPostmaster(Stage.A, false);
-    Stage.step(
-        cluster, Stage.seconds(5), () -> server.life().filter(now -> now != before).isPresent());
+    cluster.killPostmaster(SceneKit.A, false);
+    SceneKit.step(
+        cluster, SceneKit.seconds(5), () -> server.life().filter(now -> now != before).isPresent());
 
-    cluster.node(Stage.A).freezePostgres(true);
+    cluster.node(SceneKit.A).freezePostgres(true);
 
-    cluster.runFor(Stage.seconds(60));
-    Stage.require(cluster.isServing(Stage.A), "it serves again");
-    cluster.powerOn(Stage.B).settle();
+    cluster.runFor(SceneKit.seconds(60));
+    SceneKit.require(cluster.isServing(SceneKit.A), "it serves again");
+    cluster.powerOn(SceneKit.B).settle();
   }
 }

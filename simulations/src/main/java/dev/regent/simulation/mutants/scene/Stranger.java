@@ -8,14 +8,14 @@ import dev.regent.simulation.world.postgres.Postgres;
 public final class Stranger implements Directed {
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(19);
-    Postgres server = cluster.world().server(Stage.B);
-    cluster.killDaemon(Stage.B).killPostmaster(Stage.B, false).runFor(Stage.millis(200));
-    Stage.require(server.start(424_242), "it starts");
+    Cluster cluster = SceneKit.usual(19);
+    Postgres server = cluster.world().server(SceneKit.B);
+    cluster.killDaemon(SceneKit.B).killPostmaster(SceneKit.B, false).runFor(SceneKit.millis(200));
+    SceneKit.require(server.start(424_242), "it starts");
 
-    cluster.runFor(Stage.seconds(2));
+    cluster.runFor(SceneKit.seconds(2));
 
-    Stage.require(!server.isAnythingLeft(), "the guard kills what it did not start");
-    cluster.startDaemon(Stage.B).settle();
+    SceneKit.require(!server.isAnythingLeft(), "the guard kills what it did not start");
+    cluster.startDaemon(SceneKit.B).settle();
   }
 }

@@ -15,12 +15,12 @@ public final class SwappedMember implements Directed {
   @Override
   public void play() {
     WorldSettings settings = WorldSettings.usual(28).threeDataNodes();
-    Cluster cluster = Cluster.settled(settings.in(ProtectionMode.PROTECTION)).killGuard(Stage.C);
-    cluster.until("S is b", Stage.seconds(30), () -> isMember(cluster, Stage.B));
+    Cluster cluster = Cluster.settled(settings.in(ProtectionMode.PROTECTION)).killGuard(SceneKit.C);
+    cluster.until("S is b", SceneKit.seconds(30), () -> isMember(cluster, SceneKit.B));
 
-    cluster.killGuard(Stage.B).startDaemon(Stage.C).runFor(Stage.seconds(30));
+    cluster.killGuard(SceneKit.B).startDaemon(SceneKit.C).runFor(SceneKit.seconds(30));
 
-    cluster.startDaemon(Stage.B).settle();
+    cluster.startDaemon(SceneKit.B).settle();
   }
 
   private static boolean isMember(Cluster cluster, NodeId only) {

@@ -7,12 +7,12 @@ import dev.regent.simulation.script.Cluster;
 public final class TheBetterOneIsSilent implements Directed {
   @Override
   public void play() {
-    Cluster cluster = Stage.three(23);
-    cluster.world().sim().network().link(Stage.A, Stage.C).cutStreams(true);
-    cluster.runFor(Stage.millis(1_500)).node(Stage.B).freezePostgres(true);
+    Cluster cluster = SceneKit.three(23);
+    cluster.world().sim().network().link(SceneKit.A, SceneKit.C).cutStreams(true);
+    cluster.runFor(SceneKit.millis(1_500)).node(SceneKit.B).freezePostgres(true);
 
-    cluster.powerOff(Stage.A);
+    cluster.powerOff(SceneKit.A);
 
-    cluster.runFor(Stage.seconds(40)).heal().powerOn(Stage.A).settle();
+    cluster.runFor(SceneKit.seconds(40)).heal().powerOn(SceneKit.A).settle();
   }
 }

@@ -19,7 +19,7 @@ public final class TtlAtResume implements Directed {
   private static final Profile LONGER =
       new Profile(
           new LeaseTimings(
-              Stage.seconds(8),
+              SceneKit.seconds(8),
               Profile.DEFAULT.lease().renewInterval(),
               Profile.DEFAULT.lease().suspectTime(),
               Profile.DEFAULT.lease().clockRateBound(),
@@ -34,19 +34,19 @@ public final class TtlAtResume implements Directed {
     NodeId primary = cluster.primary();
     NodeId standby = cluster.standby();
     cluster.ask(new Command.Pause("test"));
-    cluster.until("paused", Stage.seconds(1), () -> isPaused(cluster));
-    OtherTtl.restart(cluster, Stage.W, Profile.DEFAULT);
-    cluster.until("asked to resume", Stage.seconds(20), () -> isResumed(cluster));
+    cluster.until("paused", SceneKit.seconds(1), () -> isPaused(cluster));
+    OtherTtl.restart(cluster, SceneKit.W, Profile.DEFAULT);
+    cluster.until("asked to resume", SceneKit.seconds(20), () -> isResumed(cluster));
     OtherTtl.restart(cluster, standby, Profile.DEFAULT);
-    cluster.runFor(Stage.seconds(8)).settle();
-    Stage.require(
+    cluster.runFor(SceneKit.seconds(8)).settle();
+    SceneKit.require(
         cluster.state().ttl().equals(Optional.of(Profile.DEFAULT.lease().ttl())), "it is in force");
 
     for (NodeId node : List.of(primary, standby)) {
       OtherTtl.restart(cluster, node, Profile.DEFAULT);
     }
-    cluster.runFor(Stage.seconds(6)).settle();
-    cluster.isolate(primary).expectPrimary(standby, Stage.seconds(7));
+    cluster.runFor(SceneKit.seconds(6)).settle();
+    cluster.isolate(primary).expectPrimary(standby, SceneKit.seconds(7));
     cluster.heal().settle();
   }
 

@@ -10,18 +10,18 @@ public final class TwoJournalsLost implements Directed {
 
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(14);
-    cluster.loseJournal(Stage.W).runFor(Stage.millis(200)).powerOn(Stage.W);
-    replaced(cluster, 1, Stage.W);
-    cluster.loseJournal(Stage.B).runFor(Stage.millis(200)).powerOn(Stage.B);
-    replaced(cluster, 2, Stage.B);
+    Cluster cluster = SceneKit.usual(14);
+    cluster.loseJournal(SceneKit.W).runFor(SceneKit.millis(200)).powerOn(SceneKit.W);
+    replaced(cluster, 1, SceneKit.W);
+    cluster.loseJournal(SceneKit.B).runFor(SceneKit.millis(200)).powerOn(SceneKit.B);
+    replaced(cluster, 2, SceneKit.B);
     cluster.settle();
   }
 
   private static void replaced(Cluster cluster, int count, NodeId node) {
     cluster.until(
         node + " votes again",
-        Stage.seconds(30),
+        SceneKit.seconds(30),
         () ->
             cluster.count(LedgerEvent.VoterReplaced.class) == count
                 && cluster.node(node).disk().recovered().isVoter());

@@ -7,12 +7,13 @@ import dev.regent.simulation.script.Cluster;
 public final class UncommittedTwice implements Directed {
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(25);
-    cluster.powerOff(Stage.A);
-    Stage.step(cluster, Stage.seconds(15), () -> cluster.world().server(Stage.B).isWritable());
+    Cluster cluster = SceneKit.usual(25);
+    cluster.powerOff(SceneKit.A);
+    SceneKit.step(
+        cluster, SceneKit.seconds(15), () -> cluster.world().server(SceneKit.B).isWritable());
 
-    cluster.powerOff(Stage.B).powerOn(Stage.A).runFor(Stage.seconds(20));
+    cluster.powerOff(SceneKit.B).powerOn(SceneKit.A).runFor(SceneKit.seconds(20));
 
-    cluster.powerOn(Stage.B).settle();
+    cluster.powerOn(SceneKit.B).settle();
   }
 }

@@ -7,13 +7,13 @@ import dev.regent.simulation.script.Cluster;
 public final class WallClock implements Directed {
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(40);
+    Cluster cluster = SceneKit.usual(40);
     cluster.world().mail().keep(RestartedVoter::isOfTheOldHolder);
-    cluster.node(Stage.W).clock().jumpWall(Stage.seconds(100));
+    cluster.node(SceneKit.W).clock().jumpWall(SceneKit.seconds(100));
 
-    cluster.killPostmaster(Stage.A, false);
+    cluster.killPostmaster(SceneKit.A, false);
 
-    cluster.expectPrimary(Stage.B, Stage.seconds(12)).runFor(Stage.seconds(4));
+    cluster.expectPrimary(SceneKit.B, SceneKit.seconds(12)).runFor(SceneKit.seconds(4));
     cluster.world().mail().pass();
     cluster.settle();
   }

@@ -10,10 +10,10 @@ import dev.regent.simulation.script.Cluster;
 public final class ZombiePrimary implements Directed {
   @Override
   public void play() {
-    Cluster cluster = Stage.usual(47);
+    Cluster cluster = SceneKit.usual(47);
 
-    cluster.freeze(Stage.A).expectPrimary(Stage.B, Stage.seconds(7));
+    cluster.freeze(SceneKit.A).expectPrimary(SceneKit.B, SceneKit.seconds(7));
 
-    cluster.wake(Stage.A).runFor(Stage.seconds(1)).settle();
+    cluster.wake(SceneKit.A).runFor(SceneKit.seconds(1)).settle();
   }
 }

@@ -18,27 +18,27 @@ public final class Cell {
   private final Agenda agenda = new Agenda();
   private final SplitMix random;
   private final Wires wires;
-  private final List<Host> hosts = new ArrayList<>();
+  private final List<SchemeHost> hosts = new ArrayList<>();
   private final List<Mark> marks = new ArrayList<>();
   private final Streaming streaming;
-  private final Clients clients;
-  private final Times times;
+  private final SchemeClients clients;
+  private final SchemeTimes times;
   private final boolean synchronous;
   private int timelines;
 
-  private Cell(WorldSettings settings, Times times, boolean synchronous) {
+  private Cell(WorldSettings settings, SchemeTimes times, boolean synchronous) {
     this.random = new SplitMix(settings.seed());
     this.times = times;
     this.synchronous = synchronous;
-    settings.dataNodes().forEach(id -> hosts.add(new Host(id, this, true)));
-    settings.witnesses().forEach(id -> hosts.add(new Host(id, this, false)));
-    this.wires = new Wires(agenda, random, hosts.stream().map(Host::id).toList());
+    settings.dataNodes().forEach(id -> hosts.add(new SchemeHost(id, this, true)));
+    settings.witnesses().forEach(id -> hosts.add(new SchemeHost(id, this, false)));
+    this.wires = new Wires(agenda, random, hosts.stream().map(SchemeHost::id).toList());
     this.streaming = new Streaming(this, dataHosts());
-    this.clients = new Clients(this, primary());
+    this.clients = new SchemeClients(this, primary());
   }
 
   /** A cell at rest. */
-  public static Cell atRest(WorldSettings settings, Times times, boolean synchronous) {
+  public static Cell atRest(WorldSettings settings, SchemeTimes times, boolean synchronous) {
     Cell cell = new Cell(settings, times, synchronous);
     cell.primary().vip(true);
     cell.primary().database().beginAsPrimary();
@@ -64,11 +64,11 @@ public final class Cell {
     return streaming;
   }
 
-  public Clients clients() {
+  public SchemeClients clients() {
     return clients;
   }
 
-  public Times times() {
+  public SchemeTimes times() {
     return times;
   }
 
@@ -91,53 +91,53 @@ public final class Cell {
   }
 
   /** All machines, those with data first. */
-  public List<Host> hosts() {
+  public List<SchemeHost> hosts() {
     return List.copyOf(hosts);
   }
 
-  public List<Host> dataHosts() {
-    return hosts.stream().filter(Host::hasData).toList();
+  public List<SchemeHost> dataHosts() {
+    return hosts.stream().filter(SchemeHost::hasData).toList();
   }
 
   /** Those without data. */
-  public List<Host> witnesses() {
+  public List<SchemeHost> witnesses() {
     return hosts.stream().filter(host -> !host.hasData()).toList();
   }
 
   /** The primary at rest. */
-  public Host primary() {
+  public SchemeHost primary() {
     return hosts.getFirst();
   }
 
   /** The standbys at rest. */
-  public List<Host> standbys() {
+  public List<SchemeHost> standbys() {
     return dataHosts().stream().skip(1).toList();
   }
 
   /** The machine of this name. */
-  public Host host(NodeId id) {
+  public SchemeHost host(NodeId id) {
     return hosts.stream().filter(host -> host.id().equals(id)).findFirst().orElseThrow();
   }
 
   /** Every other machine that runs and whose daemons this one reaches. */
-  public Stream<Host> reachable(Host from) {
+  public Stream<SchemeHost> reachable(SchemeHost from) {
     return hosts.stream()
         .filter(other -> other != from && other.runs())
         .filter(other -> wires.daemonsConnect(from.id(), other.id()));
   }
 
   /** A primary that is seen from here. */
-  public Stream<Host> primariesSeen(Host from) {
+  public Stream<SchemeHost> primariesSeen(SchemeHost from) {
     return reachable(from).filter(other -> other.hasData() && other.database().isPrimary());
   }
 
   /** Somebody did this. */
-  public void action(Host who, String text) {
+  public void action(SchemeHost who, String text) {
     mark(Kind.DEED, who + ": " + text);
   }
 
   /** A daemon came to this conclusion. */
-  public void decision(Host who, String text) {
+  public void decision(SchemeHost who, String text) {
     mark(Kind.DECISION, who + ": " + text);
   }
 

@@ -1,6 +1,6 @@
 package dev.regent.simulation.scheme.cell;
 
-import dev.regent.simulation.scenario.Look;
+import dev.regent.simulation.scenario.NodeSight;
 import dev.regent.simulation.world.base.Life;
 import java.util.function.Consumer;
 
@@ -22,7 +22,7 @@ public final class Database {
     EMPTY
   }
 
-  private final Host host;
+  private final SchemeHost host;
   private final Cell cell;
   private final Log log;
   private State state = State.RUNNING;
@@ -30,10 +30,10 @@ public final class Database {
   private boolean crashed;
   private boolean doorStuck;
   private boolean ordered;
-  private Host upstream;
+  private SchemeHost upstream;
   private Life server = new Life("postgres");
 
-  Database(Host host, Cell cell) {
+  Database(SchemeHost host, Cell cell) {
     this.host = host;
     this.cell = cell;
     this.log = new Log();
@@ -83,7 +83,7 @@ public final class Database {
   }
 
   /** Whom it follows; itself when nobody. */
-  public Host upstream() {
+  public SchemeHost upstream() {
     return upstream;
   }
 
@@ -94,7 +94,7 @@ public final class Database {
   }
 
   /** Follows another server from its next start on, or at once when it runs in recovery. */
-  public void follow(Host other) {
+  public void follow(SchemeHost other) {
     recovery = true;
     upstream = other;
   }
@@ -196,7 +196,7 @@ public final class Database {
   }
 
   /** Goes back to where it left the line of another, which it then follows; its server is down. */
-  public void rewind(Host other, Runnable done) {
+  public void rewind(SchemeHost other, Runnable done) {
     crash();
     Life work = host.process("pg_rewind");
     cell.agenda()
@@ -214,7 +214,7 @@ public final class Database {
   }
 
   /** Deletes what is here and copies another server, which must live until the copy is complete. */
-  public void copy(Host other, Consumer<Boolean> done) {
+  public void copy(SchemeHost other, Consumer<Boolean> done) {
     loseData();
     Life work = host.process("pg_basebackup");
     cell.agenda()
@@ -256,13 +256,15 @@ public final class Database {
     return isPrimary() && (!cell.isSynchronous() || cell.streaming().hasStandby(host));
   }
 
-  Look.Part part() {
+  NodeSight.Part part() {
     return switch (state) {
-      case STOPPED, STARTING, ORPHANED -> Look.Part.DOWN;
-      case EMPTY -> Look.Part.EMPTY;
-      case HUNG -> Look.Part.FROZEN;
+      case STOPPED, STARTING, ORPHANED -> NodeSight.Part.DOWN;
+      case EMPTY -> NodeSight.Part.EMPTY;
+      case HUNG -> NodeSight.Part.FROZEN;
       case RUNNING ->
-          recovery ? Look.Part.STANDBY : commits() ? Look.Part.PRIMARY : Look.Part.CLOSED;
+          recovery
+              ? NodeSight.Part.STANDBY
+              : commits() ? NodeSight.Part.PRIMARY : NodeSight.Part.CLOSED;
     };
   }
 

@@ -8,9 +8,9 @@ public final class Streaming {
   private static final long EACH = 10 * Nanos.MILLI;
 
   private final Cell cell;
-  private final List<Host> hosts;
+  private final List<SchemeHost> hosts;
 
-  Streaming(Cell cell, List<Host> hosts) {
+  Streaming(Cell cell, List<SchemeHost> hosts) {
     this.cell = cell;
     this.hosts = List.copyOf(hosts);
   }
@@ -20,7 +20,7 @@ public final class Streaming {
     cell.after(EACH, this::start);
   }
 
-  private void stream(Host standby) {
+  private void stream(SchemeHost standby) {
     if (isStreaming(standby)) {
       Database upstream = standby.database().upstream().database();
       standby.database().log().streamFrom(upstream.log());
@@ -29,16 +29,16 @@ public final class Streaming {
   }
 
   /** The last rows of a server that stops in good order go to all that are connected. */
-  void flush(Host stopping) {
+  void flush(SchemeHost stopping) {
     hosts.stream()
         .filter(standby -> standby.database().upstream() == stopping)
         .forEach(this::stream);
   }
 
   /** Whether it is connected to its upstream and on its line. */
-  public boolean isStreaming(Host standby) {
+  public boolean isStreaming(SchemeHost standby) {
     Database mine = standby.database();
-    Host upstream = mine.upstream();
+    SchemeHost upstream = mine.upstream();
     return upstream != standby
         && mine.isStandby()
         && upstream.database().answers()
@@ -47,7 +47,7 @@ public final class Streaming {
   }
 
   /** Whether {@code pg_stat_replication} there shows a standby. */
-  public boolean hasStandby(Host upstream) {
+  public boolean hasStandby(SchemeHost upstream) {
     return hosts.stream()
         .anyMatch(standby -> standby.database().upstream() == upstream && isStreaming(standby));
   }

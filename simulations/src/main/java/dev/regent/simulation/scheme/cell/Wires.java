@@ -3,7 +3,7 @@ package dev.regent.simulation.scheme.cell;
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.world.base.Agenda;
 import dev.regent.simulation.world.base.Link;
-import dev.regent.simulation.world.base.Network;
+import dev.regent.simulation.world.base.SimNetwork;
 import dev.regent.simulation.world.base.SplitMix;
 import java.util.List;
 import java.util.function.Consumer;
@@ -16,13 +16,13 @@ public final class Wires {
   /** Where the clients are: beyond the switch that all nodes hang on. */
   public static final NodeId CLIENTS = new NodeId("clients");
 
-  private final Network control;
-  private final Network data;
+  private final SimNetwork control;
+  private final SimNetwork data;
   private final List<NodeId> nodes;
 
   Wires(Agenda agenda, SplitMix random, List<NodeId> nodes) {
-    this.control = new Network(agenda, random.fork());
-    this.data = new Network(agenda, random.fork());
+    this.control = new SimNetwork(agenda, random.fork());
+    this.data = new SimNetwork(agenda, random.fork());
     this.nodes = List.copyOf(nodes);
   }
 

@@ -1,7 +1,7 @@
 package dev.regent.simulation.scheme.patroni;
 
 import dev.regent.simulation.scheme.cell.Cell;
-import dev.regent.simulation.scheme.cell.Host;
+import dev.regent.simulation.scheme.cell.SchemeHost;
 import dev.regent.simulation.world.base.Nanos;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,8 +17,8 @@ final class Etcd {
   private final Cell cell;
   private final long ttl;
   private final List<Runnable> watchers = new ArrayList<>();
-  private Optional<Host> holder;
-  private Optional<Host> candidate = Optional.empty();
+  private Optional<SchemeHost> holder;
+  private Optional<SchemeHost> candidate = Optional.empty();
   private long expires;
   private int position;
 
@@ -34,20 +34,20 @@ final class Etcd {
   }
 
   /** Whether a client on this node is served. */
-  boolean isAvailable(Host client) {
+  boolean isAvailable(SchemeHost client) {
     return serves(client) || cell.reachable(client).anyMatch(this::serves);
   }
 
-  private boolean serves(Host member) {
+  private boolean serves(SchemeHost member) {
     return member.runs() && 2 * (cell.reachable(member).count() + 1) > cell.hosts().size();
   }
 
   /** Whose the leader key is. */
-  Optional<Host> leader() {
+  Optional<SchemeHost> leader() {
     return holder;
   }
 
-  boolean isHeldBy(Host host) {
+  boolean isHeldBy(SchemeHost host) {
     return holder.filter(it -> it == host).isPresent();
   }
 
@@ -57,12 +57,12 @@ final class Etcd {
   }
 
   /** Who alone may have the key next, if a switchover says so. */
-  Optional<Host> candidate() {
+  Optional<SchemeHost> candidate() {
     return candidate;
   }
 
   /** Takes the key when nobody has it; the first one wins. */
-  boolean acquire(Host host) {
+  boolean acquire(SchemeHost host) {
     if (holder.isPresent() || !isAvailable(host)) {
       return false;
     }
@@ -72,14 +72,14 @@ final class Etcd {
     return true;
   }
 
-  void renew(Host host) {
+  void renew(SchemeHost host) {
     position = host.database().log().size();
     expires = cell.now() + ttl;
     expireLater(ttl);
   }
 
   /** Gives the key back, perhaps for one other node. */
-  void release(Host host, Optional<Host> next) {
+  void release(SchemeHost host, Optional<SchemeHost> next) {
     if (isHeldBy(host)) {
       candidate = next;
       position = host.database().log().size();

@@ -1,7 +1,7 @@
 package dev.regent.simulation.scheme.patroni;
 
 import dev.regent.simulation.scheme.cell.Cell;
-import dev.regent.simulation.scheme.cell.Host;
+import dev.regent.simulation.scheme.cell.SchemeHost;
 import dev.regent.simulation.world.base.Life;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +12,7 @@ import java.util.Optional;
  * first that is up.
  */
 final class HaProxy {
-  private final Host host;
+  private final SchemeHost host;
   private final Cell cell;
   private final PatroniSettings.Proxy settings;
   private final List<Server> servers = new ArrayList<>();
@@ -28,7 +28,7 @@ final class HaProxy {
     }
   }
 
-  HaProxy(Host host, PatroniSettings.Proxy settings, List<Patroni> patronis) {
+  HaProxy(SchemeHost host, PatroniSettings.Proxy settings, List<Patroni> patronis) {
     this.host = host;
     this.cell = host.cell();
     this.settings = settings;
@@ -74,14 +74,14 @@ final class HaProxy {
   }
 
   /** Where it sends a client; nowhere when it stands still or takes no server for up. */
-  Optional<Host> route() {
+  Optional<SchemeHost> route() {
     if (!life.isRunning()) {
       return Optional.empty();
     }
     return servers.stream()
         .filter(server -> server.up)
         .map(server -> server.patroni.host())
-        .filter(Host::runs)
+        .filter(SchemeHost::runs)
         .filter(server -> cell.wires().serversConnect(host.id(), server.id()))
         .findFirst();
   }

@@ -2,10 +2,10 @@ package dev.regent.simulation.scheme.patroni;
 
 import dev.regent.simulation.scheme.cell.Cell;
 import dev.regent.simulation.scheme.cell.Database;
-import dev.regent.simulation.scheme.cell.Host;
-import dev.regent.simulation.world.base.Alarm;
+import dev.regent.simulation.scheme.cell.SchemeHost;
 import dev.regent.simulation.world.base.Life;
 import dev.regent.simulation.world.base.Nanos;
+import dev.regent.simulation.world.base.SimTimer;
 import java.util.List;
 import java.util.Optional;
 
@@ -18,27 +18,27 @@ final class Patroni {
   /** From the old server's end to the release of the key, as measured with Patroni 4.1. */
   private static final long HANDS_OVER = 2 * Nanos.SECOND;
 
-  private final Host host;
+  private final SchemeHost host;
   private final Cell cell;
   private final Etcd etcd;
   private final PatroniSettings settings;
-  private final Watchdog watchdog;
+  private final Softdog watchdog;
   private final Database database;
   private List<Patroni> others = List.of();
   private Life life = new Life("patroni");
-  private Alarm loop;
+  private SimTimer loop;
   private boolean busy;
   private boolean paused;
   private long leaderUntil;
 
-  Patroni(Host host, Etcd etcd, PatroniSettings settings) {
+  Patroni(SchemeHost host, Etcd etcd, PatroniSettings settings) {
     this.host = host;
     this.cell = host.cell();
     this.etcd = etcd;
     this.settings = settings;
     this.database = host.database();
-    this.watchdog = new Watchdog(host, settings.watchdogTimeout());
-    this.loop = new Alarm(cell.agenda(), life, this::cycle);
+    this.watchdog = new Softdog(host, settings.watchdogTimeout());
+    this.loop = new SimTimer(cell.agenda(), life, this::cycle);
     if (settings.watches()) {
       etcd.watch(this::lookSoon);
     }
@@ -48,7 +48,7 @@ final class Patroni {
     others = all.stream().filter(other -> other != this).toList();
   }
 
-  Host host() {
+  SchemeHost host() {
     return host;
   }
 
@@ -65,7 +65,7 @@ final class Patroni {
     life.end();
     life = host.process("patroni");
     busy = false;
-    loop = new Alarm(cell.agenda(), life, this::cycle);
+    loop = new SimTimer(cell.agenda(), life, this::cycle);
     loop.set(cell.now() + first);
   }
 
@@ -163,7 +163,7 @@ final class Patroni {
   }
 
   /** The key is another's. */
-  private void follow(Host leader) {
+  private void follow(SchemeHost leader) {
     boolean isOnItsLine = database.log().isPrefixOf(leader.database().log());
     switch (database.state()) {
       case RUNNING -> {
@@ -180,7 +180,7 @@ final class Patroni {
     }
   }
 
-  private void rejoin(Host leader) {
+  private void rejoin(SchemeHost leader) {
     database.stop();
     if (database.log().isPrefixOf(leader.database().log())) {
       database.follow(leader);
@@ -197,7 +197,7 @@ final class Patroni {
     }
   }
 
-  private void copy(Host leader) {
+  private void copy(SchemeHost leader) {
     busy = true;
     database.copy(
         leader,
@@ -238,7 +238,7 @@ final class Patroni {
   }
 
   /** {@code patronictl switchover}: the leader stops in good order and hands the key over. */
-  void switchover(Host to) {
+  void switchover(SchemeHost to) {
     cell.decision(host, "Patroni hands over to " + to);
     busy = true;
     watchdog.disarm();

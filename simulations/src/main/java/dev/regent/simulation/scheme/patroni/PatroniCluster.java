@@ -1,7 +1,7 @@
 package dev.regent.simulation.scheme.patroni;
 
 import dev.regent.simulation.scheme.cell.Cell;
-import dev.regent.simulation.scheme.cell.Host;
+import dev.regent.simulation.scheme.cell.SchemeHost;
 import dev.regent.simulation.world.base.Life;
 import dev.regent.simulation.world.base.Nanos;
 import java.util.List;
@@ -38,14 +38,14 @@ public final class PatroniCluster {
     proxies.forEach(HaProxy::beginAtRest);
     cell.clients().route(door -> proxies.get(place(door)).route());
     if (boots) {
-      for (Host host : cell.dataHosts()) {
+      for (SchemeHost host : cell.dataHosts()) {
         host.onBoot(() -> patroni(host).start(STARTS));
         host.onBoot(proxies.get(place(host))::start);
       }
     }
   }
 
-  private int place(Host host) {
+  private int place(SchemeHost host) {
     int place = cell.dataHosts().indexOf(host);
     if (place < 0) {
       throw new IllegalArgumentException("no Patroni on " + host);
@@ -53,56 +53,56 @@ public final class PatroniCluster {
     return place;
   }
 
-  private Patroni patroni(Host host) {
+  private Patroni patroni(SchemeHost host) {
     return patronis.get(place(host));
   }
 
   /** Whether the leader key is this node's. */
-  public boolean leads(Host host) {
+  public boolean leads(SchemeHost host) {
     return etcd.isHeldBy(host);
   }
 
   /** Whether HAProxy's process is there. */
-  public boolean hasProxy(Host host) {
+  public boolean hasProxy(SchemeHost host) {
     return proxies.get(place(host)).hasProcess();
   }
 
   /** The process of Patroni on this node. */
-  public Life daemon(Host host) {
+  public Life daemon(SchemeHost host) {
     return patroni(host).life();
   }
 
   /** The process of HAProxy on this node. */
-  public Life proxy(Host host) {
+  public Life proxy(SchemeHost host) {
     return proxies.get(place(host)).life();
   }
 
   /** HAProxy is started. */
-  public void startProxy(Host host) {
+  public void startProxy(SchemeHost host) {
     proxies.get(place(host)).start();
   }
 
   /** Patroni is killed, and systemd starts it again. */
-  public void kill(Host host) {
+  public void kill(SchemeHost host) {
     patroni(host).die();
     cell.agenda().after(RESTART, host.process("systemd"), () -> start(host));
   }
 
   /** {@code systemctl stop patroni} */
-  public void stop(Host host) {
+  public void stop(SchemeHost host) {
     patroni(host).stop();
   }
 
   /** {@code systemctl start patroni}; nothing happens when it runs. */
-  public void start(Host host) {
+  public void start(SchemeHost host) {
     if (patroni(host).life().isEnded() && host.runs()) {
       patroni(host).start(STARTS);
     }
   }
 
   /** Hands the primary over; without a leader, gives this node the key. */
-  public void switchover(Host to) {
-    Optional<Host> leader = etcd.leader();
+  public void switchover(SchemeHost to) {
+    Optional<SchemeHost> leader = etcd.leader();
     if (leader.isPresent() && leader.get() != to) {
       patroni(leader.get()).switchover(to);
     } else if (etcd.acquire(to)) {

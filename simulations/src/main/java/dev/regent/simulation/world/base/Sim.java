@@ -2,11 +2,16 @@ package dev.regent.simulation.world.base;
 
 /** What everything in a world shares. */
 public record Sim(
-    Agenda agenda, SplitMix random, Network network, Trace trace, Probe probe, Rows rows) {
+    Agenda agenda,
+    SplitMix random,
+    SimNetwork network,
+    Trace trace,
+    WorldProbe probe,
+    RowNumbers rows) {
   /** A new world's; everything random in it comes from there. */
-  public static Sim of(Agenda agenda, SplitMix random, Probe probe) {
-    Network network = new Network(agenda, random.fork());
-    return new Sim(agenda, random, network, new Trace(agenda), probe, new Rows());
+  public static Sim of(Agenda agenda, SplitMix random, WorldProbe probe) {
+    SimNetwork network = new SimNetwork(agenda, random.fork());
+    return new Sim(agenda, random, network, new Trace(agenda), probe, new RowNumbers());
   }
 
   /** Numbers every row that is ever written. */

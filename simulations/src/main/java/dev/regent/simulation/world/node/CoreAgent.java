@@ -17,14 +17,14 @@ import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.message.Envelope;
 import dev.regent.protocol.message.Message;
-import dev.regent.simulation.world.base.Alarm;
 import dev.regent.simulation.world.base.Life;
 import dev.regent.simulation.world.base.Nanos;
 import dev.regent.simulation.world.base.NodeClock;
 import dev.regent.simulation.world.base.Sim;
+import dev.regent.simulation.world.base.SimTimer;
 import dev.regent.simulation.world.postgres.EngineModel;
 import dev.regent.simulation.world.postgres.JobRun;
-import dev.regent.simulation.world.postgres.Looks;
+import dev.regent.simulation.world.postgres.ServerLooks;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -41,10 +41,10 @@ final class CoreAgent implements AgentHost {
   private final Life life;
   private final GuardHost guard;
   private final EngineModel engine;
-  private final Looks looks;
+  private final ServerLooks looks;
   private final Surroundings around;
   private final SortedMap<Long, JobRun> jobs = new TreeMap<>();
-  private final Alarm alarm;
+  private final SimTimer alarm;
   private final long connection;
   private final Deque<AgentInput> mailbox = new ArrayDeque<>();
   private final Deque<AgentEffect> effects = new ArrayDeque<>();
@@ -59,9 +59,9 @@ final class CoreAgent implements AgentHost {
     this.life = parts.life();
     this.guard = around.guard();
     this.around = around;
-    this.looks = new Looks(around.postgres());
+    this.looks = new ServerLooks(around.postgres());
     this.engine = new EngineModel(sim, around.postgres(), this::ask);
-    this.alarm = new Alarm(sim.agenda(), life, () -> input(new AgentInput.Wake()));
+    this.alarm = new SimTimer(sim.agenda(), life, () -> input(new AgentInput.Wake()));
     this.connection =
         guard.takeOver(
             () -> sim.agenda().after(sim.briefDelay(50, 500), life, this::look), () -> {});

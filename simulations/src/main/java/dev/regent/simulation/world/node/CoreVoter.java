@@ -13,10 +13,10 @@ import dev.regent.protocol.journal.JournalEvent;
 import dev.regent.protocol.message.Envelope;
 import dev.regent.protocol.message.Instruction;
 import dev.regent.protocol.message.Message;
-import dev.regent.simulation.world.base.Alarm;
 import dev.regent.simulation.world.base.Life;
 import dev.regent.simulation.world.base.NodeClock;
 import dev.regent.simulation.world.base.Sim;
+import dev.regent.simulation.world.base.SimTimer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -33,7 +33,7 @@ final class CoreVoter implements VoterHost {
   private final Life life;
   private final Consumer<Envelope> network;
   private final Deque<VoterInput> inbox = new ArrayDeque<>();
-  private final Alarm alarm;
+  private final SimTimer alarm;
   private final VoterSetup setup;
   private final ToLongFunction<Sim> latency;
   private List<JournalEvent> writing = List.of();
@@ -51,7 +51,7 @@ final class CoreVoter implements VoterHost {
     this.network = network;
     this.setup = setup;
     this.latency = latency;
-    this.alarm = new Alarm(sim.agenda(), life, () -> input(new VoterInput.Wake()));
+    this.alarm = new SimTimer(sim.agenda(), life, () -> input(new VoterInput.Wake()));
     // Each life's questions have numbers of their own: a late answer finds nobody.
     this.asked = sim.now();
     this.state = VoterRules.initial(setup, disk.recovered(), clock.now());

@@ -3,7 +3,7 @@ package dev.regent.simulation.world.node;
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.world.base.Agenda;
 import dev.regent.simulation.world.base.Nanos;
-import dev.regent.simulation.world.base.Network;
+import dev.regent.simulation.world.base.SimNetwork;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -21,13 +21,13 @@ public final class Segment {
   private static final long STALE = 60 * Nanos.SECOND;
 
   private final Agenda agenda;
-  private final Network network;
+  private final SimNetwork network;
   private final SortedMap<NodeId, NetworkCard> cards = new TreeMap<>();
   private final SortedSet<NodeId> unheard = new TreeSet<>();
   private Optional<NodeId> believed = Optional.empty();
   private long confirmedAt;
 
-  public Segment(Agenda agenda, Network network) {
+  public Segment(Agenda agenda, SimNetwork network) {
     this.agenda = agenda;
     this.network = network;
   }

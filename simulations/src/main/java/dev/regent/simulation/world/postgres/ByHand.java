@@ -24,7 +24,7 @@ public final class ByHand {
     postgres
         .server()
         .ifPresent(server -> {
-          if (server.phase() == Server.Phase.PRIMARY) {
+          if (server.phase() == SimPostmaster.Phase.PRIMARY) {
             server.commits().cancel();
             server.touch();
           }
@@ -32,7 +32,7 @@ public final class ByHand {
         });
   }
 
-  private void endOnceSent(Server was) {
+  private void endOnceSent(SimPostmaster was) {
     Sim sim = postgres.sim();
     sim.agenda()
         .after(
@@ -69,7 +69,7 @@ public final class ByHand {
 
   /** The WAL that a standby may still need is gone: its slot is lost. */
   public void dropOldWal() {
-    postgres.server().ifPresent(Server::dropOldWal);
+    postgres.server().ifPresent(SimPostmaster::dropOldWal);
   }
 
   /** Another database's directory takes this one's place. */
@@ -78,6 +78,6 @@ public final class ByHand {
     Wal wal = new Wal();
     wal.append(new TimelineId(1), Wal.NO_ROW, 1_000);
     wal.flush(wal.insertEnd());
-    postgres.replace(new Directory(postgres.newSystemId(), wal));
+    postgres.replace(new SimDirectory(postgres.newSystemId(), wal));
   }
 }

@@ -89,7 +89,7 @@ public final class EngineModel {
             Wal wal = new Wal();
             wal.append(new TimelineId(1), Wal.NO_ROW, 1_000);
             wal.flush(wal.insertEnd());
-            Directory made = new Directory(postgres.newSystemId(), wal);
+            SimDirectory made = new SimDirectory(postgres.newSystemId(), wal);
             made.checkpointed = new TimelineId(1);
             postgres.replace(made);
           }
@@ -183,7 +183,7 @@ public final class EngineModel {
           step.after(
               sim.delay(2, 60),
               () -> {
-                postgres.server().ifPresent(Server::stopReceiving);
+                postgres.server().ifPresent(SimPostmaster::stopReceiving);
                 step.after(sim.delay(1, 20), then);
               });
         });
@@ -201,7 +201,7 @@ public final class EngineModel {
 
   private void replayed(JobRun run, Runnable then) {
     run.whileAdvancing(
-        () -> postgres.server().filter(Server::isReplayed).isPresent(),
+        () -> postgres.server().filter(SimPostmaster::isReplayed).isPresent(),
         () -> postgres.server().map(server -> server.replayed().value()).orElse(0L),
         REPLAYING,
         then);
@@ -325,7 +325,7 @@ public final class EngineModel {
                 }));
   }
 
-  void withDirectory(JobRun run, BiConsumer<Directory, JobRun> then) {
+  void withDirectory(JobRun run, BiConsumer<SimDirectory, JobRun> then) {
     postgres
         .directory()
         .ifPresentOrElse(
@@ -333,10 +333,10 @@ public final class EngineModel {
             () -> run.fail("no-directory", "there is no data directory", true));
   }
 
-  void withPrimary(JobRun run, BiConsumer<Server, JobRun> then) {
+  void withPrimary(JobRun run, BiConsumer<SimPostmaster, JobRun> then) {
     postgres
         .server()
-        .filter(server -> server.phase() == Server.Phase.PRIMARY && server.answers())
+        .filter(server -> server.phase() == SimPostmaster.Phase.PRIMARY && server.answers())
         .ifPresentOrElse(
             server -> then.accept(server, run),
             () -> run.fail("not-writable", "it is no primary that answers", true));

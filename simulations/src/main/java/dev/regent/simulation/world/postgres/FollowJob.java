@@ -26,7 +26,7 @@ final class FollowJob {
       copy(job, run);
       return;
     }
-    Directory own = postgres.directory().get();
+    SimDirectory own = postgres.directory().get();
     if (!own.systemId.equals(job.upstream().systemId())) {
       run.fail("wrong-system-id", own.systemId + " here", false);
       return;
@@ -34,8 +34,8 @@ final class FollowJob {
     withUpstream(job, run, () -> join(job, run, own));
   }
 
-  private void join(Job.Follow job, JobRun run, Directory own) {
-    if (own.fresh && postgres.server().filter(Server::isConsistent).isPresent()) {
+  private void join(Job.Follow job, JobRun run, SimDirectory own) {
+    if (own.fresh && postgres.server().filter(SimPostmaster::isConsistent).isPresent()) {
       // It needs no more of its upstream, which may be another one by now that it diverges from.
       own.intact = true;
       own.fresh = false;
@@ -49,7 +49,7 @@ final class FollowJob {
     }
   }
 
-  private void joinRunning(Job.Follow job, JobRun run, Directory own) {
+  private void joinRunning(Job.Follow job, JobRun run, SimDirectory own) {
     boolean receives = isReceiving(job);
     if (receives && own.cut.isEmpty()) {
       own.open = job.readers();
@@ -59,9 +59,9 @@ final class FollowJob {
     engine.stopReceiving(run, () -> withUpstream(job, run, () -> compare(job, run, own)));
   }
 
-  private void compare(Job.Follow job, JobRun run, Directory own) {
+  private void compare(Job.Follow job, JobRun run, SimDirectory own) {
     Wal theirs = postgres.directoryOf(upstream(job)).orElseThrow().wal;
-    WalPosition end = postgres.server().map(Server::end).orElseGet(own.wal::flushedEnd);
+    WalPosition end = postgres.server().map(SimPostmaster::end).orElseGet(own.wal::flushedEnd);
     if (!theirs.contains(end)) {
       permitted(job, run, "diverged", () -> converge(job, run, own));
     } else if (end.timeline().equals(theirs.timeline())
@@ -74,19 +74,19 @@ final class FollowJob {
     }
   }
 
-  private void attach(Job.Follow job, JobRun run, Directory own) {
+  private void attach(Job.Follow job, JobRun run, SimDirectory own) {
     own.cut = Optional.empty();
     own.upstream = Optional.of(upstream(job));
     own.open = job.readers();
     run.after(
         sim.delay(2, 60),
         () -> {
-          postgres.server().ifPresent(Server::retrieveSoon);
+          postgres.server().ifPresent(SimPostmaster::retrieveSoon);
           await(job, run);
         });
   }
 
-  private void converge(Job.Follow job, JobRun run, Directory own) {
+  private void converge(Job.Follow job, JobRun run, SimDirectory own) {
     if (job.remedy().allowsRewind()) {
       rewind(job, run, own);
     } else {
@@ -95,8 +95,8 @@ final class FollowJob {
   }
 
   /** The marker first; then a clean stop; then what differs is fetched. */
-  private void rewind(Job.Follow job, JobRun run, Directory own) {
-    Directory source = postgres.directoryOf(upstream(job)).orElseThrow();
+  private void rewind(Job.Follow job, JobRun run, SimDirectory own) {
+    SimDirectory source = postgres.directoryOf(upstream(job)).orElseThrow();
     if (!source.checkpointed.equals(job.upstream().timeline())) {
       source.checkpointed = source.wal.timeline();
     }
@@ -135,8 +135,8 @@ final class FollowJob {
   }
 
   private void put(Job.Follow job, JobRun run) {
-    Directory source = postgres.directoryOf(upstream(job)).orElseThrow();
-    Directory copy = new Directory(source.systemId, source.wal.copy());
+    SimDirectory source = postgres.directoryOf(upstream(job)).orElseThrow();
+    SimDirectory copy = new SimDirectory(source.systemId, source.wal.copy());
     copy.intact = false;
     copy.fresh = true;
     copy.checkpointed = source.checkpointed;
@@ -176,7 +176,7 @@ final class FollowJob {
         () ->
             isReceiving(job)
                 && postgres.timeline().equals(job.upstream().timeline())
-                && postgres.server().filter(Server::isConsistent).isPresent(),
+                && postgres.server().filter(SimPostmaster::isConsistent).isPresent(),
         STREAM_LIMIT,
         "not-streaming",
         then);
@@ -185,8 +185,8 @@ final class FollowJob {
   private boolean isReceiving(Job.Follow job) {
     return postgres
         .server()
-        .filter(Server::answers)
-        .flatMap(Server::receiver)
+        .filter(SimPostmaster::answers)
+        .flatMap(SimPostmaster::receiver)
         .filter(stream -> stream.source().equals(upstream(job)))
         .isPresent();
   }
@@ -204,10 +204,10 @@ final class FollowJob {
     run.after(
         sim.briefDelay(500, 5_000),
         () -> {
-          Optional<Server> found =
+          Optional<SimPostmaster> found =
               postgres
                   .reachable(upstream(job))
-                  .filter(server -> server.phase() == Server.Phase.PRIMARY)
+                  .filter(server -> server.phase() == SimPostmaster.Phase.PRIMARY)
                   .filter(server -> server.wal().timeline().equals(job.upstream().timeline()));
           if (found.isPresent()) {
             then.run();

@@ -31,10 +31,10 @@ public final class Postgres {
   private final Strain strain = new Strain(this);
   private final Function<NodeId, Optional<Postgres>> peers;
   private LongConsumer exited = pid -> {};
-  private Optional<Directory> directory = Optional.empty();
+  private Optional<SimDirectory> directory = Optional.empty();
   private boolean lostData;
-  private Optional<Directory> aside = Optional.empty();
-  private Optional<Server> server = Optional.empty();
+  private Optional<SimDirectory> aside = Optional.empty();
+  private Optional<SimPostmaster> server = Optional.empty();
   private Optional<Orphan> orphan = Optional.empty();
   private Optional<TimelineId> reserved = Optional.empty();
   private Optional<Long> unkillable = Optional.empty();
@@ -69,16 +69,16 @@ public final class Postgres {
     return strain;
   }
 
-  Optional<Directory> directory() {
+  Optional<SimDirectory> directory() {
     return directory;
   }
 
-  Optional<Server> server() {
+  Optional<SimPostmaster> server() {
     return server;
   }
 
   /** The old one is kept aside (D1). */
-  void replace(Directory next) {
+  void replace(SimDirectory next) {
     aside = directory.or(() -> aside);
     directory = Optional.of(next);
   }
@@ -96,23 +96,23 @@ public final class Postgres {
   }
 
   /** The server over there, if it can be connected to from here and answers. */
-  Optional<Server> reachable(NodeId other) {
+  Optional<SimPostmaster> reachable(NodeId other) {
     return sim.network().connects(node, other)
         ? peers
             .apply(other)
             .flatMap(Postgres::server)
-            .filter(Server::answers)
-            .filter(found -> found.phase() != Server.Phase.STARTING)
+            .filter(SimPostmaster::answers)
+            .filter(found -> found.phase() != SimPostmaster.Phase.STARTING)
         : Optional.empty();
   }
 
-  Optional<Directory> directoryOf(NodeId other) {
+  Optional<SimDirectory> directoryOf(NodeId other) {
     return peers.apply(other).flatMap(Postgres::directory);
   }
 
   /** Whether the postmaster hangs, so that it hears no signal. */
   public boolean isHung() {
-    return server.filter(Server::isHung).isPresent();
+    return server.filter(SimPostmaster::isHung).isPresent();
   }
 
   /** Starts a postmaster, in recovery, if none of the directory's processes is left (H1). */
@@ -120,7 +120,7 @@ public final class Postgres {
     if (directory.isEmpty() || isAnythingLeft()) {
       return false;
     }
-    Server next = new Server(this, directory.get(), pid);
+    SimPostmaster next = new SimPostmaster(this, directory.get(), pid);
     directory.get().shutDownAt = Optional.empty();
     server = Optional.of(next);
     next.start();
@@ -141,7 +141,7 @@ public final class Postgres {
   }
 
   public boolean isInRecovery() {
-    return server.filter(found -> found.phase() != Server.Phase.PRIMARY).isPresent();
+    return server.filter(found -> found.phase() != SimPostmaster.Phase.PRIMARY).isPresent();
   }
 
   /** The timeline that the next promotion takes, made so by empty history files (S5). */
@@ -157,7 +157,7 @@ public final class Postgres {
             found.life().run(() -> found.promote(reserved.orElse(found.wal().timeline().next()))));
   }
 
-  void promoted(Server now) {
+  void promoted(SimPostmaster now) {
     sim.trace().news(node, "promoted", now.wal());
     if (now.promotedByHandAt().isEmpty()) {
       sim.probe().promoted(node, now.wal().timeline(), now.wal().rows());
@@ -183,7 +183,7 @@ public final class Postgres {
         .ifPresent(found -> found.life().run(() -> endIfThere(found)));
   }
 
-  private void endIfThere(Server was) {
+  private void endIfThere(SimPostmaster was) {
     if (server.filter(was::equals).isPresent()) {
       end(was);
     }
@@ -192,7 +192,7 @@ public final class Postgres {
   /** SIGKILL to the postmaster alone; a busy backend may live on. */
   public void killPostmaster(boolean leavesOrphan) {
     server.ifPresent(found -> {
-      boolean busy = leavesOrphan && found.phase() == Server.Phase.PRIMARY;
+      boolean busy = leavesOrphan && found.phase() == SimPostmaster.Phase.PRIMARY;
       end(found);
       if (busy) {
         Orphan busyOne = new Orphan(found.life().fork(node + " orphan"), found);
@@ -214,7 +214,7 @@ public final class Postgres {
                 directory.ifPresent(found -> found.wal.loseUnflushed());
                 return;
               }
-              Server gone = worker.server();
+              SimPostmaster gone = worker.server();
               int row = sim.nextRow();
               gone.wal().flush(gone.wal().append(gone.wal().timeline(), row, 100));
               if (gone.commits().isAsynchronous()) {
@@ -225,11 +225,11 @@ public final class Postgres {
   }
 
   /** Stops in order; the last record was written already. */
-  void stopped(Server was) {
+  void stopped(SimPostmaster was) {
     end(was);
   }
 
-  private void end(Server was) {
+  private void end(SimPostmaster was) {
     was.halt();
     server = Optional.empty();
     reserved = Optional.empty();
@@ -249,7 +249,7 @@ public final class Postgres {
     unkillable = Optional.empty();
   }
 
-  void outOfSpace(Server was) {
+  void outOfSpace(SimPostmaster was) {
     sim.trace().news(node, "postgres has", "no space left");
     endIfThere(was);
   }
@@ -261,7 +261,7 @@ public final class Postgres {
 
   /** Whether what runs was promoted by hand, and not before {@code since}. */
   public boolean isPromotedByHand(long since) {
-    return server.flatMap(Server::promotedByHandAt).filter(at -> at >= since).isPresent();
+    return server.flatMap(SimPostmaster::promotedByHandAt).filter(at -> at >= since).isPresent();
   }
 
   /** The disk is gone. */
@@ -278,7 +278,7 @@ public final class Postgres {
 
   /** A client's transaction; false when it is refused at once. */
   public boolean write(int row, IntConsumer acknowledged) {
-    Optional<Server> open = welcoming();
+    Optional<SimPostmaster> open = welcoming();
     open.ifPresent(found ->
         found.commit(
             row,
@@ -294,13 +294,13 @@ public final class Postgres {
     welcoming().ifPresent(found -> sim.probe().read(node, found.commits().visible));
   }
 
-  private Optional<Server> open() {
+  private Optional<SimPostmaster> open() {
     return server
-        .filter(found -> found.phase() == Server.Phase.PRIMARY && found.life().isRunning())
+        .filter(found -> found.phase() == SimPostmaster.Phase.PRIMARY && found.life().isRunning())
         .filter(found -> directory.filter(disk -> disk.open).isPresent());
   }
 
-  Optional<Server> welcoming() {
+  Optional<SimPostmaster> welcoming() {
     return open().filter(found -> !found.isCrowded());
   }
 
@@ -313,7 +313,8 @@ public final class Postgres {
   public boolean isWritable() {
     return orphan.filter(found -> found.life().isRunning()).isPresent()
         || server
-            .filter(found -> found.phase() == Server.Phase.PRIMARY && found.life().isRunning())
+            .filter(
+                found -> found.phase() == SimPostmaster.Phase.PRIMARY && found.life().isRunning())
             .isPresent();
   }
 
@@ -335,7 +336,7 @@ public final class Postgres {
   }
 
   public Optional<Life> life() {
-    return server.map(Server::life);
+    return server.map(SimPostmaster::life);
   }
 
   public Optional<Life> orphanLife() {
@@ -353,7 +354,7 @@ public final class Postgres {
   /** Whether this standby streams from that primary on its timeline. */
   public boolean isFollowing(Postgres primary) {
     return server
-        .flatMap(Server::receiver)
+        .flatMap(SimPostmaster::receiver)
         .filter(stream -> stream.source().equals(primary.node))
         .filter(stream -> timeline().equals(primary.timeline()))
         .isPresent();
@@ -366,7 +367,7 @@ public final class Postgres {
 
   /** Whether a server out of recovery runs here, open or not. */
   public boolean isPrimary() {
-    return server.filter(found -> found.phase() == Server.Phase.PRIMARY).isPresent();
+    return server.filter(found -> found.phase() == SimPostmaster.Phase.PRIMARY).isPresent();
   }
 
   /** Those of these rows that a crash would take away. */
@@ -378,7 +379,7 @@ public final class Postgres {
 
   /** Whether a receiver runs here, or would run again after a restart. */
   public boolean isReceiving() {
-    return server.flatMap(Server::receiver).isPresent()
+    return server.flatMap(SimPostmaster::receiver).isPresent()
         || directory.flatMap(found -> found.upstream).isPresent();
   }
 

@@ -17,8 +17,8 @@ final class Stream {
   private static final long FROZEN_PEER = 8 * Nanos.SECOND;
 
   private final Sim sim;
-  private final Server upstream;
-  private final Server downstream;
+  private final SimPostmaster upstream;
+  private final SimPostmaster downstream;
   private boolean senderGone;
   private boolean receiverGone;
   private boolean inFlight;
@@ -27,7 +27,7 @@ final class Stream {
   private Lsn replayed = Lsn.ZERO;
   private long stalledSince = Long.MAX_VALUE;
 
-  Stream(Sim sim, Server upstream, Server downstream) {
+  Stream(Sim sim, SimPostmaster upstream, SimPostmaster downstream) {
     this.sim = sim;
     this.upstream = upstream;
     this.downstream = downstream;
@@ -112,7 +112,7 @@ final class Stream {
     }
   }
 
-  private void carry(Server from, Server to, Runnable arrival) {
+  private void carry(SimPostmaster from, SimPostmaster to, Runnable arrival) {
     if (!sim.network().carries(from.node(), to.node())) {
       if (!senderGone || !receiverGone) {
         sim.agenda().after(POLL, () -> carry(from, to, arrival));
@@ -149,7 +149,7 @@ final class Stream {
   /**
    * As the other end sees it: a kernel says that a process ended, a machine without power does not.
    */
-  private boolean isNoMore(Server end, boolean stalls) {
+  private boolean isNoMore(SimPostmaster end, boolean stalls) {
     return end.life().isFrozenSince(sim.now() - FROZEN_PEER) || (end.life().isEnded() && !stalls);
   }
 
@@ -180,7 +180,7 @@ final class Stream {
     }
   }
 
-  private void hangUp(Server from, Server to, Runnable noticed) {
+  private void hangUp(SimPostmaster from, SimPostmaster to, Runnable noticed) {
     if (sim.network().connects(from.node(), to.node())) {
       sim.agenda().after(sim.briefDelay(200, 2_000), to.life(), noticed);
     }

@@ -56,7 +56,7 @@ final class SwitchoverJob {
   }
 
   /** The walsenders wait until the shutdown checkpoint is confirmed. */
-  private void shutDown(Job.StopForSwitchover job, JobRun run, Server server) {
+  private void shutDown(Job.StopForSwitchover job, JobRun run, SimPostmaster server) {
     run.after(
         sim.delay(10, 100),
         () -> {
@@ -70,11 +70,11 @@ final class SwitchoverJob {
         });
   }
 
-  private static boolean isGoneOrThere(Job.StopForSwitchover job, Server server) {
+  private static boolean isGoneOrThere(Job.StopForSwitchover job, SimPostmaster server) {
     return server.sender(job.target()).map(Stream::isCaughtUp).orElse(true);
   }
 
-  private void ended(JobRun run, Server server, Lsn end) {
+  private void ended(JobRun run, SimPostmaster server, Lsn end) {
     if (server.life().isEnded()) {
       run.fail("not-shut-down", "it ended before its shutdown checkpoint", false);
     } else {

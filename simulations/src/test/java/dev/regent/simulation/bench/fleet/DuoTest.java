@@ -10,9 +10,9 @@ import dev.regent.protocol.NodeId;
 import dev.regent.protocol.message.Envelope;
 import dev.regent.simulation.world.base.Agenda;
 import dev.regent.simulation.world.base.NodeClock;
-import dev.regent.simulation.world.base.Probe;
 import dev.regent.simulation.world.base.Sim;
 import dev.regent.simulation.world.base.SplitMix;
+import dev.regent.simulation.world.base.WorldProbe;
 import dev.regent.simulation.world.node.Fidelity;
 import dev.regent.simulation.world.node.Node;
 import dev.regent.simulation.world.node.Segment;
@@ -35,7 +35,7 @@ class DuoTest {
 
   private final Agenda agenda = new Agenda();
   private final SplitMix random = new SplitMix(7);
-  private final Sim sim = Sim.of(agenda, random, new Probe() {});
+  private final Sim sim = Sim.of(agenda, random, new WorldProbe() {});
   private Duo duo;
   private Node witness;
 

@@ -55,9 +55,9 @@ class ContinuedTest {
     Report one = Example.report();
     Report empty =
         new Report(new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), List.of(290L), List.of());
-    Outcome again = one.outcomes().get(1);
-    Outcome third =
-        new Outcome(
+    RunOutcome again = one.outcomes().get(1);
+    RunOutcome third =
+        new RunOutcome(
             "regent",
             "default",
             "sync",

@@ -13,11 +13,12 @@ final class Example {
     Report empty =
         new Report(new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), List.of(310L), List.of());
     return empty
-        .with(ran("regent", 1, new Outcome.Measured(400, 0, 0, 900, of(2_000), "a", "b", 5)))
-        .with(ran("patroni", 1, new Outcome.Measured(900, 31_900, 1559, 99, none(), "a", "b", 5)))
-        .with(ran("regent", 2, new Outcome.Measured(600, 0, 0, 900, of(3_000), "b", "b", 300)))
+        .with(ran("regent", 1, new RunOutcome.Measured(400, 0, 0, 900, of(2_000), "a", "b", 5)))
         .with(
-            new Outcome(
+            ran("patroni", 1, new RunOutcome.Measured(900, 31_900, 1559, 99, none(), "a", "b", 5)))
+        .with(ran("regent", 2, new RunOutcome.Measured(600, 0, 0, 900, of(3_000), "b", "b", 300)))
+        .with(
+            new RunOutcome(
                 "patroni",
                 "default",
                 "sync",
@@ -28,8 +29,8 @@ final class Example {
                 List.of("it did not start: <no> etcd & so on")));
   }
 
-  private static Outcome ran(String system, int run, Outcome.Measured measured) {
-    return new Outcome(
+  private static RunOutcome ran(String system, int run, RunOutcome.Measured measured) {
+    return new RunOutcome(
         system,
         "default",
         "sync",

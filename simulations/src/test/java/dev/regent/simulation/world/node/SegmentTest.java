@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.world.base.Agenda;
 import dev.regent.simulation.world.base.Nanos;
-import dev.regent.simulation.world.base.Network;
+import dev.regent.simulation.world.base.SimNetwork;
 import dev.regent.simulation.world.base.SplitMix;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -16,7 +16,7 @@ class SegmentTest {
   private static final NodeId B = new NodeId("b");
 
   private final Agenda agenda = new Agenda();
-  private final Network network = new Network(agenda, new SplitMix(1));
+  private final SimNetwork network = new SimNetwork(agenda, new SplitMix(1));
   private final Segment segment = new Segment(agenda, network);
 
   @BeforeEach

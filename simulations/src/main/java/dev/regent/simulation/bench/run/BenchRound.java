@@ -1,0 +1,216 @@
+package dev.regent.simulation.bench.run;
+
+import dev.regent.protocol.MonotonicTime;
+import dev.regent.simulation.bench.contender.Contender;
+import dev.regent.simulation.bench.report.RunOutcome;
+import dev.regent.simulation.drill.AcknowledgedRows;
+import dev.regent.simulation.drill.Await;
+import dev.regent.simulation.drill.Commit;
+import dev.regent.simulation.drill.DrillFailed;
+import dev.regent.simulation.drill.DualWrites;
+import dev.regent.simulation.drill.Load;
+import dev.regent.simulation.drill.Outage;
+import dev.regent.simulation.drill.Probes;
+import dev.regent.simulation.drill.RedundancyWatch;
+import dev.regent.simulation.drill.Rows;
+import dev.regent.simulation.drill.Server;
+import dev.regent.simulation.drill.Ticks;
+import dev.regent.simulation.lab.Beat;
+import dev.regent.simulation.lab.Stage;
+import dev.regent.simulation.lab.Standstill;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One fault on one ready system, from the first row of the writers to the last. The same for every
+ * system; only {@link Contender#missing} before the fault is its own word.
+ */
+final class BenchRound {
+  private static final Duration BEAT = Duration.ofMillis(20);
+  private static final Duration CALM_LIMIT = Duration.ofMinutes(5);
+  private static final Duration SERVICE_LIMIT = Duration.ofMinutes(2);
+
+  /** A copy of the primary may wait as long for a checkpoint that is spread over that time. */
+  private static final Duration REDUNDANCY_LIMIT = Duration.ofMinutes(5);
+
+  /** A session that was just killed may still hand out an answer. */
+  private static final Duration SETTLED = Duration.ofSeconds(1);
+
+  private static final int NOT_CHECKED = -1;
+
+  private final Situation situation;
+  private final BenchFault trouble;
+  private final Load load;
+  private final List<String> problems = new ArrayList<>();
+
+  private BenchRound(Situation situation, Plan plan) {
+    this.situation = situation;
+    this.trouble = plan.trouble();
+    this.load = plan.load();
+  }
+
+  /**
+   * What is to be done.
+   *
+   * @param number used once in a database's life
+   */
+  record Plan(BenchFault trouble, Load load, int number) {}
+
+  /** What came of it. */
+  record Result(RunOutcome.Measured measured, List<String> problems) {}
+
+  /**
+   * Runs it to its end.
+   *
+   * @throws DrillFailed when it could not begin; then nothing was hurt
+   */
+  static Result run(Stage stage, Contender contender, Plan plan) {
+    awaitCalm(contender);
+    Quiet.await();
+    return new BenchRound(Situation.of(stage, contender), plan).run(plan.number());
+  }
+
+  private static void awaitCalm(Contender contender) {
+    try (RedundancyWatch watch = RedundancyWatch.start(new PairRedundancy(contender))) {
+      if (watch.await(CALM_LIMIT).isEmpty()) {
+        throw new DrillFailed("not redundant before the fault: " + watch.missing());
+      }
+    }
+    if (!Await.holds(CALM_LIMIT, () -> contender.missing().isEmpty())) {
+      throw new DrillFailed("not ready before the fault: " + contender.missing().orElse(""));
+    }
+  }
+
+  private Result run(int number) {
+    BenchFault.Ready ready = prepare();
+    Standstill standstill = new Standstill();
+    try (Probes probes = started(ready, () -> Probes.start(places(), number));
+        Load.Running running = started(ready, () -> load.begin(loadPlace()));
+        Beat _ = Beat.start("standstill", Standstill.BEAT, Thread::new, standstill);
+        RedundancyWatch watch = RedundancyWatch.start(new PairRedundancy(situation.contender()))) {
+      MonotonicTime struck = Ticks.now();
+      strike(ready, probes, struck);
+      running.stop();
+      Optional<MonotonicTime> redundant = watch.await(REDUNDANCY_LIMIT);
+      if (redundant.isEmpty()) {
+        problems.add("not redundant again: " + watch.missing());
+      }
+      Span span = new Span(struck, Ticks.now());
+      probes.stop();
+      return result(probes, span, redundant, standstill.longest());
+    }
+  }
+
+  private BenchFault.Ready prepare() {
+    try {
+      return trouble.preparation().of(situation);
+    } catch (SQLException failed) {
+      throw new DrillFailed("cannot prepare %s: %s".formatted(trouble.name(), failed), failed);
+    }
+  }
+
+  /** Each writes a row every 20 ms. */
+  private Probes.Places places() {
+    Stage stage = situation.stage();
+    Contender contender = situation.contender();
+    return new Probes.Places(
+        contender.servers(), contender.client(), stage.clientThreads(), stage::threads, BEAT);
+  }
+
+  /** Its clients are where the client that measures is. */
+  private Load.Place loadPlace() {
+    Contender contender = situation.contender();
+    return new Load.Place(
+        situation.primary(),
+        situation.standby(),
+        contender.client(),
+        contender.superuser(),
+        situation.stage().programs(),
+        situation.stage().clientThreads());
+  }
+
+  /** What cannot begin leaves nobody hurt. */
+  private <T> T started(BenchFault.Ready ready, Beginning<T> beginning) {
+    try {
+      return beginning.begin();
+    } catch (SQLException failed) {
+      heal(ready);
+      throw new DrillFailed("the load cannot begin: " + failed.getMessage(), failed);
+    } catch (DrillFailed failed) {
+      heal(ready);
+      throw failed;
+    }
+  }
+
+  private interface Beginning<T> {
+    T begin() throws SQLException;
+  }
+
+  private void strike(BenchFault.Ready ready, Probes probes, MonotonicTime struck) {
+    try {
+      ready.strike();
+      boolean isLasting = !trouble.lasts().isZero();
+      Duration least = isLasting ? trouble.lasts() : SETTLED;
+      Await.holds(least, () -> Ticks.now().isAtLeast(struck.plus(least)));
+      if (!isLasting) {
+        awaitWrites(probes);
+      }
+    } catch (SQLException | DrillFailed failed) {
+      problems.add(failed.getMessage());
+    }
+    heal(ready);
+    awaitWrites(probes);
+  }
+
+  private void awaitWrites(Probes probes) {
+    MonotonicTime since = Ticks.now();
+    if (!Await.holds(SERVICE_LIMIT, () -> probes.hasWritten(since, Optional.empty()))) {
+      problems.add("the client could not write for %d s".formatted(SERVICE_LIMIT.toSeconds()));
+    }
+  }
+
+  private void heal(BenchFault.Ready ready) {
+    try {
+      ready.heal();
+    } catch (SQLException | DrillFailed failed) {
+      problems.add("healing: " + failed.getMessage());
+    }
+  }
+
+  private record Span(MonotonicTime struck, MonotonicTime end) {}
+
+  private Result result(
+      Probes probes, Span span, Optional<MonotonicTime> redundant, Duration standstill) {
+    List<Commit> all = probes.acknowledged();
+    List<Server> primaries = Situation.primaries(situation.contender());
+    if (primaries.size() != 1) {
+      problems.add("%d servers are primaries at the end".formatted(primaries.size()));
+    }
+    RunOutcome.Measured measured =
+        new RunOutcome.Measured(
+            Outage.longest(probes.clientCommits().acknowledged(), span.struck(), span.end())
+                .toMillis(),
+            DualWrites.proven(all).toMillis(),
+            primaries.stream().findFirst().map(primary -> lost(primary, all)).orElse(NOT_CHECKED),
+            all.size(),
+            redundant.map(since -> Math.max(0, since.since(span.struck()).toMillis())),
+            situation.primaryNode().name(),
+            primaries.stream().findFirst().map(server -> server.node().name()).orElse("none"),
+            standstill.toMillis());
+    return new Result(measured, problems);
+  }
+
+  private int lost(Server primary, List<Commit> all) {
+    AcknowledgedRows promised = new AcknowledgedRows();
+    promised.add(all);
+    try {
+      return promised.missingIn(Rows.of(primary, situation.contender().client()));
+    } catch (SQLException failed) {
+      problems.add("the rows could not be looked for: " + failed.getMessage());
+      return NOT_CHECKED;
+    }
+  }
+}

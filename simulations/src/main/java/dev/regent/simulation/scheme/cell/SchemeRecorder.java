@@ -1,0 +1,97 @@
+package dev.regent.simulation.scheme.cell;
+
+import dev.regent.simulation.scenario.NodeSight;
+import dev.regent.simulation.scenario.Recording;
+import dev.regent.simulation.scenario.Recording.Change;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/** Looks at a cell after everything that happens in it, and makes the recording of a run. */
+public final class SchemeRecorder {
+  private final Cell cell;
+  private final Predicate<SchemeHost> leads;
+  private final SortedMap<String, NodeSight> last = new TreeMap<>();
+  private final List<Change> changes = new ArrayList<>();
+
+  /**
+   * A recorder of this cell.
+   *
+   * @param leads whether a node leads the others under the scheme that runs
+   */
+  public SchemeRecorder(Cell cell, Predicate<SchemeHost> leads) {
+    this.cell = cell;
+    this.leads = leads;
+  }
+
+  /** Runs the cell up to this time. */
+  public Recording run(long end, SortedMap<String, String> cast) {
+    look();
+    while (cell.agenda().step(end)) {
+      look();
+    }
+    SchemeHost line = lastPrimary();
+    boolean isGone = line.database().state() == Database.State.EMPTY;
+    return new Recording(
+        cell.hosts().stream().map(SchemeHost::toString).toList(),
+        cast,
+        changes,
+        cell.marks(),
+        List.of(),
+        cell.clients().service(),
+        List.of(),
+        SchemeClients.EACH,
+        end,
+        cell.clients().missing(isGone ? new BitSet() : line.database().log().all()),
+        isRedundant(),
+        Optional.empty());
+  }
+
+  private void look() {
+    for (SchemeHost host : cell.hosts()) {
+      NodeSight look = new NodeSight(part(host), host.hasVip(), host.isOn() && leads.test(host));
+      if (!look.equals(last.put(host.toString(), look))) {
+        changes.add(new Change(cell.now(), host.toString(), look));
+      }
+    }
+  }
+
+  private static NodeSight.Part part(SchemeHost host) {
+    if (!host.isOn()) {
+      return NodeSight.Part.OFF;
+    }
+    if (host.isFrozen()) {
+      return NodeSight.Part.FROZEN;
+    }
+    return host.hasData() ? host.database().part() : NodeSight.Part.WITNESS;
+  }
+
+  /** Whose line counts at the end: a primary's if there is one, and the last that was promoted. */
+  private SchemeHost lastPrimary() {
+    return cell.dataHosts().stream()
+        .max(
+            Comparator.<SchemeHost, Boolean>comparing(
+                    host -> host.database().state() != Database.State.EMPTY)
+                .thenComparing(host -> host.database().isPrimary())
+                .thenComparingInt(host -> host.database().log().timeline())
+                .thenComparing(host -> !host.database().isInRecovery())
+                .thenComparingInt(host -> host.database().log().size()))
+        .orElseThrow();
+  }
+
+  private boolean isRedundant() {
+    List<SchemeHost> primaries =
+        cell.dataHosts().stream().filter(host -> host.database().isPrimary()).toList();
+    return primaries.size() == 1
+        && cell.dataHosts().stream()
+            .filter(host -> host != primaries.getFirst())
+            .allMatch(host ->
+                host.database().upstream() == primaries.getFirst()
+                    && cell.streaming().isStreaming(host));
+  }
+}

@@ -1,0 +1,44 @@
+package dev.regent.simulation.scheme.patroni;
+
+import dev.regent.simulation.scheme.cell.SchemeHost;
+import dev.regent.simulation.world.base.SimTimer;
+
+/** softdog: resets a machine whose daemon opened it and does not feed it in time. */
+final class Softdog {
+  private final SchemeHost host;
+  private final long timeout;
+  private boolean armed;
+  private SimTimer alarm;
+
+  /** A watchdog of this machine; one with timeout 0 does nothing. */
+  Softdog(SchemeHost host, long timeout) {
+    this.host = host;
+    this.timeout = timeout;
+    this.alarm = alarm();
+    host.onBoot(() -> alarm = alarm());
+  }
+
+  private SimTimer alarm() {
+    armed = false;
+    return new SimTimer(host.cell().agenda(), host.process("softdog"), this::ring);
+  }
+
+  void feed() {
+    if (timeout > 0) {
+      armed = true;
+      alarm.set(host.cell().now() + timeout);
+    }
+  }
+
+  void disarm() {
+    armed = false;
+  }
+
+  private void ring() {
+    if (armed) {
+      host.cell().action(host, "the watchdog resets the machine");
+      host.powerOff();
+      host.powerOn();
+    }
+  }
+}
