@@ -64,13 +64,11 @@ final class KeyFates {
       add(name, NEEDLESS, store);
     }
     String timings = "Regent's profile has its own timings: a failover takes some 4 s";
-    add("bootstrap.dcs.ttl", NEEDLESS, timings);
-    add("bootstrap.dcs.loop_wait", NEEDLESS, timings);
-    add("bootstrap.dcs.retry_timeout", NEEDLESS, timings);
-    add("bootstrap.dcs.primary_start_timeout", NEEDLESS, timings);
-    add("bootstrap.dcs.master_start_timeout", NEEDLESS, timings);
-    add("bootstrap.dcs.primary_stop_timeout", NEEDLESS, timings);
-    add("bootstrap.dcs.master_stop_timeout", NEEDLESS, timings);
+    List.of("ttl", "loop_wait", "retry_timeout")
+        .forEach(key -> add("bootstrap.dcs." + key, NEEDLESS, timings));
+    for (String key : List.of("primary_start", "master_start", "primary_stop", "master_stop")) {
+      add("bootstrap.dcs." + key + "_timeout", NEEDLESS, timings);
+    }
     add("bootstrap.dcs.member_slots_ttl", NEEDLESS, "a member has its slot until it is removed");
     add("bootstrap.dcs.postgresql.pg_ident", NEEDLESS, "pg_ident.conf of the data directory stays");
     add("bootstrap.dcs.slots", NEEDLESS, "every lasting slot follows the primary");

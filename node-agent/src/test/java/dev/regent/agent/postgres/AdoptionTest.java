@@ -26,13 +26,7 @@ class AdoptionTest {
     try (TestCluster cluster = new TestCluster("a")) {
       TestNode a = cluster.get(0);
       startPlain(a);
-      PlainSql sql =
-          new PlainSql(
-              a.settings.binDirectory(),
-              PlainSql.as("postgres"),
-              a.root.toString(),
-              a.endpoint.port(),
-              "postgres");
+      PlainSql sql = plainSql(a);
       assertThat(sql.rows("SELECT 'receiver', NULL")).containsExactly(List.of("receiver", ""));
       try (Connection client = client(a)) {
         client.createStatement().execute("CREATE TABLE rows (id int)");
@@ -64,6 +58,15 @@ class AdoptionTest {
         client.createStatement().execute("INSERT INTO rows VALUES (2)");
       }
     }
+  }
+
+  private static PlainSql plainSql(TestNode a) throws Exception {
+    return new PlainSql(
+        a.settings.binDirectory(),
+        PlainSql.as("postgres"),
+        a.root.toString(),
+        a.endpoint.port(),
+        "postgres");
   }
 
   /** A server that somebody else started reads no file of Regent's. */

@@ -64,10 +64,7 @@ class CascadingTest {
       a.becomeFirstPrimary();
       a.insert(1);
       b.follow(a, Remedy.NONE);
-      assertThat(b.settings.logFile())
-          .content()
-          .contains("ready to accept")
-          .doesNotContain("skipping missing");
+      assertNoMissingFileIsLogged(b);
       b.engine.delay(Duration.ofHours(1));
       TestNode.await(() -> delay(b).equals("1h"), "the delay is in force");
       a.insert(2);
@@ -99,6 +96,13 @@ class CascadingTest {
       b.promote(3);
       assertThat(rows(b)).as("who is to be the primary applies all").isEqualTo(4);
     }
+  }
+
+  private static void assertNoMissingFileIsLogged(TestNode node) {
+    assertThat(node.settings.logFile())
+        .content()
+        .contains("ready to accept")
+        .doesNotContain("skipping missing");
   }
 
   private static Job.Follow through(TestNode primary, TestNode standby) {

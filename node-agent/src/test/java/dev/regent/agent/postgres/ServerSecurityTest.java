@@ -81,7 +81,7 @@ class ServerSecurityTest {
   }
 
   @Test
-  void neitherAStrangerIsFollowedNorTlsSwitchedOff() throws Exception {
+  void noStrangerIsFollowedOrLoggedInTo() throws Exception {
     try (TestCluster cluster = new TestCluster("a", "b")) {
       TestNode a = primary(cluster);
       Job.Upstream own = a.upstream();
@@ -110,7 +110,13 @@ class ServerSecurityTest {
               new Job.CopyAnew(
                   a.next(), new Job.Follow(known, Remedy.NONE, true), Optional.of(stranger))),
           "unknown-server");
+    }
+  }
 
+  @Test
+  void tlsCannotBeSwitchedOff() throws Exception {
+    try (TestCluster cluster = new TestCluster("a")) {
+      TestNode a = primary(cluster);
       try (Connection admin = a.admin()) {
         admin.createStatement().execute("ALTER SYSTEM SET ssl = off");
         admin.createStatement().execute("SELECT pg_reload_conf()");
@@ -171,22 +177,16 @@ class ServerSecurityTest {
       TestNode a = primary(cluster);
       Path data = a.settings.dataDirectory();
       String pem = Files.readString(a.settings.runDirectory().resolve("server.pem"));
-      Pem.certificates(pem)
-          .getFirst()
-          .checkValidity(Date.from(Instant.parse("1970-01-02T00:00:00Z")));
-      Pem.certificates(pem)
-          .getFirst()
-          .checkValidity(Date.from(Instant.parse("9999-12-01T00:00:00Z")));
+      for (String day : List.of("1970-01-02T00:00:00Z", "9999-12-01T00:00:00Z")) {
+        Pem.certificates(pem).getFirst().checkValidity(Date.from(Instant.parse(day)));
+      }
       a.engine.use(sign(a, "work_mem", "5MB", ServerSettings.NONE));
       awaitAnswer(a, "SHOW work_mem", "5MB");
 
       a.restartEngine();
       SignedSettings.setAside(data.resolveSibling("state"));
       DurableFiles files = DurableFiles.forUser(a.settings.osUser());
-      files.write(data.resolve("server.crt"), pem);
-      assertThat(new ServerTls(a.latest).defaults()).as("beside a server.crt").isEmpty();
-      files.delete(data.resolve("server.crt"));
-      assertThat(new ServerTls(a.latest).defaults()).isNotEmpty();
+      assertCertificateCountsAsItsOwn(a, files);
       files.write(data.resolve("server.key"), pem);
       files.write(data.resolve("company.crt"), pem);
       a.engine.use(
@@ -209,6 +209,15 @@ class ServerSecurityTest {
           .as("who switches TLS on")
           .isEqualTo(Layout.of(a.settings).sharedSettings().toString());
     }
+  }
+
+  private static void assertCertificateCountsAsItsOwn(TestNode node, DurableFiles files)
+      throws IOException {
+    Path certificate = node.settings.dataDirectory().resolve("server.crt");
+    files.write(certificate, "");
+    assertThat(new ServerTls(node.latest).defaults()).isEmpty();
+    files.delete(certificate);
+    assertThat(new ServerTls(node.latest).defaults()).isNotEmpty();
   }
 
   /** Whether the session of an agent with these settings at another node's server has TLS. */
