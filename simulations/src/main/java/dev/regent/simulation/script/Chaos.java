@@ -161,10 +161,7 @@ public final class Chaos {
       case KILL_GUARD -> killGuard(node);
       case KILL_POSTMASTER -> node.postgres().ifPresent(_ -> killPostmaster(node));
       case WALL_CLOCK -> setClock(node);
-      case WRONG_HINTS ->
-          world
-              .nodes()
-              .forEach(each -> act(StepVerb.MISLEAD_ONE, each.id().name(), text(someNodes())));
+      case WRONG_HINTS -> mislead();
       case SWITCHOVER -> switchover(node);
       case FAILOVER -> failover(node);
       case PAUSE -> untilHealed(node, StepVerb.ASK_PAUSE, StepVerb.ASK_RESUME);
@@ -177,6 +174,10 @@ public final class Chaos {
       case SET_MODE -> act(StepVerb.ASK_MODE, node.id().name(), random.oneOf(MODES));
       case MEMBERS -> act(random.oneOf(ORDERS), node.id().name());
     }
+  }
+
+  private void mislead() {
+    world.nodes().forEach(each -> act(StepVerb.MISLEAD_ONE, each.id().name(), text(someNodes())));
   }
 
   private void act(StepVerb verb, String... places) {

@@ -168,6 +168,10 @@ public final class Director {
         StepVerb.CONFIRM_GONE, scene -> ask(new Command.ConfirmVoterGone(scene.node(0), BY)));
     actions.put(StepVerb.PAUSE, scene -> ask(new Command.Pause(BY)));
     actions.put(StepVerb.RESUME, scene -> ask(new Command.Resume(BY)));
+    ordersAtOneNode();
+  }
+
+  private void ordersAtOneNode() {
     actions.put(
         StepVerb.ASK_SWITCHOVER, scene -> scene.machine().ask(switchover(Optional.empty(), false)));
     actions.put(
