@@ -221,8 +221,12 @@ class RejoinTest {
       a.becomeFirstPrimary();
       b.follow(a, Remedy.NONE);
       c.follow(a, Remedy.NONE);
-      b.cut();
       c.cut();
+      TestNode.await(() -> c.observe().cut().isPresent(), "cut");
+      // As in a failover, who is promoted has no less than the other.
+      Lsn received = c.view().flushed().lsn();
+      b.await(view -> view.flushed().lsn().isAtLeast(received));
+      b.cut();
       a.must(new Job.Kill());
       JobResult.Promoted promoted = b.promote(7);
       assertThat(promoted.timeline()).isEqualTo(new TimelineId(7));
