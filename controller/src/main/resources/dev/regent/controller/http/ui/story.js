@@ -97,7 +97,7 @@ export function course(change, suspectMs) {
   const steps = [
     ['noticed', 'until its silence was certain', change.reason === 'silent' ? suspectMs : 0],
     ['stopped', 'until it had stopped', (revoked ?? ended ?? begun) - begun],
-    ['certain', 'until it could surely write no more', granted && revoked ? granted - revoked : 0],
+    ['certain', 'until the old primary could surely write no more', granted && revoked ? granted - revoked : 0],
     ['promoted', 'until the new primary served', promoted && granted ? promoted - granted : 0],
   ];
   return steps.map(([name, what, millis]) => ({ name, what, millis })).filter((step) => step.millis > 0);
