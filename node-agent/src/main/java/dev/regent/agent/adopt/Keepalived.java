@@ -30,7 +30,7 @@ final class Keepalived {
           String.join(
               "|",
               "pg_?ctl(cluster)?\\b.*\\b(promote|stop|restart)\\b",
-              "pg_promote\\s*\\(|standby\\s+promote|trigger_file",
+              "pg_promote|standby\\s+promote|trigger_file",
               "gs_ctl\\b.*\\b(failover|switchover|stop|restart)\\b",
               "systemctl\\s+(stop|restart|kill)\\s+postgres",
               "(service\\s+|init\\.d/)postgres\\S*\\s+(stop|restart)\\b",

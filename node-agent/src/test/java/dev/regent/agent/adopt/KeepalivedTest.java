@@ -46,6 +46,7 @@ class KeepalivedTest {
         "true  | service postgresql-12 restart",
         "true  | kill -9 $PGPID",
         "true  | pkill postgres",
+        "true  | pg_promote.sh",
         "false | killall -0 postgres",
         "false | systemctl is-active postgresql",
         "false | pg_ctl status"
