@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.PrimitiveIterator;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
@@ -26,15 +27,29 @@ import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.LongStream;
 
 /** Runs many seeds, several at once; what a seed does never depends on the others. */
 final class FuzzRun {
   private static final Map<String, Boolean> OPTIONS =
-      Map.of("--seeds", true, "--from", true, "--seconds", true, "--jobs", true, "--out", true);
+      Map.of(
+          "--seeds",
+          true,
+          "--from",
+          true,
+          "--seconds",
+          true,
+          "--jobs",
+          true,
+          "--out",
+          true,
+          "--members",
+          false);
 
   private final Terminal terminal;
   private final long first;
   private final long count;
+  private final boolean members;
   private final long seconds;
   private final int jobs;
   private final Path directory;
@@ -48,6 +63,7 @@ final class FuzzRun {
     this.terminal = terminal;
     this.first = words.number("--from", 1);
     this.count = words.number("--seeds", 1_000);
+    this.members = words.has("--members");
     this.seconds = words.number("--seconds", 120);
     this.jobs =
         (int) Math.max(1, words.number("--jobs", Runtime.getRuntime().availableProcessors()));
@@ -66,15 +82,14 @@ final class FuzzRun {
     long start = terminal.nanoTime().getAsLong();
     try (ExecutorService pool = Executors.newFixedThreadPool(jobs)) {
       CompletionService<Done> running = new ExecutorCompletionService<>(pool);
-      long asked = Math.min(count, 2L * jobs);
-      for (long seed = first; seed < first + asked; seed++) {
-        running.submit(trial(seed));
+      PrimitiveIterator.OfLong seeds = seeds().iterator();
+      for (int i = 0; i < 2 * jobs && seeds.hasNext(); i++) {
+        running.submit(trial(seeds.nextLong()));
       }
       for (long done = 1; done <= count; done++) {
         take(running.take());
-        if (asked < count) {
-          running.submit(trial(first + asked));
-          asked++;
+        if (seeds.hasNext()) {
+          running.submit(trial(seeds.nextLong()));
         }
         bar.stands("seeds", new ProgressBar.Count(done, count, virtual, failures));
       }
@@ -100,6 +115,12 @@ final class FuzzRun {
         .out()
         .printf("%d pairs of a protocol step and a fault right after it%n", reached.size());
     return failures == 0 ? ExitCodes.OK : ExitCodes.FAILED;
+  }
+
+  private LongStream seeds() {
+    return LongStream.iterate(first, seed -> seed + 1)
+        .filter(seed -> !members || !Variants.of(seed).spares().isEmpty())
+        .limit(count);
   }
 
   /** A seed that ran. */

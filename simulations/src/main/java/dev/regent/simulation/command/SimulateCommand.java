@@ -51,6 +51,7 @@ public final class SimulateCommand implements SubCommand {
         --seeds N          how many; default 1000
         --from S           the first; default 1
         --seconds T        virtual seconds of trouble in each; default 120
+        --members          only those in which nodes and voters come and go all the time
         --jobs J           at once; default: one for each processor
         --out DIRECTORY    where the shortest schedule of a seed that fails goes, a scenario file
 

@@ -124,6 +124,16 @@ class SimulateCommandTest {
   }
 
   @Test
+  void membersLeavesOutTheSeedsOfCellsThatStayAsTheyAre() {
+    run("fuzz", "--members", "--from", "4", "--seeds", "2", "--seconds", "5");
+    run("fuzz", "--from", "10", "--seeds", "2", "--seconds", "5");
+
+    List<String> events =
+        terminal.said().lines().map(line -> line.replaceAll(".*; | in .*", "")).toList();
+    assertThat(events.getFirst()).contains(" events").isEqualTo(events.get(2));
+  }
+
+  @Test
   void speedSaysTheMachineAndALineForEachRoundOfTheSameSeeds() {
     assertThat(run("speed", "--seeds", "2", "--seconds", "5", "--rounds", "2")).isZero();
 
