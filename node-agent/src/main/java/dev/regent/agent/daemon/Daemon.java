@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,6 +48,9 @@ public final class Daemon implements AutoCloseable {
   public static final int TRY_AGAIN = 75;
 
   private static final Logger LOG = LoggerFactory.getLogger(Daemon.class);
+
+  /** For so long HTTP and the membership leave the processors to a lease that is running out. */
+  private static final Duration LEASE_FIRST = Duration.ofMillis(1500);
 
   private final LiveCell latest;
   private final LoadResult.Loaded settings;
@@ -77,6 +81,7 @@ public final class Daemon implements AutoCloseable {
     started.complete(cell);
     await(opening).forEach(dataNodes::add);
     startAgents();
+    dataNodes.forEach(node -> node.awaitLease(LEASE_FIRST));
     this.access = new NodeAccess(settings, cell, List.copyOf(dataNodes), clock);
     serveHttp();
     // Who only follows would change the others' idea of a majority there (M8).

@@ -39,6 +39,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -62,6 +64,7 @@ final class DataNode implements AutoCloseable {
   private final ManagedEngine engine;
   private final AtomicReference<Observations.@Nullable Heard<NodeReport>> latest =
       new AtomicReference<>();
+  private final CountDownLatch leased = new CountDownLatch(1);
   private final List<Thread> housekeeping = new ArrayList<>();
 
   private DataNode(
@@ -121,6 +124,7 @@ final class DataNode implements AutoCloseable {
             () -> OwnVoter.of(cell.view(database.name()).state()),
             report -> {
               latest.set(new Observations.Heard<>(report, wiring.clock().now()));
+              report.lease().ifPresent(_ -> leased.countDown());
               hook.accept(report);
               postgres()
                   .ifPresent(it -> it.pgbouncers().report(report, database.vip().isPresent()));
@@ -237,6 +241,17 @@ final class DataNode implements AutoCloseable {
   /** Whether PostgreSQL was running when this daemon took the guard over. */
   boolean wasRunning() {
     return guard.holding().postmasterPid().isPresent();
+  }
+
+  /** Where a running primary was taken over: returns when its lease is renewed, or at the limit. */
+  void awaitLease(Duration limit) {
+    try {
+      if (wasRunning() && guard.holding().armed().isPresent()) {
+        var _ = leased.await(limit.toMillis(), TimeUnit.MILLISECONDS);
+      }
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   DatabaseSettings database() {
