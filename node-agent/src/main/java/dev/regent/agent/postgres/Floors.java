@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +22,6 @@ import org.slf4j.LoggerFactory;
 record Floors(ServerContext server) {
   private static final Logger LOG = LoggerFactory.getLogger(Floors.class);
 
-  private static final Duration LIMIT = Duration.ofSeconds(10);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(5);
 
   private static final String IS_PAUSED =
@@ -121,12 +119,6 @@ record Floors(ServerContext server) {
 
   /** What a server would have that starts now. */
   static String value(ServerContext server, String setting) throws JobFailed, IOException {
-    List<String> command = new ArrayList<>();
-    command.add(server.settings().program("postgres"));
-    command.addAll(RegentSettings.arguments(server.layout()));
-    command.addAll(List.of("-C", setting));
-    String output = server.helpers().run("setting", command, LIMIT);
-    // Warnings about the files may come before the value.
-    return output.strip().lines().toList().getLast().strip();
+    return server.startValues().of(server, setting);
   }
 }

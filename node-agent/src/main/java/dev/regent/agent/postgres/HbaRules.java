@@ -98,15 +98,6 @@ record HbaRules(List<Rule> rules) {
       }
     }
 
-    private static List<Path> configurationIn(Path directory) throws IOException {
-      try (Stream<Path> entries = Files.list(directory)) {
-        return entries
-            .filter(entry -> entry.getFileName().toString().matches("[^.].*\\.conf"))
-            .sorted()
-            .toList();
-      }
-    }
-
     private String withNames(Rule line, List<HbaWords.Word> words) throws IOException {
       StringBuilder whole = new StringBuilder();
       StringBuilder named = new StringBuilder();
@@ -146,6 +137,16 @@ record HbaRules(List<Rule> rules) {
 
     private static String quoted(Path file) {
       return '"' + file.toString().replace("\"", "\"\"") + '"';
+    }
+  }
+
+  /** The files that {@code include_dir} means, in its order. */
+  static List<Path> configurationIn(Path directory) throws IOException {
+    try (Stream<Path> entries = Files.list(directory)) {
+      return entries
+          .filter(entry -> entry.getFileName().toString().matches("[^.].*\\.conf"))
+          .sorted()
+          .toList();
     }
   }
 }

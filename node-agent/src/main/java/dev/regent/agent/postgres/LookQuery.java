@@ -72,7 +72,7 @@ final class LookQuery {
     if (!known.equals(peers.now())) {
       write(peers.now());
     }
-    List<String> row = session.row(exhausted ? settled : whileReplaying);
+    List<String> row = session.preparedRow(exhausted ? settled : whileReplaying);
     return new Look(
         row.get(0).equals("t"),
         lsn(row.get(1)),

@@ -44,6 +44,9 @@ public final class PostgresEngine implements ManagedEngine {
   /** Of the programs; a daemon does not live through a major upgrade. */
   private OptionalInt major = OptionalInt.empty();
 
+  /** No round of checks begins then: it would take from the machine that they wait for. */
+  private volatile boolean clientsWait;
+
   private PostgresEngine(ServerContext server) throws IOException {
     this.server = server;
     this.directory = Directory.of(server);
@@ -99,7 +102,7 @@ public final class PostgresEngine implements ManagedEngine {
     PostgresStatus status = look.postgres().status();
     starts.saw(status);
     needs.sometimes(status == PostgresStatus.STANDBY);
-    if (status.answers()) {
+    if (status.answers() && !clientsWait) {
       checks.sometimes();
     }
     return look;
@@ -155,7 +158,12 @@ public final class PostgresEngine implements ManagedEngine {
 
   @Override
   public JobResult run(Job job) {
-    return jobs.run(job, this::carryOut);
+    clientsWait = job instanceof Job.Cut || job instanceof Job.Promote;
+    try {
+      return jobs.run(job, this::carryOut);
+    } finally {
+      clientsWait = false;
+    }
   }
 
   @Override

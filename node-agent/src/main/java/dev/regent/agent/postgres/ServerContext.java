@@ -31,7 +31,8 @@ record ServerContext(
     Guard guard,
     AtomicLong deaths,
     Warnings warnings,
-    CopyProgress copying) {
+    CopyProgress copying,
+    StartValues startValues) {
 
   private static final Duration STEP = Duration.ofMillis(5);
   private static final Duration SHORT_STEP = Duration.ofMillis(1);
@@ -64,7 +65,8 @@ record ServerContext(
         guard,
         deaths,
         new Warnings(),
-        new CopyProgress());
+        new CopyProgress(),
+        new StartValues());
   }
 
   SqlSession sql() throws JobFailed {

@@ -6,7 +6,9 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * One held connection with a deadline on every answer. Values are text; SQL null is "".
@@ -17,6 +19,7 @@ import java.util.List;
 final class SqlSession implements AutoCloseable {
   private final Connection connection;
   private final Statement statement;
+  private final Map<String, String> prepared = new HashMap<>();
 
   SqlSession(Connection connection) throws SQLException {
     this.connection = connection;
@@ -59,6 +62,17 @@ final class SqlSession implements AutoCloseable {
       throw new JobFailed.Sql("one row expected, got " + rows.size() + " from: " + sql, "02000");
     }
     return rows.getFirst();
+  }
+
+  /** The same for one that is asked again and again: the server plans it once. */
+  List<String> preparedRow(String sql) throws JobFailed {
+    String name = prepared.get(sql);
+    if (name == null) {
+      name = "regent_" + prepared.size();
+      run("PREPARE " + name + " AS " + sql);
+      prepared.put(sql, name);
+    }
+    return row("EXECUTE " + name);
   }
 
   /** The first column of the only row of a query. */

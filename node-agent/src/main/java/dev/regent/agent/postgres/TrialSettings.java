@@ -31,8 +31,7 @@ record TrialSettings(ServerContext server, Path config) {
     List<String> command = new ArrayList<>(List.of(server.settings().program("postgres")));
     command.addAll(List.of("-D", server.layout().data().toString()));
     command.addAll(List.of("-c", "config_file=" + config, "-C", name));
-    // Warnings about the files may come before the value.
-    return run(command).lines().toList().getLast().strip();
+    return StartValues.valueIn(run(command));
   }
 
   long number(String name) throws JobFailed, IOException {

@@ -77,6 +77,29 @@ class StarterTest {
   }
 
   @Test
+  void settingsAreAskedForAgainOnlyWhenAFileOfThemHasChanged() throws Exception {
+    try (TestCluster cluster = new TestCluster("a")) {
+      TestNode a = cluster.get(0);
+      a.must(new Job.Bootstrap());
+      Path included = Files.createDirectory(a.settings.dataDirectory().resolve("conf.d"));
+      append(a, "postgresql.conf", "INCLUDE_DIR 'conf.d' # as Debian has it");
+      a.must(new Job.Start());
+      Path answer = Layout.of(a.settings).run().resolve("helper-setting.log");
+      Files.delete(answer);
+
+      a.must(new Job.Kill());
+      a.must(new Job.Start());
+      assertThat(answer).doesNotExist();
+
+      Files.writeString(included.resolve("low.conf"), "max_worker_processes = 1\n");
+      a.must(new Job.Kill());
+      a.must(new Job.Start());
+      assertThat(a.query("SELECT source FROM pg_settings WHERE name = 'max_worker_processes'"))
+          .isEqualTo("command line");
+    }
+  }
+
+  @Test
   void manyRecoveryTargetsHoldUpNoStart() throws Exception {
     try (TestCluster cluster = new TestCluster("a")) {
       TestNode a = cluster.get(0);
