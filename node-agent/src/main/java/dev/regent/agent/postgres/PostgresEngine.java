@@ -26,6 +26,9 @@ public final class PostgresEngine implements ManagedEngine {
   private static final Duration CHECKPOINT_LIMIT = Duration.ofMinutes(5);
   private static final Duration STOP_LIMIT = Duration.ofMinutes(1);
 
+  /** About as long as a promotion takes. */
+  private static final Duration SUCCESSOR_FIRST = Duration.ofMillis(500);
+
   private final ServerContext server;
   private final Directory directory;
   private final SyncControl sync;
@@ -46,6 +49,9 @@ public final class PostgresEngine implements ManagedEngine {
 
   /** No round of checks begins then: it would take from the machine that they wait for. */
   private volatile boolean clientsWait;
+
+  /** This server is or just was a primary whose commits a standby has. Of the job that runs. */
+  private boolean hasSuccessor;
 
   private PostgresEngine(ServerContext server) throws IOException {
     this.server = server;
@@ -192,13 +198,14 @@ public final class PostgresEngine implements ManagedEngine {
     server.sessions().beginJob();
     return switch (job) {
       case Job.Bootstrap() -> done(new Bootstrap(server)::run);
-      case Job.Start() -> done(starter()::startAlone);
+      case Job.Start() -> done(this::start);
       case Job.Cut(var revision) -> done(() -> new Receiving(server, directory).cut(revision));
       case Job.Follow follow -> follow(follow);
       case Job.Replay() -> done(new Replay(server)::alone);
       case Job.Promote promote -> new PromotionJob(server, directory, sync).run(promote);
       case Job.ApplySync apply -> {
         directory.keepStandbySignal();
+        hasSuccessor = apply.rule().required() > 0 && !apply.rule().isBlocking();
         yield sync.apply(apply);
       }
       case Job.Open() -> done(new Access(server)::open);
@@ -213,13 +220,27 @@ public final class PostgresEngine implements ManagedEngine {
   }
 
   private JobResult follow(Job.Follow job) throws JobFailed, IOException {
+    hasSuccessor = false;
     server.peers().follow(job.upstream().node());
     rejoin().follow(job);
     cascading.followed(job);
     return new JobResult.Done();
   }
 
+  /**
+   * Nobody waits for a former primary while its standby is promoted. Where the two share processors
+   * or disks, its start would make that promotion half as long again.
+   */
+  private void start() throws JobFailed, IOException {
+    if (hasSuccessor) {
+      hasSuccessor = false;
+      Waits.pause(SUCCESSOR_FIRST);
+    }
+    starter().startAlone();
+  }
+
   private void restart() throws JobFailed, IOException {
+    hasSuccessor = false;
     pgbouncers.pauseIfPrimary();
     if (!Switchover.stop(server, STOP_LIMIT)) {
       throw JobFailed.retry(
