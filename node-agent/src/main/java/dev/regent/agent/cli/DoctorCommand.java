@@ -16,8 +16,8 @@ final class DoctorCommand extends ParsedCommand {
           "doctor",
           """
           Examines this machine for the node that is to run on it: PostgreSQL, rights, disks, ports,
-          clock, watchdog, VIP, the other nodes. Changes nothing, and a node that runs goes on. Each
-          line that is not "ok" says what to do.
+          kernel, clock, watchdog, VIP, the other nodes. Changes nothing, and a node that runs goes
+          on. Each line that is not "ok" says what to do.
           Exit code 1 when one is "BAD": the node cannot start, or not do its part.\
           """,
           List.of(NodeCommand.CONFIG, Shared.JSON, Shared.YAML));

@@ -1,6 +1,7 @@
 package dev.regent.agent.doctor;
 
 import dev.regent.agent.daemon.LocalServer;
+import dev.regent.agent.process.KernelRelease;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.LocalPostgres;
@@ -60,6 +61,7 @@ public final class Doctor {
             : Diagnosis.ok("node", "does not run here at the moment"));
     findings.add(MachineChecks.rights());
     findings.add(MachineChecks.identity(root));
+    findings.add(MachineChecks.kernel(KernelRelease.running()));
     findings.add(MachineChecks.clock());
     if (!settings.local().postgres().isEmpty()) {
       findings.add(MachineChecks.watchdog(settings.local().watchdog()));

@@ -1,6 +1,7 @@
 package dev.regent.agent.doctor;
 
 import dev.regent.agent.guard.process.LinuxWatchdog;
+import dev.regent.agent.process.KernelRelease;
 import dev.regent.agent.process.Libc;
 import dev.regent.config.settings.WatchdogSettings;
 import java.io.IOException;
@@ -69,6 +70,19 @@ final class MachineChecks {
           ? Diagnosis.bad(about, "this node cannot become the primary; " + text)
           : Diagnosis.look(about, text);
     }
+  }
+
+  static Diagnosis kernel(KernelRelease release) {
+    String about = "kernel";
+    if (release.syncfsReportsErrors()) {
+      return Diagnosis.ok(about, release.name());
+    }
+    return Diagnosis.look(
+        about,
+        "with Linux %s recovery from a crash takes longer%s; 5.8 or later mends that"
+            .formatted(
+                release.name(),
+                release.hasPidfd() ? "" : ", and the end of PostgreSQL is noticed later"));
   }
 
   static Diagnosis clock() {

@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres;
 
+import dev.regent.agent.process.KernelRelease;
 import dev.regent.config.settings.ServerParameters;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,8 +11,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -28,7 +27,6 @@ final class RegentSettings {
   private static final long MEGABYTE = 1024 * 1024;
   private static final long WAL_KEEP_MAX_MB = 1024;
 
-  private static final Pattern KERNEL = Pattern.compile("^(\\d+)\\.(\\d+)");
   private static final String SOCKETS = "unix_socket_directories";
   private static final String LISTENS = "listen_addresses";
 
@@ -97,25 +95,11 @@ final class RegentSettings {
     ofThisNode(settings, own);
     own.put("logging_collector", "off");
     own.put("password_encryption", "scram-sha-256");
-    if (major >= 14 && syncfsReportsErrors(System.getProperty("os.version", ""))) {
+    if (major >= 14 && KernelRelease.running().syncfsReportsErrors()) {
       own.put("recovery_init_sync_method", "syncfs");
     }
     ofReplication(settings, own);
     return own;
-  }
-
-  /**
-   * Whether syncfs(2) of that release of Linux reports data that could not be written, as it does
-   * since 5.8. Where it does not, recovery would go on from a loss that only the kernel's log
-   * shows.
-   */
-  static boolean syncfsReportsErrors(String release) {
-    Matcher version = KERNEL.matcher(release);
-    if (!version.find()) {
-      return false;
-    }
-    int major = Integer.parseInt(version.group(1));
-    return major > 5 || (major == 5 && Integer.parseInt(version.group(2)) >= 8);
   }
 
   private static void ofThisNode(PostgresSettings settings, Map<String, String> own) {
