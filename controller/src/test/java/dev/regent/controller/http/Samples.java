@@ -144,11 +144,17 @@ final class Samples {
 
   /** The same, with what the agents say now. */
   static VoterState formedWith(ProtectionMode mode, Duration ttl, Observations observations) {
+    return formedWith(VOTERS, mode, ttl, observations);
+  }
+
+  /** The same, with these voters. */
+  static VoterState formedWith(
+      List<Voter> voters, ProtectionMode mode, Duration ttl, Observations observations) {
     DatabaseState now = state(PRIMARY_ON_A);
     DatabaseState then =
         new DatabaseState(
             now.formation(),
-            now.voters(),
+            new VoterSet(revision(0, 1), voters),
             mode,
             now.systemId(),
             now.phase(),

@@ -82,6 +82,17 @@ class StatusTest {
   }
 
   @Test
+  void anEvenNumberOfVotersIsToldWithWhatIsBetter() {
+    var four = Stream.of("a", "b", "v", "w").map(NodeId::new).map(Samples::voter).toList();
+    server.access.become(
+        Samples.formedWith(
+            four, ProtectionMode.AVAILABILITY, Duration.ofSeconds(4), Samples.healthyBoard()));
+
+    assertThat(server.get("/api/v1/databases/orders").json().get("problems").toString())
+        .contains("4 voters survive no more losses than 3; give one more node a vote, or take one");
+  }
+
+  @Test
   void whatIsToBeMendedIsAProblemThoughNothingFailed() {
     JsonNode status =
         status(

@@ -22,6 +22,7 @@ import dev.regent.protocol.state.VoterSet;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -97,6 +98,22 @@ class M8MembersTest {
     assertThat(refused(view, new Command.AddNode(Given.C, true, "ann"))).isEqualTo(Kind.INVALID);
     assertThat(accepted(view, new Command.AddNode(Given.C, false, "ann")))
         .isInstanceOf(LedgerEvent.NodeAdded.class);
+  }
+
+  @Test
+  @DisplayName("M8: eight data nodes are the most")
+  void noNinthDataNode() {
+    Command add = new Command.AddNode(Given.C, false, "ann");
+    assertThat(accepted(withMoreStandbys(5), add)).isInstanceOf(LedgerEvent.NodeAdded.class);
+    assertThat(refused(withMoreStandbys(6), add)).isEqualTo(Kind.INVALID);
+  }
+
+  private static RoleView withMoreStandbys(int count) {
+    Stream<Member> more =
+        IntStream.range(0, count).mapToObj(i -> Given.member(new NodeId("s" + i)).voting(false));
+    Member[] all =
+        Stream.concat(Stream.of(A, B), Stream.concat(more, Stream.of(W))).toArray(Member[]::new);
+    return serving().members(all).hello(Given.C, hello(NEW)).build();
   }
 
   @Test
