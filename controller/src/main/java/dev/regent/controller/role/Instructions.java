@@ -79,10 +79,14 @@ public final class Instructions {
 
   /**
    * What the node is to do once now. A standby's PostgreSQL stops only when no commit waits for it;
-   * where protection needs every standby that there is, commits wait.
+   * where protection needs it, since the others are too few or are to stop too, commits wait.
    */
   public static Optional<NodeTask> task(DatabaseState state, NodeId node) {
-    boolean isNeeded = state.sync().members().size() <= state.sync().confirmations();
+    long others =
+        state.sync().members().stream()
+            .filter(other -> !other.equals(node) && state.mayConfirm(other))
+            .count();
+    boolean isNeeded = others < state.sync().confirmations();
     return state
         .member(node)
         .flatMap(Member::task)

@@ -157,6 +157,13 @@ final class MemberRules {
                   .formatted(view.wantedConfirmations())
               + " that: regent set-mode");
     }
+    if (isStandby && state.mayConfirm(node) && TaskRules.wouldStall(view, node)) {
+      return refuse(
+          Kind.UNFIT,
+          ("in protection commits would wait for %s, while another standby is set aside, restarted"
+                  + " or copied; wait for that to end, or add a standby first")
+              .formatted(node));
+    }
     return lastVoters(view, node);
   }
 

@@ -58,6 +58,35 @@ class S1SetAsideTest {
   }
 
   @Test
+  @DisplayName("I8: in protection a restart does not wait for a standby that is to stop too")
+  void twoRestartsDoNotWaitForEachOther() {
+    Member c = Given.member(Given.C);
+    Member restarting = B.with(Optional.of(RESTART));
+    ViewBuilder view = protectedByBoth();
+    assertThat(Instructions.task(view.members(A, restarting, c, W).build().state(), Given.B))
+        .isEmpty();
+    view.members(A, restarting, c.with(Optional.of(RESTART)), W);
+    assertThat(Instructions.task(view.build().state(), Given.B)).contains(RESTART);
+  }
+
+  @Test
+  @DisplayName("M9: in protection the last standby that may confirm is not removed")
+  void whoIsSetAsideIsNoReplacement() {
+    Member c = Given.member(Given.C);
+    Command remove = new Command.RemoveNode(Given.B, "ann");
+    assertThat(accepted(protectedByBoth().members(A, B, c, W).build(), remove))
+        .isEqualTo(new LedgerEvent.NodeLeaving(Given.B, "ann"));
+    assertThat(refused(protectedByBoth().members(A, B, c.with(MAINTENANCE), W).build(), remove))
+        .isEqualTo(Kind.UNFIT);
+  }
+
+  private static ViewBuilder protectedByBoth() {
+    return ViewBuilder.in(Given.primary())
+        .mode(ProtectionMode.PROTECTION)
+        .sync(new SyncSet(List.of(Given.B, Given.C), 1));
+  }
+
+  @Test
   @DisplayName("S1: it comes back into the synchronous set when its task is done, not before")
   void itComesBackAfterwards() {
     ViewBuilder view =
