@@ -113,7 +113,12 @@ class M8MembersTest {
         IntStream.range(0, count).mapToObj(i -> Given.member(new NodeId("s" + i)).voting(false));
     Member[] all =
         Stream.concat(Stream.of(A, B), Stream.concat(more, Stream.of(W))).toArray(Member[]::new);
-    return serving().members(all).hello(Given.C, hello(NEW)).build();
+    NodeId[] data =
+        Stream.of(all)
+            .filter(member -> member.copy().isPresent())
+            .map(Member::node)
+            .toArray(NodeId[]::new);
+    return serving().dataNodes(data).members(all).hello(Given.C, hello(NEW)).build();
   }
 
   @Test

@@ -83,6 +83,7 @@ class S1SetAsideTest {
   private static ViewBuilder protectedByBoth() {
     return ViewBuilder.in(Given.primary())
         .mode(ProtectionMode.PROTECTION)
+        .dataNodes(Given.A, Given.B, Given.C)
         .sync(new SyncSet(List.of(Given.B, Given.C), 1));
   }
 
