@@ -59,7 +59,7 @@ record Floors(ServerContext server) {
         raised.put(floor.getKey(), floor.getValue().toString());
       }
     }
-    if (value(server, "wal_level").equals("minimal")) {
+    if (server.startValue("wal_level").equals("minimal")) {
       LOG.warn("setting=wal_level value=minimal raised to replica, which a standby needs");
       raised.put("wal_level", "replica");
     }
@@ -114,11 +114,6 @@ record Floors(ServerContext server) {
   }
 
   private int configured(String setting) throws JobFailed, IOException {
-    return Integer.parseInt(value(server, setting));
-  }
-
-  /** What a server would have that starts now. */
-  static String value(ServerContext server, String setting) throws JobFailed, IOException {
-    return server.startValues().of(server, setting);
+    return Integer.parseInt(server.startValue(setting));
   }
 }

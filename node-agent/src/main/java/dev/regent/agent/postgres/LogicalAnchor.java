@@ -122,7 +122,7 @@ record LogicalAnchor(ServerContext server) {
     try (Stream<Path> all = Files.list(slots)) {
       ours = all.filter(slot -> slot.getFileName().toString().startsWith(PREFIX)).toList();
     }
-    if (!ours.isEmpty() && !Floors.value(server, "wal_level").equals("logical")) {
+    if (!ours.isEmpty() && !server.startValue("wal_level").equals("logical")) {
       for (Path slot : ours) {
         DurableFiles.deleteTree(slot);
       }

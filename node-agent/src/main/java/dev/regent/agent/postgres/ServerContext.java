@@ -73,6 +73,11 @@ record ServerContext(
     return sessions.working();
   }
 
+  /** What a server would have that starts now. */
+  String startValue(String setting) throws JobFailed, IOException {
+    return startValues.of(this, setting);
+  }
+
   /** Returns when every process of this PostgreSQL is gone; there may have been none. */
   void kill() throws JobFailed {
     if (guard.kill(true) instanceof Guard.Answer.Refused(String reason)) {

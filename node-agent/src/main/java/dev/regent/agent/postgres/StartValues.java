@@ -28,7 +28,7 @@ final class StartValues {
     Optional<String> files =
         server.settings().container().isPresent()
             ? Optional.empty()
-            : SettingsText.of(server.layout());
+            : SettingsFiles.text(server.layout());
     if (files.isEmpty() || !files.equals(answeredFor)) {
       answers.clear();
       answeredFor = files;
@@ -49,8 +49,8 @@ final class StartValues {
     return valueIn(server.helpers().runBeside("setting", command, "", LIMIT));
   }
 
-  /** Of {@code postgres -C}: warnings about the files may come before the value. */
+  /** Of {@code postgres -C}: the last line, which may be empty. Warnings may come before it. */
   static String valueIn(String output) {
-    return output.strip().lines().toList().getLast().strip();
+    return output.lines().toList().getLast().strip();
   }
 }

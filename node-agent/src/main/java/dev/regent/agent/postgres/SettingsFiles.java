@@ -11,7 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** All that a server reads as settings, as one text: the same text gives the same settings. */
-final class SettingsText {
+final class SettingsFiles {
   /** PostgreSQL's own limit. */
   private static final int MOST_NESTED = 10;
 
@@ -22,7 +22,7 @@ final class SettingsText {
   private final Layout layout;
   private final StringBuilder text = new StringBuilder();
 
-  private SettingsText(Layout layout) {
+  private SettingsFiles(Layout layout) {
     this.layout = layout;
   }
 
@@ -30,8 +30,8 @@ final class SettingsText {
    * But for what {@link ConfigFiles.Dynamic} holds. Empty when a file cannot be read, or an include
    * is written in a way that is not followed here.
    */
-  static Optional<String> of(Layout layout) {
-    SettingsText all = new SettingsText(layout);
+  static Optional<String> text(Layout layout) {
+    SettingsFiles all = new SettingsFiles(layout);
     try {
       boolean whole =
           all.add(layout.config(), 0) && all.add(layout.data().resolve("postgresql.auto.conf"), 0);
