@@ -47,17 +47,7 @@ class DemoFilesTest {
         new DemoNode(
             spare, false, "127.0.0.14", like.ports(), all.place().files("c"), like.network());
     DemoPlan plan =
-        new DemoPlan(
-            all.place(),
-            all.programs(),
-            all.terms(),
-            all.vip(),
-            Stream.concat(all.nodes().stream(), Stream.of(node)).toList(),
-            all.settings(),
-            all.clients(),
-            all.pgbouncers(),
-            all.secured(),
-            List.of(spare));
+        with(all, Stream.concat(all.nodes().stream(), Stream.of(node)).toList(), List.of(spare));
     new DemoFiles(plan).write();
     assertThat(database(plan, "a").nodes()).doesNotContain(spare);
     DatabaseSettings own = database(plan, "c");
@@ -68,7 +58,10 @@ class DemoFilesTest {
 
   @Test
   void aSecuredCellNamesTheKeyOfEachNode() throws IOException {
-    DemoPlan plan = plan().withKeys();
+    DemoPlan open = plan();
+    DemoPlan plan =
+        with(open, open.nodes().stream().map(DemoFilesTest::asOnAHost).toList(), List.of())
+            .withKeys();
     new DemoFiles(plan).write();
     Path file = plan.node(new NodeId("w")).files().configuration();
     LoadResult result = ConfigLoader.load(file);
@@ -108,6 +101,27 @@ class DemoFilesTest {
   void theConnectionNamesEachServer() {
     assertThat(plan().connection())
         .contains("host=127.0.0.11,127.0.0.12 ", "target_session_attrs=read-write");
+  }
+
+  /** Only hosts of their own are secured; here the next free port may be the one for commands. */
+  private static DemoNode asOnAHost(DemoNode node) {
+    DemoNode.Ports usual = new DemoNode.Ports(7480, 7400, 5432);
+    return new DemoNode(
+        node.id(), node.witness(), node.address(), usual, node.files(), node.network());
+  }
+
+  private static DemoPlan with(DemoPlan plan, List<DemoNode> nodes, List<NodeId> spares) {
+    return new DemoPlan(
+        plan.place(),
+        plan.programs(),
+        plan.terms(),
+        plan.vip(),
+        nodes,
+        plan.settings(),
+        plan.clients(),
+        plan.pgbouncers(),
+        plan.secured(),
+        spares);
   }
 
   private DemoPlan plan() {
