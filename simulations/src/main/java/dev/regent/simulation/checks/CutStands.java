@@ -67,7 +67,10 @@ public final class CutStands implements Inspector {
     }
   }
 
-  private static boolean follows(Postgres standby, Postgres primary) {
-    return standby.isFollowing(primary);
+  /** A source that has gone on to a later timeline counts if it has every row of the standby. */
+  private static boolean follows(Postgres standby, Postgres source) {
+    return standby.isFollowing(source)
+        || (standby.isStreamingFrom(source)
+            && standby.rowsHere().stream().allMatch(source.rowsHere()::get));
   }
 }

@@ -353,10 +353,14 @@ public final class Postgres {
 
   /** Whether this standby streams from that primary on its timeline. */
   public boolean isFollowing(Postgres primary) {
+    return isStreamingFrom(primary) && timeline().equals(primary.timeline());
+  }
+
+  /** Whether this standby streams from that server, which may be a timeline further. */
+  public boolean isStreamingFrom(Postgres source) {
     return server
         .flatMap(SimPostmaster::receiver)
-        .filter(stream -> stream.source().equals(primary.node))
-        .filter(stream -> timeline().equals(primary.timeline()))
+        .filter(stream -> stream.source().equals(source.node))
         .isPresent();
   }
 
