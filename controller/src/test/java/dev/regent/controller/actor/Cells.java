@@ -7,16 +7,13 @@ import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.NodeRole;
 import dev.regent.config.settings.NodeSettings;
 import dev.regent.config.settings.Profile;
+import dev.regent.controller.TestPorts;
 import dev.regent.controller.voter.VoterSetup;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProtectionMode;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.util.List;
 import java.util.Optional;
 
@@ -35,13 +32,13 @@ final class Cells {
   }
 
   static CellSettings three(Optional<CellSecurity> security) {
-    int port = freePort();
+    List<Integer> ports = List.of(TestPorts.free(), TestPorts.free(), TestPorts.free());
     return new CellSettings(
         "test",
         List.of(
-            node(A, NodeRole.DATA, "127.0.77.1", port),
-            node(B, NodeRole.DATA, "127.0.77.2", port),
-            node(W, NodeRole.WITNESS, "127.0.77.3", port)),
+            node(A, NodeRole.DATA, "127.0.77.1", ports),
+            node(B, NodeRole.DATA, "127.0.77.2", ports),
+            node(W, NodeRole.WITNESS, "127.0.77.3", ports)),
         Profile.DEFAULT.lease(),
         Profile.DEFAULT.election(),
         List.of(orders()),
@@ -80,15 +77,7 @@ final class Cells {
     return new MonotonicTime(System.nanoTime());
   }
 
-  private static NodeSettings node(NodeId id, NodeRole role, String host, int port) {
-    return new NodeSettings(id, role, host, port, port + 1, port + 2);
-  }
-
-  private static int freePort() {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName("127.0.77.1"))) {
-      return socket.getLocalPort();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  private static NodeSettings node(NodeId id, NodeRole role, String host, List<Integer> ports) {
+    return new NodeSettings(id, role, host, ports.get(0), ports.get(1), ports.get(2));
   }
 }

@@ -5,11 +5,10 @@ import akka.stream.javadsl.Tcp.ServerBinding;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
+import dev.regent.controller.TestPorts;
 import dev.regent.protocol.Endpoint;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -21,7 +20,7 @@ import java.util.Map;
 /** A real server on a free port, asked by a real client. */
 final class RunningServer implements AutoCloseable {
   final FakeAccess access = new FakeAccess();
-  final Endpoint address = new Endpoint("127.0.0.1", freePort());
+  final Endpoint address = new Endpoint("127.0.0.1", TestPorts.free());
   final HttpOptions options;
   final ActorTestKit kit =
       ActorTestKit.create(
@@ -106,13 +105,5 @@ final class RunningServer implements AutoCloseable {
     client.close();
     binding.unbind().toCompletableFuture().join();
     kit.shutdownTestKit();
-  }
-
-  static int freePort() {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 }

@@ -1,9 +1,8 @@
 package dev.regent.controller.journal;
 
 import dev.regent.config.settings.JournalSettings;
+import dev.regent.controller.TestPorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -33,16 +32,10 @@ public final class PostgresqlServer {
     Path directory = Files.createTempDirectory("regent-pg");
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
     Files.writeString(directory.resolve("password"), PASSWORD + "\n");
-    PostgresqlServer server = new PostgresqlServer(directory, newestBinaries(), freePort());
+    PostgresqlServer server = new PostgresqlServer(directory, newestBinaries(), TestPorts.free());
     server.initialise();
     server.run("");
     return server;
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 
   private void initialise() throws IOException, InterruptedException {

@@ -2,8 +2,8 @@ package dev.regent.agent.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.agent.postgres.TestCluster;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -53,7 +53,7 @@ class DoctorCommandTest {
       text = text.replace(name, port(ScriptedNode.deadUrl()));
     }
     for (String name : List.of("PORT_A", "PORT_C", "PORT_P")) {
-      text = text.replace(name, Integer.toString(freePort()));
+      text = text.replace(name, Integer.toString(TestCluster.free().port()));
     }
     Files.writeString(directory.resolve("node.conf"), text);
   }
@@ -67,7 +67,7 @@ class DoctorCommandTest {
   void whatIsMissingIsSaidWithItsMend() {
     Cli.Run run = doctor();
 
-    assertThat(run.code()).isEqualTo(ExitCodes.FAILED);
+    assertThat(run.code()).as(run.err()).isEqualTo(ExitCodes.FAILED);
     assertThat(run.out())
         .containsPattern("(?m)^BAD +postgresql +no PostgreSQL server is installed at .*apt-get")
         .containsPattern("(?m)^BAD +passwords +.*regent.password.*head -c 24")
@@ -137,12 +137,6 @@ class DoctorCommandTest {
     Path secrets = Files.createDirectories(directory.resolve("state/secrets"));
     for (String role : List.of("regent", "regent_repl", "regent_rewind")) {
       Files.writeString(secrets.resolve(role + ".password"), "of " + role);
-    }
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0)) {
-      return socket.getLocalPort();
     }
   }
 

@@ -3,6 +3,7 @@ package dev.regent.agent.daemon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.agent.clock.BootClock;
+import dev.regent.agent.postgres.TestCluster;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
 import dev.regent.controller.actor.CellSetup;
@@ -12,8 +13,6 @@ import dev.regent.protocol.Command;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.message.CommandResult;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -50,10 +49,7 @@ class NodeAccessTest {
   }
 
   private LoadResult.Loaded settings() throws IOException {
-    int port;
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = free.getLocalPort();
-    }
+    int port = TestCluster.free().port();
     String text =
         """
         regent {

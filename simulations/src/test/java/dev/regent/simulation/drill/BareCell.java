@@ -25,7 +25,7 @@ final class BareCell implements DrilledCell, AutoCloseable {
 
   BareCell() throws IOException {
     this.root = Files.createTempDirectory("regent-bare-");
-    this.pair = BarePair.start(root, programs, List.of(free(), free()));
+    this.pair = BarePair.start(root, programs, twoPorts());
   }
 
   static Path newestPrograms() {
@@ -39,9 +39,11 @@ final class BareCell implements DrilledCell, AutoCloseable {
     }
   }
 
-  private static int free() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
+  /** Both are held at once, or the kernel may give the same one twice. */
+  private static List<Integer> twoPorts() throws IOException {
+    try (ServerSocket one = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      return List.of(one.getLocalPort(), other.getLocalPort());
     }
   }
 

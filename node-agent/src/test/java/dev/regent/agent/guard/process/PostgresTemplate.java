@@ -1,8 +1,8 @@
 package dev.regent.agent.guard.process;
 
+import dev.regent.agent.postgres.TestCluster;
 import java.io.File;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +41,7 @@ final class PostgresTemplate {
     run(List.of("cp", "-a", directory.toString(), data.toString()));
     String settings =
         "port="
-            + freePort()
+            + TestCluster.free().port()
             + "\nlisten_addresses='127.0.0.1'\nunix_socket_directories=''\nhot_standby=on\n"
             + "fsync=off\nrestart_after_crash=off\nshared_buffers=8MB\n";
     Files.writeString(data.resolve("postgresql.auto.conf"), settings);
@@ -103,12 +103,6 @@ final class PostgresTemplate {
     run(command);
     Runtime.getRuntime().addShutdownHook(new Thread(() -> new PostgresTemplate(data).delete(base)));
     return data;
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0)) {
-      return socket.getLocalPort();
-    }
   }
 
   private static void run(List<String> command) throws IOException {
