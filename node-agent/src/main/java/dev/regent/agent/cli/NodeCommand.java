@@ -1,9 +1,12 @@
 package dev.regent.agent.cli;
 
 import dev.regent.agent.daemon.Daemon;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** {@code regent node}: runs a node until it is told to stop. */
 final class NodeCommand extends ParsedCommand {
@@ -38,8 +41,15 @@ final class NodeCommand extends ParsedCommand {
       System.setProperty("logback.configurationFile", "logback-json.xml");
     }
     return configuration(arguments, terminal)
-        .map(Daemon::run)
+        .map(file -> Daemon.run(file, services(file)))
         .orElseGet(() -> usageError(NO_CONFIGURATION, terminal));
+  }
+
+  /** Who gives a command without options means the cell of the usual file. */
+  private static Map<String, Consumer<SocketChannel>> services(Path file) {
+    return file.equals(Path.of(Shared.USUAL))
+        ? Map.of(StatusService.SOCKET, new StatusService(file)::take)
+        : Map.of();
   }
 
   /** The node's file: the one that is named, or the usual one when it is there. */

@@ -13,14 +13,14 @@ import java.util.function.LongSupplier;
 /**
  * Where a command runs: what it may print to and look at.
  *
- * @param colour whether people watch who can see colours
+ * @param interactive whether input and output are a terminal
  * @param directory relative paths start here
  * @param nanoTime a clock that never jumps
  */
 public record Terminal(
     PrintStream out,
     PrintStream err,
-    boolean colour,
+    boolean interactive,
     Map<String, String> environment,
     Path directory,
     LongSupplier nanoTime) {
@@ -28,17 +28,12 @@ public record Terminal(
   /** This process's own. */
   static Terminal ofProcess() {
     return new Terminal(
-        System.out,
-        System.err,
-        isColourful(System.getenv()),
-        System.getenv(),
-        Path.of(""),
-        System::nanoTime);
+        System.out, System.err, isTerminal(), System.getenv(), Path.of(""), System::nanoTime);
   }
 
-  /** See no-color.org; a console exists only when nothing is redirected. */
-  private static boolean isColourful(Map<String, String> environment) {
-    return isTerminal()
+  /** Whether people watch who can see colours; see no-color.org. */
+  public boolean colour() {
+    return interactive
         && environment.getOrDefault("NO_COLOR", "").isEmpty()
         && !environment.getOrDefault("TERM", "dumb").equals("dumb");
   }
@@ -46,26 +41,27 @@ public record Terminal(
   /** How wide a table may be: {@code COLUMNS}, or 80 on a terminal. A script gets every column. */
   int columns() {
     String said = environment.getOrDefault("COLUMNS", "");
-    if (!colour && !isTerminal()) {
+    if (!interactive) {
       return Integer.MAX_VALUE;
     }
     return said.matches("[0-9]{2,4}") ? Integer.parseInt(said) : 80;
   }
 
+  /** A console exists only when nothing is redirected. */
   private static boolean isTerminal() {
     return Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
   }
 
   /** The same with another standard output. */
   Terminal printingTo(PrintStream other) {
-    return new Terminal(other, err, colour, environment, directory, nanoTime);
+    return new Terminal(other, err, interactive, environment, directory, nanoTime);
   }
 
   /** The same with one more variable in its environment. */
   Terminal with(String variable, String value) {
     Map<String, String> more = new HashMap<>(environment);
     more.put(variable, value);
-    return new Terminal(out, err, colour, more, directory, nanoTime);
+    return new Terminal(out, err, interactive, more, directory, nanoTime);
   }
 
   /** A file among the person's own settings. */

@@ -10,6 +10,7 @@ import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.LocalPostgres;
+import dev.regent.config.settings.NodeSettings;
 import dev.regent.controller.actor.CellRefused;
 import dev.regent.controller.actor.CellSetup;
 import dev.regent.controller.actor.CellSystem;
@@ -20,6 +21,7 @@ import dev.regent.controller.journal.JournalRefused;
 import dev.regent.controller.tls.MemberTls;
 import dev.regent.controller.tls.Strangers;
 import java.io.IOException;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -27,11 +29,13 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TimeZone;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,7 +68,7 @@ public final class Daemon implements AutoCloseable {
   private final CellSystem cell;
   private final CompletableFuture<CellSystem> started = new CompletableFuture<>();
   private final NodeAccess access;
-  private Optional<LocalDoor> door = Optional.empty();
+  private final List<RootSocket> sockets = new ArrayList<>();
 
   private Daemon(Path file, LoadResult.Loaded settings) throws Refused {
     this.latest = new LiveCell(file, settings.cell());
@@ -92,8 +96,13 @@ public final class Daemon implements AutoCloseable {
     checkDisk();
   }
 
-  /** Runs a node until it is told to stop; gives the exit code. */
-  public static int run(Path file) {
+  /**
+   * Runs a node until it is told to stop; gives the exit code.
+   *
+   * @param services more sockets for root, by their names: who takes their callers, without
+   *     blocking
+   */
+  public static int run(Path file, Map<String, Consumer<SocketChannel>> services) {
     // pgjdbc tells a server the JVM's time zone, and one that does not know that zone, as IST,
     // refuses the session. Every server knows GMT. The log has taken its own zone before this.
     TimeZone.setDefault(TimeZone.getTimeZone("GMT"));
@@ -103,15 +112,17 @@ public final class Daemon implements AutoCloseable {
         return 2;
       }
       case LoadResult.Loaded loaded -> {
-        return run(file.toAbsolutePath(), loaded);
+        return run(file.toAbsolutePath(), loaded, services);
       }
     }
   }
 
-  private static int run(Path file, LoadResult.Loaded settings) {
+  private static int run(
+      Path file, LoadResult.Loaded settings, Map<String, Consumer<SocketChannel>> services) {
     try (Daemon daemon = new Daemon(file, settings)) {
       Runtime.getRuntime().addShutdownHook(new Thread(daemon::end, "stop"));
       Termination.prepareBy(daemon::handOver);
+      services.forEach((name, taker) -> daemon.listen(run -> RootSocket.open(run, name, taker)));
       LOG.info("ready node={} http={}", settings.local().self(), daemon.http());
       Supervisor.of(System.getenv())
           .map(it -> new SignsOfLife(it, () -> daemon.cell.system().executionContext()))
@@ -277,7 +288,8 @@ public final class Daemon implements AutoCloseable {
             .map(options -> new HttpService(access, options))
             .toList();
     services.forEach(cell::listen);
-    door = tls.flatMap(this::openDoor);
+    NodeSettings self = settings.cell().node(settings.local().self()).orElseThrow();
+    tls.ifPresent(keys -> listen(run -> LocalDoor.open(run, keys, self)));
     boolean running = dataNodes.stream().anyMatch(DataNode::wasRunning);
     if (!running) {
       services.forEach(HttpService::requireFirst);
@@ -289,15 +301,17 @@ public final class Daemon implements AutoCloseable {
   }
 
   /** A node does its work without, too. */
-  private Optional<LocalDoor> openDoor(MemberTls keys) {
+  private void listen(Opening socket) {
     Path run = Path.of(settings.local().runDirectory());
     try {
-      return Optional.of(
-          LocalDoor.open(run, keys, settings.cell().node(settings.local().self()).orElseThrow()));
+      sockets.add(socket.in(run));
     } catch (IOException e) {
       LOG.error("no socket for root in {}: {}", run, e.getMessage());
-      return Optional.empty();
     }
+  }
+
+  private interface Opening {
+    RootSocket in(Path runDirectory) throws IOException;
   }
 
   private HttpOptions forCommands(MemberTls keys) {
@@ -313,8 +327,8 @@ public final class Daemon implements AutoCloseable {
     agents.forEach(ActorSystem::terminate);
     cell.close();
     try {
-      if (door.isPresent()) {
-        door.get().close();
+      for (RootSocket socket : sockets) {
+        socket.close();
       }
       for (DataNode node : dataNodes) {
         node.close();

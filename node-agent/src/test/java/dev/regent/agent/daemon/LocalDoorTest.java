@@ -46,7 +46,7 @@ class LocalDoorTest {
       NodeSettings self =
           new NodeSettings(A, NodeRole.DATA, "127.0.0.1", 1, 2, node.getLocalPort());
       Path file = directory.resolve("root.d/http.sock");
-      try (LocalDoor _ = LocalDoor.open(directory, tls, self);
+      try (RootSocket _ = LocalDoor.open(directory, tls, self);
           SocketChannel root = SocketChannel.open(UnixDomainSocketAddress.of(file))) {
         root.write(ByteBuffer.wrap(bytes("question")));
         try (SSLSocket asked = (SSLSocket) node.accept()) {

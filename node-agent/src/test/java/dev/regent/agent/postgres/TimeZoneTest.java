@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.agent.daemon.Daemon;
 import dev.regent.agent.engine.Job;
 import dev.regent.protocol.report.PostgresStatus;
+import java.util.Map;
 import java.util.TimeZone;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,7 +21,9 @@ class TimeZoneTest {
       TestNode a = cluster.get(0);
       a.must(new Job.Bootstrap());
       TimeZone.setDefault(TimeZone.getTimeZone("IST"));
-      assertThat(Daemon.run(a.root.resolve("no.conf"))).as("it ends at once").isEqualTo(2);
+      assertThat(Daemon.run(a.root.resolve("no.conf"), Map.of()))
+          .as("it ends at once")
+          .isEqualTo(2);
       a.must(new Job.Start());
       assertThat(a.view().status()).isEqualTo(PostgresStatus.STANDBY);
     } finally {
