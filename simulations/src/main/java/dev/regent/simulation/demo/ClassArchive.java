@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * and a JVM with a broken archive uses none at all, not even that of the JDK.
  */
 record ClassArchive(Path file) {
-  private static final String LAUNCHER = "-XX:SharedArchiveFile=";
+  static final String LAUNCHER = "-XX:SharedArchiveFile=";
   private static final String CREATE = "-XX:+AutoCreateSharedArchive";
   private static final String USE = "-XX:AOTCache=";
   private static final String RECORD = "-XX:AOTCacheOutput=";

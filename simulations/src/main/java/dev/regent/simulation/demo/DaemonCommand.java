@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -30,9 +31,25 @@ public record DaemonCommand(String classPath, Optional<String> archive) implemen
       List.of(
           "-agentlib", "-agentpath", "-javaagent", "-Xrun", "-Xdebug", "-Dsurefire", "-Dcom.sun");
 
-  /** Of the build that this JVM runs. */
+  /** The property that names an archive of the classes in {@link #ownJars}. */
+  static final String ARCHIVE = "regent.daemon.archive";
+
+  /** Of the build that this JVM runs; jars first, as an archive of classes knows no directories. */
   public static DaemonCommand own(Optional<String> archive) {
-    return new DaemonCommand(System.getProperty("java.class.path"), archive);
+    return new DaemonCommand(
+        Stream.concat(ownClassPath(true), ownClassPath(false))
+            .collect(Collectors.joining(File.pathSeparator)),
+        archive.or(() ->
+            Optional.ofNullable(System.getProperty(ARCHIVE)).map(ClassArchive.LAUNCHER::concat)));
+  }
+
+  static String ownJars() {
+    return ownClassPath(true).collect(Collectors.joining(File.pathSeparator));
+  }
+
+  private static Stream<String> ownClassPath(boolean jars) {
+    return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+        .filter(entry -> entry.endsWith(".jar") == jars);
   }
 
   /** The flags of this JVM. */

@@ -7,6 +7,7 @@ import dev.regent.config.settings.Profile;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProtectionMode;
+import dev.regent.simulation.demo.ArchivedClasses;
 import dev.regent.simulation.demo.CannotStart;
 import dev.regent.simulation.demo.DemoCell;
 import dev.regent.simulation.demo.DemoNode;
@@ -35,6 +36,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
@@ -45,6 +47,7 @@ import org.junit.jupiter.api.parallel.Isolated;
  */
 @Tag("process")
 @Isolated
+@ExtendWith(ArchivedClasses.class)
 class ClientsTest {
   private static final List<String> PROGRAMS = List.of("haproxy", "pgbouncer", "promtool");
   private static final Path EXAMPLES =

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  */
 @Tag("process")
 @ResourceLock("real nodes")
+@ExtendWith(ArchivedClasses.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DemoCellTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  */
 @Tag("process")
 @ResourceLock("real nodes")
+@ExtendWith(ArchivedClasses.class)
 class SecuringIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final NodeId A = new NodeId("a");

@@ -30,12 +30,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Hooks, commands for later and the pages that show them, on a real cell. */
 @Tag("process")
 @ResourceLock("real nodes")
+@ExtendWith(ArchivedClasses.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SteeringTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);

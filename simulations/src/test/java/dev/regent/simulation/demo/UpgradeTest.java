@@ -24,12 +24,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** A running cell changes its release node by node, and then its nodes, while clients write. */
 @Tag("process")
 @ResourceLock("real nodes")
+@ExtendWith(ArchivedClasses.class)
 class UpgradeTest {
   /** The first one whose journals, guard states and data directories every later build opens. */
   private static final OlderBuild FIRST = new OlderBuild("a7c5b14");

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.regent.agent.cli.ExitCodes;
 import dev.regent.simulation.Typed;
+import dev.regent.simulation.demo.ArchivedClasses;
 import dev.regent.simulation.demo.CannotStart;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,12 +18,14 @@ import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Real hosts, end to end; skipped where there can be none. */
 @Tag("process")
 @ResourceLock("real nodes")
+@ExtendWith(ArchivedClasses.class)
 class LabTest {
   private static final String ID = "test";
 
