@@ -12,7 +12,7 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * The daemons of a test start from an archive of classes, as installed ones do: in half the time.
+ * The daemons of a test start from an archive of classes, as installed ones do, which is quicker.
  * It is made once for all tests.
  */
 public final class ArchivedClasses implements BeforeAllCallback {
