@@ -356,7 +356,7 @@
           <reuseForks>true</reuseForks>
           <trimStackTrace>false</trimStackTrace>
           <!-- A test that hangs fails, and says where: nobody waits for it for hours. -->
-          <forkedProcessTimeoutInSeconds>2700</forkedProcessTimeoutInSeconds>
+          <forkedProcessTimeoutInSeconds>3600</forkedProcessTimeoutInSeconds>
           <properties>
             <configurationParameters>
               junit.jupiter.execution.timeout.default = 15 m

@@ -8,8 +8,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /**
  * What a machine installs, on one that has Debian's essential packages and nothing else. Its hosts
@@ -20,7 +22,9 @@ class PackageTest {
   static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final long MOST_BYTES = 90_000_000;
 
+  /** Five installations, beside other tests' nodes: nine minutes on two cores. */
   @Test
+  @Timeout(value = 25, unit = TimeUnit.MINUTES)
   void thePackageRunsWithoutJavaMavenAndNetwork() throws IOException, InterruptedException {
     assumeTrue(
         "root".equals(System.getProperty("user.name"))
