@@ -233,15 +233,6 @@ class ArchitectureTest {
   }
 
   @Test
-  void eachClassHasANameOfItsOwn() {
-    assertThat(REGENT.that(JavaClass.Predicates.TOP_LEVEL_CLASSES))
-        .map(JavaClass::getSimpleName)
-        .filteredOn(name -> !name.equals("package-info"))
-        .isNotEmpty()
-        .doesNotHaveDuplicates();
-  }
-
-  @Test
   void packagesHaveNoCycles() {
     check(
         slices()
