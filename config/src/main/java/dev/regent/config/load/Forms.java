@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigValueFactory;
 import dev.regent.config.settings.AccessRole;
 import dev.regent.config.settings.AccessToken;
 import dev.regent.config.settings.DataNodeSettings;
+import dev.regent.config.settings.DurationText;
 import dev.regent.config.settings.EngineKind;
 import dev.regent.config.settings.LeaseTimingRules;
 import dev.regent.config.settings.NodeRole;
@@ -106,7 +107,6 @@ final class Forms {
 
   private static final Duration LONGEST = Duration.ofDays(3650);
   private static final Pattern WHOLE_NUMBER = Pattern.compile("-?[0-9]{1,9}");
-  private static final Pattern NUMBER = Pattern.compile("[-+.0-9eE]*");
 
   private Forms() {}
 
@@ -133,17 +133,13 @@ final class Forms {
                 .filter(number -> number >= least && number <= most));
   }
 
-  /** A bare number would be milliseconds to HOCON; who writes {@code ttl = 4} means seconds. */
+  /** The unit is required, because HOCON would read {@code ttl = 4} as milliseconds. */
   private static Optional<Duration> duration(String text) {
     return wait(text).filter(Duration::isPositive);
   }
 
   private static Optional<Duration> wait(String text) {
-    return NUMBER.matcher(text).matches()
-        ? Optional.empty()
-        : hocon(text, config -> config.getDuration("it"))
-            .filter(duration -> !duration.isNegative())
-            .filter(duration -> duration.compareTo(LONGEST) <= 0);
+    return DurationText.parse(text).filter(duration -> duration.compareTo(LONGEST) <= 0);
   }
 
   private static Optional<Long> size(String text) {

@@ -1,16 +1,14 @@
 package dev.regent.controller.http.view;
 
+import dev.regent.config.settings.DurationText;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** A time as people order it and read it again: {@code 45s}, {@code 90m}, {@code 1h}. */
 public final class DelayText {
   public static final String ALLOWED = "a time as 45s, 30m or 1h, or 0";
-
-  private static final Pattern TIME = Pattern.compile("([0-9]{1,10}) ?(ms|s|m|min|h|d)?");
 
   /** From the longest on. */
   private enum Unit {
@@ -31,13 +29,8 @@ public final class DelayText {
 
   /** Seconds where there is no unit; empty when it is no time. */
   public static Optional<Duration> parse(String text) {
-    Matcher time = TIME.matcher(text.strip());
-    if (!time.matches()) {
-      return Optional.empty();
-    }
-    String unit = Optional.ofNullable(time.group(2)).orElse("s");
-    Unit known = unit.equals("min") ? Unit.M : Unit.valueOf(unit.toUpperCase(Locale.ROOT));
-    return Optional.of(known.length.multipliedBy(Long.parseLong(time.group(1))));
+    return DurationText.parse(text, ChronoUnit.SECONDS)
+        .map(time -> time.truncatedTo(ChronoUnit.MILLIS));
   }
 
   /** In the longest unit of which it is a whole number. */
