@@ -367,6 +367,10 @@
           <systemPropertyVariables>
             <logback.configurationFile>${maven.multiModuleProjectDirectory}/config/rules/logback-test.xml</logback.configurationFile>
           </systemPropertyVariables>
+          <includes>
+            <include>**/*Test.java</include>
+            <include>**/*IT.java</include>
+          </includes>
           <excludedGroups>${regent.excluded.tags}</excludedGroups>
         </configuration>
       </plugin>
@@ -374,6 +378,43 @@
   </build>
 
   <profiles>
+    <!-- Unless -Dtest names the tests, Maven runs the quick tier. -Dgroups=TAG selects another suite of .ci/suites. -->
+    <profile>
+      <id>quick</id>
+      <activation>
+        <property>
+          <name>!test</name>
+        </property>
+      </activation>
+      <properties>
+        <groups>none()|quick</groups>
+      </properties>
+    </profile>
+
+    <!-- -Dregent.compiled: an earlier stage of the same test run has compiled all modules. -->
+    <profile>
+      <id>compiled</id>
+      <activation>
+        <property>
+          <name>regent.compiled</name>
+        </property>
+      </activation>
+      <properties>
+        <enforcer.skip>true</enforcer.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <skipMain>true</skipMain>
+              <skip>true</skip>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
     <!-- -Dregent.fast leaves out the tests that start real PostgreSQL processes. -->
     <profile>
       <id>fast</id>

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Timeout;
  * share neither network nor processes with other tests, so it runs beside them.
  */
 @Tag("process")
+@Tag("package")
 class PackageTest {
   static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final long MOST_BYTES = 90_000_000;

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** The procedures of docs/security.md, as they are written, on machines that have the package. */
 @Tag("process")
+@Tag("security-manual")
 @ResourceLock("real nodes")
 class SecurityManualIT {
   @Test

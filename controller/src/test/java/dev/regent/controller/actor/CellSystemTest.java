@@ -22,6 +22,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -100,7 +101,17 @@ class CellSystemTest {
   }
 
   @Test
+  void aReturningPeerIsReachedAgain() throws Exception {
+    timeToReachAReturningPeer();
+  }
+
+  @Test
+  @Tag("benchmark")
   void aReturningPeerIsReachedSoon() throws Exception {
+    assertThat(timeToReachAReturningPeer()).isLessThan(Duration.ofSeconds(3));
+  }
+
+  private Duration timeToReachAReturningPeer() throws Exception {
     nodes.startAll();
     nodes.stop(Cells.A);
     Router router = nodes.system(Cells.W).router();
@@ -119,7 +130,8 @@ class CellSystemTest {
     }
     Duration took = Duration.ofNanos(System.nanoTime() - up);
     System.out.printf("MEASURED a returning peer is reached after %d ms%n", took.toMillis());
-    assertThat(took).isLessThan(Duration.ofSeconds(3));
+    assertThat(got.to()).isEqualTo(Cells.A);
+    return took;
   }
 
   @Test

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,7 +26,8 @@ class RecoveryTest {
   @TempDir Path directory;
 
   @Test
-  void tenThousandEventsAreRecoveredWithinASecondAndStayReadable() {
+  @Tag("benchmark")
+  void tenThousandEventsAreRecoveredWithinASecond() {
     try (Journal journal = open()) {
       Replica stored = fill(journal);
       // Twice: the first time the JVM is cold, as it is in a daemon that starts.
@@ -35,6 +37,14 @@ class RecoveryTest {
           "MEASURED recovery behind %d events: first ActorSystem %d ms, second %d ms%n",
           EVENTS, first.toMillis(), second.toMillis());
       assertThat(second).isLessThan(Duration.ofSeconds(1));
+    }
+  }
+
+  @Test
+  void tenThousandEventsAreRecoveredAndStayReadable() {
+    try (Journal journal = open()) {
+      Replica stored = fill(journal);
+      recover(journal, stored);
       var history =
           new HistoryReader(journal, Journal.persistenceId(Cells.ORDERS, Cells.A))
               .read(stored.acceptedRevision(), 2000);

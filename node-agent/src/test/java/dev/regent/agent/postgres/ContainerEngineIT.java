@@ -12,12 +12,14 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The engines' contract in containers of Podman, as root. Their image is of this machine's
  * packages.
  */
+@Tag("container-engine")
 class ContainerEngineIT extends PostgresEngineTest {
   private static final String IMAGE = "regent-contract-" + ProcessHandle.current().pid();
   private static final AtomicInteger COUNT = new AtomicInteger();

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * not be had is skipped, and counted as that.
  */
 @Tag("process")
+@Tag("versions")
 class MajorVersionsTest {
   static Stream<Path> programs() {
     String wanted = System.getProperty("regent.postgresql.majors", "");

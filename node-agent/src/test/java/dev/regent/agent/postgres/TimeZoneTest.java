@@ -9,8 +9,11 @@ import java.util.Map;
 import java.util.TimeZone;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
+/** Runs alone, because it changes the default time zone of the JVM. */
 @Tag("process")
+@Isolated
 class TimeZoneTest {
   @Test
   @SuppressWarnings(

@@ -75,13 +75,25 @@ class ClientsTest {
   @TempDir Path directory;
 
   @Test
+  @Tag("clients")
   void clientsOfEveryKindComeThroughASwitchoverAndASilentDeath() throws IOException {
+    assertThat(outages()).allSatisfy(outage -> assertThat(outage).containsOnlyKeys(Way.values()));
+  }
+
+  @Test
+  @Tag("benchmark")
+  void proxiesAddLittleToTheOutage() throws IOException {
+    assertThat(outages()).allSatisfy(ClientsTest::areShort);
+  }
+
+  /** Returns the outage of each kind of client, in a switchover and after the loss of a machine. */
+  private List<Map<Way, Duration>> outages() throws IOException {
     assumeTrue(canHaveHosts(), "root, iproute2, nftables and network namespaces are needed");
     assumeTrue(
         PROGRAMS.stream().allMatch(ClientsTest::isInstalled),
         "Debian's packages haproxy, pgbouncer and prometheus are needed");
     Site site = new Site("clients", directory.resolve("lab"), System.out::println);
-    assertThat(Stage.<Boolean>with(site, this::passes)).isTrue();
+    return Stage.with(site, this::switchOverAndFailOver);
   }
 
   private static boolean canHaveHosts() {
@@ -114,7 +126,7 @@ class ClientsTest {
     return cell;
   }
 
-  private boolean passes(Stage stage) {
+  private List<Map<Way, Duration>> switchOverAndFailOver(Stage stage) {
     DemoCell cell = started(stage);
     ClientHost host = host(stage);
     Monitoring monitoring = new Monitoring(stage, cell.plan().nodes());
@@ -142,8 +154,7 @@ class ClientsTest {
 
     System.out.println("without writes, switchover:   " + switchover);
     System.out.println("without writes, machine died: " + death);
-    assertThat(List.of(switchover, death)).allSatisfy(ClientsTest::areShort);
-    return true;
+    return List.of(switchover, death);
   }
 
   private static ClientHost host(Stage stage) {

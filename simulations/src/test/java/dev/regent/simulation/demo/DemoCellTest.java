@@ -85,6 +85,7 @@ class DemoCellTest {
   }
 
   @Test
+  @Tag("quick")
   void failsOverWhenTheWholeNodeIsKilled() {
     assertPassed("node-killed");
   }

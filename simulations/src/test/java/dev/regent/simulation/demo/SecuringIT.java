@@ -38,6 +38,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  * clocks.
  */
 @Tag("process")
+@Tag("securing")
 @ResourceLock("real nodes")
 @ExtendWith(ArchivedClasses.class)
 class SecuringIT {

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** A running cell changes its release node by node, and then its nodes, while clients write. */
 @Tag("process")
+@Tag("upgrade")
 @ResourceLock("real nodes")
 @ExtendWith(ArchivedClasses.class)
 class UpgradeTest {

@@ -1,6 +1,7 @@
 package dev.regent.simulation.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.regent.agent.cli.ExitCodes;
@@ -52,6 +53,7 @@ class LabTest {
   }
 
   @Test
+  @Tag("lab")
   void scenariosComeOutAsSimulatedAndNothingIsLeft() throws IOException {
     List<String> words = new ArrayList<>(List.of("run", "P-clock-back"));
     for (String scenario : SCENARIOS) {
@@ -72,9 +74,15 @@ class LabTest {
           assertThat(trial.real().orElseThrow().lost()).isZero();
         });
     assertNothingIsLeft();
+    // A disturbed run was safe but did not show the expected outcome, so it must not count as
+    // passed.
+    assumeThat(trials.values().stream().filter(trial -> trial.verdict().equals("disturbed")))
+        .as("runs in which the machine was too busy for the result to count")
+        .isEmpty();
   }
 
   @Test
+  @Tag("torture")
   void tortureForTwoMinutesLosesNothing() {
     int code = lab("torture", "--minutes", "2", "--seed", "7", "--id", ID);
     assertThat(code).as("%s%s", terminal.said(), terminal.complained()).isEqualTo(ExitCodes.OK);

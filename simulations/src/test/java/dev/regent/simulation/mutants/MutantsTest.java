@@ -10,16 +10,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * All mutants fit the sources, and a quick share of them is found; CI wants them all found, as
- * {@code regent simulate mutants} does.
+ * Checks that all mutants fit the sources and that a few of them are found. {@link AllMutantsTest}
+ * runs them all.
  */
 class MutantsTest {
-  private static final Path ROOT = root();
+  static final Path ROOT = root();
   private static final MutantRunner RUNNER = new MutantRunner(ROOT);
 
   private static Path root() {
@@ -54,14 +53,6 @@ class MutantsTest {
         MutantList.all().stream().filter(one -> one.id().equals(id)).findFirst().orElseThrow();
 
     assertThat(RUNNER.judge(mutant).outcome()).isInstanceOf(MutantVerdict.Outcome.Found.class);
-  }
-
-  @Test
-  @EnabledIfSystemProperty(named = "regent.mutants", matches = "all")
-  void allAreFound() {
-    List<MutantVerdict> verdicts =
-        RUNNER.run(MutantList.all(), verdict -> System.out.println(verdict.line()));
-    assertThat(verdicts).hasSameSizeAs(MutantList.all()).allMatch(MutantVerdict::isFound);
   }
 
   @Test

@@ -2,10 +2,12 @@ package dev.regent.simulation.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The real core, in every order of events up to the small bounds. */
+@Tag("search")
 class SearchTest {
   @ParameterizedTest
   @EnumSource(Layer.class)

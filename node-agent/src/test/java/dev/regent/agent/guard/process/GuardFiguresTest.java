@@ -17,6 +17,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /** What a guard costs. The figures are printed; the bounds are generous, for a busy machine. */
 @Tag("process")
+@Tag("benchmark")
 @Isolated
 class GuardFiguresTest {
   private static final long MICRO = 1000;
