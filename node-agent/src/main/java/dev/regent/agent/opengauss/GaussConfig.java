@@ -2,6 +2,7 @@ package dev.regent.agent.opengauss;
 
 import dev.regent.agent.postgres.JobFailed;
 import dev.regent.agent.process.Libc;
+import dev.regent.agent.sql.Quote;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.SyncRule;
 import java.io.IOException;
@@ -49,7 +50,7 @@ record GaussConfig(GaussServer server, GaussLinks links, Gsql sql) {
     return rule.required() == 0
         ? ""
         : Stream.concat(rule.standbys().stream().map(NodeId::name), nobodies)
-            .map(name -> '"' + name + '"')
+            .map(Quote::name)
             .collect(Collectors.joining(",", "ANY " + rule.required() + " (", ")"));
   }
 

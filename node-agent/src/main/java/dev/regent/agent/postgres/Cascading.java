@@ -111,11 +111,14 @@ final class Cascading {
       SqlSession there = toStandby.to(standby.endpoint());
       boolean isOfUse =
           there.isTrue(
-              ("SELECT pg_is_in_recovery() AND pg_last_wal_replay_lsn() >= '%s'::pg_lsn"
-                      + " AND EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming'"
-                      + " AND received_tli = %s AND pg_last_wal_receive_lsn() > '%s'::pg_lsn)"
-                      + " AND EXISTS (SELECT FROM pg_ls_waldir() WHERE substr(name, 9) = '%s')")
-                  .formatted(standby.promotedAt(), standby.timeline(), start, segment));
+              "SELECT pg_is_in_recovery() AND pg_last_wal_replay_lsn() >= ?::pg_lsn"
+                  + " AND EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming'"
+                  + " AND received_tli = ? AND pg_last_wal_receive_lsn() > ?::pg_lsn)"
+                  + " AND EXISTS (SELECT FROM pg_ls_waldir() WHERE substr(name, 9) = ?)",
+              standby.promotedAt(),
+              standby.timeline(),
+              start,
+              segment);
       if (isOfUse) {
         Slots.ensure(there, PostgresSettings.slotOf(server.settings().node()));
       }

@@ -1,6 +1,7 @@
 package dev.regent.agent.postgres;
 
 import dev.regent.agent.postgres.PostgresSettings.Peer;
+import dev.regent.agent.sql.Quote;
 import dev.regent.protocol.Lsn;
 import java.io.IOException;
 import java.time.Duration;
@@ -139,7 +140,7 @@ final class FollowingSlots {
     String database = slot.isLogical() ? slot.database() : "postgres";
     try (SqlSession there = server.sessions().in(primary.endpoint(), database)) {
       if (!slot.isLogical()) {
-        there.run("SELECT pg_create_physical_replication_slot('" + slot.name() + "', true)");
+        there.run("SELECT pg_create_physical_replication_slot(?, true)", slot.name());
       } else if (seen == SlotNotes.Seen.UNREADY) {
         return Optional.of(slot.name() + " (made or needed before this node could take it over)");
       } else {
@@ -148,7 +149,8 @@ final class FollowingSlots {
       LOG.info("slot={} follows to {} from {}", slot.name(), primary.node(), slot.position());
       return Optional.empty();
     } catch (JobFailed failed) {
-      return Optional.of(slot.name() + " (" + failed.getMessage() + ")");
+      return Optional.of(
+          slot.name() + " (" + Quote.forMessage(String.valueOf(failed.getMessage())) + ")");
     }
   }
 
@@ -207,8 +209,7 @@ final class FollowingSlots {
   }
 
   private static boolean isFrom(String conninfo, Peer peer) {
-    return conninfo.startsWith(
-        "host=%s port=%d ".formatted(peer.endpoint().host(), peer.endpoint().port()));
+    return conninfo.startsWith(Quote.hostAndPort(peer.endpoint()) + " ");
   }
 
   /** A slot that was made just before the role changed is known only here. */
@@ -235,7 +236,8 @@ final class FollowingSlots {
       if (gone || (isThere && slot.isLogical())) {
         own.run(
             "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots"
-                + " WHERE NOT active AND slot_name = '%s'".formatted(slot.name()));
+                + " WHERE NOT active AND slot_name = ?",
+            slot.name());
         LOG.info("slot={} dropped on this standby, on the primary={}", slot.name(), isThere);
       }
       if (gone && demoted.isPresent()) {
@@ -251,11 +253,13 @@ final class FollowingSlots {
       if (!slot.isLogical()) {
         Slots.ensure(own, slot.name());
         own.run(
-            ("SELECT pg_replication_slot_advance(slot_name,"
-                    + " least('%s'::pg_lsn, pg_last_wal_replay_lsn())) FROM pg_replication_slots"
-                    + " WHERE slot_name = '%s' AND NOT active"
-                    + " AND restart_lsn < least('%s'::pg_lsn, pg_last_wal_replay_lsn())")
-                .formatted(slot.position(), slot.name(), slot.position()));
+            "SELECT pg_replication_slot_advance(slot_name,"
+                + " least(?::pg_lsn, pg_last_wal_replay_lsn())) FROM pg_replication_slots"
+                + " WHERE slot_name = ? AND NOT active"
+                + " AND restart_lsn < least(?::pg_lsn, pg_last_wal_replay_lsn())",
+            slot.position(),
+            slot.name(),
+            slot.position());
       }
     }
   }

@@ -19,12 +19,12 @@ public class JobFailed extends Exception {
     return code;
   }
 
-  /** Trying again without a person's help can succeed. */
+  /** A later attempt can succeed without the operator's help. */
   public static JobFailed retry(String code, String message) {
     return new JobFailed(code, message, true);
   }
 
-  /** A person has to act first. */
+  /** The operator has to act first. */
   public static JobFailed stop(String code, String message) {
     return new JobFailed(code, message, false);
   }

@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres;
 
+import dev.regent.agent.sql.Sql;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -25,9 +26,13 @@ final class LoginRepair {
   private static final Duration LIMIT = Duration.ofSeconds(5);
   private static final Duration STEP = Duration.ofMillis(50);
 
-  /** A verifier is no text for a log. */
-  private static final String SILENTLY =
-      "SET log_statement = none;SET log_min_duration_statement = -1;";
+  /**
+   * Begins each psql session. The owner of the database can change neither the session's role nor
+   * what a name refers to, and no password verifier is logged.
+   */
+  private static final String PREAMBLE =
+      "SET ROLE NONE;SET search_path = pg_catalog;"
+          + "SET log_statement = none;SET log_min_duration_statement = -1;";
 
   private final ServerContext server;
   private Optional<Thread> working = Optional.empty();
@@ -114,13 +119,15 @@ final class LoginRepair {
     AccessFile.Offer rule = server.config().access().admitOwner(user);
     server.reloadUnanswered();
     try {
-      if (ask(user, "SELECT pg_is_in_recovery()").startsWith("t")) {
+      if (ask(user, Sql.of("SELECT pg_is_in_recovery()")).startsWith("t")) {
         return Optional.of(
             "a standby has its roles from the primary, whose agent puts them right; compare the"
                 + " password files of both nodes");
       }
-      String own = String.join(";", new Roles(server.settings().secrets()).ownLogin());
-      ask(user, "SET synchronous_commit = local;SET default_transaction_read_only = off;" + own);
+      Sql own = Sql.join(";", new Roles(server.settings().secrets()).ownLogin());
+      ask(
+          user,
+          Sql.of("SET synchronous_commit = local;SET default_transaction_read_only = off;?", own));
       return Optional.empty();
     } catch (JobFailed failed) {
       return Optional.of(
@@ -134,7 +141,7 @@ final class LoginRepair {
   }
 
   /** Again while the new rule is not read yet. */
-  private String ask(String user, String sql) throws IOException, JobFailed {
+  private String ask(String user, Sql sql) throws IOException, JobFailed {
     List<String> command =
         List.of(
             server.settings().program("psql"),
@@ -147,7 +154,7 @@ final class LoginRepair {
     long start = server.waits().now();
     while (true) {
       try {
-        return server.helpers().runBeside("login", command, SILENTLY + sql + ";\n", LIMIT);
+        return server.helpers().runBeside("login", command, PREAMBLE + sql.text() + ";\n", LIMIT);
       } catch (JobFailed notYet) {
         if (server.waits().passed(start, PAUSE)) {
           throw notYet;

@@ -1,6 +1,7 @@
 package dev.regent.agent.postgres;
 
 import dev.regent.agent.postgres.PostgresSettings.Peer;
+import dev.regent.agent.sql.Sql;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.TimelineId;
@@ -10,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.stream.Collectors;
 
 /** The one statement of an observation, and its answer. */
 final class LookQuery {
@@ -30,8 +30,8 @@ final class LookQuery {
 
   private final OtherDataNodes peers;
   private List<Peer> known = List.of();
-  private String whileReplaying = "";
-  private String settled = "";
+  private Sql whileReplaying;
+  private Sql settled;
 
   LookQuery(OtherDataNodes peers) {
     this.peers = peers;
@@ -40,8 +40,9 @@ final class LookQuery {
 
   private void write(List<Peer> now) {
     known = now;
-    settled = sql("true");
-    whileReplaying = sql("(CASE WHEN r.rec THEN (" + Starter.EXHAUSTED + ") ELSE true END)");
+    settled = sql(Sql.of("true"));
+    whileReplaying =
+        sql(Sql.of("(CASE WHEN r.rec THEN (" + Starter.EXHAUSTED + ") ELSE true END)"));
   }
 
   /**
@@ -85,32 +86,29 @@ final class LookQuery {
         row.get(11).equals("t"));
   }
 
-  private String sql(String exhausted) {
-    String peers =
-        known.stream()
-            .map(peer -> "'" + peer.node() + "'")
-            .collect(Collectors.joining(",", "(", ")"));
-    String senders =
+  private Sql sql(Sql exhausted) {
+    Sql senders =
         known.isEmpty()
-            ? "''"
-            : "CASE WHEN r.rec THEN '' ELSE coalesce((SELECT string_agg(application_name||' '"
-                + "||state||' '||flush_lsn||' '||replay_lsn, ',') FROM pg_stat_replication"
-                + " WHERE application_name IN "
-                + peers
-                + "),'') END";
-    return "SELECT r.rec,"
-        + " CASE WHEN r.rec THEN pg_last_wal_receive_lsn() ELSE pg_current_wal_flush_lsn() END,"
-        + " CASE WHEN r.rec THEN pg_last_wal_replay_lsn() END,"
-        + " w.status, w.received_tli, w.sender_host, w.sender_port, "
-        + senders
-        + ", "
-        + exhausted
-        + ", w.pid, "
-        + AWAITS_DISK
-        + ", CASE WHEN r.rec AND w.pid IS NULL THEN EXISTS ("
-        + Receiving.RECEIVERS
-        + ") ELSE false END"
-        + " FROM (SELECT pg_is_in_recovery() AS rec) r LEFT JOIN pg_stat_wal_receiver w ON true";
+            ? Sql.of("''")
+            : Sql.of(
+                "CASE WHEN r.rec THEN '' ELSE coalesce((SELECT string_agg("
+                    + "application_name||' '||state||' '||flush_lsn||' '||replay_lsn, ',')"
+                    + " FROM pg_stat_replication"
+                    + " WHERE application_name = ANY (?)),'') END",
+                Sql.array(known.stream().map(Peer::node).toList()));
+    return Sql.of(
+        "SELECT r.rec,"
+            + " CASE WHEN r.rec THEN pg_last_wal_receive_lsn() ELSE pg_current_wal_flush_lsn() END,"
+            + " CASE WHEN r.rec THEN pg_last_wal_replay_lsn() END,"
+            + " w.status, w.received_tli, w.sender_host, w.sender_port, ?, ?, w.pid, "
+            + AWAITS_DISK
+            + ", CASE WHEN r.rec AND w.pid IS NULL THEN EXISTS ("
+            + Receiving.RECEIVERS
+            + ") ELSE false END"
+            + " FROM (SELECT pg_is_in_recovery() AS rec) r"
+            + " LEFT JOIN pg_stat_wal_receiver w ON true",
+        senders,
+        exhausted);
   }
 
   private Optional<Receiver> receiver(List<String> fields) {

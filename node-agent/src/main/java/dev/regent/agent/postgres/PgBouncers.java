@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres;
 
+import dev.regent.agent.sql.Quote;
 import dev.regent.config.settings.PgBouncer;
 import dev.regent.protocol.report.NodeReport;
 import java.io.IOException;
@@ -47,7 +48,7 @@ public final class PgBouncers {
     this.all = access.all();
     this.passfile = server.layout().run().resolve("pgbouncer.passfile");
     if (!all.isEmpty()) {
-      server.files().replaceIfDifferent(passfile, ConfigFiles.passLine(ROLE, access.password()));
+      server.files().replaceIfDifferent(passfile, Quote.passfileLine(ROLE, access.password()));
     }
   }
 
@@ -168,14 +169,15 @@ public final class PgBouncers {
   }
 
   private static String database(PgBouncer one) {
-    return one.database().map(name -> " \"" + name + "\"").orElse("");
+    return one.database().map(name -> " " + Quote.name(name)).orElse("");
   }
 
   private List<String> psql(PgBouncer one) {
     return List.of(
         server.settings().program("psql"),
         "-XAtqd",
-        "host=%s port=%d dbname=pgbouncer user=%s connect_timeout=2 passfile='%s'"
-            .formatted(one.endpoint().host(), one.endpoint().port(), ROLE, passfile));
+        "%s dbname=pgbouncer user=%s connect_timeout=2 passfile=%s"
+            .formatted(
+                Quote.hostAndPort(one.endpoint()), ROLE, Quote.conninfo(passfile.toString())));
   }
 }

@@ -1,95 +1,114 @@
 package dev.regent.agent.postgres;
 
+import dev.regent.agent.sql.Sql;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.postgresql.util.PasswordUtil;
 
 /**
- * Regent's three roles as they have to be: what a load of another cell's roles, or a person who
- * rotates passwords, may have changed. The password files say what is right.
+ * Defines Regent's three roles. Restoring another cluster's roles or rotating passwords can change
+ * them; the password files say what is correct.
  */
 record Roles(RolePasswords secrets) {
-  private static final List<String> REWIND_FUNCTIONS =
+  private static final List<Sql> REWIND_FUNCTIONS =
       List.of(
-          "pg_ls_dir(text, boolean, boolean)",
-          "pg_stat_file(text, boolean)",
-          "pg_read_binary_file(text)",
-          "pg_read_binary_file(text, bigint, bigint, boolean)");
+          Sql.of("pg_catalog.pg_ls_dir(text, boolean, boolean)"),
+          Sql.of("pg_catalog.pg_stat_file(text, boolean)"),
+          Sql.of("pg_catalog.pg_read_binary_file(text)"),
+          Sql.of("pg_catalog.pg_read_binary_file(text, bigint, bigint, boolean)"));
 
-  private static final String LOGIN = " LOGIN CONNECTION LIMIT -1 VALID UNTIL 'infinity'";
+  private static final Pattern VERIFIER =
+      Pattern.compile("SCRAM-SHA-256\\$([1-9][0-9]{0,8}):([A-Za-z0-9+/=]+)\\$.*");
 
-  /** One of them, and the right that makes it what it is. */
-  private record Role(String name, String right, String password) {
-    String as(String verb) {
-      return "%s ROLE %s %s%s PASSWORD '%s'"
-          .formatted(verb, name, right, LOGIN, Scram.verifier(password));
+  /** One of the roles, with the attribute that it needs. */
+  private record Role(String name, Sql attribute, String password) {
+    Sql create() {
+      return Sql.of("CREATE ROLE ?", definition());
+    }
+
+    Sql alter() {
+      return Sql.of("ALTER ROLE ?", definition());
+    }
+
+    /** The server gets a SCRAM verifier, so that no statement contains the password. */
+    private Sql definition() {
+      return Sql.of(
+          "? ? LOGIN CONNECTION LIMIT -1 VALID UNTIL 'infinity' PASSWORD ?",
+          Sql.identifier(name),
+          attribute,
+          PasswordUtil.encodeScramSha256(password.toCharArray()));
     }
   }
 
   private List<Role> all() {
     return List.of(
-        new Role(RolePasswords.SUPERUSER_ROLE, "SUPERUSER", secrets.superuser()),
-        new Role(RolePasswords.REPLICATION_ROLE, "REPLICATION", secrets.replication()),
-        new Role(RolePasswords.REWIND_ROLE, "NOSUPERUSER", secrets.rewind()));
+        new Role(RolePasswords.SUPERUSER_ROLE, Sql.of("SUPERUSER"), secrets.superuser()),
+        new Role(RolePasswords.REPLICATION_ROLE, Sql.of("REPLICATION"), secrets.replication()),
+        new Role(RolePasswords.REWIND_ROLE, Sql.of("NOSUPERUSER"), secrets.rewind()));
   }
 
-  /** For a database that has none of them. */
+  /** Creates the roles in a database cluster that has none of them. Each statement is one line. */
   List<String> creation() {
-    List<String> statements =
-        new ArrayList<>(all().stream().map(role -> role.as("CREATE")).toList());
+    List<Sql> statements = new ArrayList<>(all().stream().map(Role::create).toList());
     statements.addAll(grants());
-    return statements;
+    return statements.stream().map(Sql::text).toList();
   }
 
-  /** Lets the agent in again, whatever became of its role; each statement ends what it begins. */
-  List<String> ownLogin() {
+  /** Lets the agent log in again, whatever became of its role. */
+  List<Sql> ownLogin() {
     return ensured(all().getFirst());
   }
 
-  /** All three, in a database that may have them already. */
+  /** Creates or corrects all three roles. */
   List<String> ensured() {
-    List<String> statements = new ArrayList<>();
+    List<Sql> statements = new ArrayList<>();
     all().forEach(role -> statements.addAll(ensured(role)));
     statements.addAll(grants());
-    return statements;
+    return statements.stream().map(Sql::text).toList();
   }
 
-  private static List<String> ensured(Role role) {
-    return List.of(
-        "DO $$BEGIN IF NOT EXISTS (SELECT FROM pg_roles WHERE rolname = '%1$s')"
-                .formatted(role.name())
-            + " THEN CREATE ROLE %s; END IF; END$$".formatted(role.name()),
-        role.as("ALTER"));
+  private static List<Sql> ensured(Role role) {
+    Sql create =
+        Sql.of(
+            "BEGIN IF NOT EXISTS (SELECT FROM pg_roles WHERE rolname = ?)"
+                + " THEN CREATE ROLE ?; END IF; END",
+            role.name(),
+            Sql.identifier(role.name()));
+    return List.of(Sql.of("DO ?", create.text()), role.alter());
   }
 
-  /** As they are in the database; one that is not there is missing. */
+  /** Returns a row for each of the roles that exists. */
   List<List<String>> seen(SqlSession session) throws JobFailed {
-    String names =
-        all().stream().map(role -> "'" + role.name() + "'").collect(Collectors.joining(", "));
-    String mayRewind =
+    List<Sql> mayRewind =
         REWIND_FUNCTIONS.stream()
-            .map("has_function_privilege(oid, 'pg_catalog.%s', 'EXECUTE')"::formatted)
-            .collect(Collectors.joining(" AND "));
+            .map(function -> Sql.of("has_function_privilege(oid, ?, 'EXECUTE')", function.text()))
+            .toList();
     return session.rows(
         "SELECT rolname, rolcanlogin AND rolconnlimit = -1"
             + " AND coalesce(rolvaliduntil > now() + '1 day', true)"
-            + " AND (rolname <> '%s' OR (%s)),".formatted(RolePasswords.REWIND_ROLE, mayRewind)
+            + " AND (rolname <> ? OR (?)),"
             + " CASE WHEN rolsuper THEN 'SUPERUSER' WHEN rolreplication THEN 'REPLICATION'"
             + " ELSE 'NOSUPERUSER' END, rolpassword"
-            + " FROM pg_authid WHERE rolname IN (%s) ORDER BY rolname".formatted(names));
+            + " FROM pg_authid WHERE rolname = ANY (?) ORDER BY rolname",
+        RolePasswords.REWIND_ROLE,
+        Sql.join(" AND ", mayRewind),
+        Sql.array(RolePasswords.ROLES));
   }
 
-  /** What it takes to put right what was seen; nothing, nearly always. */
-  List<String> repair(List<List<String>> seen) {
-    List<String> statements = new ArrayList<>();
+  /** Returns the statements that correct what was seen. There are usually none. */
+  List<Sql> repair(List<List<String>> seen) {
+    List<Sql> statements = new ArrayList<>();
     for (Role role : all()) {
       Optional<List<String>> row =
           seen.stream().filter(one -> one.getFirst().equals(role.name())).findFirst();
       if (row.isEmpty()) {
-        statements.add(role.as("CREATE"));
+        statements.add(role.create());
       } else if (!isRight(role, row.get())) {
-        statements.add(role.as("ALTER"));
+        statements.add(role.alter());
       }
     }
     if (!statements.isEmpty()) {
@@ -100,14 +119,25 @@ record Roles(RolePasswords secrets) {
 
   private static boolean isRight(Role role, List<String> row) {
     return row.get(1).equals("t")
-        && row.get(2).equals(role.right())
-        && Scram.isOf(role.password(), row.get(3));
+        && row.get(2).equals(role.attribute().text())
+        && isVerifierOf(role.password(), row.get(3));
   }
 
-  private static List<String> grants() {
+  /** Whether a value of {@code rolpassword} is a SCRAM verifier of this password. */
+  static boolean isVerifierOf(String password, String verifier) {
+    Matcher parts = VERIFIER.matcher(verifier);
+    return parts.matches()
+        && PasswordUtil.encodeScramSha256(
+                password.toCharArray(),
+                Integer.parseInt(parts.group(1)),
+                Base64.getDecoder().decode(parts.group(2)))
+            .equals(verifier);
+  }
+
+  private static List<Sql> grants() {
+    Sql role = Sql.identifier(RolePasswords.REWIND_ROLE);
     return REWIND_FUNCTIONS.stream()
-        .map(function ->
-            "GRANT EXECUTE ON FUNCTION pg_catalog." + function + " TO " + RolePasswords.REWIND_ROLE)
+        .map(function -> Sql.of("GRANT EXECUTE ON FUNCTION ? TO ?", function, role))
         .toList();
   }
 }

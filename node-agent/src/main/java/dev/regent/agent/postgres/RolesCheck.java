@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres;
 
+import dev.regent.agent.sql.Sql;
 import java.util.List;
 
 /** Puts Regent's roles right on the primary before the next login needs them. */
@@ -26,8 +27,8 @@ final class RolesCheck implements Checks.Check {
     if (seen.equals(right)) {
       return;
     }
-    List<String> repair = roles.repair(seen);
-    for (String statement : repair) {
+    List<Sql> repair = roles.repair(seen);
+    for (Sql statement : repair) {
       session.run(statement);
     }
     if (repair.isEmpty()) {

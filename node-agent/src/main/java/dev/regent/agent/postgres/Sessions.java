@@ -1,9 +1,7 @@
 package dev.regent.agent.postgres;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import dev.regent.agent.sql.Quote;
 import dev.regent.protocol.Endpoint;
-import java.net.URLEncoder;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -27,15 +25,19 @@ final class Sessions implements AutoCloseable {
   static final Duration ANSWER = Duration.ofMillis(900);
 
   /**
-   * Whatever the server, a database or the role begins a session with: no transaction of the agent
-   * waits for a standby, each look answers, nothing ends a held session, no library or trigger that
-   * fails keeps the agent out, and a log of statements is about people's.
+   * These override the settings of the server, of the role and of the database, whose owner need
+   * not be a superuser. Names resolve in {@code pg_catalog} only, and the session keeps its own
+   * role. No transaction waits for a standby, no timeout ends a held session, no failing library or
+   * trigger keeps the agent out, and the agent's statements stay out of the server's log.
    */
   private static final String OPTIONS =
       "-c synchronous_commit=local -c statement_timeout=800 -c lock_timeout=500"
           + " -c search_path=pg_catalog -c lc_messages=C -c default_transaction_read_only=off"
           + " -c default_transaction_isolation=read\\ committed -c exit_on_error=off"
           + " -c default_transaction_deferrable=off -c idle_in_transaction_session_timeout=0"
+          + " -c role=none -c standard_conforming_strings=on -c transform_null_equals=off"
+          + " -c quote_all_identifiers=off -c client_min_messages=error -c jit=off"
+          + " -c debug_print_parse=off -c debug_print_rewritten=off -c debug_print_plan=off"
           + " -c session_preload_libraries= -c local_preload_libraries="
           + " -c log_statement=none -c log_min_duration_statement=-1 -c log_duration=off"
           + " -c log_min_duration_sample=-1 -c log_replication_commands=off"
@@ -147,6 +149,12 @@ final class Sessions implements AutoCloseable {
 
   /** An ordinary session of a server, in one of its databases. */
   SqlSession in(Endpoint endpoint, String database) throws JobFailed {
+    if (database.indexOf(SqlSession.UNREADABLE) >= 0) {
+      throw JobFailed.stop(
+          "sql-failed",
+          "Regent cannot connect to database %s, because its name is not valid UTF-8; rename it"
+              .formatted(Quote.forMessage(database)));
+    }
     return open(endpoint, database, new Properties());
   }
 
@@ -159,6 +167,7 @@ final class Sessions implements AutoCloseable {
     properties.setProperty("user", RolePasswords.SUPERUSER_ROLE);
     properties.setProperty("password", settings.secrets().superuser());
     properties.setProperty("preferQueryMode", "simple");
+    properties.setProperty("allowEncodingChanges", "true");
     properties.setProperty("assumeMinServerVersion", "13");
     properties.setProperty("ApplicationName", "regent_agent");
     properties.setProperty("options", options());
@@ -171,14 +180,7 @@ final class Sessions implements AutoCloseable {
       requireTrusted(endpoint);
       properties.putAll(new ServerTls(settings).properties());
     }
-    String host = endpoint.host().contains(":") ? "[" + endpoint.host() + "]" : endpoint.host();
-    String url =
-        "jdbc:postgresql://"
-            + host
-            + ":"
-            + endpoint.port()
-            + "/"
-            + URLEncoder.encode(database, UTF_8);
+    String url = Quote.jdbcUrl(endpoint, database);
     try {
       return new SqlSession(DriverManager.getConnection(url, properties)).answerWithin(ANSWER);
     } catch (SQLException failed) {

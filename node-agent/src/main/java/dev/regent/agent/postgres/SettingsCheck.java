@@ -1,9 +1,12 @@
 package dev.regent.agent.postgres;
 
+import dev.regent.agent.sql.Quote;
+import dev.regent.agent.sql.Sql;
 import dev.regent.config.settings.ServerParameters;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -47,7 +50,9 @@ final class SettingsCheck implements Checks.Check {
         .warnings()
         .set(
             WARNING,
-            found.isEmpty() ? Optional.empty() : Optional.of(String.join("; also ", found)));
+            found.isEmpty()
+                ? Optional.empty()
+                : Optional.of(Quote.forMessage(String.join("; also ", found))));
   }
 
   /** Another one has files of its own, in which nothing is Regent's to take away. */
@@ -94,7 +99,7 @@ final class SettingsCheck implements Checks.Check {
    */
   private static void takeAway(SqlSession session, String name) throws JobFailed {
     if (ServerParameters.isOwned(name)) {
-      session.run("ALTER SYSTEM RESET " + name);
+      session.run("ALTER SYSTEM RESET ?", Sql.identifier(name.toLowerCase(Locale.ROOT)));
       session.run("SELECT pg_reload_conf()");
     }
   }

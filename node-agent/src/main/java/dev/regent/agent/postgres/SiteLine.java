@@ -51,8 +51,8 @@ public final class SiteLine implements AutoCloseable {
     try {
       held.to(sessions.own())
           .run(
-              "SET application_name = 'regent_site %d %d%s'"
-                  .formatted(report.site(), report.epoch(), position));
+              "SET application_name = ?",
+              "regent_site %d %d%s".formatted(report.site(), report.epoch(), position));
       return true;
     } catch (JobFailed notNow) {
       LOG.debug("the other site is told nothing: {}", notNow.getMessage());

@@ -1,11 +1,11 @@
 package dev.regent.agent.postgres;
 
 import dev.regent.agent.postgres.PostgresSettings.Peer;
+import dev.regent.agent.sql.Sql;
 import dev.regent.protocol.Lsn;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,21 +55,21 @@ final class Slots {
   /** M9: what is kept for a node that left would fill the disk. */
   private void dropFormer(SqlSession session) {
     String own = LogicalAnchor.of(server.settings().node());
-    String wanted =
+    List<String> wanted =
         Stream.concat(
                 Stream.of(own),
                 server.peers().now().stream()
                     .map(Peer::node)
                     .flatMap(
                         node -> Stream.of(PostgresSettings.slotOf(node), LogicalAnchor.of(node))))
-            .map(name -> "'" + name + "'")
-            .collect(Collectors.joining(","));
+            .toList();
     try {
       for (List<String> dropped :
           session.rows(
               "SELECT slot_name, pg_drop_replication_slot(slot_name) FROM pg_replication_slots"
-                  + " WHERE NOT active AND slot_name ~ '%s' AND slot_name NOT IN (%s)"
-                      .formatted(UserSlot.OURS, wanted))) {
+                  + " WHERE NOT active AND slot_name ~ ? AND slot_name <> ALL (?)",
+              UserSlot.OURS,
+              Sql.array(wanted))) {
         LOG.info("slot={} dropped: its node is no member", dropped.getFirst());
       }
     } catch (JobFailed notNow) {
@@ -84,32 +84,32 @@ final class Slots {
   static void ensure(SqlSession session, String slot) throws JobFailed {
     List<List<String>> found =
         session.rows(
-            "SELECT coalesce(wal_status, '') FROM pg_replication_slots WHERE slot_name = '"
-                + slot
-                + "'");
+            "SELECT coalesce(wal_status, '') FROM pg_replication_slots WHERE slot_name = ?", slot);
     if (!found.isEmpty() && found.getFirst().getFirst().equals("lost")) {
-      session.run("SELECT pg_drop_replication_slot('" + slot + "')");
+      session.run("SELECT pg_drop_replication_slot(?)", slot);
       found = List.of();
     }
     if (found.isEmpty()) {
-      session.run("SELECT pg_create_physical_replication_slot('" + slot + "', true)");
+      session.run("SELECT pg_create_physical_replication_slot(?, true)", slot);
     }
   }
 
   /** On a primary, for a standby that has all before {@code reached} and no walsender there. */
   static void advance(SqlSession primary, String slot, Lsn reached) throws JobFailed {
     primary.run(
-        ("SELECT pg_replication_slot_advance(slot_name, least('%s', pg_current_wal_flush_lsn()))"
-                + " FROM pg_replication_slots WHERE slot_name = '%s' AND NOT active"
-                + " AND restart_lsn < least('%s', pg_current_wal_flush_lsn())")
-            .formatted(reached, slot, reached));
+        "SELECT pg_replication_slot_advance(slot_name, least(?, pg_current_wal_flush_lsn()))"
+            + " FROM pg_replication_slots WHERE slot_name = ? AND NOT active"
+            + " AND restart_lsn < least(?, pg_current_wal_flush_lsn())",
+        reached,
+        slot,
+        reached);
   }
 
   private static void advance(SqlSession session, String slot) throws JobFailed {
     session.run(
         "SELECT pg_replication_slot_advance(slot_name, pg_last_wal_replay_lsn())"
-            + " FROM pg_replication_slots WHERE slot_name = '"
-            + slot
-            + "' AND NOT active AND restart_lsn < pg_last_wal_replay_lsn()");
+            + " FROM pg_replication_slots WHERE slot_name = ?"
+            + " AND NOT active AND restart_lsn < pg_last_wal_replay_lsn()",
+        slot);
   }
 }

@@ -1,5 +1,7 @@
 package dev.regent.agent.postgres;
 
+import dev.regent.agent.sql.Sql;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -11,19 +13,34 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One held connection with a deadline on every answer. Values are text; SQL null is "".
+ * One connection with a deadline on every answer. Values are text, and SQL null is "". Statements
+ * are templates with values, as for {@link Sql#of}.
+ *
+ * <p>The server converts and validates none of the text that it sends, because shared catalogs and
+ * configuration files can hold bytes that are invalid in any one encoding. Such bytes are read as
+ * {@link #UNREADABLE}.
  *
  * <p><b>Failure modes.</b> After a missed deadline or a lost connection the session is broken and
  * every further call throws; {@link Sessions} opens another one.
  */
 final class SqlSession implements AutoCloseable {
+  /** Stands for bytes that are not valid UTF-8. */
+  static final char UNREADABLE = 0xFFFD;
+
   private final Connection connection;
   private final Statement statement;
-  private final Map<String, String> prepared = new HashMap<>();
+  private final Map<String, Sql> prepared = new HashMap<>();
 
   SqlSession(Connection connection) throws SQLException {
     this.connection = connection;
-    this.statement = connection.createStatement();
+    try {
+      this.statement = connection.createStatement();
+      statement.setEscapeProcessing(false);
+      statement.execute("SET client_encoding = 'SQL_ASCII'");
+    } catch (SQLException failed) {
+      connection.close();
+      throw failed;
+    }
   }
 
   /** The deadline of each answer from now on. */
@@ -37,26 +54,36 @@ final class SqlSession implements AutoCloseable {
   }
 
   /** The rows of a query, or of a replication command. */
-  List<List<String>> rows(String sql) throws JobFailed {
-    try (ResultSet result = statement.executeQuery(sql)) {
+  List<List<String>> rows(String template, Object... values) throws JobFailed {
+    return rows(statement(template, values));
+  }
+
+  @SuppressWarnings("CompileTimeConstant")
+  private static Sql statement(String template, Object... values) {
+    return Sql.of(template, values);
+  }
+
+  List<List<String>> rows(Sql sql) throws JobFailed {
+    try (ResultSet result = statement.executeQuery(sql.text())) {
       int columns = result.getMetaData().getColumnCount();
       List<List<String>> rows = new ArrayList<>();
       while (result.next()) {
         List<String> row = new ArrayList<>(columns);
         for (int column = 1; column <= columns; column++) {
-          String value = result.getString(column);
-          row.add(value == null ? "" : value);
+          byte[] value = result.getBytes(column);
+          row.add(value == null ? "" : new String(value, StandardCharsets.UTF_8));
         }
         rows.add(row);
       }
       return rows;
     } catch (SQLException failed) {
-      throw failure(sql, failed);
+      throw failure(sql.toString(), failed);
     }
   }
 
   /** The only row of a query. */
-  List<String> row(String sql) throws JobFailed {
+  List<String> row(String template, Object... values) throws JobFailed {
+    Sql sql = statement(template, values);
     List<List<String>> rows = rows(sql);
     if (rows.size() != 1) {
       throw new JobFailed.Sql("one row expected, got " + rows.size() + " from: " + sql, "02000");
@@ -64,41 +91,50 @@ final class SqlSession implements AutoCloseable {
     return rows.getFirst();
   }
 
-  /** The same for one that is asked again and again: the server plans it once. */
-  List<String> preparedRow(String sql) throws JobFailed {
-    String name = prepared.get(sql);
+  /** The only row of a query that is repeated often: the server plans it once. */
+  List<String> preparedRow(Sql sql) throws JobFailed {
+    Sql name = prepared.get(sql.text());
     if (name == null) {
-      name = "regent_" + prepared.size();
-      run("PREPARE " + name + " AS " + sql);
-      prepared.put(sql, name);
+      name = Sql.identifier("regent_" + prepared.size());
+      run("PREPARE ? AS ?", name, sql);
+      prepared.put(sql.text(), name);
     }
-    return row("EXECUTE " + name);
+    return row("EXECUTE ?", name);
   }
 
   /** The first column of the only row of a query. */
-  String value(String sql) throws JobFailed {
-    return row(sql).getFirst();
+  String value(String template, Object... values) throws JobFailed {
+    return row(template, values).getFirst();
   }
 
-  boolean isTrue(String sql) throws JobFailed {
-    return value(sql).startsWith("t");
+  boolean isTrue(String template, Object... values) throws JobFailed {
+    return value(template, values).startsWith("t");
   }
 
-  void run(String sql) throws JobFailed {
+  void run(String template, Object... values) throws JobFailed {
+    run(statement(template, values));
+  }
+
+  void run(Sql sql) throws JobFailed {
     try {
-      statement.execute(sql);
+      statement.execute(sql.text());
     } catch (SQLException failed) {
-      throw failure(sql, failed);
+      throw failure(sql.toString(), failed);
     }
   }
 
-  /** A statement that may take long; the usual deadline is back afterwards. */
-  void runWithin(Duration limit, String sql) throws JobFailed {
-    run("SET statement_timeout = " + limit.toMillis());
+  /** Runs a statement that may take long. The usual deadline applies again afterwards. */
+  void runWithin(Duration limit, String template, Object... values) throws JobFailed {
+    run("SET statement_timeout = ?", limit.toMillis());
     answerWithin(limit.plus(Sessions.ANSWER));
-    run(sql);
-    answerWithin(Sessions.ANSWER);
-    run("RESET statement_timeout");
+    try {
+      run(template, values);
+    } finally {
+      if (!isBroken()) {
+        answerWithin(Sessions.ANSWER);
+        run("RESET statement_timeout");
+      }
+    }
   }
 
   /** Asks the server: the end of an idle session shows no sooner. */

@@ -1,5 +1,7 @@
 package dev.regent.agent.postgres;
 
+import dev.regent.agent.sql.Quote;
+import dev.regent.agent.sql.Sql;
 import dev.regent.protocol.report.NodeReport.Warning;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,7 +36,7 @@ final class StandbyNeeds {
           + " AND (pg_stat_file(file || '.so', true)).size IS NULL ORDER BY probin";
 
   private static final String COLLATIONS =
-      "SELECT DISTINCT quote_ident(nspname) || '.' || quote_ident(collname)"
+      "SELECT DISTINCT quote_ident(nspname) || '.' || quote_ident(collname), used.oid"
           + " FROM pg_attribute JOIN pg_collation AS used ON used.oid = attcollation"
           + " JOIN pg_namespace AS place ON place.oid = collnamespace"
           + " WHERE collname NOT IN ('default', 'C', 'POSIX') AND attrelid >= 16384";
@@ -78,7 +80,7 @@ final class StandbyNeeds {
                   : Optional.of(
                       "this machine lacks what the database uses, so clients are refused here once"
                           + " it is the primary; install it: "
-                          + String.join("; ", missing)));
+                          + Quote.forMessage(String.join("; ", missing))));
     } catch (JobFailed notNow) {
       LOG.info("needs not looked at now reason={}", notNow.getMessage());
     } finally {
@@ -93,7 +95,12 @@ final class StandbyNeeds {
     }
     List<String> missing = new ArrayList<>();
     for (String database : databases) {
-      missing.addAll(missingIn(database));
+      if (database.indexOf(SqlSession.UNREADABLE) < 0) {
+        missing.addAll(missingIn(database));
+      } else {
+        LOG.info(
+            "Database {} is not checked: its name is not valid UTF-8.", Quote.forMessage(database));
+      }
     }
     return missing;
   }
@@ -105,7 +112,7 @@ final class StandbyNeeds {
         missing.add("library %s (database %s)".formatted(row.getFirst(), database));
       }
       for (List<String> row : session.rows(COLLATIONS)) {
-        if (!works(session, row.getFirst())) {
+        if (!works(session, row.get(1))) {
           missing.add("locale of collation %s (database %s)".formatted(row.getFirst(), database));
         }
       }
@@ -118,9 +125,12 @@ final class StandbyNeeds {
     return missing;
   }
 
-  private static boolean works(SqlSession session, String collation) throws JobFailed {
+  private static boolean works(SqlSession session, String oid) throws JobFailed {
     try {
-      session.run("SELECT 'a' < 'b' COLLATE " + collation);
+      // The server supplies the name, which need not be valid UTF-8.
+      Sql compare =
+          Sql.of("BEGIN EXECUTE ? || ?::oid::regcollation; END", "SELECT 'a' < 'b' COLLATE ", oid);
+      session.run("DO ?", compare.text());
       return true;
     } catch (JobFailed.Sql refused) {
       if (session.isBroken()) {

@@ -111,11 +111,16 @@ record Switchover(ServerContext server, PgBouncers pgbouncers) {
               + " switch over when status shows less");
     }
     String written = server.sql().value("SELECT pg_current_wal_flush_lsn()");
-    String confirmed =
-        ("SELECT count(*) > 0 FROM pg_stat_replication"
-                + " WHERE application_name = '%s' AND flush_lsn >= '%s'")
-            .formatted(job.target(), written);
-    if (!server.waits().until(() -> server.sql().isTrue(confirmed), STEP, ANSWER)) {
+    Waits.Condition confirmed =
+        () ->
+            server
+                .sql()
+                .isTrue(
+                    "SELECT count(*) > 0 FROM pg_stat_replication"
+                        + " WHERE application_name = ? AND flush_lsn >= ?",
+                    job.target(),
+                    written);
+    if (!server.waits().until(confirmed, STEP, ANSWER)) {
       throw JobFailed.retry(
           "target-silent",
           "%s did not confirm position %s within %s".formatted(job.target(), written, ANSWER));
@@ -127,11 +132,13 @@ record Switchover(ServerContext server, PgBouncers pgbouncers) {
     return server
         .sql()
         .isTrue(
-            ("SELECT count(*) > 0 FROM pg_stat_replication WHERE application_name = '%s'"
-                    + " AND state = 'streaming' AND pg_current_wal_flush_lsn() - flush_lsn < %d"
-                    + " AND (pg_current_wal_flush_lsn() - replay_lsn < %d"
-                    + " OR replay_lag < interval '%d ms')")
-                .formatted(job.target(), LAG_MAX_BYTES, LAG_MAX_BYTES, job.bound().toMillis()));
+            "SELECT count(*) > 0 FROM pg_stat_replication WHERE application_name = ?"
+                + " AND state = 'streaming' AND pg_current_wal_flush_lsn() - flush_lsn < ?"
+                + " AND (pg_current_wal_flush_lsn() - replay_lsn < ? OR replay_lag < ?)",
+            job.target(),
+            LAG_MAX_BYTES,
+            LAG_MAX_BYTES,
+            job.bound().toMillis() + " ms");
   }
 
   private String lag(Job.StopForSwitchover job) throws JobFailed {
@@ -139,8 +146,8 @@ record Switchover(ServerContext server, PgBouncers pgbouncers) {
         .sql()
         .value(
             "SELECT coalesce(pg_size_pretty(max(pg_current_wal_flush_lsn() - replay_lsn)),"
-                + " 'unknown') FROM pg_stat_replication WHERE application_name = '%s'"
-                    .formatted(job.target()));
+                + " 'unknown') FROM pg_stat_replication WHERE application_name = ?",
+            job.target());
   }
 
   /** A fast stop waits for every walsender, for a frozen standby's as long as its timeout. */
@@ -149,9 +156,8 @@ record Switchover(ServerContext server, PgBouncers pgbouncers) {
         .sql()
         .run(
             "SELECT pg_terminate_backend(pid) FROM pg_stat_replication WHERE pid <>"
-                + " pg_backend_pid() AND application_name NOT IN ('regent_agent', '"
-                + job.target()
-                + "')");
+                + " pg_backend_pid() AND application_name NOT IN ('regent_agent', ?)",
+            job.target());
   }
 
   private JobFailed boundReached(Job.StopForSwitchover job) {

@@ -2,6 +2,8 @@ package dev.regent.agent.postgres;
 
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
+import dev.regent.agent.sql.Quote;
+import dev.regent.agent.sql.Sql;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.SyncRule;
 import java.io.IOException;
@@ -52,7 +54,7 @@ final class SyncControl {
     // Quoted: a node may be called "first" or "any", or have a "-" in its name.
     String names =
         rule.standbys().stream()
-            .map(node -> '"' + node.name() + '"')
+            .map(node -> Quote.name(node.name()))
             .collect(Collectors.joining(", "));
     return "ANY %d (%s)".formatted(rule.required(), names.isEmpty() ? NOBODY : names);
   }
@@ -150,11 +152,11 @@ final class SyncControl {
 
   /** A walsender that cannot send is ended: its standby confirms nothing anyway. */
   private boolean allSent(Lsn written, long start) throws JobFailed {
-    String behind =
-        " FROM pg_stat_replication WHERE state = 'streaming' AND sent_lsn < '" + written + "'";
+    Sql behind =
+        Sql.of("FROM pg_stat_replication WHERE state = 'streaming' AND sent_lsn < ?", written);
     if (server.waits().passed(start, SENDER_PATIENCE)) {
-      server.sql().run("SELECT pg_terminate_backend(pid)" + behind);
+      server.sql().run("SELECT pg_terminate_backend(pid) ?", behind);
     }
-    return server.sql().isTrue("SELECT count(*) = 0" + behind);
+    return server.sql().isTrue("SELECT count(*) = 0 ?", behind);
   }
 }

@@ -46,7 +46,7 @@ record UpstreamServer(Upstream upstream, SqlSession session) implements AutoClos
 
   TimelineHistory history() throws JobFailed {
     String file = TimelineHistory.fileName(upstream.timeline());
-    String text = session.value("SELECT pg_read_file('pg_wal/" + file + "', 0, 1000000, true)");
+    String text = session.value("SELECT pg_read_file(?, 0, 1000000, true)", "pg_wal/" + file);
     return TimelineHistory.parse(upstream.timeline(), text);
   }
 
@@ -63,7 +63,7 @@ record UpstreamServer(Upstream upstream, SqlSession session) implements AutoClos
     WalFiles names = new WalFiles(Path.of("/"), FlushPosition.segmentBytes(session));
     String segment = names.segmentName(position.timeline(), position.lsn()).substring(8);
     return session.isTrue(
-        "SELECT count(*) > 0 FROM pg_ls_waldir() WHERE substr(name, 9) = '" + segment + "'");
+        "SELECT count(*) > 0 FROM pg_ls_waldir() WHERE substr(name, 9) = ?", segment);
   }
 
   void ensureSlot(String slot) throws JobFailed {
@@ -75,7 +75,7 @@ record UpstreamServer(Upstream upstream, SqlSession session) implements AutoClos
    * timelines and says "no rewind required" (up to 15).
    */
   void requireCheckpointed() throws JobFailed {
-    String shown = "SELECT timeline_id FROM pg_control_checkpoint()";
+    final String shown = "SELECT timeline_id FROM pg_control_checkpoint()";
     if (!session.value(shown).equals(upstream.timeline().toString())) {
       session.runWithin(CHECKPOINT_LIMIT, "CHECKPOINT");
     }

@@ -29,10 +29,10 @@ record UserSlot(String name, String plugin, Lsn position, String database) {
         session.rows(
             "SELECT slot_name, plugin, coalesce(confirmed_flush_lsn, restart_lsn), database"
                 + " FROM pg_replication_slots s WHERE NOT temporary AND restart_lsn IS NOT NULL"
-                + " AND coalesce(wal_status, '') <> 'lost' AND slot_name !~ '"
-                + OURS
-                + "' AND NOT (pg_is_in_recovery() AND coalesce(to_json(s) ->> 'synced' = 'true',"
-                + " false)) ORDER BY slot_name")) {
+                + " AND coalesce(wal_status, '') <> 'lost' AND slot_name !~ ?"
+                + " AND NOT (pg_is_in_recovery() AND coalesce(to_json(s) ->> 'synced' = 'true',"
+                + " false)) ORDER BY slot_name",
+            OURS)) {
       slots.add(new UserSlot(row.get(0), row.get(1), Lsn.parse(row.get(2)), row.get(3)));
     }
     return slots;

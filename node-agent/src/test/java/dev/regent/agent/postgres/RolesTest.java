@@ -73,7 +73,7 @@ class RolesTest {
         }
         String verifier =
             a.query("SELECT rolpassword FROM pg_authid WHERE rolname = 'r%d'".formatted(odd));
-        assertThat(Scram.isOf(password, verifier)).as("U+%04X", odd).isTrue();
+        assertThat(Roles.isVerifierOf(password, verifier)).as("U+%04X", odd).isTrue();
       }
     }
   }
