@@ -8,10 +8,12 @@ import java.util.concurrent.atomic.LongAdder;
  * @param journal how long an event took to be on disk
  * @param renewals from asking for the lease until a majority gave it and the guard had it
  * @param fences how often the agent killed its server to end its right to write (H2)
+ * @param changes how often and why the primary changed, and how long that took
  */
-public record Measures(Latencies journal, Latencies renewals, LongAdder fences) {
+public record Measures(
+    Latencies journal, Latencies renewals, LongAdder fences, ChangeCounts changes) {
   /** Nothing yet. */
   public Measures() {
-    this(new Latencies(), new Latencies(), new LongAdder());
+    this(new Latencies(), new Latencies(), new LongAdder(), new ChangeCounts());
   }
 }

@@ -55,6 +55,7 @@ public final class VoterView {
   }
 
   void up(VoterState state) {
+    state.replica().accepted().ifPresent(measures.changes()::observe);
     publish(new Snapshot.Up(state));
   }
 

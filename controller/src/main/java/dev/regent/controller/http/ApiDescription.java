@@ -1,9 +1,8 @@
 package dev.regent.controller.http;
 
-import akka.http.javadsl.model.ContentTypes;
-import akka.http.javadsl.model.HttpEntities;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
+import akka.util.ByteString;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -20,7 +19,7 @@ final class ApiDescription {
 
   /** Read when somebody asks for the first time, and kept. */
   private static final class Content {
-    static final byte[] BYTES = read();
+    static final ByteString JSON = ByteString.fromArrayUnsafe(read());
   }
 
   /** The answer where {@code segments} are those of the description. */
@@ -30,8 +29,7 @@ final class ApiDescription {
     }
     return Optional.of(
         METHODS.contains(request.method().name())
-            ? Reply.empty(200)
-                .withEntity(HttpEntities.create(ContentTypes.APPLICATION_JSON, Content.BYTES))
+            ? Reply.rendered(200, Content.JSON)
             : Reply.methodNotAllowed(request.getUri().path(), METHODS));
   }
 

@@ -3,13 +3,12 @@ package dev.regent.controller.http;
 import dev.regent.controller.actor.Measures;
 import dev.regent.controller.actor.Milestones;
 import dev.regent.controller.http.patroni.Local;
-import dev.regent.controller.journal.HistoryPage;
+import dev.regent.controller.journal.History;
 import dev.regent.controller.role.Observations;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.MonotonicTime;
-import dev.regent.protocol.Revision;
 import dev.regent.protocol.message.CommandResult;
 import dev.regent.protocol.report.NodeReport;
 import java.time.Duration;
@@ -46,12 +45,8 @@ public interface DatabaseAccess {
    */
   CompletionStage<CommandResult> ask(DatabaseName database, Command command, Duration timeout);
 
-  /**
-   * Entries of this node's replica, newest first.
-   *
-   * @param from the entry to begin with; empty: the newest
-   */
-  CompletionStage<HistoryPage> history(DatabaseName database, Optional<Revision> from, int limit);
+  /** Opens the entries that this node has stored. Only reading them blocks. */
+  History history(DatabaseName database);
 
   /** What this node did for the last changes of the primary, oldest first. */
   List<Milestones.Reached> milestones(DatabaseName database);

@@ -6,9 +6,10 @@ import akka.http.javadsl.model.HttpEntities;
 import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
+import dev.regent.controller.http.history.HistoryQueries;
+import dev.regent.controller.http.history.HistoryService;
 import dev.regent.controller.http.view.HistoryViews;
 import dev.regent.controller.http.view.MilestonesView;
-import dev.regent.controller.http.view.OperationView;
 import dev.regent.controller.http.view.SettingsView;
 import dev.regent.controller.http.view.StatusViews;
 import dev.regent.controller.http.view.SummaryView;
@@ -16,9 +17,12 @@ import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Revision;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** Regent's own API: everything below {@code /api/v1/databases}. Reads answer from this node. */
@@ -28,14 +32,18 @@ final class DatabaseRoutes {
   private static final String MILESTONES = "milestones";
   private static final String EVENTS = "events";
   private static final int HISTORY_DEFAULT = 50;
-  private static final int HISTORY_MAX = 1000;
+  private static final int HISTORY_MAX = HistoryQueries.MAX_ENTRIES;
   private static final ContentType EVENT_STREAM = ContentTypes.parse("text/event-stream");
 
   private final DatabaseAccess access;
   private final HttpOptions options;
   private final CommandRoute commands;
+  private final HistoryService history;
+  private final Map<DatabaseName, SettingsBody> settings = new ConcurrentHashMap<>();
 
-  DatabaseRoutes(DatabaseAccess access, HttpOptions options, CommandGate gate) {
+  DatabaseRoutes(
+      DatabaseAccess access, HttpOptions options, CommandGate gate, HistoryService history) {
+    this.history = history;
     this.access = access;
     this.options = options;
     this.commands = new CommandRoute(access, options, gate);
@@ -129,16 +137,17 @@ final class DatabaseRoutes {
     if (from.isPresent() && from.flatMap(Revision::parse).isEmpty()) {
       return done(invalid("from is a revision, as 3.18, got: " + from.get()));
     }
-    return access
-        .history(database, from.flatMap(Revision::parse), Integer.parseInt(limit))
-        .thenApply(page -> Reply.json(200, HistoryViews.of(voter.get(), access.now(), page)));
+    Revision first = from.flatMap(Revision::parse).orElse(voter.get().replica().acceptedRevision());
+    return new HistoryBody(history, database)
+        .respond(HistoryViews.head(voter.get(), access.now()), first, Integer.parseInt(limit));
   }
 
   private CompletionStage<HttpResponse> settings(DatabaseName database) {
+    SettingsBody body = settings.computeIfAbsent(database, _ -> new SettingsBody());
     return done(
         access
             .view(database)
-            .map(voter -> Reply.json(200, SettingsView.of(voter)))
+            .map(voter -> Reply.rendered(200, body.of(SettingsView.of(voter))))
             .orElseGet(() -> down(access, database)));
   }
 
@@ -152,12 +161,11 @@ final class DatabaseRoutes {
     if (last.isPresent() && last.flatMap(Revision::parse).isEmpty()) {
       return done(invalid("Last-Event-ID is a revision, as 3.18, got: " + last.get()));
     }
+    EventFeed feed = new EventFeed(access, history, database, last.flatMap(Revision::parse));
+    BooleanSupplier isAllowed = () -> options.door().caller(request).may(Needed.by(request));
     return done(
         Reply.empty(200)
-            .withEntity(
-                HttpEntities.create(
-                    EVENT_STREAM,
-                    EventFeed.of(access, options, database, last.flatMap(Revision::parse)))));
+            .withEntity(HttpEntities.create(EVENT_STREAM, feed.events(options, isAllowed))));
   }
 
   private CompletionStage<HttpResponse> operation(DatabaseName database, String id) {
@@ -170,14 +178,13 @@ final class DatabaseRoutes {
     if (newest.isEmpty()) {
       return done(down(access, database));
     }
-    int since = Math.clamp(newest.get().index() - wanted.get().index() + 1, 1, HISTORY_MAX);
     String unknown =
         "%s is not among this node's last %d entries; ask the leader, or read the history"
             .formatted(id, HISTORY_MAX);
-    return access
-        .history(database, newest, since)
-        .thenApply(page ->
-            OperationView.of(wanted.get(), page.entries())
+    return history
+        .query(database, queries -> queries.operation(wanted.get(), newest.get()))
+        .thenApply(found ->
+            found
                 .map(view -> Reply.json(200, view))
                 .orElseGet(() -> Reply.error(404, "unknown", unknown)));
   }

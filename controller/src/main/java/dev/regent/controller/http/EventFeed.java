@@ -2,10 +2,11 @@ package dev.regent.controller.http;
 
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
-import dev.regent.controller.http.view.HistoryViews;
+import dev.regent.controller.http.history.EntrySummary;
+import dev.regent.controller.http.history.HistoryQueries;
+import dev.regent.controller.http.history.HistoryService;
 import dev.regent.controller.http.view.StatusView;
 import dev.regent.controller.http.view.StatusViews;
-import dev.regent.controller.journal.HistoryPage;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.MonotonicTime;
@@ -17,13 +18,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 
 /**
- * What happens to a database, as server-sent events for one reader: each new entry of the history
- * at most {@link #BEAT} after this node has it, and the status in between. A reader that comes back
- * names the last entry it saw, and misses none of the last {@value #ENTRIES_MAX}.
+ * The server-sent events of one client: each new history entry, at most {@link #BEAT} after this
+ * node has stored it, and the status in between. A client that reconnects names the last entry it
+ * saw, and misses none of the last {@value HistoryQueries#MAX_ENTRIES}.
  *
- * <p>A reader is served by one thread at a time; a slow one is told less often, never more late.
+ * <p>One thread at a time serves a client. Events are produced only when the client has taken the
+ * previous ones, so a slow client gets fewer status events and nothing piles up.
  */
 final class EventFeed {
   private static final Duration BEAT = Duration.ofMillis(100);
@@ -33,22 +36,25 @@ final class EventFeed {
 
   private static final Duration STATUS_IN_CHANGE = Duration.ofMillis(250);
   private static final int ENTRIES_FIRST = 50;
-  private static final int ENTRIES_MAX = 1000;
 
   private final DatabaseAccess access;
-  private final HttpOptions options;
+  private final HistoryService history;
   private final DatabaseName database;
   private Revision told;
   private int limit;
   private MonotonicTime statusDue;
 
-  private EventFeed(
-      DatabaseAccess access, HttpOptions options, DatabaseName database, Optional<Revision> last) {
+  /** {@code last} is the newest entry that the client already has. */
+  EventFeed(
+      DatabaseAccess access,
+      HistoryService history,
+      DatabaseName database,
+      Optional<Revision> last) {
     this.access = access;
-    this.options = options;
+    this.history = history;
     this.database = database;
     this.told = last.orElse(Revision.NONE);
-    this.limit = last.isPresent() ? ENTRIES_MAX : ENTRIES_FIRST;
+    this.limit = last.isPresent() ? HistoryQueries.MAX_ENTRIES : ENTRIES_FIRST;
     this.statusDue = access.now();
   }
 
@@ -62,43 +68,51 @@ final class EventFeed {
   /** In place of a status while this node's replica is down. */
   record DownView(String message) {}
 
-  /** The events from now on, after those that came since {@code last}; to be run once. */
-  static Source<ByteString, ?> of(
-      DatabaseAccess access, HttpOptions options, DatabaseName database, Optional<Revision> last) {
-    EventFeed feed = new EventFeed(access, options, database, last);
-    return Source.tick(Duration.ZERO, BEAT, feed)
+  /**
+   * The stream, to be run once.
+   *
+   * @param isAllowed whether the client's credentials are still accepted; the stream ends if not
+   */
+  Source<ByteString, ?> events(HttpOptions options, BooleanSupplier isAllowed) {
+    List<VoterState> voter = access.view(database).stream().toList();
+    CellView cell = new CellView(database.name(), options.version(), options.names().urls(voter));
+    return Source.tick(Duration.ZERO, BEAT, this)
+        .takeWhile(_ -> isAllowed.getAsBoolean())
         .mapAsync(1, EventFeed::next)
         .filter(ByteString::nonEmpty)
-        .prepend(Source.single(feed.cell()));
-  }
-
-  private ByteString cell() {
-    List<VoterState> voter = access.view(database).stream().toList();
-    return event(
-        "cell", new CellView(database.name(), options.version(), options.names().urls(voter)));
+        .prepend(Source.single(event("cell", cell)));
   }
 
   private CompletionStage<ByteString> next() {
     Optional<VoterState> voter = access.view(database);
-    boolean news = voter.filter(now -> now.replica().acceptedRevision().isAbove(told)).isPresent();
-    return news
-        ? access
-            .history(database, Optional.empty(), limit)
-            .thenApply(page -> entries(page).concat(status(voter, true)))
-        : CompletableFuture.completedFuture(status(voter, false));
+    Optional<Entry> newest =
+        voter
+            .flatMap(now -> now.replica().accepted())
+            .filter(entry -> entry.revision().isAbove(told));
+    if (newest.isEmpty()) {
+      return CompletableFuture.completedFuture(status(voter, false));
+    }
+    Revision revision = newest.get().revision();
+    // A client that is up to date does not wait behind others that read the journal.
+    CompletionStage<List<EntrySummary>> news =
+        newest.get().previous().equals(told) && !told.equals(Revision.NONE)
+            ? CompletableFuture.completedFuture(List.of(EntrySummary.of(newest.get())))
+            : history.query(database, queries -> queries.after(told, revision, limit));
+    return news.thenApply(page -> {
+      ByteString text = entries(page);
+      return page.isEmpty() || told.equals(revision) ? text.concat(status(voter, true)) : text;
+    });
   }
 
-  /** Oldest first, so that whoever is cut off in between goes on where it was. */
-  private ByteString entries(HistoryPage page) {
-    List<Entry> news =
-        page.entries().stream().filter(entry -> entry.revision().isAbove(told)).toList().reversed();
-    limit = ENTRIES_MAX;
+  /** Entries go out oldest first, so that a client that is cut off can resume. */
+  private ByteString entries(List<EntrySummary> page) {
+    limit = HistoryQueries.MAX_ENTRIES;
     ByteString text = ByteString.emptyByteString();
-    for (Entry entry : news) {
+    for (EntrySummary entry : page) {
       told = entry.revision();
       text =
           text.concat(ByteString.fromString("id: %s\n".formatted(told)))
-              .concat(event("entry", HistoryViews.entry(entry)));
+              .concat(event("entry", entry.view()));
     }
     return text;
   }
@@ -121,7 +135,7 @@ final class EventFeed {
   /** JSON has no line breaks of its own, so each event is two lines and an empty one. */
   private static ByteString event(String name, Object view) {
     return ByteString.fromString("event: %s\ndata: ".formatted(name))
-        .concat(ByteString.fromArray(Reply.write(view)))
+        .concat(Reply.bytes(view))
         .concat(ByteString.fromString("\n\n"));
   }
 }

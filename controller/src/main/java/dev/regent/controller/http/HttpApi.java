@@ -5,11 +5,13 @@ import akka.http.javadsl.model.HttpResponse;
 import akka.japi.function.Function;
 import akka.stream.Materializer;
 import dev.regent.config.settings.AccessRole;
+import dev.regent.controller.http.history.HistoryService;
 import dev.regent.controller.http.patroni.PatroniOrders;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,10 +35,11 @@ final class HttpApi implements Function<HttpRequest, CompletionStage<HttpRespons
 
   HttpApi(DatabaseAccess access, HttpOptions options, Materializer materializer) {
     CommandGate gate = new CommandGate(options, materializer);
-    this.databases = new DatabaseRoutes(access, options, gate);
+    HistoryService history = new HistoryService(access::history);
+    this.databases = new DatabaseRoutes(access, options, gate, history);
     this.patroni =
         new PatroniRoutes(
-            access, options, new PatroniCommands(access, options, gate, materializer));
+            access, options, new PatroniCommands(access, options, gate, materializer), history);
     this.pages = new PageRoutes(access, options);
     this.cells = new CellsRoute(options.cells(), access::now);
     this.door = options.door();
@@ -79,6 +82,9 @@ final class HttpApi implements Function<HttpRequest, CompletionStage<HttpRespons
   }
 
   private static HttpResponse failed(HttpRequest request, Throwable failure) {
+    if (CommandGate.cause(failure) instanceof RejectedExecutionException) {
+      return Reply.busy("too many requests are waiting to read the history");
+    }
     LOG.error(
         "request failed method={} uri={}", request.method().name(), request.getUri(), failure);
     return Reply.error(500, "internal", "this node failed to answer; see its log");

@@ -51,6 +51,9 @@ public final class HttpServer {
                   FiniteDuration.create(100, TimeUnit.MILLISECONDS),
                   Attributes.cancellationStrategyFailStage())));
 
+  /** With Akka's default of 16, a few slow clients could fill the heap with waiting chunks. */
+  private static final int BUFFERED_CHUNKS = 1;
+
   private HttpServer() {}
 
   /** The address could not be listened on. */
@@ -120,7 +123,7 @@ public final class HttpServer {
             (in, out) ->
                 CompletableFuture.allOf(in.toCompletableFuture(), out.toCompletableFuture())
                     .whenComplete((_, _) -> connections.closed(from, close)))
-        .addAttributes(ANSWERS_FIRST);
+        .addAttributes(ANSWERS_FIRST.and(Attributes.inputBuffer(1, BUFFERED_CHUNKS)));
   }
 
   private static BidiFlow<
@@ -144,7 +147,10 @@ public final class HttpServer {
   private static Materializer apart(ActorSystem<?> system) {
     akka.actor.ActorSystem classic = Adapter.toClassic(system);
     return ActorMaterializer.create(
-        ActorMaterializerSettings.create(classic).withDispatcher(DISPATCHER), classic);
+        ActorMaterializerSettings.create(classic)
+            .withDispatcher(DISPATCHER)
+            .withInputBuffer(1, BUFFERED_CHUNKS),
+        classic);
   }
 
   /**

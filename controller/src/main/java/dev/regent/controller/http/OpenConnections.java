@@ -17,7 +17,7 @@ final class OpenConnections {
   /** Each takes its buffers from a small heap. */
   static final int MOST = 128;
 
-  static final int MOST_OF_AN_ADDRESS = 48;
+  static final int MOST_OF_AN_ADDRESS = 64;
 
   private final Map<InetAddress, Deque<Runnable>> open = new HashMap<>();
   private int count;

@@ -1,19 +1,27 @@
 package dev.regent.controller.http;
 
+import akka.http.javadsl.model.ContentType;
+import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.HttpEntities;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
+import dev.regent.controller.http.history.HistoryQueries;
+import dev.regent.controller.http.history.HistoryService;
 import dev.regent.controller.http.patroni.ClusterView;
 import dev.regent.controller.http.patroni.ConfigView;
 import dev.regent.controller.http.patroni.Filter;
 import dev.regent.controller.http.patroni.Health;
 import dev.regent.controller.http.patroni.Local;
+import dev.regent.controller.http.patroni.Metrics;
+import dev.regent.controller.http.patroni.MetricsMemory;
 import dev.regent.controller.http.patroni.PatroniHistory;
 import dev.regent.controller.http.patroni.PatroniOrders.Verb;
 import dev.regent.controller.http.patroni.PatroniView;
 import dev.regent.controller.http.patroni.Probe;
 import dev.regent.controller.http.view.StatusViews;
 import dev.regent.protocol.DatabaseName;
+import dev.regent.protocol.Revision;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,17 +34,25 @@ final class PatroniRoutes {
   private static final List<String> METHODS = List.of("GET", "HEAD", "OPTIONS");
   private static final List<String> INFORMATION =
       List.of("cluster", "config", "history", "metrics");
-  private static final int HISTORY_ENTRIES = 1000;
+
+  /** Newer releases of Prometheus refuse a response whose format version they do not know. */
+  private static final ContentType PROMETHEUS =
+      ContentTypes.parse("text/plain; version=0.0.4; charset=UTF-8");
 
   private final DatabaseAccess access;
   private final HttpOptions options;
-  private final MetricsRoute metrics;
+  private final MetricsMemory memory = new MetricsMemory(InstantSource.system());
+  private final HistoryService history;
   private final PatroniCommands commands;
 
-  PatroniRoutes(DatabaseAccess access, HttpOptions options, PatroniCommands commands) {
+  PatroniRoutes(
+      DatabaseAccess access,
+      HttpOptions options,
+      PatroniCommands commands,
+      HistoryService history) {
     this.access = access;
     this.options = options;
-    this.metrics = new MetricsRoute(access, options.version());
+    this.history = history;
     this.commands = commands;
   }
 
@@ -60,7 +76,7 @@ final class PatroniRoutes {
     }
     CompletionStage<HttpResponse> answer =
         path.equals("metrics")
-            ? metrics.answer()
+            ? done(metrics())
             : ofDatabase(
                 request,
                 (database, node) ->
@@ -94,7 +110,7 @@ final class PatroniRoutes {
     return switch (path) {
       case "cluster" -> done(cluster(node));
       case "config" -> done(Reply.json(200, ConfigView.of(node)));
-      default -> history(database);
+      default -> history(database, node);
     };
   }
 
@@ -115,10 +131,21 @@ final class PatroniRoutes {
             StatusViews.of(node.voter(), node.now()), options.names().nodes(node.voter())));
   }
 
-  private CompletionStage<HttpResponse> history(DatabaseName database) {
-    return access
-        .history(database, Optional.empty(), HISTORY_ENTRIES)
-        .thenApply(page -> Reply.json(200, PatroniHistory.of(page.entries())));
+  private CompletionStage<HttpResponse> history(DatabaseName database, Local node) {
+    Revision newest = node.voter().replica().acceptedRevision();
+    return history.query(
+        database,
+        queries ->
+            Reply.json(
+                200,
+                PatroniHistory.of(queries.backwards(newest).limit(HistoryQueries.MAX_ENTRIES))));
+  }
+
+  /** Anyone may ask for metrics, so they come from memory and never from the journal. */
+  private HttpResponse metrics() {
+    List<Local> nodes =
+        access.databases().stream().flatMap(database -> access.local(database).stream()).toList();
+    return Reply.text(PROMETHEUS, Metrics.of(nodes, memory, options.version(), access::measures));
   }
 
   private static CompletionStage<HttpResponse> done(HttpResponse response) {

@@ -11,9 +11,11 @@ import akka.http.javadsl.model.StatusCodes;
 import akka.http.javadsl.model.headers.CacheControl;
 import akka.http.javadsl.model.headers.CacheDirectives;
 import akka.http.javadsl.model.headers.RawHeader;
+import akka.util.ByteString;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -48,8 +50,12 @@ final class Reply {
   }
 
   static HttpResponse json(int status, Object view) {
-    return empty(status)
-        .withEntity(HttpEntities.create(ContentTypes.APPLICATION_JSON, write(view)));
+    return rendered(status, bytes(view));
+  }
+
+  /** A response with JSON that was rendered before; the bytes are shared, not copied. */
+  static HttpResponse rendered(int status, ByteString json) {
+    return empty(status).withEntity(HttpEntities.create(ContentTypes.APPLICATION_JSON, json));
   }
 
   static HttpResponse text(ContentType type, String body) {
@@ -70,8 +76,14 @@ final class Reply {
             _ -> request.getHeader("Accept").filter(it -> it.value().contains(PROBLEM)).isPresent())
         .map(view ->
             new ProblemDetails(status.reason(), status.intValue(), view.message(), view.error()))
-        .map(problem -> response.withEntity(ContentTypes.parse(PROBLEM), write(problem)))
+        .map(problem -> response.withEntity(ContentTypes.parse(PROBLEM), bytes(problem)))
         .orElse(response);
+  }
+
+  /** The node refuses a request for the moment in order to bound its memory. */
+  static HttpResponse busy(String why) {
+    return error(503, "busy", why + "; try again in a second")
+        .addHeader(RawHeader.create("Retry-After", "1"));
   }
 
   static HttpResponse accepted(String location, Object view) {
@@ -87,11 +99,15 @@ final class Reply {
   }
 
   /** One line of JSON. */
-  static byte[] write(Object view) {
+  static ByteString bytes(Object view) {
     try {
-      return MAPPER.writeValueAsBytes(view);
+      return ByteString.fromArrayUnsafe(MAPPER.writeValueAsBytes(view));
     } catch (JsonProcessingException impossible) {
       throw new IllegalStateException("a view is always JSON: " + view, impossible);
     }
+  }
+
+  static ObjectNode tree(Object view) {
+    return MAPPER.valueToTree(view);
   }
 }

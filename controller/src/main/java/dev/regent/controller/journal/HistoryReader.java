@@ -8,97 +8,126 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Walks a voter's journal back from an entry through each one's {@code previous} (L2).
+ * Finds ledger entries in a voter's journal, on a connection of its own.
  *
- * <p>Blocks its caller, reads on a connection of its own, and never asks the voter.
- *
- * <p><b>Failure modes.</b> An entry that is not in this journal ends the walk: see {@link
- * HistoryPage#isMissing}. Events that cannot be read throw.
+ * <p>Entries are stored in the order of their revisions (L2), so the reader searches by sequence
+ * number. It reads one row at a time and starts where the last search ended: the neighbour of the
+ * last entry usually costs one row, and any other entry a logarithmic number.
  */
-public final class HistoryReader {
-  private static final int ROWS_AT_ONCE = 100;
-  private static final String OLDER =
+public final class HistoryReader implements History {
+  /** After this many estimates from the entries' indexes, the search bisects instead. */
+  private static final int ESTIMATES = 4;
+
+  private static final String NEWEST_ROW =
       "SELECT sequence_number, event_ser_manifest, event_payload FROM event_journal"
-          + " WHERE persistence_id = ? AND sequence_number < ?"
-          + " ORDER BY sequence_number DESC LIMIT "
-          + ROWS_AT_ONCE;
+          + " WHERE persistence_id = ? AND sequence_number > ? AND sequence_number <= ?"
+          + " ORDER BY sequence_number DESC LIMIT 1";
 
   private final ConnectionSource source;
   private final String persistenceId;
+  private @Nullable Connection connection;
+  private Optional<Position> lastFound = Optional.empty();
 
+  private record Row(long sequence, Entry entry) {
+    Position position() {
+      return new Position(sequence, entry.revision());
+    }
+  }
+
+  private record Position(long sequence, Revision revision) {
+    /** Where {@code wanted} is stored if the journal has nothing but entries in between. */
+    long estimate(Revision wanted) {
+      return sequence + wanted.index() - revision.index();
+    }
+  }
+
+  /** Connects when the first entry is asked for. */
   public HistoryReader(Journal journal, String persistenceId) {
     this.source = journal.reading();
     this.persistenceId = persistenceId;
   }
 
-  /** At most {@code limit} entries, beginning with {@code from}. */
-  public HistoryPage read(Revision from, int limit) {
-    Walk walk = new Walk(from, limit);
-    try (Connection connection = source.open();
-        PreparedStatement statement = connection.prepareStatement(OLDER)) {
-      long before = Long.MAX_VALUE;
-      while (walk.isUnderWay() && before > 0) {
-        before = readRows(statement, before, walk);
+  @Override
+  public Optional<Entry> find(Revision revision) {
+    try {
+      if (connection == null) {
+        connection = source.open();
       }
-      return walk.page();
+      try (PreparedStatement query = connection.prepareStatement(NEWEST_ROW)) {
+        Optional<Row> found = search(query, revision);
+        lastFound = found.map(Row::position);
+        return found.map(Row::entry);
+      }
     } catch (SQLException e) {
-      throw new JournalRefused("The history of " + persistenceId + ": " + e.getMessage(), e);
+      throw unreadable(e);
     }
   }
 
-  /** Gives the lowest sequence number read, or 0 when there was nothing more. */
-  private long readRows(PreparedStatement statement, long before, Walk walk) throws SQLException {
-    statement.setString(1, persistenceId);
-    statement.setLong(2, before);
-    long lowest = 0;
-    try (ResultSet rows = statement.executeQuery()) {
-      while (walk.isUnderWay() && rows.next()) {
-        lowest = rows.getLong(1);
-        Object event = WireFormat.decode(rows.getBytes(3), rows.getString(2));
-        if (event instanceof JournalEvent.EntryAccepted accepted) {
-          walk.meet(accepted.entry());
-        }
-      }
-    }
-    return lowest;
-  }
-
-  /** The walk's progress: what it looks for next, and what it found. */
-  private static final class Walk {
-    private final int limit;
-    private final List<Entry> found = new ArrayList<>();
-    private Revision wanted;
-    private boolean missing;
-
-    Walk(Revision from, int limit) {
-      this.wanted = from;
-      this.limit = limit;
-    }
-
-    boolean isUnderWay() {
-      return found.size() < limit && !missing && !wanted.equals(Revision.NONE);
-    }
-
-    /** Entries were stored in the order of their revisions: a fork is one above the wanted. */
-    void meet(Entry entry) {
-      int order = entry.revision().compareTo(wanted);
-      missing = order < 0;
+  /** If the journal has the entry, its sequence number is above {@code low} and at most high. */
+  private Optional<Row> search(PreparedStatement query, Revision wanted) throws SQLException {
+    long low = 0;
+    long high = Long.MAX_VALUE;
+    long guess = lastFound.map(last -> last.estimate(wanted)).orElse(high);
+    for (int attempt = 1; low < high; attempt++) {
+      long probe = Math.clamp(guess, low + 1, high);
+      Optional<Row> row = newestEntry(query, low, probe);
+      int order = row.map(one -> one.entry().revision().compareTo(wanted)).orElse(-1);
       if (order == 0) {
-        found.add(entry);
-        wanted = entry.previous();
+        return row;
+      }
+      if (order < 0) {
+        low = probe;
+      } else {
+        high = row.orElseThrow().sequence() - 1;
+      }
+      if (row.isPresent() && attempt < ESTIMATES) {
+        guess = row.get().position().estimate(wanted);
+      } else {
+        guess = high == Long.MAX_VALUE ? high : low + (high - low + 1) / 2;
       }
     }
+    return Optional.empty();
+  }
 
-    HistoryPage page() {
-      Optional<Revision> next =
-          wanted.equals(Revision.NONE) ? Optional.empty() : Optional.of(wanted);
-      boolean cut = found.size() < limit && next.isPresent();
-      return new HistoryPage(List.copyOf(found), next, cut);
+  /** The newest entry in the range. The journal also holds other events, such as promises. */
+  private Optional<Row> newestEntry(PreparedStatement query, long above, long atMost)
+      throws SQLException {
+    query.setString(1, persistenceId);
+    query.setLong(2, above);
+    for (long limit = atMost; limit > above; ) {
+      query.setLong(3, limit);
+      try (ResultSet row = query.executeQuery()) {
+        if (!row.next()) {
+          break;
+        }
+        long sequence = row.getLong(1);
+        Object event = WireFormat.decode(row.getBytes(3), row.getString(2));
+        if (event instanceof JournalEvent.EntryAccepted(var entry)) {
+          return Optional.of(new Row(sequence, entry));
+        }
+        limit = sequence - 1;
+      }
     }
+    return Optional.empty();
+  }
+
+  @Override
+  public void close() {
+    try {
+      if (connection != null) {
+        connection.close();
+      }
+    } catch (SQLException e) {
+      throw unreadable(e);
+    }
+  }
+
+  private JournalRefused unreadable(SQLException e) {
+    return new JournalRefused(
+        "Could not read the history of %s: %s".formatted(persistenceId, e.getMessage()), e);
   }
 }

@@ -3,7 +3,6 @@ package dev.regent.controller.actor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.regent.controller.journal.HistoryReader;
 import dev.regent.controller.journal.Journal;
 import dev.regent.controller.journal.JournalRefused;
 import dev.regent.controller.journal.Ledgers;
@@ -60,10 +59,8 @@ class PostgresqlJournalTest {
     try (Journal journal = Journal.open(server.settings());
         StoredVoter voter = new StoredVoter(journal)) {
       assertThat(voter.state().replica()).isEqualTo(stored);
-      var history =
-          new HistoryReader(journal, Journal.persistenceId(Cells.ORDERS, Cells.A))
-              .read(stored.acceptedRevision(), 500);
-      assertThat(history.entries()).hasSize(450);
+      String id = Journal.persistenceId(Cells.ORDERS, Cells.A);
+      assertThat(Ledgers.length(journal, id, stored.acceptedRevision())).isEqualTo(450);
     }
   }
 

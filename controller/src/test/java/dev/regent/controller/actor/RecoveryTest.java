@@ -3,7 +3,6 @@ package dev.regent.controller.actor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.config.settings.JournalSettings;
-import dev.regent.controller.journal.HistoryReader;
 import dev.regent.controller.journal.Journal;
 import dev.regent.controller.journal.Ledgers;
 import dev.regent.controller.ledger.Replica;
@@ -45,10 +44,8 @@ class RecoveryTest {
     try (Journal journal = open()) {
       Replica stored = fill(journal);
       recover(journal, stored);
-      var history =
-          new HistoryReader(journal, Journal.persistenceId(Cells.ORDERS, Cells.A))
-              .read(stored.acceptedRevision(), 2000);
-      assertThat(history.entries()).hasSize(2000);
+      String id = Journal.persistenceId(Cells.ORDERS, Cells.A);
+      assertThat(Ledgers.length(journal, id, stored.acceptedRevision())).isEqualTo(2000);
     }
   }
 

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -64,6 +65,18 @@ class EventFeedTest {
     server.access.become(Samples.at(Samples.revision(4, 1)));
 
     assertThat(next(lines, 2)).containsExactly("entry 4.1", "status");
+  }
+
+  @Test
+  void aLongBacklogArrivesCompleteAndInOrderBeforeTheStatus() throws Exception {
+    server.access.store(
+        IntStream.rangeClosed(1, 200).mapToObj(i -> entry(4, i)).toList().reversed());
+
+    List<String> events = next(read("Last-Event-ID", "4.20"), 182);
+
+    assertThat(events.subList(1, 181))
+        .isEqualTo(IntStream.rangeClosed(21, 200).mapToObj(i -> "entry 4." + i).toList());
+    assertThat(events.getLast()).isEqualTo("status");
   }
 
   @Test

@@ -2,7 +2,7 @@ package dev.regent.controller.http;
 
 import dev.regent.controller.actor.Measures;
 import dev.regent.controller.actor.Milestones;
-import dev.regent.controller.journal.HistoryPage;
+import dev.regent.controller.journal.History;
 import dev.regent.controller.role.Observations;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.Command;
@@ -18,6 +18,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 
 /** A node that says what a test tells it to. */
 final class FakeAccess implements DatabaseAccess {
@@ -27,11 +29,11 @@ final class FakeAccess implements DatabaseAccess {
       CompletableFuture.completedFuture(new CommandResult.Accepted(Samples.revision(3, 18)));
   volatile List<Entry> entries = List.of();
   volatile List<Milestones.Reached> milestones = List.of();
-  volatile int limit;
-  volatile Optional<Revision> from = Optional.empty();
 
-  /** The entry that this node's journal lacks. */
-  volatile Optional<Revision> next = Optional.empty();
+  /** The oldest of {@link #entries} follows this entry, which the journal lacks. */
+  volatile Revision missing = Revision.NONE;
+
+  final AtomicInteger entriesRead = new AtomicInteger();
 
   /** What a command changes before it is answered. */
   volatile Runnable whenAsked = () -> {};
@@ -68,12 +70,40 @@ final class FakeAccess implements DatabaseAccess {
   }
 
   @Override
-  public CompletionStage<HistoryPage> history(
-      DatabaseName database, Optional<Revision> from, int limit) {
-    this.limit = limit;
-    this.from = from;
-    return CompletableFuture.completedFuture(
-        new HistoryPage(entries.stream().limit(limit).toList(), next, next.isPresent()));
+  public History history(DatabaseName database) {
+    return new History() {
+      @Override
+      public Optional<Entry> find(Revision revision) {
+        entriesRead.incrementAndGet();
+        List<Entry> stored = entries;
+        return IntStream.range(0, stored.size())
+            .filter(i -> stored.get(i).revision().equals(revision))
+            .mapToObj(i ->
+                linked(
+                    stored.get(i), i + 1 < stored.size() ? stored.get(i + 1).revision() : missing))
+            .findFirst();
+      }
+
+      @Override
+      public void close() {}
+    };
+  }
+
+  private static Entry linked(Entry entry, Revision previous) {
+    return new Entry(
+        entry.revision(),
+        previous,
+        entry.event(),
+        entry.state(),
+        entry.at(),
+        entry.turns(),
+        entry.receipts());
+  }
+
+  /** Makes {@code newestFirst} the history, and its newest entry the accepted one. */
+  void store(List<Entry> newestFirst) {
+    entries = newestFirst;
+    become(Samples.at(newestFirst.getFirst().revision()));
   }
 
   @Override

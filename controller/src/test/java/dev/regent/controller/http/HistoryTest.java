@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.regent.controller.http.RunningServer.Answer;
 import dev.regent.protocol.FormationId;
 import dev.regent.protocol.Lsn;
+import dev.regent.protocol.Revision;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.TimelineId;
@@ -21,6 +22,9 @@ import dev.regent.protocol.state.Promotion;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -36,6 +40,9 @@ class HistoryTest {
   private static final String PATH = "/api/v1/databases/orders/history";
   private static final SyncSet SYNC = new SyncSet(List.of(Samples.B), 1);
   private static RunningServer server;
+
+  /** The server caches entries by revision, so each test has revisions of its own. */
+  private static long index = 100;
 
   @BeforeAll
   static void start() {
@@ -117,7 +124,7 @@ class HistoryTest {
     assertThat(told.get("event").asText() + " " + told.get("node").asText()).isEqualTo(name);
     assertThat(told.get("details").asText()).contains(details);
     assertThat(told.get("why").asText()).isNotEmpty();
-    assertThat(told.get("revision").asText()).isEqualTo("3.17");
+    assertThat(told.get("revision").asText()).isEqualTo("3." + index);
     assertThat(told.get("at").asText()).isEqualTo("2026-01-02T03:04:05.678Z");
     assertThat(told.get("phase").asText()).isEqualTo("primary");
   }
@@ -141,12 +148,50 @@ class HistoryTest {
   }
 
   @Test
-  void theLimitIsPassedOnAndHasADefault() {
-    server.get(PATH + "?limit=7");
-    assertThat(server.access.limit).isEqualTo(7);
+  void theLimitHasADefaultAndTheNextEntryIsNamed() {
+    server.access.store(line(1200));
 
-    server.get(PATH);
-    assertThat(server.access.limit).isEqualTo(50);
+    assertThat(server.get(PATH + "?limit=7").json().get("entries")).hasSize(7);
+    assertThat(server.get(PATH).json().get("entries")).hasSize(50);
+    JsonNode most = server.get(PATH + "?limit=1000").json();
+    assertThat(most.get("entries").findValuesAsText("revision"))
+        .isEqualTo(LongStream.range(0, 1000).mapToObj(back -> "3." + (index - back)).toList());
+    assertThat(most.get("next").asText()).isEqualTo("3." + (index - 1000));
+    assertThat(most.get("missing").asBoolean()).isFalse();
+    JsonNode rest = server.get(PATH + "?limit=1000&from=3." + (index - 1000)).json();
+    assertThat(rest.get("entries")).hasSize(200);
+    assertThat(rest.get("next").isNull()).isTrue();
+  }
+
+  @Test
+  void anEntryIsDecodedOnceForAllReadersAndNeverForMetrics() {
+    server.access.store(line(1000));
+    server.access.entriesRead.set(0);
+
+    assertThat(server.get("/metrics").code()).isEqualTo(200);
+    assertThat(server.access.entriesRead).hasValue(0);
+    for (String path : List.of(PATH + "?limit=1000", "/history", PATH + "?limit=1000")) {
+      assertThat(server.get(path).code()).isEqualTo(200);
+    }
+    assertThat(server.access.entriesRead).hasValue(1000);
+  }
+
+  @Test
+  void aChangeOfAThousandSettingsIsShortened() {
+    TreeMap<String, String> set = new TreeMap<>();
+    IntStream.range(0, 1000).forEach(i -> set.put("setting_%03d".formatted(i), "x".repeat(80)));
+
+    String details =
+        only(new LedgerEvent.ParametersChanged(set, List.of(), "ann")).get("details").asText();
+
+    assertThat(details).hasSizeLessThan(10_100).contains("setting_000 = ", "more not shown");
+  }
+
+  private static List<Entry> line(int length) {
+    return Stream.generate(() -> entry(new LedgerEvent.Paused("ann")))
+        .limit(length)
+        .toList()
+        .reversed();
   }
 
   @ParameterizedTest
@@ -160,15 +205,15 @@ class HistoryTest {
 
   /** So that whoever asks can go on at another node, with exactly the entry that is missing. */
   @Test
-  void aGapSaysWhichEntryIsMissingAndAnotherNodeBeginsWithIt() {
-    server.access.next = Optional.of(Samples.revision(2, 9));
+  void aGapSaysWhichEntryIsMissing() {
+    server.access.store(line(3));
+    server.access.missing = Samples.revision(2, 9);
     JsonNode history = server.get(PATH).json();
-    server.access.next = Optional.empty();
+    server.access.missing = Revision.NONE;
 
     assertThat(history.get("missing").asBoolean()).isTrue();
     assertThat(history.get("next").asText()).isEqualTo("2.9");
-    server.get(PATH + "?limit=7&from=2.9");
-    assertThat(server.access.from).contains(Samples.revision(2, 9));
+    assertThat(history.get("entries")).hasSize(3);
     assertThat(server.get(PATH + "?from=second").code()).isEqualTo(400);
   }
 
@@ -178,11 +223,12 @@ class HistoryTest {
         new LedgerEvent.Promoted(Samples.TOKEN, Samples.TIMELINE, Lsn.parse("0/3000000"), SYNC);
     LedgerEvent second =
         new LedgerEvent.Promoted(Samples.TOKEN, new TimelineId(3), Samples.POSITION, SYNC);
-    server.access.entries =
+    server.access.store(
         List.of(
-            Samples.entry(Samples.revision(3, 5), second, promotedB()),
-            entry(revoke(RevokeReason.SILENT)),
-            entry(first));
+                entry(first),
+                entry(revoke(RevokeReason.SILENT)),
+                Samples.entry(Samples.revision(3, ++index), second, promotedB()))
+            .reversed());
 
     assertThat(server.get("/history").body())
         .isEqualTo(
@@ -234,7 +280,7 @@ class HistoryTest {
   }
 
   private static JsonNode only(LedgerEvent event) {
-    server.access.entries = List.of(entry(event));
+    server.access.store(List.of(entry(event)));
     JsonNode history = server.get(PATH).json();
     assertThat(history.get("quorum").asBoolean()).isTrue();
     assertThat(history.get("entries")).hasSize(1);
@@ -242,6 +288,6 @@ class HistoryTest {
   }
 
   private static Entry entry(LedgerEvent event) {
-    return Samples.entry(Samples.REVISION, event, Samples.state(Samples.PRIMARY_ON_A));
+    return Samples.entry(Samples.revision(3, ++index), event, Samples.state(Samples.PRIMARY_ON_A));
   }
 }

@@ -89,12 +89,12 @@ class MonitoringExamplesTest {
               false,
               false);
       Entry before = entry(17, 0, new LedgerEvent.LeaderElected(Samples.W), Samples.PRIMARY_ON_A);
-      server.access.entries = List.of(before);
+      server.access.measures.changes().observe(before);
       server.access.become(Samples.at(Samples.revision(3, 17)));
       assertThat(server.get("/metrics").body())
           .contains("node=\"a\",reason=\"silent\"} 0\n", "node=\"a\",phase=\"revoked\"} 0\n");
 
-      server.access.entries =
+      List<Entry> entries =
           List.of(
               entry(20, 4000, new LedgerEvent.LeaderElected(Samples.W), Samples.PRIMARY_ON_A),
               entry(19, 2000, new LedgerEvent.LeaderElected(Samples.W), revoked),
@@ -105,9 +105,9 @@ class MonitoringExamplesTest {
                       Samples.TOKEN, RevokeReason.SILENT, Optional.empty(), false),
                   revoked),
               before);
-      server.access.become(Samples.at(Samples.revision(3, 20)));
 
       for (int look = 0; look < 2; look++) {
+        entries.reversed().forEach(server.access.measures.changes()::observe);
         assertThat(server.get("/metrics").body())
             .contains("node=\"a\",reason=\"silent\"} 1\n")
             .contains("_seconds_sum{database=\"orders\",node=\"a\",phase=\"revoked\"} 2.5\n")

@@ -15,10 +15,10 @@ class OpenConnectionsTest {
   @Test
   void theAddressThatHasMostLosesItsOldest() {
     open(1, 1);
-    open(2, 49);
+    open(2, 65);
     assertThat(closed).containsExactly("2:0");
-    open(3, 40);
-    open(4, 40);
+    open(3, 32);
+    open(4, 32);
     assertThat(closed).containsExactly("2:0", "2:1");
   }
 

@@ -13,14 +13,16 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The ledger's past is the line that leads to the entry asked for, and nothing beside it. */
+/** Entries are found in a real SQLite journal that also holds promises, gaps and forks. */
 class HistoryReaderTest {
   private static final String ID = "ledger|a|orders";
 
@@ -40,43 +42,48 @@ class HistoryReaderTest {
   }
 
   @Test
-  void givesTheNewestFirstAndStopsAtTheLimit() throws SQLException {
+  void findsEveryEntryInAnyOrder() throws SQLException {
     List<Entry> line = line(500);
     store(line);
-    HistoryPage page = new HistoryReader(journal, ID).read(line.getLast().revision(), 3);
-    assertThat(page.entries()).containsExactly(line.get(499), line.get(498), line.get(497));
-    assertThat(page.next()).contains(line.get(496).revision());
-    assertThat(page.isMissing()).isFalse();
+    List<Entry> shuffled = new ArrayList<>(line);
+    Collections.shuffle(shuffled, new Random(1));
+
+    try (History history = new HistoryReader(journal, ID)) {
+      for (List<Entry> order : List.of(line.reversed(), line, shuffled)) {
+        order.forEach(entry -> assertThat(history.find(entry.revision())).contains(entry));
+      }
+    }
   }
 
   @Test
-  void goesOnToTheGenesisOverManyRows() throws SQLException {
-    List<Entry> line = line(500);
-    store(line);
-    HistoryPage page = new HistoryReader(journal, ID).read(line.getLast().revision(), 1000);
-    assertThat(page.entries()).hasSize(500);
-    assertThat(page.next()).isEmpty();
-    assertThat(page.isMissing()).isFalse();
-  }
-
-  @Test
-  void leavesOutAForkThatNobodyCommitted() throws SQLException {
+  void tellsAForkFromTheEntryThatReplacedIt() throws SQLException {
     Entry first = Ledgers.entry(1, 1, Revision.NONE);
     Entry fork = Ledgers.entry(1, 2, first.revision());
     Entry second = Ledgers.entry(2, 2, first.revision());
     store(List.of(first, fork, second));
-    HistoryPage page = new HistoryReader(journal, ID).read(second.revision(), 10);
-    assertThat(page.entries()).containsExactly(second, first);
+
+    try (History history = new HistoryReader(journal, ID)) {
+      assertThat(history.find(second.revision())).contains(second);
+      assertThat(history.find(first.revision())).contains(first);
+      assertThat(history.find(fork.revision())).contains(fork);
+    }
   }
 
   @Test
-  void saysWhatItDoesNotHave() throws SQLException {
-    Entry first = Ledgers.entry(1, 1, Revision.NONE);
-    Revision never = new Revision(new Term(1), 2);
-    Entry third = Ledgers.entry(2, 3, never);
-    store(List.of(first, third));
-    HistoryPage page = new HistoryReader(journal, ID).read(third.revision(), 10);
-    assertThat(page).isEqualTo(new HistoryPage(List.of(third), Optional.of(never), true));
+  void findsExactlyTheEntriesThatItStored() throws SQLException {
+    Random random = new Random(2);
+    List<Entry> line = line(300);
+    List<Entry> stored = line.stream().filter(_ -> random.nextInt(3) == 0).toList();
+    store(stored);
+
+    try (History history = new HistoryReader(journal, ID)) {
+      for (Entry entry : line.reversed()) {
+        assertThat(history.find(entry.revision()))
+            .isEqualTo(Optional.of(entry).filter(stored::contains));
+      }
+      assertThat(history.find(new Revision(new Term(9), 999_999_999_999_999_999L))).isEmpty();
+      assertThat(history.find(Revision.NONE)).isEmpty();
+    }
   }
 
   private static List<Entry> line(int length) {

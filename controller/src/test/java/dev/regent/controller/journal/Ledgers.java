@@ -35,6 +35,19 @@ public final class Ledgers {
         Optional.empty());
   }
 
+  /** How many entries the journal has on the line that ends with {@code newest}. */
+  public static int length(Journal journal, String id, Revision newest) {
+    int length = 0;
+    try (History history = new HistoryReader(journal, id)) {
+      for (Optional<Entry> entry = history.find(newest);
+          entry.isPresent();
+          entry = history.find(entry.get().previous())) {
+        length++;
+      }
+    }
+    return length;
+  }
+
   /** Stores them from sequence number 1 on. */
   public static void store(Connection connection, String id, List<JournalEvent> events)
       throws SQLException {

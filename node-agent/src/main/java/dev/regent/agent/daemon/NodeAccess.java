@@ -10,15 +10,13 @@ import dev.regent.controller.actor.Measures;
 import dev.regent.controller.actor.Milestones;
 import dev.regent.controller.actor.VoterView;
 import dev.regent.controller.http.DatabaseAccess;
-import dev.regent.controller.journal.HistoryPage;
-import dev.regent.controller.ledger.Replica;
+import dev.regent.controller.journal.History;
 import dev.regent.controller.role.Observations;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
-import dev.regent.protocol.Revision;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.message.CommandResult;
 import dev.regent.protocol.report.NodeReport;
@@ -142,13 +140,8 @@ final class NodeAccess implements DatabaseAccess {
   }
 
   @Override
-  public CompletionStage<HistoryPage> history(
-      DatabaseName database, Optional<Revision> from, int limit) {
-    Revision first =
-        from.or(() -> view(database).map(VoterState::replica).map(Replica::acceptedRevision))
-            .orElse(Revision.NONE);
-    return CompletableFuture.supplyAsync(
-        () -> system.history(database).read(first, limit), blocking);
+  public History history(DatabaseName database) {
+    return system.history(database);
   }
 
   @Override

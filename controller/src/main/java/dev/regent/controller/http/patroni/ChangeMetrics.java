@@ -1,5 +1,6 @@
 package dev.regent.controller.http.patroni;
 
+import dev.regent.controller.actor.ChangeCounts;
 import dev.regent.controller.http.view.Words;
 import dev.regent.protocol.message.SlotReport;
 import java.time.Instant;

@@ -150,7 +150,7 @@ public final class Metrics {
     MEMBER_GAUGES.forEach(gauge -> metrics.write(gauge, samples));
     metrics.writeWarnings(samples);
     ChangeMetrics.write(
-        metrics.text, samples.stream().map(sample -> changes(sample, memory)).toList());
+        metrics.text, samples.stream().map(sample -> changes(sample, memory, measures)).toList());
     Map<String, Measures> measured = new TreeMap<>();
     samples.forEach(
         one -> measured.put(one.labels(), measures.apply(new DatabaseName(one.status().name()))));
@@ -159,12 +159,13 @@ public final class Metrics {
     return metrics.text.toString();
   }
 
-  private static ChangeMetrics.Sample changes(Sample sample, MetricsMemory memory) {
+  private static ChangeMetrics.Sample changes(
+      Sample sample, MetricsMemory memory, Function<DatabaseName, Measures> measures) {
     DatabaseName database = sample.local().voter().setup().database().name();
     return new ChangeMetrics.Sample(
         sample.local(),
         sample.labels(),
-        memory.changes(database).counted(),
+        measures.apply(database).changes().counted(),
         memory.redundantAt(database, sample.status().redundant()));
   }
 

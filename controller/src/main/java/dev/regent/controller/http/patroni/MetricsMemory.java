@@ -10,16 +10,11 @@ import java.util.concurrent.ConcurrentHashMap;
 /** What {@code /metrics} knows from one request to the next; any thread may use it. */
 public final class MetricsMemory {
   private final InstantSource wall;
-  private final Map<DatabaseName, ChangeCounts> changes = new ConcurrentHashMap<>();
+
   private final Map<DatabaseName, Instant> redundantAt = new ConcurrentHashMap<>();
 
   public MetricsMemory(InstantSource wall) {
     this.wall = wall;
-  }
-
-  /** The counts of one database. */
-  public ChangeCounts changes(DatabaseName database) {
-    return changes.computeIfAbsent(database, name -> new ChangeCounts());
   }
 
   /** When it was last found redundant; that is now, if it is. */

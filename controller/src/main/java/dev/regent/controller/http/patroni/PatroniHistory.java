@@ -1,12 +1,11 @@
 package dev.regent.controller.http.patroni;
 
-import dev.regent.controller.http.view.HistoryViews;
-import dev.regent.protocol.event.LedgerEvent;
-import dev.regent.protocol.journal.Entry;
+import dev.regent.controller.http.history.EntrySummary;
 import dev.regent.protocol.state.Promotion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The body of {@code GET /history}: one line for each timeline that ended, oldest first, with
@@ -15,31 +14,51 @@ import java.util.Optional;
 public final class PatroniHistory {
   private PatroniHistory() {}
 
-  /** The lines of {@code entries}, which are newest first. */
-  public static List<List<Object>> of(List<Entry> entries) {
-    List<List<Object>> lines = new ArrayList<>();
-    Optional<Promotion> before = Optional.empty();
-    String reason = "";
-    for (Entry entry : entries.reversed()) {
-      if (entry.event() instanceof LedgerEvent.PrimaryRevoked
-          || entry.event() instanceof LedgerEvent.RestartPlanned) {
-        reason = HistoryViews.why(entry);
+  /** The lines for {@code entries}, which are ordered newest first. */
+  public static List<List<Object>> of(Stream<EntrySummary> entries) {
+    List<Change> changes = new ArrayList<>();
+    entries.forEachOrdered(entry -> {
+      if (!changes.isEmpty()) {
+        changes.getLast().precededBy(entry);
       }
-      Optional<Promotion> after = entry.state().lastPromoted();
-      if (entry.event() instanceof LedgerEvent.Promoted && before.isPresent()) {
-        lines.add(line(before.get(), after.orElseThrow(), reason, entry));
+      if (entry.view().event().equals("promoted")) {
+        changes.add(new Change(entry));
       }
-      before = after;
-    }
-    return List.copyOf(lines);
+    });
+    return changes.reversed().stream().flatMap(change -> change.line().stream()).toList();
   }
 
-  private static List<Object> line(Promotion ended, Promotion begun, String reason, Entry entry) {
-    return List.of(
-        ended.timeline().number(),
-        begun.endOfRecovery().value(),
-        reason,
-        entry.at().toString(),
-        begun.node().name());
+  /** A promotion, completed from the entries before it. */
+  private static final class Change {
+    private static final List<String> CAUSES = List.of("primary-revoked", "restart-planned");
+
+    private final EntrySummary promoted;
+    private Optional<Promotion> ended = Optional.empty();
+    private Optional<String> reason = Optional.empty();
+
+    Change(EntrySummary promoted) {
+      this.promoted = promoted;
+    }
+
+    void precededBy(EntrySummary entry) {
+      if (entry.revision().equals(promoted.previous())) {
+        ended = entry.lastPromoted();
+      }
+      if (reason.isEmpty() && CAUSES.contains(entry.view().event())) {
+        reason = Optional.of(entry.view().why());
+      }
+    }
+
+    /** Empty for the first promotion, which ended no timeline. */
+    Optional<List<Object>> line() {
+      Promotion begun = promoted.lastPromoted().orElseThrow();
+      return ended.map(before ->
+          List.of(
+              before.timeline().number(),
+              begun.endOfRecovery().value(),
+              reason.orElse(""),
+              promoted.view().at(),
+              begun.node().name()));
+    }
   }
 }

@@ -1,22 +1,21 @@
 package dev.regent.controller.http.view;
 
 import dev.regent.controller.http.view.HistoryView.EntryView;
-import dev.regent.controller.journal.HistoryPage;
 import dev.regent.controller.voter.VoterSetup;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
-import dev.regent.protocol.Revision;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
+import java.util.List;
 import java.util.Optional;
 
-/** Tells a replica's entries. */
+/** Describes ledger entries for the history routes. */
 public final class HistoryViews {
   private HistoryViews() {}
 
-  /** The history as {@code voter} knows it at {@code now}; {@code page} newest first. */
-  public static HistoryView of(VoterState voter, MonotonicTime now, HistoryPage page) {
+  /** The history without entries: the fields that describe the node and the cluster. */
+  public static HistoryView head(VoterState voter, MonotonicTime now) {
     Quorum quorum = Quorum.of(voter, now);
     return new HistoryView(
         voter.setup().database().name().name(),
@@ -24,9 +23,9 @@ public final class HistoryViews {
         quorum.held(),
         quorum.reason(),
         cell(voter),
-        page.isMissing(),
-        page.next().map(Revision::toString),
-        page.entries().stream().map(HistoryViews::entry).toList());
+        false,
+        Optional.empty(),
+        List.of());
   }
 
   private static HistoryView.CellView cell(VoterState voter) {
@@ -37,11 +36,6 @@ public final class HistoryViews {
         Words.of(voter.replica().mode(setup.database().mode())),
         voter.replica().confirmations(setup.database().confirmations()),
         setup.lease().suspectTime().toMillis());
-  }
-
-  /** Why an entry came about, in one sentence. */
-  public static String why(Entry entry) {
-    return EventTexts.of(entry).why();
   }
 
   /** What the history would say of an event that may come next. */

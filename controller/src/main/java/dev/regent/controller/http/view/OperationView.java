@@ -12,6 +12,7 @@ import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;
 import dev.regent.protocol.state.Scheduled;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
@@ -31,60 +32,62 @@ public record OperationView(String operation, String state, List<HistoryView.Ent
     CANCELLED
   }
 
-  /** Empty when {@code history}, newest first, does not have that entry. */
+  /** A command that never ends would otherwise list every entry that follows it. */
+  private static final int MAX_ENTRIES = 50;
+
+  /**
+   * Empty if {@code history}, ordered newest first, lacks that entry. The list is read from its
+   * end, one entry at a time, and only until the outcome is known.
+   */
   public static Optional<OperationView> of(Revision operation, List<Entry> history) {
-    List<Entry> since =
-        history.reversed().stream()
-            .dropWhile(entry -> !entry.revision().equals(operation))
-            .toList();
-    if (since.isEmpty()) {
-      return Optional.empty();
+    for (Iterator<Entry> later = history.reversed().iterator(); later.hasNext(); ) {
+      Entry first = later.next();
+      if (first.revision().equals(operation)) {
+        List<HistoryView.EntryView> own = new ArrayList<>();
+        State state =
+            first.event() instanceof LedgerEvent.CommandScheduled
+                ? followScheduled(first, later, own)
+                : follow(first, later, own);
+        return Optional.of(new OperationView(operation.toString(), Words.of(state), own));
+      }
     }
-    List<Entry> own = new ArrayList<>();
-    State state =
-        since.getFirst().event() instanceof LedgerEvent.CommandScheduled
-            ? followScheduled(since, own)
-            : follow(since, own);
-    return Optional.of(
-        new OperationView(
-            operation.toString(), Words.of(state), own.stream().map(HistoryViews::entry).toList()));
+    return Optional.empty();
   }
 
-  private static State followScheduled(List<Entry> since, List<Entry> own) {
-    Revision operation = since.getFirst().revision();
-    own.add(since.getFirst());
-    for (int i = 1; i < since.size(); i++) {
-      Entry entry = since.get(i);
-      if (entry.receipt(Scheduled.key(operation)).isPresent()) {
-        return follow(since.subList(i, since.size()), own);
+  private static State followScheduled(
+      Entry first, Iterator<Entry> later, List<HistoryView.EntryView> own) {
+    own.add(HistoryViews.entry(first));
+    while (later.hasNext()) {
+      Entry entry = later.next();
+      if (entry.receipt(Scheduled.key(first.revision())).isPresent()) {
+        return follow(entry, later, own);
       }
       if (entry.event() instanceof LedgerEvent.ScheduleEnded ended
-          && ended.operation().equals(operation)) {
-        own.add(entry);
+          && ended.operation().equals(first.revision())) {
+        own.add(HistoryViews.entry(entry));
         return ended.end() == ScheduleEnd.CANCELLED ? State.CANCELLED : State.FAILED;
       }
     }
     return State.SCHEDULED;
   }
 
-  private static State follow(List<Entry> since, List<Entry> own) {
-    for (Entry entry : since) {
-      own.add(entry);
-      State state = hasMoved(own) ? State.DONE : judge(since.getFirst(), entry.state());
-      if (state != State.RUNNING) {
+  private static State follow(Entry first, Iterator<Entry> later, List<HistoryView.EntryView> own) {
+    boolean isSwitchover = first.event() instanceof LedgerEvent.SwitchoverStarted;
+    boolean leftSite = false;
+    for (Entry entry = first; ; entry = later.next()) {
+      if (own.size() == MAX_ENTRIES) {
+        own.removeLast();
+      }
+      own.add(HistoryViews.entry(entry));
+      Optional<SiteState> site = entry.state().site();
+      leftSite |= site.filter(it -> !it.isActive() && it.handOver().isPresent()).isPresent();
+      // The other site takes over with its best node, whichever node the command named.
+      boolean hasMoved = isSwitchover && leftSite && site.flatMap(SiteState::upstream).isPresent();
+      State state = hasMoved ? State.DONE : judge(first, entry.state());
+      if (state != State.RUNNING || !later.hasNext()) {
         return state;
       }
     }
-    return State.RUNNING;
-  }
-
-  /** The other site takes over with its best node, whichever of them was named. */
-  private static boolean hasMoved(List<Entry> own) {
-    return own.getFirst().event() instanceof LedgerEvent.SwitchoverStarted
-        && own.getLast().state().site().flatMap(SiteState::upstream).isPresent()
-        && own.stream()
-            .flatMap(entry -> entry.state().site().stream())
-            .anyMatch(site -> !site.isActive() && site.handOver().isPresent());
   }
 
   private static State judge(Entry begun, DatabaseState now) {

@@ -4,9 +4,13 @@ import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.event.LedgerEvent;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.StringJoiner;
 
 /** Says in plain words how PostgreSQL's settings changed. */
 final class SettingsTexts {
+  /** One command can change a thousand settings, and every reader gets the entry's text. */
+  private static final int MAX_CHARACTERS = 10_000;
+
   private SettingsTexts() {}
 
   static EventText of(LedgerEvent.OfSettings change) {
@@ -33,6 +37,14 @@ final class SettingsTexts {
         .forEach((name, value) ->
             parts.add("%s = '%s'".formatted(name, ServerSettings.shown(name, value))));
     changed.reset().forEach(name -> parts.add(name + " as each data node has it"));
-    return "on all data nodes: " + String.join(", ", parts);
+    StringJoiner text = new StringJoiner(", ", "on all data nodes: ", "");
+    int shown = 0;
+    while (shown < parts.size() && text.length() + parts.get(shown).length() <= MAX_CHARACTERS) {
+      text.add(parts.get(shown++));
+    }
+    if (shown < parts.size()) {
+      text.add("%d more not shown (see regent settings)".formatted(parts.size() - shown));
+    }
+    return text.toString();
   }
 }
