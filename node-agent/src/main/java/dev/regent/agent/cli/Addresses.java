@@ -11,6 +11,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,12 +88,22 @@ final class Addresses {
   /** A demo that runs in this folder, or the cell that this machine is a node of. */
   private static Found here(Terminal terminal) {
     Path demo = terminal.directory().resolve(DEMO);
-    if (Files.exists(demo)) {
+    if (isOwnOrRoots(demo)) {
       return listed(demo);
     }
     return Shared.usualConfiguration(terminal)
         .map(file -> configured(file.toString(), file, terminal))
         .orElseGet(() -> parse("the default", List.of(DEFAULT)));
+  }
+
+  /** Another user's file must not redirect a command that is run in that user's directory. */
+  private static boolean isOwnOrRoots(Path file) {
+    try {
+      String owner = Files.getOwner(file, LinkOption.NOFOLLOW_LINKS).getName();
+      return owner.equals("root") || owner.equals(System.getProperty("user.name"));
+    } catch (IOException missing) {
+      return false;
+    }
   }
 
   static Found configured(String source, Path file, Terminal terminal) {

@@ -1,6 +1,7 @@
 package dev.regent.agent.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -95,6 +96,20 @@ class CommandLineTest {
 
       assertThat(run.code()).isEqualTo(ExitCodes.OK);
     }
+  }
+
+  @Test
+  void rootIgnoresADemoFileOfAnotherUser() throws IOException {
+    assumeTrue("root".equals(System.getProperty("user.name")), "only root can give a file away");
+    Path urls = directory.resolve(Addresses.DEMO);
+    Files.createDirectories(urls.getParent());
+    Files.writeString(urls, "\n");
+    Files.setAttribute(urls, "unix:uid", 65534);
+    Files.writeString(directory.resolve("own.conf"), "not a configuration");
+
+    Cli.Run run = Cli.run(Map.of("REGENT_CONFIG", "own.conf"), directory, "status");
+
+    assertThat(run.err()).contains("own.conf").doesNotContain("urls");
   }
 
   @Test
