@@ -9,7 +9,6 @@ import dev.regent.protocol.Endpoint;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -135,21 +134,16 @@ final class Addresses {
       Map<URI, SSLSocketFactory> ways = pass.ways(settings);
       return new Found.Good(List.copyOf(ways.keySet()), Http.secured(ways, pass.token()));
     } catch (IOException nothing) {
-      return new Found.Bad("cannot ask the nodes of %s: %s".formatted(source, reason(nothing)));
+      return new Found.Bad(
+          "cannot ask the nodes of %s: %s".formatted(source, Failure.describe(nothing)));
     }
-  }
-
-  private static String reason(IOException failure) {
-    return failure instanceof FileSystemException file && file.getReason() == null
-        ? "%s cannot be read".formatted(file.getFile())
-        : String.valueOf(failure.getMessage());
   }
 
   private static Found listed(Path file) {
     try {
-      return parse(file.toString(), Files.readAllLines(file));
+      return parse(file.toString(), List.of(InputFile.text(file)));
     } catch (IOException unreadable) {
-      return new Found.Bad("cannot read %s: %s".formatted(file, unreadable.getMessage()));
+      return new Found.Bad(Failure.describe(unreadable));
     }
   }
 
@@ -173,7 +167,8 @@ final class Addresses {
         : new Found.Good(List.copyOf(nodes), Http.open());
   }
 
-  private static Optional<URI> node(String word) {
+  /** Parses the address of a node; the scheme is optional. */
+  static Optional<URI> node(String word) {
     try {
       URI uri = new URI(word.contains("://") ? word : "http://" + word);
       boolean whole =

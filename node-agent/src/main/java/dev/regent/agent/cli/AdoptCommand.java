@@ -53,7 +53,7 @@ final class AdoptCommand extends ParsedCommand {
       }
       return arguments.has(DRY_RUN.name()) ? ExitCodes.OK : adopt(adopter, terminal);
     } catch (IOException | Refused failed) {
-      terminal.err().println("regent adopt: " + failed.getMessage());
+      terminal.err().println("regent adopt: " + Failure.describe(failed));
       return ExitCodes.FAILED;
     }
   }

@@ -1,34 +1,21 @@
 package dev.regent.agent.cli;
 
+import dev.regent.config.settings.DurationText;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Times and sizes as people write them. */
 final class Amounts {
-  static final String DURATION_ALLOWED = "a time as 30s, 500ms or 2m";
-  private static final Pattern DURATION = Pattern.compile("([0-9]{1,7})(ms|s|m)?");
   private static final List<String> UNITS = List.of("B", "kB", "MB", "GB", "TB", "PB", "EB");
 
   private Amounts() {}
 
-  /** A time above zero; seconds when there is no unit. */
+  /** Parses a positive duration. A number without a unit counts in seconds. */
   static Optional<Duration> duration(String text) {
-    Matcher matcher = DURATION.matcher(text);
-    if (!matcher.matches()) {
-      return Optional.empty();
-    }
-    long number = Long.parseLong(matcher.group(1));
-    Duration duration =
-        switch (Optional.ofNullable(matcher.group(2)).orElse("s")) {
-          case "ms" -> Duration.ofMillis(number);
-          case "m" -> Duration.ofMinutes(number);
-          default -> Duration.ofSeconds(number);
-        };
-    return Optional.of(duration).filter(Duration::isPositive);
+    return DurationText.parse(text, ChronoUnit.SECONDS).filter(Duration::isPositive);
   }
 
   /** {@code 0.1 s}, {@code 12 s}, {@code 3 min}. */

@@ -36,9 +36,18 @@ record Answers(BufferedReader in) {
     }
   }
 
+  /** Asks a question and returns whether the answer is yes. No answer counts as no. */
+  boolean confirm(String question, Terminal terminal) {
+    try {
+      return ask(question + " [y/N]", terminal).matches("(?i)y|yes");
+    } catch (Missing noAnswer) {
+      return false;
+    }
+  }
+
   /** One line, without the blanks around it. */
   String ask(String question, Terminal terminal) throws Missing {
-    terminal.out().print(question + " ");
+    terminal.out().printf("%s ", question);
     terminal.out().flush();
     try {
       return Optional.ofNullable(in.readLine())

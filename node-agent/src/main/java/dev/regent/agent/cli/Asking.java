@@ -28,12 +28,12 @@ abstract class Asking extends ParsedCommand {
   }
 
   /** Prints what {@code text} makes of the status; gives the exit code. */
-  final int showStatus(Request request, Choice.Made.One database, Function<Json, String> text) {
+  final int showStatus(Request request, Choice.Made.One database, Function<Json, Text> text) {
     Optional<Nodes.Read> status = request.nodes().read(database.path());
     if (status.isEmpty()) {
       return noAnswer(request.nodes().failures(), request.terminal());
     }
-    request.terminal().out().print(text.apply(status.get().json()));
+    request.terminal().print(text.apply(status.get().json()));
     return status.get().quorum() ? ExitCodes.OK : ExitCodes.NO_ANSWER;
   }
 

@@ -68,7 +68,7 @@ final class CellsCommand extends ParsedCommand {
             one.is("redundant") ? "yes" : "no");
       }
     }
-    terminal.out().print(table.text(terminal.colour()));
+    terminal.print(table.lines());
     return cells.stream().allMatch(seen -> seen.list().filter(Nodes.Read::quorum).isPresent())
         ? ExitCodes.OK
         : ExitCodes.NO_ANSWER;

@@ -1,5 +1,6 @@
 package dev.regent.agent.cli;
 
+import dev.regent.config.settings.DurationText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -79,13 +80,9 @@ record Change(String name, String summary, String description, Goal goal, List<F
     if (arguments.has(WAIT.name()) && arguments.has(NO_WAIT.name())) {
       return Optional.of("give --wait or --no-wait, not both");
     }
-    Optional<String> timeout = arguments.value(TIMEOUT.name());
-    if (timeout.isPresent() && timeout.flatMap(Amounts::duration).isEmpty()) {
-      return Optional.of(
-          "%s is %s, got: %s".formatted(TIMEOUT.name(), Amounts.DURATION_ALLOWED, timeout.get()));
-    }
     Optional<String> odd =
-        odd(arguments, NUMBER, "[0-9]{1,4}")
+        timeoutProblem(arguments)
+            .or(() -> odd(arguments, NUMBER, "[0-9]{1,4}"))
             .or(() -> odd(arguments, YES_NO, "yes|no"))
             .or(() -> When.problem(arguments));
     if (odd.isPresent()) {
@@ -95,6 +92,15 @@ record Change(String name, String summary, String description, Goal goal, List<F
         .filter(field -> field.required() && !arguments.has(field.option().name()))
         .map(field -> field.option().form() + " is missing")
         .findFirst();
+  }
+
+  static Optional<String> timeoutProblem(Arguments arguments) {
+    return arguments
+        .value(TIMEOUT.name())
+        .filter(text -> Amounts.duration(text).isEmpty())
+        .map(text ->
+            "%s must be %s, and more than zero; got: %s"
+                .formatted(TIMEOUT.name(), DurationText.ALLOWED, text));
   }
 
   private Optional<String> odd(Arguments arguments, String kind, String allowed) {

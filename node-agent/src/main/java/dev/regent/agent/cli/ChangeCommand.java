@@ -51,14 +51,11 @@ final class ChangeCommand extends Asking {
     if (person.isEmpty()) {
       return false;
     }
-    String question =
-        "%s: %s%nOpen sessions end. Go on? [y/N]"
-            .formatted(database.name(), plan(request, database));
-    try {
-      return !person.get().ask(question, request.terminal()).matches("(?i)y|yes");
-    } catch (Answers.Missing noAnswer) {
-      return true;
-    }
+    request.terminal().out().println(database.name() + ": " + plan(request, database));
+    return !person
+        .get()
+        .confirm(
+            "Open sessions on the primary will be disconnected. Continue?", request.terminal());
   }
 
   private String plan(Request request, Choice.Made.One database) {

@@ -1,5 +1,8 @@
 package dev.regent.agent.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.net.URLEncoder;
 import java.util.List;
 import java.util.Optional;
 
@@ -12,7 +15,7 @@ final class Choice {
     /** Its path in the API. */
     record One(String name) implements Made {
       String path() {
-        return Nodes.BASE + "/" + name;
+        return Nodes.BASE + "/" + URLEncoder.encode(name, UTF_8);
       }
     }
 

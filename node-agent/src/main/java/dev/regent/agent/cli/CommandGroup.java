@@ -32,6 +32,7 @@ record CommandGroup(String name, String summary, List<Asking> parts) implements 
     Optional<Asking> part = parts.stream().filter(one -> word(one).equals(word)).findFirst();
     if (part.isEmpty()) {
       terminal
+          .escaping()
           .err()
           .println(
               "regent %s: one of %s comes first%s; see regent help %s"

@@ -65,6 +65,7 @@ final class CommandLine {
     List<String> known =
         Stream.concat(commands.list().stream().map(SubCommand::name), Stream.of(HELP)).toList();
     terminal
+        .escaping()
         .err()
         .println(
             "regent: there is no command %s%s; see regent help"

@@ -4,6 +4,8 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +29,7 @@ final class Contexts {
    */
   static SortedMap<String, Context> read(Terminal terminal) {
     Path file = terminal.personal(FILE);
+    requireSmall(file);
     Config all = ConfigFactory.parseFile(file.toFile()).resolve();
     SortedMap<String, Context> cells = new TreeMap<>();
     for (String name : all.root().keySet()) {
@@ -37,6 +40,16 @@ final class Contexts {
           file + " names no cell; write one as: shop { url = \"10.0.0.1:7480,10.0.0.2:7480\" }");
     }
     return cells;
+  }
+
+  private static void requireSmall(Path file) {
+    try {
+      if (Files.exists(file)) {
+        var _ = InputFile.bytes(file);
+      }
+    } catch (IOException unusable) {
+      throw new ConfigException.Generic(Failure.describe(unusable), unusable);
+    }
   }
 
   private static Context context(Path file, String name, Config cell) {

@@ -33,10 +33,7 @@ final class DoctorCommand extends ParsedCommand {
       return usageError(NodeCommand.NO_CONFIGURATION, terminal);
     }
     return switch (ConfigLoader.load(file.get().toAbsolutePath())) {
-      case LoadResult.Invalid invalid -> {
-        terminal.err().println(invalid.message());
-        yield ExitCodes.USAGE;
-      }
+      case LoadResult.Invalid invalid -> usageError(Shared.invalid(file.get(), invalid), terminal);
       case LoadResult.Loaded loaded ->
           print(new Doctor(loaded, Path.of("/")).examine(), arguments, terminal);
     };
@@ -44,25 +41,24 @@ final class DoctorCommand extends ParsedCommand {
 
   private static int print(List<Diagnosis> findings, Arguments arguments, Terminal terminal) {
     boolean good = findings.stream().noneMatch(one -> one.level() == Diagnosis.Level.BAD);
-    terminal
-        .out()
-        .print(
-            arguments.has(Shared.JSON.name())
-                ? json(findings, good) + System.lineSeparator()
-                : text(findings, terminal.colour()));
+    if (arguments.has(Shared.JSON.name())) {
+      terminal.printJson(json(findings, good));
+    } else {
+      terminal.print(text(findings));
+    }
     return good ? ExitCodes.OK : ExitCodes.FAILED;
   }
 
-  private static String text(List<Diagnosis> findings, boolean colour) {
+  private static Text text(List<Diagnosis> findings) {
     Table table = Table.withoutHeader();
     for (Diagnosis finding : findings) {
       table.row(
           List.of(
-              new Table.Cell(word(finding.level()), ink(finding.level())),
-              Table.Cell.plain(finding.about()),
-              Table.Cell.plain(finding.text())));
+              new Styled(word(finding.level()), ink(finding.level())),
+              Styled.plain(finding.about()),
+              Styled.plain(finding.text())));
     }
-    return table.text(colour);
+    return table.lines();
   }
 
   private static String json(List<Diagnosis> findings, boolean good) {

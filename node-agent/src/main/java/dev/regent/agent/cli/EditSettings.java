@@ -1,9 +1,10 @@
 package dev.regent.agent.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.regent.config.postgres.FileSyntaxException;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
+import java.util.Arrays;
 import java.util.Optional;
 
 /**
@@ -31,33 +32,34 @@ final class EditSettings extends Asking {
       return noAnswer(request.nodes().failures(), request.terminal());
     }
     try {
-      Path file = Files.createTempFile("regent-" + database.name() + "-", ".conf");
-      String text = part.text(before.get());
-      Files.writeString(file, text);
-      if (!edit(request.terminal(), file)) {
-        return failed(request, "the editor failed; nothing was changed");
-      }
-      String after = Files.readString(file);
-      int code =
-          after.equals(text) ? unchanged(request) : send(request, database, before.get(), after);
+      Draft draft = Draft.create(part.fileName(), part.text(before.get()));
+      int code = edit(request, database, before.get(), draft);
       if (code == ExitCodes.OK) {
-        Files.delete(file);
+        draft.delete();
       } else {
-        request.terminal().err().println("what you wrote is in " + file);
+        request.terminal().err().println("Your edits are saved in " + draft.file());
       }
       return code;
     } catch (IOException failed) {
-      return failed(request, String.valueOf(failed));
+      return failed(request, Failure.describe(failed));
     }
   }
 
-  private int send(Request request, Choice.Made.One database, Json before, String after) {
-    return switch (part.body(before, after)) {
-      case SettingsText.Body.Bad(var problem) -> failed(request, problem);
-      case SettingsText.Body.Good(var json) ->
-          ChangeSettings.send(
-              new Outcome(name(), database.name(), request), database.path() + part.path(), json);
-    };
+  private int edit(Request request, Choice.Made.One database, Json before, Draft draft) {
+    try {
+      byte[] after = draft.edit(request.terminal());
+      if (Arrays.equals(after, part.text(before).getBytes(UTF_8))) {
+        return unchanged(request);
+      }
+      return switch (part.body(before, after)) {
+        case SettingsText.Body.Bad(var problem) -> failed(request, problem);
+        case SettingsText.Body.Good(var json) ->
+            ChangeSettings.send(
+                new Outcome(name(), database.name(), request), database.path() + part.path(), json);
+      };
+    } catch (IOException | FileSyntaxException failed) {
+      return failed(request, Failure.describe(failed));
+    }
   }
 
   private static int unchanged(Request request) {
@@ -68,23 +70,5 @@ final class EditSettings extends Asking {
   private int failed(Request request, String why) {
     request.terminal().err().println("regent %s: %s".formatted(name(), why));
     return ExitCodes.FAILED;
-  }
-
-  private static boolean edit(Terminal terminal, Path file) throws IOException {
-    String editor =
-        terminal
-            .environment()
-            .getOrDefault("VISUAL", terminal.environment().getOrDefault("EDITOR", "vi"));
-    Process process =
-        new ProcessBuilder(List.of("sh", "-c", editor + " \"$1\"", "edit", file.toString()))
-            .inheritIO()
-            .start();
-    try {
-      return process.waitFor() == 0;
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      process.destroy();
-      return false;
-    }
   }
 }

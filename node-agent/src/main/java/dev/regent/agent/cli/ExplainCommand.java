@@ -2,7 +2,6 @@ package dev.regent.agent.cli;
 
 import dev.regent.agent.cli.Explanations.Explanation;
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** {@code regent explain [CODE]}; for a code no node is asked. */
@@ -41,24 +40,14 @@ final class ExplainCommand extends ParsedCommand {
   }
 
   private int explain(String code, Terminal terminal) {
-    String meanings = meanings(code);
+    List<Explanation> meanings = Explanations.of(code);
     if (meanings.isEmpty()) {
       List<String> known = Explanations.all().stream().map(Explanation::code).toList();
       return usageError(
           "there is no code %s%s".formatted(code, Similar.suggestion(code, known)), terminal);
     }
-    terminal.out().print(meanings);
+    meanings.forEach(meaning -> terminal.print(meaning.text()));
     return ExitCodes.OK;
-  }
-
-  /** Cause and mend; empty for a code that this release does not know. */
-  static String meanings(String code) {
-    return Explanations.all().stream()
-        .filter(one -> one.code().equals(code))
-        .map(one ->
-            "%s (%s)%n  %s%n  What to do: %s%n"
-                .formatted(one.code(), one.kind(), one.cause(), one.mend()))
-        .collect(Collectors.joining());
   }
 
   private static String list() {

@@ -17,24 +17,21 @@ final class ExplainStatus extends Asking {
     return showStatus(request, database, status -> text(request, database, status));
   }
 
-  private static String text(Request request, Choice.Made.One database, Json status) {
-    StatusText shown = new StatusText(status, List.of(), request.terminal().colour());
-    StringBuilder text = new StringBuilder(shown.headline()).append('\n');
-    shown.remarks(text);
+  private static Text text(Request request, Choice.Made.One database, Json status) {
+    StatusText shown = new StatusText(status, List.of());
+    Text text = shown.headline().add(shown.remarks());
     if (status.is("quorum") && status.shown("phase").equals("primary")) {
-      text.append("\nWho could take over by a switchover now:\n");
+      text.blankLine().line("Standbys that can take over in a switchover now:");
       status.objects("nodes").stream()
           .filter(node -> node.shown("role").equals("standby"))
           .map(node -> node.shown("node"))
-          .forEach(
-              node -> text.append("  %s: %s\n".formatted(node, verdict(request, database, node))));
+          .forEach(node -> text.line("  %s: %s".formatted(node, verdict(request, database, node))));
     }
     codes(status)
         .distinct()
-        .map(ExplainCommand::meanings)
-        .filter(meaning -> !meaning.isEmpty())
-        .forEach(meaning -> text.append('\n').append(meaning));
-    return text.toString();
+        .flatMap(code -> Explanations.of(code).stream())
+        .forEach(meaning -> text.blankLine().add(meaning.text()));
+    return text;
   }
 
   private static String verdict(Request request, Choice.Made.One database, String node) {

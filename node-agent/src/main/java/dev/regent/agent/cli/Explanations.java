@@ -30,7 +30,19 @@ final class Explanations {
    * @param cause why it is so, in a sentence
    * @param mend what to do
    */
-  record Explanation(String code, String kind, String cause, String mend) {}
+  record Explanation(String code, String kind, String cause, String mend) {
+    Text text() {
+      return new Text()
+          .line("%s (%s)".formatted(code, kind))
+          .line("  " + cause)
+          .line("  What to do: " + mend);
+    }
+  }
+
+  /** Returns the meanings of a code, or none if this release does not know it. */
+  static List<Explanation> of(String code) {
+    return all().stream().filter(one -> one.code().equals(code)).toList();
+  }
 
   /** All, by section and then by code; a code may have a meaning in several. */
   static List<Explanation> all() {

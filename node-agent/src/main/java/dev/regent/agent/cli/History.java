@@ -1,5 +1,7 @@
 package dev.regent.agent.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
@@ -7,6 +9,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -41,7 +44,10 @@ record History(List<Nodes.Read> pages) {
   private static Optional<Nodes.Read> before(Nodes nodes, String path, Nodes.Read page, int limit) {
     Optional<String> next = page.json().text("next").filter(revision -> page.json().is("missing"));
     return next.flatMap(revision ->
-        nodes.readAll("%s?limit=%d&from=%s".formatted(path, limit, revision)).stream()
+        nodes
+            .readAll(
+                "%s?limit=%d&from=%s".formatted(path, limit, URLEncoder.encode(revision, UTF_8)))
+            .stream()
             .filter(read ->
                 entries(read).stream()
                     .findFirst()

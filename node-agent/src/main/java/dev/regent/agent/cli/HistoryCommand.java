@@ -47,9 +47,9 @@ final class HistoryCommand extends Asking {
       return noAnswer(request.nodes().failures(), request.terminal());
     }
     if (request.json()) {
-      request.terminal().out().println(history.get().json());
+      request.terminal().printJson(history.get().json());
     } else {
-      request.terminal().out().print(HistoryText.of(history.get(), request.terminal().colour()));
+      request.terminal().print(HistoryText.of(history.get()));
     }
     return history.get().newest().quorum() ? ExitCodes.OK : ExitCodes.NO_ANSWER;
   }
@@ -64,11 +64,11 @@ final class HistoryCommand extends Asking {
         .failures()
         .forEach(failure -> request.terminal().err().println("without " + failure));
     if (request.json()) {
-      nodes.forEach(node -> request.terminal().out().println(node.body()));
+      nodes.forEach(node -> request.terminal().printJson(node.body()));
     } else {
       Spans spans = Spans.of(nodes.stream().map(Nodes.Read::json).toList());
       int limit = Integer.parseInt(limit(request.arguments()));
-      request.terminal().out().print(spans.newest(limit).text(request.terminal().colour()));
+      request.terminal().print(spans.newest(limit).text());
     }
     return ExitCodes.OK;
   }

@@ -1,6 +1,5 @@
 package dev.regent.agent.cli;
 
-import dev.regent.agent.cli.Table.Cell;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -11,33 +10,35 @@ final class HistoryText {
 
   private HistoryText() {}
 
-  static String of(History history, boolean colour) {
+  static Text of(History history) {
     Table table = Table.withHeader("AT (UTC)", "REVISION", "EVENT", "NODE");
     for (Json entry : history.entries()) {
       table.row(
           List.of(
-              Cell.plain(at(entry.shown("at"))),
-              Cell.plain(entry.shown("revision")),
-              new Cell(entry.shown("event"), ink(entry.shown("event"))),
-              Cell.plain(entry.shown("node"))));
+              Styled.plain(at(entry.shown("at"))),
+              Styled.plain(entry.shown("revision")),
+              new Styled(entry.shown("event"), ink(entry.shown("event"))),
+              Styled.plain(entry.shown("node"))));
       lines(entry.shown("why")).forEach(table::row);
       lines(entry.shown("details")).forEach(table::row);
     }
-    String remark =
-        history.isMissing() ? "older transitions are in no journal of the nodes that answer\n" : "";
-    String minority =
-        history.newest().quorum()
-            ? ""
-            : "NO QUORUM: %s; the majority may know more\n"
-                .formatted(history.newest().json().shown("quorumReason"));
-    return table.text(colour) + remark + minority;
+    Text text = table.lines();
+    if (history.isMissing()) {
+      text.line("Older events are not stored on any of the nodes that answered.");
+    }
+    if (!history.newest().quorum()) {
+      text.line(
+          "NO QUORUM: %s. Newer events may be missing."
+              .formatted(history.newest().json().shown("quorumReason")));
+    }
+    return text;
   }
 
   /** Indented, and broken between words where they would be too long. */
   private static List<String> lines(String text) {
     List<String> lines = new ArrayList<>();
     StringBuilder line = new StringBuilder(INDENT);
-    for (String word : text.split(" ", -1)) {
+    for (String word : Printable.line(text).split(" ", -1)) {
       if (line.length() + word.length() > WIDTH && line.length() > INDENT.length()) {
         lines.add(line.toString().stripTrailing());
         line = new StringBuilder(INDENT);

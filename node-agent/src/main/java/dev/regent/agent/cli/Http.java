@@ -1,11 +1,14 @@
 package dev.regent.agent.cli;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +33,10 @@ final class Http {
   /** Longer than a node waits for a command's commit. */
   private static final int COMMAND_MILLIS = 20_000;
 
+  /** Several times the largest response of a node, and small enough for the command's heap. */
+  static final int MAX_RESPONSE_MB = 4;
+
+  private static final int MAX_HEADER_BYTES = 64 * 1024;
   private static final String LENGTH = "content-length:";
 
   private final Map<URI, SSLSocketFactory> ways;
@@ -74,16 +81,33 @@ final class Http {
         plain.setSoTimeout(patience);
         socket = node.getScheme().equals("https") ? encrypted(plain, node) : plain;
       } catch (IOException failed) {
-        return new NodeReply.Unreachable(node, reason(failed));
+        return new NodeReply.Unreachable(node, Failure.describe(failed));
       }
       String head = "%sHost: %s\r\n%s\r\n".formatted(question, node.getAuthority(), pass(node));
       OutputStream out = socket.getOutputStream();
       out.write((head + body).getBytes(StandardCharsets.UTF_8));
       out.flush();
-      return answer(node, socket.getInputStream().readAllBytes());
+      return answer(node, response(socket.getInputStream(), patience));
     } catch (IOException failed) {
-      return new NodeReply.Silent(node, reason(failed));
+      return new NodeReply.Silent(node, Failure.describe(failed));
     }
+  }
+
+  /** Reads to the end of the connection, within a limit on the size and on the total time. */
+  private static byte[] response(InputStream in, int patienceMillis) throws IOException {
+    long deadline = System.nanoTime() + Duration.ofMillis(patienceMillis).multipliedBy(5).toNanos();
+    ByteArrayOutputStream all = new ByteArrayOutputStream();
+    byte[] buffer = new byte[8192];
+    for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+      if (all.size() + count > MAX_RESPONSE_MB << 20) {
+        throw new IOException("the response exceeds the limit of %d MB".formatted(MAX_RESPONSE_MB));
+      }
+      if (System.nanoTime() - deadline > 0) {
+        throw new IOException("the response arrives too slowly");
+      }
+      all.write(buffer, 0, count);
+    }
+    return all.toByteArray();
   }
 
   /** The token is for nodes alone that have proven their key. */
@@ -113,7 +137,7 @@ final class Http {
     // One char for each byte: so places in the text are places in the bytes.
     String text = new String(bytes, StandardCharsets.ISO_8859_1);
     int end = text.indexOf("\r\n\r\n");
-    if (end < 0 || !text.startsWith("HTTP/1.")) {
+    if (end < 0 || end > MAX_HEADER_BYTES || !text.startsWith("HTTP/1.")) {
       throw new IOException(bytes.length == 0 ? "it closed the connection" : "this is no HTTP");
     }
     String[] lines = text.substring(0, end).split("\r\n", -1);
@@ -141,10 +165,5 @@ final class Http {
         .filter(length -> length.matches("[0-9]{1,9}"))
         .map(Integer::valueOf)
         .findFirst();
-  }
-
-  private static String reason(IOException failure) {
-    String message = failure.getMessage();
-    return message == null ? failure.getClass().getSimpleName() : message;
   }
 }

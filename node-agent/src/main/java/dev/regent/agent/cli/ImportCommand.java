@@ -44,7 +44,7 @@ final class ImportCommand extends ParsedCommand {
       for (KeyFate fate : found.fates()) {
         table.row(fate.kind().name().toLowerCase(Locale.ROOT), fate.path(), fate.text());
       }
-      terminal.out().println(table.text(false).stripTrailing());
+      terminal.out().print(table.text(false));
       written.forEach(file -> terminal.out().println("wrote " + file));
       return ExitCodes.OK;
     } catch (Unreadable | IOException failed) {

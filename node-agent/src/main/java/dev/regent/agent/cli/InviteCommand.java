@@ -51,10 +51,7 @@ final class InviteCommand extends Asking {
     }
     Path node = file.get().toAbsolutePath();
     return switch (ConfigLoader.load(node)) {
-      case LoadResult.Invalid invalid -> {
-        terminal.err().println(invalid.message());
-        yield ExitCodes.USAGE;
-      }
+      case LoadResult.Invalid invalid -> usageError(Shared.invalid(file.get(), invalid), terminal);
       case LoadResult.Loaded settings ->
           invite(
               request,
@@ -81,7 +78,7 @@ final class InviteCommand extends Asking {
           .printf("regent invite: no right to use %s; run it as root%n", denied.getFile());
       return ExitCodes.FAILED;
     } catch (SetupRefused | IOException refused) {
-      terminal.err().println("regent invite: " + refused.getMessage());
+      terminal.err().println("regent invite: " + Failure.describe(refused));
       return ExitCodes.FAILED;
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();

@@ -18,15 +18,31 @@ import java.util.Optional;
  */
 record Json(Map<String, Object> fields) {
   private static final JsonFactory FACTORY = new JsonFactory();
+  private static final int MAX_DEPTH = 32;
+  private static final int MAX_TOKENS = 100_000;
 
-  /** Empty when the text is not a JSON object. */
+  /** Parses one JSON object. The result is empty for any other text. */
   static Optional<Json> parse(String text) {
     try (JsonParser parser = FACTORY.createParser(text)) {
-      return parser.nextToken() == JsonToken.START_OBJECT
-          ? Optional.of(object(parser))
-          : Optional.empty();
+      if (!isOneSmallObject(text)) {
+        return Optional.empty();
+      }
+      parser.nextToken();
+      return Optional.of(object(parser));
     } catch (IOException malformed) {
       return Optional.empty();
+    }
+  }
+
+  /** Checks the limits before anything is built, so that no response exhausts the heap or stack. */
+  private static boolean isOneSmallObject(String text) throws IOException {
+    try (JsonParser parser = FACTORY.createParser(text)) {
+      int depth = parser.nextToken() == JsonToken.START_OBJECT ? 1 : MAX_DEPTH;
+      for (int tokens = 0; depth > 0 && depth < MAX_DEPTH && tokens < MAX_TOKENS; tokens++) {
+        JsonToken token = parser.nextToken();
+        depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
+      }
+      return depth == 0 && parser.nextToken() == null;
     }
   }
 
@@ -61,7 +77,7 @@ record Json(Map<String, Object> fields) {
   }
 
   Optional<String> text(String name) {
-    return Optional.ofNullable(fields.get(name)).map(Object::toString);
+    return Optional.ofNullable(fields.get(name)).filter(Json::isScalar).map(Object::toString);
   }
 
   /** The text, or a dash. */
@@ -86,7 +102,11 @@ record Json(Map<String, Object> fields) {
   }
 
   List<String> texts(String name) {
-    return list(name).stream().map(Object::toString).toList();
+    return list(name).stream().filter(Json::isScalar).map(Object::toString).toList();
+  }
+
+  private static boolean isScalar(Object value) {
+    return !(value instanceof Json || value instanceof List);
   }
 
   private List<?> list(String name) {

@@ -51,6 +51,8 @@ final class JsonText {
   }
 
   private static String quoted(String text) {
-    return "\"" + new String(JsonStringEncoder.getInstance().quoteAsString(text)) + "\"";
+    return "\""
+        + Printable.text(new String(JsonStringEncoder.getInstance().quoteAsString(text)))
+        + "\"";
   }
 }

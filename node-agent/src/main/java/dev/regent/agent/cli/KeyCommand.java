@@ -36,10 +36,7 @@ final class KeyCommand extends ParsedCommand {
       return usageError(NodeCommand.NO_CONFIGURATION, terminal);
     }
     return switch (ConfigLoader.loadWithoutSecurity(file.get().toAbsolutePath())) {
-      case LoadResult.Invalid invalid -> {
-        terminal.err().println(invalid.message());
-        yield ExitCodes.USAGE;
-      }
+      case LoadResult.Invalid invalid -> usageError(Shared.invalid(file.get(), invalid), terminal);
       case LoadResult.Loaded loaded -> print(loaded.local(), terminal);
     };
   }
@@ -58,7 +55,7 @@ final class KeyCommand extends ParsedCommand {
               "regent key: no right to write %s; try again as root".formatted(denied.getFile()));
       return ExitCodes.FAILED;
     } catch (IOException failed) {
-      terminal.err().println("regent key: " + failed.getMessage());
+      terminal.err().println("regent key: " + Failure.describe(failed));
       return ExitCodes.FAILED;
     }
   }

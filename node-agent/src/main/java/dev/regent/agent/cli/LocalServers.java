@@ -27,8 +27,7 @@ final class LocalServers {
       return new Found.Bad(NodeCommand.NO_CONFIGURATION);
     }
     return switch (ConfigLoader.load(file.get().toAbsolutePath())) {
-      case LoadResult.Invalid invalid ->
-          new Found.Bad("cannot use %s:\n%s".formatted(file.get(), invalid.message()));
+      case LoadResult.Invalid invalid -> new Found.Bad(Shared.invalid(file.get(), invalid));
       case LoadResult.Loaded loaded -> of(loaded, arguments.value(Shared.DATABASE.name()));
     };
   }

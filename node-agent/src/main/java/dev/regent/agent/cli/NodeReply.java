@@ -9,9 +9,14 @@ sealed interface NodeReply {
 
   /** It answered, in whatever way. */
   record Answered(URI node, int code, String body) implements NodeReply {
-    /** The message of an error body, or the body itself. */
+    private static final int MAX_QUOTED = 200;
+
+    /** Returns the message of an error response, or the start of any other response. */
     String message() {
-      return Json.parse(body).flatMap(json -> json.text("message")).orElse(body);
+      return Json.parse(body)
+          .flatMap(json -> json.text("message"))
+          .orElseGet(
+              () -> body.length() > MAX_QUOTED ? body.substring(0, MAX_QUOTED) + "..." : body);
     }
 
     /** The fault is in what was asked, so nothing was done. */

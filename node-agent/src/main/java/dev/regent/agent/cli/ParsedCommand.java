@@ -38,7 +38,8 @@ abstract class ParsedCommand implements SubCommand {
   }
 
   @Override
-  public final int run(List<String> words, Terminal terminal) {
+  public final int run(List<String> words, Terminal given) {
+    Terminal terminal = given.escaping();
     return switch (syntax.parse(words)) {
       case Syntax.Parsed.Bad bad -> usageError(bad.message(), terminal);
       case Syntax.Parsed.Good(var arguments) ->
@@ -66,6 +67,6 @@ abstract class ParsedCommand implements SubCommand {
   }
 
   final int usageError(String message, Terminal terminal) {
-    return Shared.usageError(syntax, message, terminal);
+    return Shared.usageError(name(), message, terminal);
   }
 }

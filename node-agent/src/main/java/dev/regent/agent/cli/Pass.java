@@ -47,10 +47,10 @@ record Pass(Optional<MemberTls> key, Optional<String> token) {
     Map<String, String> environment = terminal.environment();
     String named = environment.getOrDefault(ENVIRONMENT, "");
     if (!named.isEmpty()) {
-      return Optional.of(Files.readString(terminal.directory().resolve(named)).strip());
+      return Optional.of(InputFile.token(terminal.directory().resolve(named)));
     }
     Path usual = terminal.personal("token");
-    return Files.exists(usual) ? Optional.of(Files.readString(usual).strip()) : Optional.empty();
+    return Files.exists(usual) ? Optional.of(InputFile.token(usual)) : Optional.empty();
   }
 
   /**

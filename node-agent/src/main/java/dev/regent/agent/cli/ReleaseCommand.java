@@ -51,7 +51,7 @@ final class ReleaseCommand extends ParsedCommand {
       terminal.out().println("released; from now on it is started by " + releaser.release());
       return ExitCodes.OK;
     } catch (IOException | Refused failed) {
-      terminal.err().println("regent release: " + failed.getMessage());
+      terminal.err().println("regent release: " + Failure.describe(failed));
       return ExitCodes.FAILED;
     }
   }

@@ -37,10 +37,9 @@ final class RestartCommand extends Asking {
 
   @Override
   String problem(Arguments arguments) {
-    Optional<String> timeout = arguments.value(Change.TIMEOUT.name());
-    if (timeout.isPresent() && timeout.flatMap(Amounts::duration).isEmpty()) {
-      return "%s is %s, got: %s"
-          .formatted(Change.TIMEOUT.name(), Amounts.DURATION_ALLOWED, timeout.get());
+    Optional<String> timeout = Change.timeoutProblem(arguments);
+    if (timeout.isPresent()) {
+      return timeout.get();
     }
     if (arguments.has(Change.AT.name()) && !arguments.has(NODE.name())) {
       return "--at needs --node: schedule each standby, the switchover and the rest by themselves";

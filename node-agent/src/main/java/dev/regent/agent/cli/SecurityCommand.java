@@ -51,7 +51,7 @@ final class SecurityCommand extends ParsedCommand {
               .orElseThrow(() -> new Answers.Missing(NodeCommand.NO_CONFIGURATION))
               .toAbsolutePath();
       switch (ConfigLoader.load(file)) {
-        case LoadResult.Invalid invalid -> throw new Answers.Missing(invalid.message());
+        case LoadResult.Invalid invalid -> throw new Answers.Missing(Shared.invalid(file, invalid));
         case LoadResult.Loaded settings when word.equals("enable") ->
             enable(new Securing(file, settings, terminal.out()::println), arguments, terminal);
         case LoadResult.Loaded settings -> authority(settings.local(), arguments, terminal);
@@ -60,8 +60,8 @@ final class SecurityCommand extends ParsedCommand {
     } catch (Answers.Missing missing) {
       return usageError(String.valueOf(missing.getMessage()), terminal);
     } catch (SetupRefused | IOException refused) {
-      String hint = refused instanceof AccessDeniedException ? " is root's; run it as root" : "";
-      terminal.err().println("regent security: " + refused.getMessage() + hint);
+      String hint = refused instanceof AccessDeniedException ? "; run the command as root" : "";
+      terminal.err().println("regent security: " + Failure.describe(refused) + hint);
       return ExitCodes.FAILED;
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();

@@ -1,7 +1,8 @@
 package dev.regent.agent.cli;
 
+import dev.regent.config.postgres.FileSyntaxException;
+import dev.regent.config.postgres.HbaText;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -72,9 +73,12 @@ final class SettingsCommands {
     }
     Path file = terminal.directory().resolve(words.getFirst());
     try {
-      return new SettingsText.Body.Good(new JsonText().text("rules", Files.readString(file)));
+      return new SettingsText.Body.Good(
+          new JsonText().text("rules", HbaText.decode(InputFile.bytes(file))));
     } catch (IOException unreadable) {
-      return new SettingsText.Body.Bad("%s cannot be read: %s".formatted(file, unreadable));
+      return new SettingsText.Body.Bad(Failure.describe(unreadable));
+    } catch (FileSyntaxException invalid) {
+      return new SettingsText.Body.Bad(file + ", " + invalid.getMessage());
     }
   }
 }

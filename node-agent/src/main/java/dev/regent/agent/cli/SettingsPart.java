@@ -1,39 +1,44 @@
 package dev.regent.agent.cli;
 
-import java.util.Map;
-import java.util.stream.Collectors;
+import dev.regent.config.postgres.FileSyntaxException;
+import dev.regent.config.postgres.HbaText;
 
 /** What the ledger has of PostgreSQL's settings, each as text to read and to edit. */
 enum SettingsPart {
-  PARAMETERS("settings") {
+  PARAMETERS("settings", "postgresql.conf") {
     @Override
     String text(Json settings) {
-      return settings.object("parameters").map(Json::fields).orElse(Map.of()).entrySet().stream()
-          .map(entry -> "%s = %s%n".formatted(entry.getKey(), entry.getValue()))
-          .collect(Collectors.joining());
+      return SettingsText.file(SettingsText.parameters(settings));
     }
 
     @Override
-    SettingsText.Body body(Json before, String after) {
-      return SettingsText.changed(text(before), after);
+    SettingsText.Body body(Json before, byte[] after) throws FileSyntaxException {
+      return SettingsText.changed(SettingsText.parameters(before), after);
     }
   },
-  ACCESS_RULES("access-rules") {
+  ACCESS_RULES("access-rules", "pg_hba.conf") {
     @Override
     String text(Json settings) {
       return settings.text("accessRules").map(rules -> rules + System.lineSeparator()).orElse("");
     }
 
     @Override
-    SettingsText.Body body(Json before, String after) {
-      return new SettingsText.Body.Good(new JsonText().text("rules", after));
+    SettingsText.Body body(Json before, byte[] after) throws FileSyntaxException {
+      return new SettingsText.Body.Good(new JsonText().text("rules", HbaText.decode(after)));
     }
   };
 
   private final String path;
+  private final String fileName;
 
-  SettingsPart(String path) {
+  SettingsPart(String path, String fileName) {
     this.path = path;
+    this.fileName = fileName;
+  }
+
+  /** Returns the name of the PostgreSQL file that has the same syntax. */
+  String fileName() {
+    return fileName;
   }
 
   /** Below a database's. */
@@ -45,5 +50,5 @@ enum SettingsPart {
   abstract String text(Json settings);
 
   /** The command that makes them what a person wrote. */
-  abstract SettingsText.Body body(Json before, String after);
+  abstract SettingsText.Body body(Json before, byte[] after) throws FileSyntaxException;
 }

@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -110,7 +109,7 @@ final class SetupCommand extends ParsedCommand {
           .printf("regent setup: no right to write %s; run it as root%n", denied.getFile());
       return ExitCodes.FAILED;
     } catch (SetupRefused | IOException refused) {
-      terminal.err().println("regent setup: " + refused.getMessage());
+      terminal.err().println("regent setup: " + Failure.describe(refused));
       return ExitCodes.FAILED;
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
@@ -280,7 +279,7 @@ final class SetupCommand extends ParsedCommand {
     Optional<String> file = arguments.value(TOKEN.name());
     String text =
         file.isPresent()
-            ? Files.readString(terminal.directory().resolve(file.get()))
+            ? InputFile.token(terminal.directory().resolve(file.get()))
             : answers.ask("Paste what %s shows for this machine:".formatted(first), terminal);
     return JoinToken.parse(text)
         .orElseThrow(() ->

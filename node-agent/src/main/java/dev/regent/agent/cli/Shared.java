@@ -1,5 +1,6 @@
 package dev.regent.agent.cli;
 
+import dev.regent.config.load.LoadResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -48,13 +49,16 @@ final class Shared {
         .toList();
   }
 
-  /** Says what is wrong with the command line. */
-  static int usageError(Syntax syntax, String message, Terminal terminal) {
+  /** Describes a configuration file that cannot be used, with one problem on each further line. */
+  static String invalid(Path file, LoadResult.Invalid invalid) {
+    return "cannot use %s:\n%s".formatted(file, invalid.message());
+  }
+
+  /** Reports a mistake in the command line and returns its exit code. */
+  static int usageError(String command, String message, Terminal terminal) {
     terminal
         .err()
-        .println(
-            "regent %s: %s; see regent help %s"
-                .formatted(syntax.command(), message, syntax.command()));
+        .printf("regent %s: %s%nFor usage, see regent help %s.%n", command, message, command);
     return ExitCodes.USAGE;
   }
 }

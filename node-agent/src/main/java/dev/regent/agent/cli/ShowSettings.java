@@ -19,11 +19,11 @@ final class ShowSettings extends Asking {
     }
     String text = part.text(read.get().json());
     if (request.json()) {
-      request.terminal().out().println(read.get().body());
+      request.terminal().printJson(read.get().body());
     } else if (text.isEmpty()) {
       request.terminal().err().println("nothing is set; each data node's own files count");
     } else {
-      request.terminal().out().print(text);
+      request.terminal().out().print(text.replace("\r\n", "\n"));
     }
     return read.get().quorum() ? ExitCodes.OK : ExitCodes.NO_ANSWER;
   }

@@ -1,6 +1,6 @@
 package dev.regent.agent.cli;
 
-import dev.regent.agent.cli.Table.Cell;
+import dev.regent.controller.http.view.TimeText;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -49,12 +49,14 @@ record Spans(List<Change> changes) {
     List<Step> steps = new ArrayList<>();
     for (Json node : nodes) {
       for (Json line : node.objects("milestones")) {
-        steps.add(
-            new Step(
-                Instant.parse(line.shown("at")),
-                line.shown("milestone"),
-                node.shown("answeredBy"),
-                line.shown("about")));
+        TimeText.parse(line.shown("at"))
+            .ifPresent(at ->
+                steps.add(
+                    new Step(
+                        at,
+                        line.shown("milestone"),
+                        node.shown("answeredBy"),
+                        line.shown("about"))));
       }
     }
     steps.sort(Comparator.comparing(Step::at));
@@ -78,13 +80,12 @@ record Spans(List<Change> changes) {
   }
 
   /** A table for each change. */
-  String text(boolean colour) {
-    StringBuilder text = new StringBuilder();
+  Text text() {
+    Text text = new Text();
     for (Change change : changes) {
-      text.append(change.length().toMillis()).append(" ms\n");
-      text.append(table(change).text(colour)).append('\n');
+      text.line(change.length().toMillis() + " ms").add(table(change).lines()).blankLine();
     }
-    return text.toString();
+    return text;
   }
 
   private static Table table(Change change) {
@@ -93,12 +94,12 @@ record Spans(List<Change> changes) {
     for (Step step : change.steps()) {
       table.row(
           List.of(
-              Cell.plain(TIME.format(step.at())),
-              Cell.plain(millis(before, step.at())),
-              Cell.plain(millis(change.steps().getFirst().at(), step.at())),
-              Cell.plain(step.milestone()),
-              Cell.plain(step.node()),
-              Cell.plain(step.about())));
+              Styled.plain(TIME.format(step.at())),
+              Styled.plain(millis(before, step.at())),
+              Styled.plain(millis(change.steps().getFirst().at(), step.at())),
+              Styled.plain(step.milestone()),
+              Styled.plain(step.node()),
+              Styled.plain(step.about())));
       before = step.at();
     }
     return table;

@@ -7,8 +7,7 @@ import java.util.Optional;
 /** {@code regent status}. */
 final class StatusCommand extends Asking {
   private static final String OPEN =
-      "%nopen: whoever reaches the nodes' ports commands this cell; keys end that: regent help key"
-          .formatted();
+      "open: whoever reaches the nodes' ports commands this cell; keys end that: regent help key";
 
   StatusCommand() {
     super(
@@ -27,19 +26,11 @@ final class StatusCommand extends Asking {
       return noAnswer(request.nodes().failures(), request.terminal());
     }
     if (request.json()) {
-      request.terminal().out().println(status.get().body());
+      request.terminal().printJson(status.get().body());
     } else {
       List<String> ailing = ailing(request.nodes(), database, status.get().json());
-      boolean colour = request.terminal().colour();
-      request
-          .terminal()
-          .out()
-          .print(
-              new StatusText(status.get().json(), ailing, colour)
-                  .text(request.terminal().columns()));
-      if (isOpen(status.get().node())) {
-        request.terminal().out().println(OPEN);
-      }
+      Text text = new StatusText(status.get().json(), ailing).text(request.terminal().columns());
+      print(text, status.get(), request.terminal());
     }
     return code(status.get());
   }
@@ -81,17 +72,16 @@ final class StatusCommand extends Asking {
           one.shown("mode"),
           one.shown("leader"));
     }
-    request
-        .terminal()
-        .out()
-        .print(
-            request.json()
-                ? several.list().body() + System.lineSeparator()
-                : table.text(request.terminal().colour()));
-    if (!request.json() && isOpen(several.list().node())) {
-      request.terminal().out().println(OPEN);
+    if (request.json()) {
+      request.terminal().printJson(several.list().body());
+    } else {
+      print(table.lines(), several.list(), request.terminal());
     }
     return code(several.list());
+  }
+
+  private static void print(Text text, Nodes.Read read, Terminal terminal) {
+    terminal.print(isOpen(read.node()) ? text.blankLine().line(OPEN) : text);
   }
 
   private static int code(Nodes.Read read) {

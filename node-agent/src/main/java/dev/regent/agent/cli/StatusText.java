@@ -1,6 +1,5 @@
 package dev.regent.agent.cli;
 
-import dev.regent.agent.cli.Table.Cell;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,46 +14,45 @@ final class StatusText {
 
   private final Json status;
   private final List<String> ailing;
-  private final boolean colour;
 
   /**
    * A text for {@code status}.
    *
    * @param ailing what voters that take no part say for themselves
    */
-  StatusText(Json status, List<String> ailing, boolean colour) {
+  StatusText(Json status, List<String> ailing) {
     this.status = status;
     this.ailing = List.copyOf(ailing);
-    this.colour = colour;
   }
 
   /** The table of nodes loses its least needed columns until it is no wider than that. */
-  String text(int columns) {
-    StringBuilder text = new StringBuilder();
-    text.append(headline()).append('\n');
-    text.append(facts()).append('\n');
-    text.append(nodes().within(columns, "ENDPOINT", "POSITION", "LEASE", "TL", "SEEN").text(colour))
-        .append('\n');
-    text.append(voters().text(colour));
-    remarks(text);
-    return text.toString();
+  Text text(int columns) {
+    Table nodes = nodes().within(columns, "ENDPOINT", "POSITION", "LEASE", "TL", "SEEN");
+    return headline()
+        .add(facts())
+        .blankLine()
+        .add(nodes.lines())
+        .blankLine()
+        .add(voters().lines())
+        .add(remarks());
   }
 
-  String headline() {
-    String name = Ink.BOLD.paint(status.shown("name"), colour);
+  Text headline() {
+    Styled name = new Styled(status.shown("name"), Ink.BOLD);
     if (!status.is("quorum")) {
-      return "%s: %s"
-          .formatted(
+      return new Text()
+          .line(
               name,
-              Ink.BAD.paint("no majority answers, so nobody knows who is primary now", colour));
+              Styled.plain(": "),
+              new Styled("no majority answers, so nobody knows who is primary now", Ink.BAD));
     }
-    return "%s: %s, %s"
-        .formatted(
+    return new Text()
+        .line(
             name,
-            status.shown("phaseText") + silence(),
+            Styled.plain(": %s%s, ".formatted(status.shown("phaseText"), silence())),
             status.is("redundant")
-                ? Ink.GOOD.paint("redundant", colour)
-                : Ink.WARN.paint("not redundant", colour));
+                ? new Styled("redundant", Ink.GOOD)
+                : new Styled("not redundant", Ink.WARN));
   }
 
   /** The ledger's word on who is primary stays true for a while after that one is gone. */
@@ -67,7 +65,7 @@ final class StatusText {
     return silent ? " but is silent" : "";
   }
 
-  private String facts() {
+  private Text facts() {
     Table table = Table.withoutHeader();
     table.row(
         "  phase " + status.shown("phase"),
@@ -79,12 +77,11 @@ final class StatusText {
         "sync " + sync(),
         "leader " + status.shown("leader"),
         "answered by " + status.shown("answeredBy"));
-    return table.text(colour);
+    return table.lines();
   }
 
   private String sync() {
-    Json sync = status.object("sync").orElseThrow();
-    String rule = sync.text("rule").orElse("");
+    String rule = status.object("sync").flatMap(sync -> sync.text("rule")).orElse("");
     return rule.isEmpty() ? "none" : rule;
   }
 
@@ -120,19 +117,19 @@ final class StatusText {
     return String.join(", ", words);
   }
 
-  private List<Cell> node(Json node) {
+  private List<Styled> node(Json node) {
     boolean primary = node.shown("role").equals("primary");
     return List.of(
-        Cell.plain(node.shown("node")),
-        new Cell(role(node), primary ? Ink.BOLD : Ink.PLAIN),
+        Styled.plain(node.shown("node")),
+        new Styled(role(node), primary ? Ink.BOLD : Ink.PLAIN),
         postgres(node),
-        Cell.plain(node.shown("timeline")),
-        Cell.plain(node.shown("flushed")),
-        Cell.plain(primary ? "-" : lag(node)),
-        Cell.plain(node.is("syncMember") ? "yes" : "-"),
-        Cell.plain(lease(node)),
-        Cell.plain(node.number("reportAgeMs").map(Amounts::ago).orElse("never")),
-        Cell.plain(node.shown("endpoint")));
+        Styled.plain(node.shown("timeline")),
+        Styled.plain(node.shown("flushed")),
+        Styled.plain(primary ? "-" : lag(node)),
+        Styled.plain(node.is("syncMember") ? "yes" : "-"),
+        Styled.plain(lease(node)),
+        Styled.plain(node.number("reportAgeMs").map(Amounts::ago).orElse("never")),
+        Styled.plain(node.shown("endpoint")));
   }
 
   static String lag(Json node) {
@@ -158,22 +155,22 @@ final class StatusText {
             copy.number("leftMs").map(Amounts::time).map(" (%s left)"::formatted).orElse(""));
   }
 
-  static Cell postgres(Json node) {
+  static Styled postgres(Json node) {
     if (!node.is("reportFresh")) {
-      return new Cell("silent (was %s)".formatted(node.shown("postgres")), Ink.BAD);
+      return new Styled("silent (was %s)".formatted(node.shown("postgres")), Ink.BAD);
     }
     Optional<Json> copy = node.object("copy");
     if (copy.isPresent()) {
-      return new Cell(copying(copy.get()), Ink.WARN);
+      return new Styled(copying(copy.get()), Ink.WARN);
     }
     return switch (node.shown("postgres")) {
       case "primary" ->
           node.is("writable") && node.is("open")
-              ? new Cell("writable", Ink.GOOD)
-              : new Cell(node.is("agentPaused") ? "writable (paused)" : "closed", Ink.WARN);
+              ? new Styled("writable", Ink.GOOD)
+              : new Styled(node.is("agentPaused") ? "writable (paused)" : "closed", Ink.WARN);
       case "standby" -> standby(node);
-      case "starting" -> new Cell("starting", Ink.WARN);
-      default -> new Cell(node.shown("postgres"), Ink.BAD);
+      case "starting" -> new Styled("starting", Ink.WARN);
+      default -> new Styled(node.shown("postgres"), Ink.BAD);
     };
   }
 
@@ -181,7 +178,7 @@ final class StatusText {
    * With what it has left to replay, if that would delay a promotion. A delayed one has always
    * some, and may receive nothing until it has applied that.
    */
-  private static Cell standby(Json node) {
+  private static Styled standby(Json node) {
     boolean streams = node.is("streaming");
     boolean isDelayed = node.number("delayMs").isPresent();
     String text =
@@ -195,7 +192,7 @@ final class StatusText {
                         Amounts.bytes(bytes),
                         node.number("backlogMs").map(Amounts::time).orElse("time unknown")));
     boolean isWell = (streams || isDelayed) && backlog.isEmpty();
-    return new Cell(text + backlog.orElse(""), isWell ? Ink.GOOD : Ink.WARN);
+    return new Styled(text + backlog.orElse(""), isWell ? Ink.GOOD : Ink.WARN);
   }
 
   private Table voters() {
@@ -236,16 +233,16 @@ final class StatusText {
             .formatted(slot.text("token").orElse("unknown token"), Amounts.time(remaining));
   }
 
-  void remarks(StringBuilder text) {
+  Text remarks() {
+    Text text = new Text();
     if (!status.is("quorum")) {
-      text.append('\n')
-          .append(Ink.BAD.paint("NO QUORUM: " + status.shown("quorumReason"), colour))
-          .append(
-              "\nThis is what node %s knew last (%s); the majority may know better.\n"
+      text.blankLine()
+          .line(new Styled("NO QUORUM: " + status.shown("quorumReason"), Ink.BAD))
+          .line(
+              "This is what node %s knew last (%s); the majority may know better."
                   .formatted(status.shown("answeredBy"), status.shown("phaseText")));
     }
-    Optional<String> waiting = status.text("waitingForText");
-    waiting.ifPresent(why -> text.append("\nwaiting: ").append(why).append('\n'));
+    lines(text, "waiting", status.text("waitingForText").stream().toList());
     lines(
         text,
         "scheduled",
@@ -255,6 +252,7 @@ final class StatusText {
         text,
         "problem",
         Stream.concat(status.texts("problems").stream(), ailing.stream()).toList());
+    return text;
   }
 
   private static String scheduled(Json one) {
@@ -267,14 +265,10 @@ final class StatusText {
             one.shown("by"));
   }
 
-  private void lines(StringBuilder text, String title, List<String> lines) {
+  private static void lines(Text text, String label, List<String> lines) {
     if (!lines.isEmpty()) {
-      text.append('\n');
+      text.blankLine();
     }
-    lines.forEach(line ->
-        text.append(Ink.WARN.paint(title, colour))
-            .append(": ")
-            .append(line.replace("\n", "\n  "))
-            .append('\n'));
+    lines.forEach(line -> text.labelled(label, line));
   }
 }

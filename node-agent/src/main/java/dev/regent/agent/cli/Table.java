@@ -1,12 +1,16 @@
 package dev.regent.agent.cli;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
-/** Text in columns that are as wide as they must be. */
+/** Text in aligned columns. */
 final class Table {
-  private final List<List<Cell>> rows = new ArrayList<>();
+  private static final int GAP = 2;
+
+  private final List<List<Styled>> rows = new ArrayList<>();
 
   private Table() {}
 
@@ -16,59 +20,57 @@ final class Table {
 
   static Table withHeader(String... titles) {
     Table table = new Table();
-    table.rows.add(Stream.of(titles).map(title -> new Cell(title, Ink.DIM)).toList());
+    table.row(Stream.of(titles).map(title -> new Styled(title, Ink.DIM)).toList());
     return table;
   }
 
-  /** A text and how it looks on a terminal. */
-  record Cell(String text, Ink ink) {
-    static Cell plain(String text) {
-      return new Cell(text, Ink.PLAIN);
-    }
-  }
-
   void row(String... cells) {
-    rows.add(Stream.of(cells).map(Cell::plain).toList());
+    row(Stream.of(cells).map(Styled::plain).toList());
   }
 
-  void row(List<Cell> cells) {
-    rows.add(List.copyOf(cells));
+  /** Adds a row. Only its last cell may continue on further lines. */
+  void row(List<Styled> cells) {
+    List<Styled> row = new ArrayList<>(cells);
+    for (int i = 0; i < row.size() - 1; i++) {
+      row.set(i, new Styled(Printable.line(row.get(i).text()), row.get(i).ink()));
+    }
+    rows.add(row);
   }
 
-  /** Takes these columns out, one after the other, as long as a line is too long. */
-  Table within(int columns, String... titles) {
+  /** Removes the named columns, in this order, until no line is wider than {@code width}. */
+  Table within(int width, String... titles) {
     for (String title : titles) {
-      if (text(false).lines().allMatch(line -> line.length() <= columns)) {
+      if (text(false).lines().allMatch(line -> line.length() <= width)) {
         break;
       }
-      int place = rows.getFirst().indexOf(new Cell(title, Ink.DIM));
-      rows.replaceAll(
-          row -> Stream.concat(row.stream().limit(place), row.stream().skip(place + 1L)).toList());
+      int column = rows.getFirst().indexOf(new Styled(title, Ink.DIM));
+      rows.forEach(row -> row.remove(column));
     }
     return this;
   }
 
-  /** All lines, each ended. */
+  /** Returns all rows, each with its line feed. */
   String text(boolean colour) {
-    StringBuilder text = new StringBuilder();
-    for (List<Cell> row : rows) {
-      StringBuilder line = new StringBuilder();
-      for (int i = 0; i < row.size(); i++) {
-        Cell cell = row.get(i);
-        line.append(cell.ink().paint(cell.text(), colour));
-        boolean last = i == row.size() - 1;
-        line.append(" ".repeat(last ? 0 : width(i) - cell.text().length() + 2));
-      }
-      text.append(line.toString().stripTrailing()).append('\n');
-    }
-    return text.toString();
+    return lines().render(colour);
   }
 
-  private int width(int column) {
-    return rows.stream()
-        .filter(row -> column < row.size() - 1)
-        .mapToInt(row -> row.get(column).text().length())
-        .max()
-        .orElse(0);
+  Text lines() {
+    Map<Integer, Integer> widths = new HashMap<>();
+    for (List<Styled> row : rows) {
+      for (int i = 0; i < row.size() - 1; i++) {
+        widths.merge(i, row.get(i).text().length(), Math::max);
+      }
+    }
+    Text text = new Text();
+    for (List<Styled> row : rows) {
+      List<Styled> pieces = new ArrayList<>();
+      for (int i = 0; i < row.size(); i++) {
+        pieces.add(row.get(i));
+        int padding = widths.getOrDefault(i, 0) - row.get(i).text().length() + GAP;
+        pieces.add(Styled.plain(" ".repeat(Math.max(0, padding))));
+      }
+      text.line(pieces.toArray(Styled[]::new));
+    }
+    return text;
   }
 }

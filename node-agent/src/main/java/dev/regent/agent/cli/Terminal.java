@@ -1,8 +1,11 @@
 package dev.regent.agent.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.Console;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -11,7 +14,7 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * Where a command runs: what it may print to and look at.
+ * The surroundings of a command: its output streams, environment, directory and clock.
  *
  * @param interactive whether input and output are a terminal
  * @param directory relative paths start here
@@ -25,13 +28,55 @@ public record Terminal(
     Path directory,
     LongSupplier nanoTime) {
 
-  /** This process's own. */
+  private static final String HOME_AND_CLEAR = "\033[H\033[2J";
+
+  /** Returns the terminal of this process. */
   static Terminal ofProcess() {
+    boolean interactive = isTerminal();
     return new Terminal(
-        System.out, System.err, isTerminal(), System.getenv(), Path.of(""), System::nanoTime);
+        lossless(System.out, interactive),
+        lossless(System.err, interactive),
+        interactive,
+        System.getenv(),
+        Path.of(""),
+        System::nanoTime);
   }
 
-  /** Whether people watch who can see colours; see no-color.org. */
+  /**
+   * In the C locale, which cron uses, Java would print a question mark for each non-ASCII letter.
+   */
+  private static PrintStream lossless(PrintStream stream, boolean interactive) {
+    return interactive && !stream.charset().equals(StandardCharsets.US_ASCII)
+        ? stream
+        : new PrintStream(stream, true, UTF_8);
+  }
+
+  /** Returns the same terminal with output that no name or message can take control of. */
+  Terminal escaping() {
+    return new Terminal(
+        EscapingStream.around(out),
+        EscapingStream.around(err),
+        interactive,
+        environment,
+        directory,
+        nanoTime);
+  }
+
+  /** Prints lines, in colour if this terminal has colours. */
+  void print(Text text) {
+    EscapingStream.behind(out).print(text.render(colour()));
+  }
+
+  /** Prints a valid JSON document on one line. Outside its strings, line breaks mean nothing. */
+  void printJson(String json) {
+    out.println(json.strip().replace('\r', ' ').replace('\n', ' '));
+  }
+
+  void clearScreen() {
+    EscapingStream.behind(out).print(HOME_AND_CLEAR);
+  }
+
+  /** Returns whether output should be in colour; see no-color.org. */
   public boolean colour() {
     return interactive
         && environment.getOrDefault("NO_COLOR", "").isEmpty()
@@ -52,26 +97,26 @@ public record Terminal(
     return Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
   }
 
-  /** The same with another standard output. */
+  /** Returns the same terminal with another standard output. */
   Terminal printingTo(PrintStream other) {
     return new Terminal(other, err, interactive, environment, directory, nanoTime);
   }
 
-  /** The same with one more variable in its environment. */
+  /** Returns the same terminal with one more environment variable. */
   Terminal with(String variable, String value) {
     Map<String, String> more = new HashMap<>(environment);
     more.put(variable, value);
     return new Terminal(out, err, interactive, more, directory, nanoTime);
   }
 
-  /** A file among the person's own settings. */
+  /** Returns the path of a file in the user's own configuration directory. */
   Path personal(String name) {
     return Path.of(environment.getOrDefault("HOME", "/"), ".config", "regent", name);
   }
 
-  /** Who gives commands here, as {@code ann@db1}. */
+  /** Returns the user and host that the history records, such as {@code ann@db1}. */
   String person() {
-    String name = System.getProperty("user.name", "somebody") + "@" + host();
+    String name = System.getProperty("user.name", "unknown-user") + "@" + host();
     return name.replaceAll("\\p{Cntrl}", "?").substring(0, Math.min(100, name.length()));
   }
 

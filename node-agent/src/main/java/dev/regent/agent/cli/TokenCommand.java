@@ -6,7 +6,6 @@ import dev.regent.controller.tls.MemberKey;
 import dev.regent.controller.tls.Pem;
 import dev.regent.protocol.KeyDigest;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Arrays;
@@ -77,13 +76,13 @@ final class TokenCommand extends ParsedCommand {
   private int client(String name, AccessRole role, Path file, Terminal terminal) {
     try {
       KeyDigest key =
-          MemberKey.digest(Pem.certificates(Files.readString(file)).getFirst().getPublicKey());
+          MemberKey.digest(Pem.certificates(InputFile.text(file)).getFirst().getPublicKey());
       terminal.err().println("For cell.conf on all nodes, under regent.cell.security.clients:");
       terminal.out().printf("%s = \"%s\"%n", name, new AccessToken(role, key.hex()));
       return ExitCodes.OK;
     } catch (IOException unusable) {
       return usageError(
-          "%s is no certificate in PEM: %s".formatted(file, unusable.getMessage()), terminal);
+          "%s is no certificate in PEM: %s".formatted(file, Failure.describe(unusable)), terminal);
     }
   }
 

@@ -1,6 +1,5 @@
 package dev.regent.agent.cli;
 
-import dev.regent.agent.cli.Table.Cell;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,10 +17,10 @@ final class TopologyCommand extends Asking {
 
   @Override
   int run(Request request, Choice.Made.One database) {
-    return showStatus(request, database, status -> text(status, request.terminal().colour()));
+    return showStatus(request, database, status -> text(status));
   }
 
-  private static String text(Json status, boolean colour) {
+  private static Text text(Json status) {
     Table table = Table.withHeader("NODE", "ROLE", "POSTGRESQL", "LAG", "SYNC", "ENDPOINT");
     List<Json> left = new ArrayList<>(status.objects("nodes"));
     while (!left.isEmpty()) {
@@ -34,7 +33,7 @@ final class TopologyCommand extends Asking {
               .orElse(left.getFirst());
       add(table, root, left, "");
     }
-    return new StatusText(status, List.of(), colour).headline() + "\n\n" + table.text(colour);
+    return new StatusText(status, List.of()).headline().blankLine().add(table.lines());
   }
 
   private static void add(Table table, Json node, List<Json> left, String indent) {
@@ -42,12 +41,12 @@ final class TopologyCommand extends Asking {
     String role = node.shown("role");
     table.row(
         List.of(
-            Cell.plain(indent + node.shown("node")),
-            Cell.plain(role),
-            role.equals("witness") ? Cell.plain("-") : StatusText.postgres(node),
-            Cell.plain(role.equals("standby") ? StatusText.lag(node) : "-"),
-            Cell.plain(node.is("syncMember") ? "yes" : "-"),
-            Cell.plain(node.shown("endpoint"))));
+            Styled.plain(indent + node.shown("node")),
+            Styled.plain(role),
+            role.equals("witness") ? Styled.plain("-") : StatusText.postgres(node),
+            Styled.plain(role.equals("standby") ? StatusText.lag(node) : "-"),
+            Styled.plain(node.is("syncMember") ? "yes" : "-"),
+            Styled.plain(node.shown("endpoint"))));
     for (Json next : left.stream().filter(one -> source(one).equals(node.text("node"))).toList()) {
       add(table, next, left, " ".repeat(indent.length()) + "+ ");
     }

@@ -53,7 +53,7 @@ final class UpgradeCommand extends ParsedCommand {
     Nodes all = new Nodes(named.http(), all(named, list.get()));
     List<Json> statuses = new ArrayList<>();
     for (Json database : list.get().objects("databases")) {
-      Optional<Nodes.Read> status = all.read(Nodes.BASE + "/" + database.shown("name"));
+      Optional<Nodes.Read> status = all.read(new Choice.Made.One(database.shown("name")).path());
       if (status.isEmpty()) {
         return noAnswer(all.failures(), terminal);
       }
@@ -64,12 +64,11 @@ final class UpgradeCommand extends ParsedCommand {
     }
     UpgradePlan plan = UpgradePlan.of(BuildVersion.text(), statuses, releases(all));
     UpgradeText text = new UpgradeText(plan);
-    terminal
-        .out()
-        .print(
-            arguments.has(Shared.JSON.name())
-                ? text.json() + System.lineSeparator()
-                : text.text(terminal.colour()));
+    if (arguments.has(Shared.JSON.name())) {
+      terminal.printJson(text.json());
+    } else {
+      terminal.print(text.text());
+    }
     return plan.inTheWay().isEmpty() ? ExitCodes.OK : ExitCodes.FAILED;
   }
 
@@ -87,7 +86,7 @@ final class UpgradeCommand extends ParsedCommand {
     Stream<URI> told =
         list.object("nodes").stream()
             .flatMap(nodes -> nodes.fields().values().stream())
-            .map(url -> URI.create(url.toString()))
+            .flatMap(url -> Addresses.node(url.toString()).stream())
             .filter(named.http()::reaches);
     return Stream.concat(named.nodes().stream(), told).distinct().toList();
   }

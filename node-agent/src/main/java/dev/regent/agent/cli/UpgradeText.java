@@ -7,19 +7,17 @@ import java.util.Locale;
 record UpgradeText(UpgradePlan plan) {
   private static final String RESTART = "systemctl restart regent";
 
-  String text(boolean colour) {
+  Text text() {
     Table table = Table.withHeader("NODE", "ROLE", "RELEASE", "TO DO");
     for (Node node : plan.nodes()) {
       table.row(node.name(), word(node.role()), node.release().orElse("unknown"), toDo(node));
     }
-    StringBuilder text = new StringBuilder(headline()).append("\n\n").append(table.text(colour));
+    Text text = new Text().line(headline()).blankLine().add(table.lines());
     if (!plan.inTheWay().isEmpty()) {
-      text.append('\n');
+      text.blankLine();
     }
-    plan.inTheWay()
-        .forEach(why ->
-            text.append(Ink.WARN.paint("not yet", colour)).append(": ").append(why).append('\n'));
-    return text.toString();
+    plan.inTheWay().forEach(why -> text.labelled("not yet", why));
+    return text;
   }
 
   private String headline() {

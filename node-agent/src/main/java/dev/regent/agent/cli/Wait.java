@@ -84,7 +84,10 @@ final class Wait {
       phase = status.shown("phaseText");
       phaseSince = outcome.elapsed();
     }
-    choice = status.texts("mayLackWrites").isEmpty() ? "" : status.texts("problems").getFirst();
+    choice =
+        status.texts("mayLackWrites").isEmpty()
+            ? ""
+            : status.texts("problems").stream().findFirst().orElse("");
     boolean lasts = outcome.elapsed().minus(phaseSince).compareTo(LONG) >= 0;
     String why = choice.isEmpty() && lasts ? status.text("waitingForText").orElse("") : choice;
     String text = phase + (why.isEmpty() ? "" : " (" + why + ")");

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 /** {@code regent watch}: the status as it changes, and keys for what is done by day. */
 final class WatchCommand extends Asking {
-  private static final String HOME_AND_CLEAR = "\033[H\033[2J";
+
   private static final Duration BEAT = Duration.ofSeconds(1);
   private static final Duration THINKING = Duration.ofMinutes(1);
 
@@ -59,13 +59,16 @@ final class WatchCommand extends Asking {
     }
 
     private void show(Optional<Json> status, String other) {
-      boolean colour = request.terminal().colour();
-      String text =
+      Terminal terminal = request.terminal();
+      Text text =
           status
-              .map(known ->
-                  new StatusText(known, List.of(), colour).text(request.terminal().columns()))
-              .orElseGet(() -> "no node answers: " + request.nodes().failures() + "\n");
-      print(HOME_AND_CLEAR + text + "%ns switchover   p %s   q quit%n".formatted(other));
+              .map(known -> new StatusText(known, List.of()).text(terminal.columns()))
+              .orElseGet(() ->
+                  new Text()
+                      .line("No node answered: " + String.join("; ", request.nodes().failures())));
+      terminal.clearScreen();
+      terminal.print(text.blankLine().line("s switchover   p %s   q quit".formatted(other)));
+      terminal.out().flush();
     }
 
     /** Gives the command as if it were typed, and leaves what it said until a key is pressed. */

@@ -6,8 +6,12 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.Tag;
+import org.yaml.snakeyaml.representer.Representer;
 
 /** {@code --yaml}: each line that is a JSON object becomes a YAML document; others pass. */
 final class YamlLines extends OutputStream {
@@ -49,6 +53,23 @@ final class YamlLines extends OutputStream {
     options.setNonPrintableStyle(DumperOptions.NonPrintableStyle.ESCAPE);
     options.setExplicitStart(true);
     options.setSplitLines(false);
-    return new Yaml(options).dump(new ObjectMapper().readValue(json, Object.class));
+    return new Yaml(new QuotingRepresenter(options), options)
+        .dump(new ObjectMapper().readValue(json, Object.class));
+  }
+
+  /** Puts unsafe text in double quotes, the only YAML style in which an escape keeps its value. */
+  private static final class QuotingRepresenter extends Representer {
+    QuotingRepresenter(DumperOptions options) {
+      super(options);
+      setDefaultFlowStyle(options.getDefaultFlowStyle());
+    }
+
+    @Override
+    protected Node representScalar(
+        Tag tag, String value, DumperOptions.@Nullable ScalarStyle style) {
+      boolean safe = Printable.line(value).equals(value);
+      return super.representScalar(
+          tag, value, safe ? style : DumperOptions.ScalarStyle.DOUBLE_QUOTED);
+    }
   }
 }

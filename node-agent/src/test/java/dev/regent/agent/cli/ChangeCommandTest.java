@@ -236,8 +236,8 @@ class ChangeCommandTest {
   @ParameterizedTest
   @CsvSource({
     "switchover --wait --no-wait, 'give --wait or --no-wait, not both'",
-    "switchover --timeout soon, '--timeout is a time as 30s, 500ms or 2m, got: soon'",
-    "switchover --timeout 0, '--timeout is a time'",
+    "switchover --timeout soon, '--timeout must be a duration such as 500ms'",
+    "switchover --timeout 0, 'more than zero; got: 0'",
     "switchover --tagret b, 'there is no option --tagret (did you mean --target?)'",
     "switchover b, 'switchover takes options only, got: b'",
     "switchover --target, '--target needs a value: --target NODE'",

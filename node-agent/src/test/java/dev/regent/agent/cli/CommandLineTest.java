@@ -168,14 +168,16 @@ class CommandLineTest {
     assertThat(Amounts.duration("30")).contains(Duration.ofSeconds(30));
     assertThat(Amounts.duration("500ms")).contains(Duration.ofMillis(500));
     assertThat(Amounts.duration("2m")).contains(Duration.ofMinutes(2));
-    assertThat(List.of("", "0", "-1s", "1h", "99999999s"))
+    assertThat(Amounts.duration("30min")).contains(Duration.ofMinutes(30));
+    assertThat(Amounts.duration("1h")).contains(Duration.ofHours(1));
+    assertThat(List.of("", "0", "-1s", "1 fortnight"))
         .allMatch(bad -> Amounts.duration(bad).isEmpty());
   }
 
   @Test
   void coloursDoNotMoveColumns() {
     Table table = Table.withHeader("A", "B");
-    table.row(List.of(new Table.Cell("x", Ink.BAD), Table.Cell.plain("y")));
+    table.row(List.of(new Styled("x", Ink.BAD), Styled.plain("y")));
     table.row("longer", "z");
 
     assertThat(table.text(true).lines())

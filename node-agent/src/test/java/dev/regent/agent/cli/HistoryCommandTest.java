@@ -46,7 +46,7 @@ class HistoryCommandTest {
             2026-01-02 03:04:04      3.17      leader-elected   w
                 no leader
                 w decides
-            older transitions are in no journal of the nodes that answer
+            Older events are not stored on any of the nodes that answered.
             """);
   }
 
@@ -93,7 +93,7 @@ class HistoryCommandTest {
       Cli.Run script = Cli.run("history", "--limit", "5", "--json", "--url", all);
 
       assertThat(people.out()).containsSubsequence("2.4", "2.3", "1.2", "1.1");
-      assertThat(people.out()).doesNotContain("older transitions");
+      assertThat(people.out()).doesNotContain("Older events");
       assertThat(script.out()).isEqualTo(page("null", "2.4", "2.3", "1.2", "1.1") + "\n");
     }
   }

@@ -33,6 +33,20 @@ class HttpTest {
     assertThat(why("HTTP/1.1 fine\r\n\r\n")).isEqualTo("this is no HTTP");
   }
 
+  @Test
+  void aResponseIsReadOnlyUpToALimit() throws IOException {
+    assertThat(why("HTTP/1.1 200 OK\r\n\r\n" + "x".repeat(Http.MAX_RESPONSE_MB << 20)))
+        .isEqualTo("the response exceeds the limit of 4 MB");
+  }
+
+  @Test
+  void onlyOneJsonObjectOfBoundedSizeIsParsed() {
+    assertThat(Json.parse("{\"a\":[{}]}\n")).isPresent();
+    assertThat(Json.parse("{} and more")).isEmpty();
+    assertThat(Json.parse("{\"a\":" + "[".repeat(50_000) + "]".repeat(50_000) + "}")).isEmpty();
+    assertThat(Json.parse("{\"a\":[" + "{},".repeat(500_000) + "{}]}")).isEmpty();
+  }
+
   private static String why(String bytes) throws IOException {
     return ((NodeReply.Silent) answer(bytes)).why();
   }

@@ -11,6 +11,7 @@ import dev.regent.protocol.KeyDigest;
 import dev.regent.protocol.NodeId;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -22,6 +23,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** With what the command line asks the nodes of a secured cell. */
 class SecuredCommandsTest {
@@ -102,7 +105,26 @@ class SecuredCommandsTest {
     Files.writeString(directory.resolve(".config/regent/token"), "other");
     assertThat(status(Map.of()).out()).contains("a is primary");
     assertThat(node.passes()).contains("Bearer secret", "Bearer other");
-    assertThat(status(Map.of(Pass.ENVIRONMENT, "none")).err()).contains("none cannot be read");
+    assertThat(status(Map.of(Pass.ENVIRONMENT, "none")).err()).contains("none: no such file");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+  void aTokenFileMayBeSavedByAWindowsEditor(String encoding) throws IOException {
+    Files.writeString(directory.resolve("mine"), "\ufeffsecret\r\n", Charset.forName(encoding));
+
+    assertThat(status(Map.of(Pass.ENVIRONMENT, "mine")).code()).isEqualTo(ExitCodes.OK);
+    assertThat(node.passes()).containsOnly("Bearer secret");
+  }
+
+  @Test
+  void aTokenFileWithASecondLineIsNeitherSentNorQuoted() throws IOException {
+    Files.writeString(directory.resolve("mine"), "secret\r\nX-Other: header\n");
+
+    assertThat(status(Map.of(Pass.ENVIRONMENT, "mine")).err())
+        .contains("on one line")
+        .doesNotContain("secret");
+    assertThat(node.passes()).isEmpty();
   }
 
   @Test

@@ -1,13 +1,18 @@
 package dev.regent.agent.cli;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SettingsCommandsTest {
   private static final String SETTINGS =
@@ -53,12 +58,66 @@ class SettingsCommandsTest {
   }
 
   @Test
-  void whatWasWrittenByHandBecomesTheDifference() {
-    SettingsText.Body changed =
-        SettingsText.changed("jit = off\nwork_mem = 8MB\n", "# mine\nwork_mem = '9MB'\nx.y = 1\n");
-    assertThat(((SettingsText.Body.Good) changed).json().end())
-        .isEqualTo("{\"set\":{\"work_mem\":\"9MB\",\"x.y\":\"1\"},\"reset\":[\"jit\"]}");
-    assertThat(SettingsText.changed("", "work_mem 9MB")).isInstanceOf(SettingsText.Body.Bad.class);
+  void anEditedFileIsReadAsPostgresReadsIt() throws IOException {
+    node.onCommand("settings", 202, Bodies.accepted("3.18"));
+
+    Cli.Run run = edit("settings", "# f\u00fcr\r\nWork_Mem 9MB # more\r\nx.y = 'a\\\\b #''c'\n");
+
+    assertThat(run.code()).as(run.err()).isEqualTo(ExitCodes.OK);
+    assertThat(node.commands().getFirst())
+        .contains("{\"set\":{\"work_mem\":\"9MB\",\"x.y\":\"a\\\\b #'c\"},\"reset\":[\"jit\"],");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"x.y = 'M\u00fcnchen'", "search_path = a, b", "include 'more.conf'"})
+  void anInvalidEditIsRefusedWithItsLineAndKeptInPrivate(String line) throws IOException {
+    Cli.Run run = edit("settings", "jit = on\n" + line);
+
+    Path kept = Path.of(run.err().lines().toList().getLast().replaceFirst(".* saved in ", ""));
+    assertThat(run.code()).isEqualTo(ExitCodes.FAILED);
+    assertThat(run.err()).contains("line 2: ");
+    assertThat(node.commands()).isEmpty();
+    assertThat(kept).content(ISO_8859_1).endsWith(line);
+    assertThat(Files.getPosixFilePermissions(kept.resolveSibling("")))
+        .isEqualTo(PosixFilePermissions.fromString("rwx------"));
+    new Draft(kept).delete();
+  }
+
+  @Test
+  void anArgumentThatTheLocaleCouldNotDecodeIsRefused() {
+    assertThat(Cli.run("settings", "set", "x.y=M\ufffdnchen", "--url", node.url()).err())
+        .contains("not valid UTF-8");
+    assertThat(node.commands()).isEmpty();
+  }
+
+  @Test
+  void aRulesFileMayHaveLatin1InCommentsOnly() throws IOException {
+    node.onCommand("access-rules", 202, Bodies.accepted("3.18"));
+
+    assertThat(setRules("# f\u00fcr\nlocal all all peer\n").code()).isEqualTo(ExitCodes.OK);
+    assertThat(setRules("#\nlocal all m\u00fcller peer\n").err()).contains("hba, line 2: ");
+    assertThat(node.commands())
+        .singleElement()
+        .asString()
+        .contains("# f\u00fcr\\nlocal all all peer");
+  }
+
+  @Test
+  void anEndlessFileIsRefusedWithTheLimit() {
+    assertThat(Cli.run("hba", "set", "/dev/zero", "--url", node.url()).err())
+        .contains("/dev/zero exceeds the limit of 1 MB");
+  }
+
+  private Cli.Run setRules(String latin1) throws IOException {
+    Path file = Files.writeString(directory.resolve("hba"), latin1, ISO_8859_1);
+    return Cli.run("hba", "set", file.toString(), "--url", node.url());
+  }
+
+  /** Runs {@code edit} with an editor that saves this text in Latin-1. */
+  private Cli.Run edit(String command, String latin1) throws IOException {
+    Path saved = Files.writeString(directory.resolve("saved"), latin1, ISO_8859_1);
+    return Cli.run(
+        Map.of("EDITOR", "cp " + saved), directory, command, "edit", "--url", node.url());
   }
 
   @Test

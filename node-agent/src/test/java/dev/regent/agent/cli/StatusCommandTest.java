@@ -242,7 +242,7 @@ class StatusCommandTest {
         """;
     Json status = Json.parse(later + SERVING.strip().substring(1)).orElseThrow();
 
-    String text = new StatusText(status, List.of(), false).text(80);
+    String text = new StatusText(status, List.of()).text(80).render(false);
 
     assertThat(text.lines()).allMatch(line -> line.length() <= 80);
     assertThat(text)
