@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -41,8 +42,12 @@ public sealed interface Command {
   default int format() {
     return switch (this) {
       case SetNode set when set.follows().isPresent() || set.delay().isPresent() -> Format.CASCADES;
+      case OfSettings change when change.isLarge() -> Format.LARGE_SETTINGS;
+      case Signed signed when signed.change().isLarge() || signed.after().isLarge() ->
+          Format.LARGE_SETTINGS;
       case SetNode _, RunTask _, OfSettings _ -> Format.SETTINGS;
-      case Schedule _, Cancel _, RecordHook _, Signed _, RecordSite _ -> Format.SCHEDULE;
+      case Schedule later -> Math.max(Format.SCHEDULE, later.command().format());
+      case Cancel _, RecordHook _, Signed _, RecordSite _ -> Format.SCHEDULE;
       case Once once -> once.command().format();
       case Try tried -> Math.max(Format.SETTINGS, tried.command().format());
       case AddNode _, RemoveNode _, SetVote _ -> Format.MEMBERS;
@@ -123,7 +128,22 @@ public sealed interface Command {
       implements Command {}
 
   /** Changes PostgreSQL's settings on all data nodes (M14). */
-  sealed interface OfSettings extends Command {}
+  sealed interface OfSettings extends Command {
+    /** What the command sets, as if nothing had been set before. */
+    default ServerSettings content() {
+      return switch (this) {
+        case SetParameters order ->
+            new ServerSettings(Revision.NONE, order.set(), Optional.empty());
+        case SetAccessRules order ->
+            new ServerSettings(Revision.NONE, Collections.emptySortedMap(), order.rules());
+      };
+    }
+
+    /** Whether the command alone is too large for a release before format 7. */
+    default boolean isLarge() {
+      return content().isLarge();
+    }
+  }
 
   /** Sets parameters, and takes others back. */
   record SetParameters(SortedMap<String, String> set, List<String> reset, String by)

@@ -24,8 +24,11 @@ public final class Format {
   /** Commands for later, results of hooks, signed settings, and a second site. */
   public static final int SCHEDULE = 6;
 
+  /** Settings and pg_hba.conf rules of more than 8,192 characters, and their abridged form. */
+  public static final int LARGE_SETTINGS = 7;
+
   /** The newest that this release reads. */
-  public static final int NEWEST = SCHEDULE;
+  public static final int NEWEST = LARGE_SETTINGS;
 
   private Format() {}
 }

@@ -131,7 +131,7 @@ public final class DatabaseActor
       finish(step);
       return Effect().none();
     }
-    return Effect().persist(step.persist()).thenRun(stored -> onStored(step, stored, now));
+    return Effect().persist(shell.toStore(step)).thenRun(stored -> onStored(step, stored, now));
   }
 
   private void onStored(VoterStep step, Replica stored, MonotonicTime since) {

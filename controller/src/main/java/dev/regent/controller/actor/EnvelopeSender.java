@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 @FunctionalInterface
 interface EnvelopeSender {
   /**
-   * Envelopes that share one bundle at most: of the largest, a promise with its entry, all fit into
-   * one frame (regent-akka.conf).
+   * The largest number of envelopes in one bundle, which has to fit into one frame
+   * (regent-akka.conf). A message that carries large settings travels alone.
    */
   int MOST = 16;
 
@@ -72,14 +72,22 @@ interface EnvelopeSender {
       isLeaving.set(false);
       List<Envelope> bundle = new ArrayList<>(MOST);
       for (Envelope next = waiting.poll(); next != null; next = waiting.poll()) {
+        boolean isAlone = next.message().isBulky();
+        if (isAlone) {
+          flush(bundle);
+        }
         bundle.add(next);
-        if (bundle.size() == MOST) {
-          road.accept(new Bundle(bundle));
-          bundle.clear();
+        if (isAlone || bundle.size() == MOST) {
+          flush(bundle);
         }
       }
+      flush(bundle);
+    }
+
+    private void flush(List<Envelope> bundle) {
       if (!bundle.isEmpty()) {
         road.accept(new Bundle(bundle));
+        bundle.clear();
       }
     }
   }

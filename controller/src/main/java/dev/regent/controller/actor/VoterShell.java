@@ -78,6 +78,17 @@ final class VoterShell {
     return all;
   }
 
+  /** The events of the next step in the form in which the journal stores them (M18). */
+  List<JournalEvent> toStore(VoterStep step) {
+    List<JournalEvent> stored = new ArrayList<>();
+    Replica replica = state.replica();
+    for (JournalEvent event : step.persist()) {
+      stored.add(replica.abridged(event));
+      replica = replica.apply(event);
+    }
+    return stored;
+  }
+
   /** Nothing had to be stored. */
   void become(VoterState next) {
     state = next;

@@ -7,22 +7,48 @@ import akka.http.scaladsl.model.EntityStreamException;
 import akka.stream.Materializer;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
+import dev.regent.protocol.ServerSettings;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 
 /** Takes the body of a command from whoever may give one. */
 final class CommandGate {
-  private static final long BODY_BYTES_MAX = 16 * 1024;
   private static final long BODY_TIMEOUT_MILLIS = 5_000;
   private static final int DEPTH_MAX = 16;
+  private static final int TOKENS_MAX = 40_000;
+  private static final int LARGE_BODIES_MAX = 2;
   private static final JsonFactory JSON = new JsonFactory();
 
   private final Materializer materializer;
   private final SiteCheck sites;
+  private final Semaphore largeBodies = new Semaphore(LARGE_BODIES_MAX);
+
+  /** How large the body of a request may be. */
+  enum Limit {
+    COMMAND(16 * 1024, "the body of a command has at most 16384 bytes"),
+
+    /** Leaves room for JSON's escapes, which can triple the size of the rules. */
+    SETTINGS(
+        2 * 1024 * 1024,
+        "the request is larger than 2 MiB; the limit is %d KiB of pg_hba.conf rules and %d KiB of"
+                .formatted(
+                    ServerSettings.MAX_RULES_BYTES / 1024,
+                    ServerSettings.MAX_PARAMETERS_BYTES / 1024)
+            + " settings");
+
+    private final long bytes;
+    private final String refusal;
+
+    Limit(long bytes, String refusal) {
+      this.bytes = bytes;
+      this.refusal = refusal;
+    }
+  }
 
   CommandGate(HttpOptions options, Materializer materializer) {
     this.materializer = materializer;
@@ -31,46 +57,70 @@ final class CommandGate {
 
   /** Hands the body to {@code command}, or answers why it is not taken. */
   CompletionStage<HttpResponse> open(
-      HttpRequest request, Function<byte[], CompletionStage<HttpResponse>> command) {
+      HttpRequest request, Limit limit, Function<byte[], CompletionStage<HttpResponse>> command) {
     return sites
         .refusal(request)
         .thenCompose((Optional<String> refusal) ->
             refusal
                 .<CompletionStage<HttpResponse>>map(
                     why -> CompletableFuture.completedFuture(Reply.error(403, "forbidden", why)))
-                .orElseGet(() -> read(request, command)));
+                .orElseGet(() -> admit(request, limit, command)));
+  }
+
+  /** Large bodies stay in memory until their command is answered, so few are taken at once. */
+  private CompletionStage<HttpResponse> admit(
+      HttpRequest request, Limit limit, Function<byte[], CompletionStage<HttpResponse>> command) {
+    long length = request.entity().getContentLengthOption().orElse(limit.bytes);
+    if (Math.min(length, limit.bytes) <= Limit.COMMAND.bytes) {
+      return read(request, limit, command);
+    }
+    if (!largeBodies.tryAcquire()) {
+      return CompletableFuture.completedFuture(
+          Reply.error(
+              409,
+              "conflict",
+              "nothing was changed: this node is busy with other large changes of settings; try"
+                  + " again in a few seconds"));
+    }
+    return read(request, limit, command).whenComplete((_, _) -> largeBodies.release());
   }
 
   private CompletionStage<HttpResponse> read(
-      HttpRequest request, Function<byte[], CompletionStage<HttpResponse>> command) {
+      HttpRequest request, Limit limit, Function<byte[], CompletionStage<HttpResponse>> command) {
     return request
         .entity()
-        .toStrict(BODY_TIMEOUT_MILLIS, BODY_BYTES_MAX, materializer)
+        .toStrict(BODY_TIMEOUT_MILLIS, limit.bytes, materializer)
         .thenApply(HttpEntity.Strict::getData)
         .handle((body, failure) ->
             failure == null
                 ? handOn(body.toArray(), command)
-                : CompletableFuture.completedFuture(unreadable(cause(failure))))
+                : CompletableFuture.completedFuture(unreadable(cause(failure), limit)))
         .thenCompose(answer -> answer);
   }
 
   private static CompletionStage<HttpResponse> handOn(
       byte[] body, Function<byte[], CompletionStage<HttpResponse>> command) {
-    return isTooDeep(body)
+    return isTooComplex(body)
         ? CompletableFuture.completedFuture(
-            Reply.error(400, "invalid", "a body is nested at most %d deep".formatted(DEPTH_MAX)))
+            Reply.error(
+                400,
+                "invalid",
+                "a body is nested at most %d deep, and has at most %d names and values"
+                    .formatted(DEPTH_MAX, TOKENS_MAX)))
         : command.apply(body);
   }
 
-  /** Printing a value in a refusal takes stack for each level, and a node's threads have little. */
-  private static boolean isTooDeep(byte[] body) {
+  /** Each level of nesting takes stack, and each value takes far more memory than its text. */
+  private static boolean isTooComplex(byte[] body) {
     int depth = 0;
+    int tokens = 0;
     try (JsonParser parser = JSON.createParser(body)) {
-      while (depth <= DEPTH_MAX && parser.nextToken() != null) {
+      while (depth <= DEPTH_MAX && tokens <= TOKENS_MAX && parser.nextToken() != null) {
+        tokens++;
         depth += parser.currentToken().isStructStart() ? 1 : 0;
         depth -= parser.currentToken().isStructEnd() ? 1 : 0;
       }
-      return depth > DEPTH_MAX;
+      return depth > DEPTH_MAX || tokens > TOKENS_MAX;
     } catch (IOException malformed) {
       // The command's own reader says what is wrong with it.
       return false;
@@ -78,10 +128,9 @@ final class CommandGate {
   }
 
   /** A stream that breaks off fails in the same way, but then nobody is there to be answered. */
-  private static HttpResponse unreadable(Throwable failure) {
+  private static HttpResponse unreadable(Throwable failure, Limit limit) {
     return failure instanceof EntityStreamException
-        ? Reply.error(
-            413, "invalid", "the body of a command has at most %d bytes".formatted(BODY_BYTES_MAX))
+        ? Reply.error(413, "invalid", limit.refusal)
         : Reply.error(400, "invalid", "the body did not arrive: " + failure.getMessage());
   }
 

@@ -49,7 +49,11 @@ final class CommandRoute {
     if (!isJson(request)) {
       return done(wrongType(request));
     }
-    return gate.open(request, body -> parsed(database, verb, body, request));
+    CommandGate.Limit limit =
+        verb == CommandBody.Verb.SETTINGS || verb == CommandBody.Verb.ACCESS_RULES
+            ? CommandGate.Limit.SETTINGS
+            : CommandGate.Limit.COMMAND;
+    return gate.open(request, limit, body -> parsed(database, verb, body, request));
   }
 
   /**

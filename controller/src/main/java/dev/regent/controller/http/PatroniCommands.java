@@ -56,6 +56,7 @@ final class PatroniCommands {
     Caller caller = options.door().caller(request);
     return gate.open(
         request,
+        verb == Verb.CONFIG ? CommandGate.Limit.SETTINGS : CommandGate.Limit.COMMAND,
         body ->
             switch (PatroniOrders.parse(verb, body, node, caller.signed(PatroniOrders.BY))) {
               case Parsed.Bad(var code, var message) -> done(text(code, message));

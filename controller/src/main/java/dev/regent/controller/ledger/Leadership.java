@@ -73,6 +73,11 @@ public sealed interface Leadership {
       return active ? committed.revision() : Revision.NONE;
     }
 
+    /** The entry that is being proposed, or else the committed one. */
+    public Entry latest() {
+      return pending.map(Pending::entry).orElse(committed);
+    }
+
     public Leading beating(MonotonicTime now) {
       return new Leading(term, committed, active, pending, now, contacts);
     }

@@ -1,11 +1,14 @@
 package dev.regent.controller.ledger;
 
 import dev.regent.protocol.Incarnation;
+import dev.regent.protocol.Invariants;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.Revision;
+import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.Term;
 import dev.regent.protocol.Voter;
+import dev.regent.protocol.journal.Abridgement;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.journal.HighWaterMark;
 import dev.regent.protocol.journal.JournalEvent;
@@ -60,7 +63,7 @@ public record Replica(
               accepted,
               confirmed,
               admitted);
-      case JournalEvent.EntryAccepted stored -> accepting(stored.entry());
+      case JournalEvent.EntryAccepted stored -> accepting(restored(stored.entry()));
       case JournalEvent.VectorConfirmed vector ->
           new Replica(
               self,
@@ -73,6 +76,24 @@ public record Replica(
       case JournalEvent.Admitted now ->
           new Replica(self, incarnation, promised, promisedTo, accepted, confirmed, true);
     };
+  }
+
+  /** The form in which {@code event} is stored after the events that led to this replica (M18). */
+  public JournalEvent abridged(JournalEvent event) {
+    return event instanceof JournalEvent.EntryAccepted(var entry)
+        ? new JournalEvent.EntryAccepted(Abridgement.abridge(entry, settings()))
+        : event;
+  }
+
+  private Entry restored(Entry entry) {
+    Optional<Entry> whole = Abridgement.restore(entry, settings());
+    Invariants.require(whole.isPresent(), "M18: the journal has the settings of each entry");
+    return whole.orElseThrow();
+  }
+
+  /** PostgreSQL's settings in the accepted entry. */
+  public ServerSettings settings() {
+    return accepted.map(Entry::settings).orElse(ServerSettings.NONE);
   }
 
   private Replica accepting(Entry entry) {

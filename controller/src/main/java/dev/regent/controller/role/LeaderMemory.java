@@ -22,6 +22,7 @@ import java.util.TreeMap;
  * @param standbys how well each standby keeps up
  * @param judged the look at a primary that they were last judged by
  * @param touchedAt when the primary's agent last heard this leader, by its own word (R7)
+ * @param transfers when large settings were last sent (M18)
  */
 public record LeaderMemory(
     MonotonicTime leadingSince,
@@ -30,7 +31,8 @@ public record LeaderMemory(
     Optional<ReportRound> round,
     SortedMap<NodeId, StandbyHealth> standbys,
     Optional<Look> judged,
-    Optional<MonotonicTime> touchedAt) {
+    Optional<MonotonicTime> touchedAt,
+    SettingsTransfers transfers) {
 
   /** Not leading. */
   public static final LeaderMemory NONE = since(MonotonicTime.ZERO);
@@ -55,7 +57,8 @@ public record LeaderMemory(
         Optional.empty(),
         Collections.emptySortedMap(),
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        SettingsTransfers.NONE);
   }
 
   /** After a commit; a change of phase also ends the round of report requests. */
@@ -93,17 +96,30 @@ public record LeaderMemory(
         Optional.empty(),
         standbys,
         judged,
-        touchedAt);
+        touchedAt,
+        entry.event() instanceof LedgerEvent.OfSettings ? transfers.changed() : transfers);
+  }
+
+  public LeaderMemory with(SettingsTransfers next) {
+    return new LeaderMemory(
+        leadingSince, committedAt, phaseSince, round, standbys, judged, touchedAt, next);
   }
 
   public LeaderMemory asking(ReportRound next) {
     return new LeaderMemory(
-        leadingSince, committedAt, phaseSince, Optional.of(next), standbys, judged, touchedAt);
+        leadingSince,
+        committedAt,
+        phaseSince,
+        Optional.of(next),
+        standbys,
+        judged,
+        touchedAt,
+        transfers);
   }
 
   public LeaderMemory touching(MonotonicTime at) {
     return new LeaderMemory(
-        leadingSince, committedAt, phaseSince, round, standbys, judged, Optional.of(at));
+        leadingSince, committedAt, phaseSince, round, standbys, judged, Optional.of(at), transfers);
   }
 
   public LeaderMemory with(NodeId standby, StandbyHealth health) {
@@ -116,12 +132,20 @@ public record LeaderMemory(
         round,
         Collections.unmodifiableSortedMap(next),
         judged,
-        touchedAt);
+        touchedAt,
+        transfers);
   }
 
   public LeaderMemory judging(Look look) {
     return new LeaderMemory(
-        leadingSince, committedAt, phaseSince, round, standbys, Optional.of(look), touchedAt);
+        leadingSince,
+        committedAt,
+        phaseSince,
+        round,
+        standbys,
+        Optional.of(look),
+        touchedAt,
+        transfers);
   }
 
   public Optional<StandbyHealth> health(NodeId standby) {

@@ -9,6 +9,7 @@ import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.message.CommandResult.Kind;
 import dev.regent.protocol.state.Phase;
 import dev.regent.protocol.state.SettingsChange;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -65,13 +66,36 @@ public final class SettingsRules {
 
   private static Verdict ask(RoleView view, LedgerEvent.OfSettings event) {
     ServerSettings after = SettingsChange.after(view.state(), Revision.NONE, event);
-    return after.characters() > ServerSettings.MOST_CHARACTERS
-        ? CommandRules.refuse(
-            Kind.INVALID,
-            "settings and access rules have %d characters, and at most %d fit into the ledger; keep"
-                    .formatted(after.characters(), ServerSettings.MOST_CHARACTERS)
-                + " long ones in each node's own file")
-        : new Verdict.AskNodes(after, event);
+    return after
+        .exceededLimit()
+        .map(why -> CommandRules.refuse(Kind.INVALID, why))
+        .orElseGet(() -> new Verdict.AskNodes(after, event));
+  }
+
+  /**
+   * Explains which size limit a command exceeds by itself. The node that takes the command checks
+   * this, because a larger command might not fit into the message to the leader.
+   */
+  public static Optional<String> exceededLimit(Command command) {
+    return switch (command) {
+      case Command.Try(var tried) -> exceededLimit(tried);
+      case Command.Schedule later -> exceededLimit(later.command());
+      case Command.Signed(var change, var after) -> exceededLimit(change).or(after::exceededLimit);
+      case Command.SetAccessRules set -> set.content().exceededLimit();
+      case Command.SetParameters set ->
+          set.content().exceededLimit().or(() -> tooMany(set.reset()));
+      case Command _ -> Optional.empty();
+    };
+  }
+
+  private static Optional<String> tooMany(List<String> reset) {
+    long bytes =
+        reset.stream().mapToLong(name -> name.getBytes(StandardCharsets.UTF_8).length + 1).sum();
+    return bytes > ServerSettings.MAX_PARAMETERS_BYTES
+        ? Optional.of(
+            "the names to reset take %d bytes, and the limit is %d bytes; name each setting once"
+                .formatted(bytes, ServerSettings.MAX_PARAMETERS_BYTES))
+        : Optional.empty();
   }
 
   private static Optional<Verdict> refusal(

@@ -8,22 +8,32 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What a voter keeps for people and for its second place. Decides nothing.
+ * What a voter keeps for its status and for its high-water mark. No role depends on it.
  *
  * @param committed the highest entry that it knows to be committed
  * @param warnings what a person should mend here; one of a code
  * @param voters what its leader last said of all voters
+ * @param leaderFormat the newest format that its leader reads, if the leader said so (M17)
  */
-public record Upkeep(Revision committed, List<Warning> warnings, List<VoterHealth> voters) {
+public record Upkeep(
+    Revision committed,
+    List<Warning> warnings,
+    List<VoterHealth> voters,
+    Optional<Integer> leaderFormat) {
   /** Nothing is known, and nothing to mend. */
-  public static final Upkeep NONE = new Upkeep(Revision.NONE, List.of(), List.of());
+  public static final Upkeep NONE =
+      new Upkeep(Revision.NONE, List.of(), List.of(), Optional.empty());
 
   public Upkeep knowing(Revision more) {
-    return more.isAbove(committed) ? new Upkeep(more, warnings, voters) : this;
+    return more.isAbove(committed) ? new Upkeep(more, warnings, voters, leaderFormat) : this;
   }
 
   public Upkeep told(List<VoterHealth> health) {
-    return new Upkeep(committed, warnings, health);
+    return new Upkeep(committed, warnings, health, leaderFormat);
+  }
+
+  public Upkeep withLeaderFormat(Optional<Integer> format) {
+    return new Upkeep(committed, warnings, voters, format);
   }
 
   /** The check of {@code code} found this, or nothing any more. */
@@ -34,6 +44,7 @@ public record Upkeep(Revision committed, List<Warning> warnings, List<VoterHealt
                 warnings.stream().filter(known -> !known.code().equals(code)),
                 message.map(text -> new Warning(code, text)).stream())
             .toList(),
-        voters);
+        voters,
+        leaderFormat);
   }
 }

@@ -3,6 +3,7 @@ package dev.regent.controller.serialization;
 import dev.regent.controller.ledger.Replica;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.Format;
+import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.journal.JournalEvent;
 import dev.regent.protocol.message.Bundle;
@@ -42,12 +43,17 @@ final class FormatNeeds {
       case Instruction instruction -> of(instruction);
       case Message.CommandReply reply when reply.result() instanceof CommandResult.Possible ->
           Format.SETTINGS;
+      case Message.TrySettings trial when trial.settings().isLarge() -> Format.LARGE_SETTINGS;
+      case Message.EntryWanted _ -> Format.LARGE_SETTINGS;
       case Message.TrySettings _, Message.SettingsTried _ -> Format.SETTINGS;
       case Message _ -> Format.FIRST;
     };
   }
 
   private static int of(Instruction instruction) {
+    if (instruction.serverSettings().filter(ServerSettings::isLarge).isPresent()) {
+      return Format.LARGE_SETTINGS;
+    }
     if (instruction.task().isPresent()
         || instruction.serverSettings().isPresent()
         || instruction.desired() instanceof Desired.Rest) {

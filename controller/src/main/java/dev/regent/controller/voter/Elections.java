@@ -7,8 +7,10 @@ import dev.regent.controller.role.Observations;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Revision;
+import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.Term;
 import dev.regent.protocol.Voter;
+import dev.regent.protocol.journal.Abridgement;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.journal.JournalEvent;
 import dev.regent.protocol.message.Message;
@@ -84,7 +86,11 @@ final class Elections {
     turn.persist(new JournalEvent.PromiseMade(term, turn.setup().self()));
     MonotonicTime until = turn.now().plus(turn.setup().election().electionTimeout());
     turn.become(new Leadership.Candidate(term, List.of(), handOver, until));
-    turn.sendOthers(new Message.Prepare(term, handOver));
+    Optional<Revision> settings =
+        Optional.of(turn.replica().settings())
+            .filter(ServerSettings::isLarge)
+            .map(ServerSettings::since);
+    turn.sendOthers(new Message.Prepare(term, handOver, settings));
     promise(
         turn,
         new Message.Promise(
@@ -104,7 +110,7 @@ final class Elections {
             new Message.Promise(
                 prepare.term(),
                 turn.replica().signature(),
-                turn.replica().accepted(),
+                turn.replica().accepted().map(entry -> forCandidate(entry, prepare)),
                 turn.slotReport()));
       }
       case Acceptor.PrepareVerdict.Refuse refuse ->
@@ -114,6 +120,13 @@ final class Elections {
                   prepare.term(), turn.replica().promised(), refuse.shielded()));
       case Acceptor.PrepareVerdict.Ignore ignore -> {}
     }
+  }
+
+  /** M18: a candidate that has the same large settings does not get them again. */
+  private static Entry forCandidate(Entry entry, Message.Prepare prepare) {
+    return prepare.settings().equals(Optional.of(entry.settings().since()))
+        ? Abridgement.abridge(entry, entry.settings())
+        : entry;
   }
 
   static void refused(Turn turn, Message.PrepareRefused refused) {
@@ -127,7 +140,16 @@ final class Elections {
     }
   }
 
+  /** M18: a promise whose entry cannot be restored is treated as lost. */
   static void promise(Turn turn, Message.Promise promise) {
+    Optional<Entry> whole =
+        promise.accepted().flatMap(entry -> Abridgement.restore(entry, turn.replica().settings()));
+    if (whole.isPresent() == promise.accepted().isPresent()) {
+      count(turn, new Message.Promise(promise.term(), promise.voter(), whole, promise.slot()));
+    }
+  }
+
+  private static void count(Turn turn, Message.Promise promise) {
     var accepted = promise.accepted().map(Entry::revision).orElse(Revision.NONE);
     var told = new Observations.ToldSlot(promise.voter(), accepted, promise.slot());
     turn.become(turn.observations().with(told, turn.now()));

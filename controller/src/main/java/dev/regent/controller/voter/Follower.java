@@ -8,6 +8,7 @@ import dev.regent.protocol.Incarnation;
 import dev.regent.protocol.Invariants;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Term;
+import dev.regent.protocol.journal.Abridgement;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.journal.JournalEvent;
 import dev.regent.protocol.message.Message;
@@ -19,7 +20,15 @@ import java.util.Optional;
 final class Follower {
   private Follower() {}
 
-  static void accept(Turn turn, NodeId from, Entry entry) {
+  /** M18: an entry that cannot be restored is treated as lost, and asked for in full. */
+  static void accept(Turn turn, NodeId from, Message.Accept accept) {
+    Abridgement.restore(accept.entry(), turn.replica().settings())
+        .ifPresentOrElse(
+            entry -> accept(turn, from, entry),
+            () -> turn.send(from, new Message.EntryWanted(accept.entry().revision())));
+  }
+
+  private static void accept(Turn turn, NodeId from, Entry entry) {
     Acceptor.AcceptVerdict verdict = Acceptor.accept(turn.replica(), entry);
     switch (verdict) {
       case Acceptor.AcceptVerdict.Store store -> {
@@ -59,7 +68,11 @@ final class Follower {
       return;
     }
     heard(turn, from, beat.term());
-    turn.keep(turn.upkeep().knowing(beat.committed()).told(beat.voters().orElse(List.of())));
+    turn.keep(
+        turn.upkeep()
+            .knowing(beat.committed())
+            .told(beat.voters().orElse(List.of()))
+            .withLeaderFormat(beat.format()));
     if (Acceptor.isAdmittedBy(turn.replica(), beat.committed())) {
       admit(turn);
     }

@@ -166,8 +166,9 @@ final class Leader {
   private static void instruct(Turn turn, Leadership.Leading leading, NodeReport report) {
     Entry entry = leading.committed();
     Session session = report.session();
-    turn.send(
-        session.node(),
+    SettingsDelivery.instruct(
+        turn,
+        report,
         new Instruction(
             session,
             entry.revision(),
@@ -196,13 +197,15 @@ final class Leader {
       stopStuck(turn, leading);
       return;
     }
-    Entry latest = leading.pending().map(Leadership.Pending::entry).orElse(leading.committed());
     turn.become(leading.beating(turn.now()));
     var roll = Optional.of(Roll.of(turn.state(), turn.now()));
+    var format = Optional.of(Format.NEWEST);
     for (NodeId node : turn.setup().audience()) {
-      turn.send(node, new Message.Beat(leading.term(), leading.known(), turn.now().nanos(), roll));
-      if (lacks(leading, node, latest)) {
-        turn.send(node, new Message.Accept(latest));
+      turn.send(
+          node,
+          new Message.Beat(leading.term(), leading.known(), turn.now().nanos(), roll, format));
+      if (lacks(leading, node, leading.latest())) {
+        SettingsDelivery.repeat(turn, leading, node);
       }
     }
     instruct(turn, report -> !report.obeyed().equals(leading.committed().revision()));

@@ -3,10 +3,12 @@ package dev.regent.controller.voter;
 import dev.regent.controller.ledger.Leadership;
 import dev.regent.controller.role.CommandRules;
 import dev.regent.controller.role.RoleView;
+import dev.regent.controller.role.SettingsRules;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.Format;
 import dev.regent.protocol.IdempotencyKey;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.message.CommandResult;
@@ -20,6 +22,11 @@ final class OperatorCommands {
   private OperatorCommands() {}
 
   static void asked(Turn turn, VoterState.Ask ask) {
+    Optional<String> excess = SettingsRules.exceededLimit(ask.command());
+    if (excess.isPresent()) {
+      answer(turn, ask, new CommandResult.Refused(CommandResult.Kind.INVALID, excess.get()));
+      return;
+    }
     switch (turn.leadership()) {
       case Leadership.Leading leading -> {
         List<VoterState.Ask> asks = new ArrayList<>(turn.asks());
@@ -34,11 +41,16 @@ final class OperatorCommands {
 
   private static void forward(Turn turn, VoterState.Ask ask, Leadership.Following following) {
     boolean mine = ask.from().equals(turn.setup().self());
-    if (mine && following.leader().isPresent() && Elections.isShielded(turn)) {
-      turn.send(
-          following.leader().get(), new Message.CommandRequest(ask.id(), ask.command(), ask.key()));
-    } else {
+    if (!mine || following.leader().isEmpty() || !Elections.isShielded(turn)) {
       noQuorum(turn, ask);
+      return;
+    }
+    NodeId leader = following.leader().get();
+    // Leaders name their format from format 7 on.
+    if (ask.command().format() > turn.upkeep().leaderFormat().orElse(Format.SCHEDULE)) {
+      answer(turn, ask, unreadable(List.of(leader), ask.command().format()));
+    } else {
+      turn.send(leader, new Message.CommandRequest(ask.id(), ask.command(), ask.key()));
     }
   }
 
@@ -86,7 +98,9 @@ final class OperatorCommands {
       Turn turn, RoleView view, VoterState.Ask ask) {
     return switch (decide(turn, view, ask.command())) {
       case CommandRules.Verdict.Settled settled -> Optional.of(settled);
-      case CommandRules.Verdict.AskNodes wanted -> SettingsTrial.judge(turn, view, ask, wanted);
+      case CommandRules.Verdict.AskNodes wanted ->
+          refusal(turn, wanted.settings().isLarge() ? Format.LARGE_SETTINGS : Format.SETTINGS)
+              .or(() -> SettingsTrial.judge(turn, view, ask, wanted));
     };
   }
 
@@ -126,15 +140,33 @@ final class OperatorCommands {
   }
 
   private static CommandRules.Verdict decide(Turn turn, RoleView view, Command command) {
-    List<NodeId> older = older(turn, command.format());
+    Optional<CommandRules.Verdict.Settled> refusal = refusal(turn, command.format());
+    return refusal.isPresent()
+        ? refusal.get()
+        : ScheduleControl.past(turn, command).orElseGet(() -> CommandRules.decide(view, command));
+  }
+
+  /** Refuses a change that needs {@code format} while a node may be unable to read it. */
+  private static Optional<CommandRules.Verdict.Settled> refusal(Turn turn, int format) {
+    List<NodeId> older = older(turn, format);
     return older.isEmpty()
-        ? ScheduleControl.past(turn, command).orElseGet(() -> CommandRules.decide(view, command))
-        : new CommandRules.Verdict.Refuse(
-            new CommandResult.Refused(
-                CommandResult.Kind.UNFIT,
-                "%s cannot read this change, or did not say yet that it can: start its daemon, with"
-                        .formatted(older)
-                    + " the same release as here"));
+        ? Optional.empty()
+        : Optional.of(new CommandRules.Verdict.Refuse(unreadable(older, format)));
+  }
+
+  private static CommandResult.Refused unreadable(List<NodeId> older, int format) {
+    String why =
+        format == Format.LARGE_SETTINGS
+            ? "settings and pg_hba.conf rules of more than %d characters together need the new"
+                    .formatted(ServerSettings.MAX_SMALL_CHARACTERS)
+                + " release on every node; "
+            : "";
+    return new CommandResult.Refused(
+        CommandResult.Kind.UNFIT,
+        why
+            + "%s cannot read this change, or has not yet confirmed that it can: upgrade Regent"
+                .formatted(older)
+            + " there, and make sure that its daemon is running");
   }
 
   /**

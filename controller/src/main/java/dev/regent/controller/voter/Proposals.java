@@ -28,7 +28,8 @@ final class Proposals {
     Entry plain = Ballot.propose(leading.committed(), leading.term(), event, turn.wall());
     Entry entry = key.map(plain::withReceipt).orElse(plain);
     turn.become(leading.proposing(Ballot.track(leading.committed(), entry, turn.now())));
-    turn.setup().audience().forEach(node -> turn.sendEarly(node, new Message.Accept(entry)));
+    Message.Accept accept = SettingsDelivery.proposal(turn, leading.committed(), entry);
+    turn.setup().audience().forEach(node -> turn.sendEarly(node, accept));
     turn.persist(new JournalEvent.EntryAccepted(entry));
     if (event instanceof LedgerEvent.PrimaryRevoked) {
       turn.reached(Milestone.SUSPECTED, entry.revision());

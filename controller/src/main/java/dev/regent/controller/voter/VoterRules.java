@@ -106,9 +106,10 @@ public final class VoterRules {
       case Message.Prepare prepare -> Elections.prepare(turn, envelope.from(), prepare);
       case Message.Promise promise -> Elections.promise(turn, promise);
       case Message.PrepareRefused refused -> Elections.refused(turn, refused);
-      case Message.Accept accept -> Follower.accept(turn, envelope.from(), accept.entry());
+      case Message.Accept accept -> Follower.accept(turn, envelope.from(), accept);
       case Message.Accepted accepted -> Leader.accepted(turn, accepted);
       case Message.AcceptRefused refused -> Leader.meets(turn, refused.promised());
+      case Message.EntryWanted wanted -> SettingsDelivery.wanted(turn, envelope.from(), wanted);
       case Message.Beat beat -> Follower.beat(turn, envelope.from(), beat);
       case Message.BeatReply reply -> Leader.beatReply(turn, reply);
       case Message.HandOver handOver -> Elections.handOver(turn, handOver);

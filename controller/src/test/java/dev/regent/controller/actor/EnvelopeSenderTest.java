@@ -2,6 +2,7 @@ package dev.regent.controller.actor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.Term;
 import dev.regent.protocol.message.Bundle;
 import dev.regent.protocol.message.Envelope;
@@ -63,6 +64,15 @@ class EnvelopeSenderTest {
     assertThat(road)
         .containsExactly(
             bundle(1, most), bundle(most + 1, 2 * most), bundle(2 * most + 1, 2 * most + 1));
+  }
+
+  @Test
+  void aMessageWithSettingsTravelsAloneAndKeepsItsPlace() {
+    Message trial = new Message.TrySettings(1, ServerSettings.NONE);
+    Envelope bulky = new Envelope(Cells.ORDERS, Optional.empty(), Cells.A, Cells.B, trial);
+    List.of(letter(1), bulky, letter(2), letter(3)).forEach(gathering::send);
+    departures.remove().run();
+    assertThat(road).containsExactly(bundle(1, 1), new Bundle(List.of(bulky)), bundle(2, 3));
   }
 
   @Test

@@ -5,14 +5,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.config.settings.JournalSettings;
 import dev.regent.controller.journal.Journal;
 import dev.regent.controller.journal.Ledgers;
+import dev.regent.controller.ledger.Ballot;
 import dev.regent.controller.ledger.Replica;
 import dev.regent.protocol.Revision;
+import dev.regent.protocol.Term;
+import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.journal.JournalEvent;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +55,41 @@ class RecoveryTest {
       recover(journal, stored);
       String id = Journal.persistenceId(Cells.ORDERS, Cells.A);
       assertThat(Ledgers.length(journal, id, stored.acceptedRevision())).isEqualTo(2000);
+    }
+  }
+
+  @Test
+  void largeSettingsAreStoredOnceAndRecoveredAcrossASnapshot() throws IOException {
+    String rules = "host all someone 10.0.0.0/8 scram-sha-256\n".repeat(10_000);
+    Term term = new Term(1);
+    Entry entry = Ledgers.entry(1, 1, Revision.NONE);
+    entry =
+        Ballot.propose(
+            entry, term, new LedgerEvent.AccessRulesChanged(Optional.of(rules), "ann"), entry.at());
+    try (Journal journal = open()) {
+      try (StoredVoter voter = new StoredVoter(journal)) {
+        for (int i = 0; i < 250; i++) {
+          voter.store(List.of(new JournalEvent.EntryAccepted(entry)));
+          var set = new TreeMap<>(Map.of("app.setting_" + i, "on"));
+          LedgerEvent next =
+              i % 2 == 0
+                  ? new LedgerEvent.ParametersChanged(set, List.of(), "ann")
+                  : new LedgerEvent.LeaderElected(Cells.A);
+          entry = Ballot.propose(entry, term, next, entry.at());
+        }
+        voter.state();
+      }
+      try (StoredVoter voter = new StoredVoter(journal)) {
+        assertThat(voter.state().replica().settings()).isEqualTo(entry.settings());
+      }
+    }
+    try (Stream<Path> files = Files.list(directory)) {
+      long bytes =
+          files
+              .filter(file -> file.getFileName().toString().startsWith("ledger"))
+              .mapToLong(file -> file.toFile().length())
+              .sum();
+      assertThat(bytes).isLessThan(25L * rules.length());
     }
   }
 

@@ -201,6 +201,21 @@ class CommandsTest {
   }
 
   @Test
+  void rulesMayBeLargeAndTheRefusalOfLargerOnesNamesTheLimit() {
+    String rules = "host\\tapp\\tapp\\t10.0.0.0/8\\tscram-sha-256\\n".repeat(12_000);
+    for (int round = 0; round < 3; round++) {
+      assertThat(server.post("access-rules", "{\"rules\":\"" + rules + "\"}").code())
+          .isEqualTo(202);
+    }
+
+    Answer huge = server.post("access-rules", "{}" + " ".repeat(2 * 1024 * 1024 - 1));
+    assertThat(huge.code()).isEqualTo(413);
+    assertThat(huge.body()).contains("512 KiB of pg_hba.conf rules");
+    Answer many = server.post("settings", "{\"reset\":[" + "[],".repeat(100_000) + "[]]}");
+    assertThat(many.body()).contains("at most 40000 names and values");
+  }
+
+  @Test
   void aCommandHasSixteenKibAndAHeaderEight() {
     assertThat(server.post("pause", "{}" + " ".repeat(16 * 1024 - 1)).code()).isEqualTo(413);
     assertThat(server.post("pause", "{}" + " ".repeat(16 * 1024 - 2)).code()).isEqualTo(202);

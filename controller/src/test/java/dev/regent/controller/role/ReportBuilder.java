@@ -103,7 +103,7 @@ public final class ReportBuilder {
     return this;
   }
 
-  ReportBuilder obeying(Revision revision) {
+  public ReportBuilder obeying(Revision revision) {
     obeyed = revision;
     return this;
   }

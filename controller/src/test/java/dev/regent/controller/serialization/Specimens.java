@@ -3,8 +3,11 @@ package dev.regent.controller.serialization;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.Revision;
+import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.SystemId;
+import dev.regent.protocol.Term;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -146,6 +149,15 @@ public final class Specimens {
     }
     if (type == Endpoint.class) {
       return Optional.of(new Endpoint("db1.example.org", 5432));
+    }
+    if (type == ServerSettings.class) {
+      // Complete ones: the abridged form is valid only beside the settings that it builds on.
+      return Optional.of(
+          new ServerSettings(
+              new Revision(new Term(3), 9),
+              new TreeMap<>(Map.of("work_mem", "8MB")),
+              Optional.of("local all all peer"),
+              Optional.of(new ServerSettings.Signature(1, "signature"))));
     }
     if (type == SyncSet.class) {
       return Optional.of(new SyncSet(List.of(new NodeId("node_1"), new NodeId("node_2")), 1));

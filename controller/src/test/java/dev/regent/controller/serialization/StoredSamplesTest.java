@@ -4,7 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.regent.controller.ledger.Ballot;
 import dev.regent.protocol.Format;
+import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.journal.Abridgement;
+import dev.regent.protocol.journal.Entry;
+import dev.regent.protocol.journal.JournalEvent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -82,7 +88,15 @@ class StoredSamplesTest {
         }
       }
     }
+    wanted.put("journal-event-7-abridged-settings", WireFormat.encode(abridged()));
     return wanted;
+  }
+
+  private static JournalEvent abridged() {
+    Entry before = Specimens.one(Entry.class);
+    var change = new LedgerEvent.AccessRulesChanged(Optional.of("#".repeat(8200)), "ann");
+    Entry entry = Ballot.propose(before, before.revision().term(), change, before.at());
+    return new JournalEvent.EntryAccepted(Abridgement.abridge(entry, before.settings()));
   }
 
   /** Of the first format that has a sample of the case; otherwise of the one that it needs now. */

@@ -32,6 +32,7 @@ final class Cell {
   final SortedMap<NodeId, VoterState> voters = new TreeMap<>();
   final List<VoterStep> steps = new ArrayList<>();
   final List<Message> toAgents = new ArrayList<>();
+  final List<Envelope> traffic = new ArrayList<>();
   Instant wall = Given.WALL;
   MonotonicTime now = Given.NOW;
   private final Deque<Envelope> wire = new ArrayDeque<>();
@@ -136,6 +137,7 @@ final class Cell {
   void deliver() {
     while (!wire.isEmpty()) {
       Envelope next = wire.poll();
+      traffic.add(next);
       if (!cut.test(next)) {
         give(next.to(), new VoterInput.Received(next));
       }

@@ -104,7 +104,7 @@ class M14SettingsTest {
             set("synchronous_commit", "local"),
             set("not a name", "1"),
             set("work_mem", "1\n2"),
-            set("search_path", "x".repeat(ServerSettings.MOST_CHARACTERS)))) {
+            set("search_path", "x".repeat(ServerSettings.MAX_PARAMETERS_BYTES)))) {
       VoterStep step = cell.give(Given.W, new VoterInput.Asked(3, command));
       assertThat(refusal(step).kind()).as("%s", command).isEqualTo(Kind.INVALID);
     }

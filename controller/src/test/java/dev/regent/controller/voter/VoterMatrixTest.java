@@ -212,6 +212,7 @@ class VoterMatrixTest {
         new Message.Accept(entry),
         new Message.Accepted(entry.revision(), voter),
         new Message.AcceptRefused(entry.revision(), term),
+        new Message.EntryWanted(entry.revision()),
         new Message.Beat(term, entry.revision(), 1, Optional.empty()),
         new Message.BeatReply(
             term, 1, voter, entry.revision(), SLOT, Optional.empty(), Optional.of(Format.NEWEST)),

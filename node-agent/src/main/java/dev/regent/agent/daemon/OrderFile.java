@@ -6,6 +6,7 @@ import dev.regent.controller.serialization.WireFormat;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Format;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.message.Envelope;
 import dev.regent.protocol.message.Instruction;
 import java.io.IOException;
@@ -17,52 +18,79 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The last Instruction in a file of the state directory, replaced whole and never forced to disk: a
- * session, and with it the Instruction, does not outlive the machine.
+ * Keeps the last Instruction in a file of the state directory. The file is replaced atomically and
+ * never forced to disk, because a session and its Instruction do not survive a reboot.
  *
- * <p><b>Failure modes.</b> What cannot be written or read, or was written by another release, is
- * logged and taken for none: the agent then waits for its leader.
+ * <p>Large settings go to a second file, and only when they change (M18). Writing them with every
+ * Instruction would compete with the journal for the disk during a failover.
+ *
+ * <p><b>Failure modes.</b> A file that cannot be written or read is logged and treated as missing.
+ * The agent then waits for its leader.
  */
 final class OrderFile implements LastOrder {
   private static final Logger LOG = LoggerFactory.getLogger(OrderFile.class);
 
   private final Path file;
+  private final Path settingsFile;
   private final DatabaseName database;
   private final NodeId self;
+  private volatile Optional<ServerSettings> keptSettings = Optional.empty();
 
   OrderFile(Path directory, DatabaseName database, NodeId self) {
     this.file = directory.resolve("agent.order");
+    this.settingsFile = directory.resolve("agent.settings");
     this.database = database;
     this.self = self;
   }
 
   @Override
   public Optional<Instruction> read() {
-    if (!Files.exists(file)) {
+    keptSettings = read(settingsFile).flatMap(Instruction::serverSettings);
+    return read(file).flatMap(last -> last.restored(keptSettings));
+  }
+
+  private static Optional<Instruction> read(Path source) {
+    if (!Files.exists(source)) {
       return Optional.empty();
     }
     try {
       Object kept =
-          WireFormat.decode(Files.readAllBytes(file), Shape.ENVELOPE.manifest(Format.FIRST));
+          WireFormat.decode(Files.readAllBytes(source), Shape.ENVELOPE.manifest(Format.FIRST));
       return kept instanceof Envelope envelope && envelope.message() instanceof Instruction last
           ? Optional.of(last)
           : Optional.empty();
     } catch (IOException | WireFormat.Unreadable unreadable) {
-      LOG.info("no last order taken over from {}: {}", file, unreadable.getMessage());
+      LOG.info(
+          "{} cannot be read, so this node waits for the coordinator: {}",
+          source,
+          unreadable.getMessage());
       return Optional.empty();
     }
   }
 
   @Override
   public void keep(Instruction instruction) {
-    Path draft = file.resolveSibling(file.getFileName() + ".new");
+    Optional<ServerSettings> large = instruction.serverSettings().filter(ServerSettings::isLarge);
     try {
-      Files.write(
-          draft,
-          WireFormat.encode(new Envelope(database, Optional.empty(), self, self, instruction)));
-      Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      if (!large.equals(keptSettings)) {
+        if (large.isPresent()) {
+          write(settingsFile, instruction);
+        } else {
+          Files.deleteIfExists(settingsFile);
+        }
+        keptSettings = large;
+      }
+      write(file, instruction.abridged());
     } catch (IOException full) {
-      LOG.warn("the last order could not be kept in {}: {}", file, full.getMessage());
+      LOG.warn("The last instruction could not be saved in {}: {}", file, full.getMessage());
     }
+  }
+
+  private void write(Path target, Instruction instruction) throws IOException {
+    Path draft = target.resolveSibling(target.getFileName() + ".new");
+    Files.write(
+        draft,
+        WireFormat.encode(new Envelope(database, Optional.empty(), self, self, instruction)));
+    Files.move(draft, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
   }
 }

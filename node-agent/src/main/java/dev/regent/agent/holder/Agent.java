@@ -126,7 +126,7 @@ public final class Agent {
 
   private static void received(AgentTurn turn, NodeId from, Message message) {
     switch (message) {
-      case Instruction instruction -> Obedience.instructed(turn, from, instruction);
+      case Instruction instruction -> Obedience.received(turn, from, instruction);
       case Message.ReportRequest request -> Obedience.asked(turn, request);
       case Message.TrySettings request -> turn.effect(new AgentEffect.TrySettings(from, request));
       case Message.LeaseAck ack -> LeaseHolder.acked(turn, ack);

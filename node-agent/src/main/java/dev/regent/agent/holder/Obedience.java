@@ -10,7 +10,14 @@ import java.util.Optional;
 final class Obedience {
   private Obedience() {}
 
-  static void instructed(AgentTurn turn, NodeId from, Instruction instruction) {
+  /** M18: an Instruction that cannot be restored is treated as lost; the leader then sends all. */
+  static void received(AgentTurn turn, NodeId from, Instruction instruction) {
+    instruction
+        .restored(turn.order().flatMap(Instruction::serverSettings))
+        .ifPresent(whole -> instructed(turn, from, whole));
+  }
+
+  private static void instructed(AgentTurn turn, NodeId from, Instruction instruction) {
     if (!instruction.receiver().equals(turn.session())
         || turn.obeyed().isAbove(instruction.revision())) {
       return;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Revision;
+import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.Session;
 import dev.regent.protocol.Term;
 import dev.regent.protocol.message.Desired;
@@ -15,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +30,28 @@ class OrderFileTest {
     file().keep(instruction(11));
     file().keep(instruction(12));
     assertThat(file().read()).contains(instruction(12));
+  }
+
+  @Test
+  void largeSettingsAreWrittenOnlyWhenTheyChange() throws IOException {
+    Path settings = directory.resolve("agent.settings");
+    OrderFile first = file();
+    first.keep(instruction(11, rules(10)));
+    Object written = Files.getAttribute(settings, "unix:ino");
+    first.keep(instruction(12, rules(10)));
+
+    assertThat(Files.getAttribute(settings, "unix:ino")).isEqualTo(written);
+    assertThat(Files.size(directory.resolve("agent.order"))).isLessThan(1000);
+    assertThat(file().read()).contains(instruction(12, rules(10)));
+    first.keep(instruction(13, rules(13)));
+    assertThat(file().read()).contains(instruction(13, rules(13)));
+  }
+
+  @Test
+  void anInstructionWhoseSettingsAreLostIsNothing() throws IOException {
+    file().keep(instruction(11, rules(10)));
+    Files.delete(directory.resolve("agent.settings"));
+    assertThat(file().read()).isEmpty();
   }
 
   @Test
@@ -52,7 +76,17 @@ class OrderFileTest {
     return new OrderFile(directory, new DatabaseName("orders"), A);
   }
 
+  private static Optional<ServerSettings> rules(long since) {
+    String rules = "host all user%d 10.0.0.0/8 scram-sha-256\n".formatted(since).repeat(2000);
+    return Optional.of(
+        new ServerSettings(new Revision(new Term(3), since), new TreeMap<>(), Optional.of(rules)));
+  }
+
   private static Instruction instruction(long index) {
+    return instruction(index, Optional.empty());
+  }
+
+  private static Instruction instruction(long index, Optional<ServerSettings> settings) {
     return new Instruction(
         new Session(A, 4, 44),
         new Revision(new Term(3), index),
@@ -62,6 +96,6 @@ class OrderFileTest {
         new Desired.Stand(),
         Optional.empty(),
         Optional.empty(),
-        Optional.empty());
+        settings);
   }
 }

@@ -2,6 +2,7 @@ package dev.regent.protocol.journal;
 
 import dev.regent.protocol.IdempotencyKey;
 import dev.regent.protocol.Revision;
+import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Scheduled;
@@ -34,6 +35,11 @@ public record Entry(
 
   /** The command with this key became that entry. */
   public record Receipt(IdempotencyKey key, Revision revision) {}
+
+  /** PostgreSQL's settings after this entry. */
+  public ServerSettings settings() {
+    return state.serverSettings().orElse(ServerSettings.NONE);
+  }
 
   /** The scheduled commands that have not been given yet, the next first. */
   public List<Scheduled> waiting() {

@@ -27,7 +27,10 @@ public sealed interface JournalEvent {
   /** A promise to a candidate, or to oneself before the first Prepare (L1). */
   record PromiseMade(Term term, NodeId to) implements JournalEvent {}
 
-  /** An entry was accepted; raises the promise to its term (L2). */
+  /**
+   * An entry was accepted, which raises the promise to its term (L2). In the journal it may be
+   * abridged against the entry that was accepted before it (M18).
+   */
   record EntryAccepted(Entry entry) implements JournalEvent {}
 
   /** This voter confirmed a vector of incarnations in a formation exchange (L6). */

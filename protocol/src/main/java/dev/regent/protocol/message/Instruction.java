@@ -34,4 +34,28 @@ public record Instruction(
     Optional<List<Member>> members,
     Optional<NodeTask> task,
     Optional<ServerSettings> serverSettings)
-    implements Message {}
+    implements Message {
+  /** The form for an agent that already has these settings (M18). */
+  public Instruction abridged() {
+    return serverSettings
+        .filter(ServerSettings::isLarge)
+        .map(settings -> with(settings.abridged(settings.since())))
+        .orElse(this);
+  }
+
+  /** The complete Instruction, or nothing if it builds on other settings than {@code known}. */
+  public Optional<Instruction> restored(Optional<ServerSettings> known) {
+    Optional<ServerSettings> abridged = serverSettings.filter(one -> one.base().isPresent());
+    if (abridged.isEmpty()) {
+      return Optional.of(this);
+    }
+    return known
+        .filter(source -> source.since().equals(abridged.get().since()))
+        .map(source -> with(abridged.get().filledFrom(source)));
+  }
+
+  private Instruction with(ServerSettings form) {
+    return new Instruction(
+        receiver, revision, term, voters, ttl, desired, members, task, Optional.of(form));
+  }
+}

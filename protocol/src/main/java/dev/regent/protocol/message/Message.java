@@ -15,6 +15,7 @@ import dev.regent.protocol.Session;
 import dev.regent.protocol.Term;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.Voter;
+import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.report.NodeReport;
 import java.util.List;
@@ -35,6 +36,7 @@ import java.util.Optional;
   @JsonSubTypes.Type(value = Message.Accept.class, name = "accept"),
   @JsonSubTypes.Type(value = Message.Accepted.class, name = "accepted"),
   @JsonSubTypes.Type(value = Message.AcceptRefused.class, name = "accept-refused"),
+  @JsonSubTypes.Type(value = Message.EntryWanted.class, name = "entry-wanted"),
   @JsonSubTypes.Type(value = Message.Beat.class, name = "beat"),
   @JsonSubTypes.Type(value = Message.BeatReply.class, name = "beat-reply"),
   @JsonSubTypes.Type(value = Message.HandOver.class, name = "hand-over"),
@@ -65,6 +67,7 @@ public sealed interface Message
         Message.Accept,
         Message.Accepted,
         Message.AcceptRefused,
+        Message.EntryWanted,
         Message.Beat,
         Message.BeatReply,
         Message.HandOver,
@@ -117,8 +120,15 @@ public sealed interface Message
    * L1.
    *
    * @param handOver the leader asked this candidate to stand; overrides L8 (R7)
+   * @param settings the revision of the candidate's settings if they are large, so that a promise
+   *     can leave them out (M18)
    */
-  record Prepare(Term term, boolean handOver) implements Message {}
+  record Prepare(Term term, boolean handOver, Optional<Revision> settings) implements Message {
+    /** From a candidate without large settings. */
+    public Prepare(Term term, boolean handOver) {
+      this(term, handOver, Optional.empty());
+    }
+  }
 
   /** The promise, with what the voter accepted and its lease slot (L1). */
   record Promise(Term term, Voter voter, Optional<Entry> accepted, SlotReport slot)
@@ -136,13 +146,27 @@ public sealed interface Message
   /** A higher promise stands (L2, L4). */
   record AcceptRefused(Revision revision, Term promised) implements Message {}
 
+  /** The voter lacks the settings that an abridged entry builds on, and needs it whole (M18). */
+  record EntryWanted(Revision revision) implements Message {}
+
   /**
    * The leader lives; everything up to {@code committed} is committed.
    *
    * @param voters those of whom there is something to say; empty from a release that did not
+   * @param format the newest format that the leader reads (M17); empty before format 7
    */
-  record Beat(Term term, Revision committed, long sequence, Optional<List<VoterHealth>> voters)
-      implements Message {}
+  record Beat(
+      Term term,
+      Revision committed,
+      long sequence,
+      Optional<List<VoterHealth>> voters,
+      Optional<Integer> format)
+      implements Message {
+    /** A beat that does not name a format. */
+    public Beat(Term term, Revision committed, long sequence, Optional<List<VoterHealth>> voters) {
+      this(term, committed, sequence, voters, Optional.empty());
+    }
+  }
 
   /**
    * A voter heard the beat; sequence 0 is news of its slot outside the beat.
@@ -210,6 +234,25 @@ public sealed interface Message
    * @param problems one sentence each; none when it would take them
    */
   record SettingsTried(long id, NodeId node, List<String> problems) implements Message {}
+
+  /** Whether the message may carry large settings or a change of them. */
+  default boolean isBulky() {
+    return switch (this) {
+      case Accept(var entry) -> isBulky(entry);
+      case Promise promise -> promise.accepted().filter(Message::isBulky).isPresent();
+      case Instruction order -> order.serverSettings().filter(Message::isBulky).isPresent();
+      case CommandRequest _, CommandReply _, TrySettings _, SettingsTried _ -> true;
+      case Message _ -> false;
+    };
+  }
+
+  private static boolean isBulky(Entry entry) {
+    return entry.event() instanceof LedgerEvent.OfSettings || isBulky(entry.settings());
+  }
+
+  private static boolean isBulky(ServerSettings settings) {
+    return settings.base().isEmpty() && settings.isLarge();
+  }
 
   /** Whether the receiving node's agent is meant; otherwise its voter is. */
   default boolean isForAgent() {

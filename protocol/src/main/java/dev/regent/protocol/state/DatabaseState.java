@@ -19,7 +19,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The whole state of a database at one revision, about 2 KB; carried by every ledger entry (L2).
+ * The whole state of a database at one revision, carried by every ledger entry (L2). It takes about
+ * 2 KB without the settings, which are abridged when they are large (M18).
  *
  * <p>Changed only by {@link StateChange#apply}.
  *
@@ -142,6 +143,9 @@ public record DatabaseState(
 
   /** The format that whoever is to read this state must know (M17). */
   public int format() {
+    if (serverSettings.filter(ServerSettings::isLarge).isPresent()) {
+      return Format.LARGE_SETTINGS;
+    }
     if (schedule.isPresent()
         || site.isPresent()
         || serverSettings.flatMap(ServerSettings::signature).isPresent()) {
@@ -210,7 +214,8 @@ public record DatabaseState(
     return changed(draft -> draft.members = Optional.of(List.copyOf(next)));
   }
 
-  DatabaseState with(ServerSettings next) {
+  /** The same state with another form of its settings, or after they changed. */
+  public DatabaseState with(ServerSettings next) {
     return changed(draft -> draft.serverSettings = Optional.of(next));
   }
 

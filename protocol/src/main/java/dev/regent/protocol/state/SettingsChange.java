@@ -4,6 +4,7 @@ import dev.regent.protocol.Invariants;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.event.LedgerEvent;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** How PostgreSQL's settings for all data nodes change: M14. They are no part of any decision. */
@@ -35,10 +36,8 @@ public final class SettingsChange {
   static DatabaseState changed(
       DatabaseState state, Revision revision, LedgerEvent.OfSettings change) {
     ServerSettings next = after(state, revision, change);
-    Invariants.require(
-        next.characters() <= ServerSettings.MOST_CHARACTERS,
-        "settings of at most %d characters, got %d"
-            .formatted(ServerSettings.MOST_CHARACTERS, next.characters()));
+    Optional<String> excess = next.exceededLimit();
+    Invariants.require(excess.isEmpty(), excess.orElse(""));
     return state.with(next);
   }
 }

@@ -1,0 +1,107 @@
+package dev.regent.controller.voter;
+
+import dev.regent.controller.ledger.Leadership;
+import dev.regent.controller.role.Observations;
+import dev.regent.controller.role.SettingsTransfers;
+import dev.regent.protocol.MonotonicTime;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.ServerSettings;
+import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.journal.Abridgement;
+import dev.regent.protocol.journal.Entry;
+import dev.regent.protocol.message.Instruction;
+import dev.regent.protocol.message.Message;
+import dev.regent.protocol.report.NodeReport;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Decides when a leader sends large settings, and when it only refers to them (M18).
+ *
+ * <p>They go to a receiver that lacks them, and again only after that receiver has answered. So
+ * they neither slow a failover nor pile up in front of lease renewals or for a frozen node.
+ */
+final class SettingsDelivery {
+  private SettingsDelivery() {}
+
+  /** The first Accept of {@code entry}, for voters that have the entry {@code before} it. */
+  static Message.Accept proposal(Turn turn, Entry before, Entry entry) {
+    if (changesLargeSettings(entry)) {
+      turn.setup().audience().forEach(node -> sentToVoter(turn, node));
+    }
+    return new Message.Accept(Abridgement.abridge(entry, before.settings()));
+  }
+
+  /** Repeats the Accept of the newest entry to a voter that has not confirmed it (L6). */
+  static void repeat(Turn turn, Leadership.Leading leading, NodeId node) {
+    Entry entry = leading.latest();
+    if (changesLargeSettings(entry)) {
+      sendWhole(turn, leading, node);
+    } else {
+      turn.send(node, new Message.Accept(Abridgement.abridge(entry, entry.settings())));
+    }
+  }
+
+  /** Answers a voter that could not restore the newest entry. */
+  static void wanted(Turn turn, NodeId from, Message.EntryWanted wanted) {
+    if (turn.leadership() instanceof Leadership.Leading leading
+        && leading.latest().revision().equals(wanted.revision())) {
+      sendWhole(turn, leading, from);
+    }
+  }
+
+  private static boolean changesLargeSettings(Entry entry) {
+    return entry.event() instanceof LedgerEvent.OfSettings && entry.settings().isLarge();
+  }
+
+  /** The answer to a later beat shows that the last transfer has arrived or is lost. */
+  private static void sendWhole(Turn turn, Leadership.Leading leading, NodeId node) {
+    MonotonicTime last = transfers(turn).voters().get(node);
+    if (last == null
+        || leading.contact(node).filter(known -> last.isBefore(known.beatSentAt())).isPresent()) {
+      sentToVoter(turn, node);
+      turn.send(node, new Message.Accept(leading.latest()));
+    }
+  }
+
+  private static void sentToVoter(Turn turn, NodeId node) {
+    turn.become(turn.leaderMemory().with(transfers(turn).toVoter(node, turn.now())));
+  }
+
+  /** Sends an Instruction, with its large settings only if the agent seems to lack them. */
+  static void instruct(Turn turn, NodeReport report, Instruction instruction) {
+    NodeId node = report.session().node();
+    Optional<ServerSettings> lacking =
+        instruction.serverSettings().filter(one -> !has(report, one) && one.isLarge());
+    if (lacking.isPresent() && hasHadTime(turn, node)) {
+      turn.become(turn.leaderMemory().with(transfers(turn).toAgent(node, turn.now())));
+      turn.send(node, instruction);
+    } else {
+      turn.send(node, instruction.abridged());
+    }
+  }
+
+  /**
+   * The obeyed revision outlives a daemon, but the settings may not. An agent reports a leader only
+   * once its present daemon has had a complete Instruction.
+   */
+  private static boolean has(NodeReport report, ServerSettings settings) {
+    return report.leader().isPresent() && !settings.since().isAbove(report.obeyed());
+  }
+
+  /** Whether the agent's newest report came long enough after the last transfer to show a loss. */
+  private static boolean hasHadTime(Turn turn, NodeId node) {
+    MonotonicTime last = transfers(turn).agents().get(node);
+    Duration patience = turn.setup().election().electionTimeout();
+    return last == null
+        || turn.observations()
+            .report(node)
+            .map(Observations.Heard::at)
+            .filter(heard -> heard.isAtLeast(last.plus(patience)))
+            .isPresent();
+  }
+
+  private static SettingsTransfers transfers(Turn turn) {
+    return turn.leaderMemory().transfers();
+  }
+}

@@ -1,0 +1,245 @@
+package dev.regent.controller.voter;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.controller.role.Given;
+import dev.regent.controller.role.ReportBuilder;
+import dev.regent.controller.serialization.WireFormat;
+import dev.regent.protocol.Command;
+import dev.regent.protocol.Format;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.Revision;
+import dev.regent.protocol.ServerSettings;
+import dev.regent.protocol.Term;
+import dev.regent.protocol.message.CommandResult;
+import dev.regent.protocol.message.CommandResult.Kind;
+import dev.regent.protocol.message.Envelope;
+import dev.regent.protocol.message.Instruction;
+import dev.regent.protocol.message.Message;
+import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.state.Phase;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+@DisplayName("M18: large settings travel only when they change or when a node lacks them")
+class M18LargeSettingsTest {
+  private static final int SMALL_BYTES = 4096;
+  private static final String RULES =
+      IntStream.range(0, 2000)
+          .mapToObj(
+              "# Tenant %1$d reads its reports.\nhost app user%1$d 10.0.0.0/8 scram-sha-256"
+                  ::formatted)
+          .collect(Collectors.joining("\n"));
+  private static final Command.OfSettings SET_RULES =
+      new Command.SetAccessRules(Optional.of(RULES), "ann");
+
+  private final Cell cell = Cell.formed();
+  private long sequence = 1;
+
+  /** w leads, a is the primary and b a standby. */
+  @BeforeEach
+  void serve() {
+    Term term = cell.leading(Given.W).term();
+    cell.reports(ReportBuilder.standby(Given.A).hearing(term, 0).build());
+    cell.reports(ReportBuilder.standby(Given.B).hearing(term, 0).build());
+    cell.run(Duration.ofMillis(1));
+    Phase.Granted granted = (Phase.Granted) cell.leading(Given.W).committed().state().phase();
+    cell.reports(
+        ReportBuilder.primary(Given.A)
+            .at(Given.at(granted.timeline(), 450))
+            .lease(granted.token())
+            .promoted(new NodeReport.Promoted(granted.token(), granted.timeline(), Given.lsn(400)))
+            .hearing(term, 0)
+            .sequence(2)
+            .build());
+    cell.run(Duration.ofMillis(1));
+  }
+
+  @Test
+  void twoThousandRulesAndAThousandSettingsReachEveryVoter() {
+    SortedMap<String, String> parameters = new TreeMap<>();
+    IntStream.range(0, 1000).forEach(i -> parameters.put("app.setting_" + i, "v".repeat(80)));
+    agree(SET_RULES);
+    agree(new Command.SetParameters(parameters, List.of(), "ann"));
+
+    assertThat(Cell.ORDER)
+        .allSatisfy(node -> {
+          assertThat(settings(node).accessRules()).contains(RULES);
+          assertThat(settings(node).parameters()).isEqualTo(parameters);
+        });
+  }
+
+  @Test
+  void laterEntriesAndAnElectionDoNotRepeatThem() {
+    agree(SET_RULES);
+    cell.traffic.clear();
+    agree(signed(set("work_mem", "8MB")));
+    cell.give(Given.W, new VoterInput.Asked(1, new Command.Pause("ann")));
+    cell.deliver();
+    cell.isolate(Given.W);
+    cell.run(Given.ELECTION.electionTimeout().multipliedBy(4));
+
+    assertThat(cell.leading(Given.A).committed().settings().accessRules()).contains(RULES);
+    assertThat(settings(Given.B)).isEqualTo(settings(Given.W));
+    assertThat(cell.traffic).anyMatch(sent -> sent.message() instanceof Message.Promise);
+    assertThat(largeTraffic()).isEmpty();
+  }
+
+  @Test
+  void aVoterThatMissedTheChangeGetsThemOnceItAnswersAgain() {
+    cell.isolate(Given.B);
+    agree(SET_RULES);
+    cell.traffic.clear();
+    cell.run(Given.ELECTION.beatInterval().multipliedBy(4));
+    cell.give(Given.W, new VoterInput.Asked(1, new Command.Pause("ann")));
+    cell.run(Given.ELECTION.beatInterval().multipliedBy(4));
+    assertThat(largeTraffic()).as("while b is silent").isEmpty();
+
+    cell.cut(_ -> false);
+    cell.run(Given.ELECTION.beatInterval().multipliedBy(4));
+
+    assertThat(cell.of(Given.B).replica().accepted()).contains(cell.leading(Given.W).committed());
+    assertThat(largeTraffic()).containsExactly(Given.B);
+  }
+
+  @Test
+  void aCandidateThatMissedTheChangeLearnsThemFromAPromise() {
+    cell.isolate(Given.A);
+    agree(SET_RULES);
+    cell.isolate(Given.W);
+    cell.change(Given.A, turn -> Elections.stand(turn, turn.highestTerm().next(), true));
+    Term term = cell.of(Given.A).replica().promised();
+    cell.tell(Given.A, Given.B, new Message.Prepare(term, true));
+    cell.deliver();
+
+    assertThat(cell.leading(Given.A).committed().settings().accessRules()).contains(RULES);
+  }
+
+  @Test
+  void anAgentGetsThemUntilItReportsThatItObeyedThem() {
+    assertThat(answerTo(Revision.NONE)).noneMatch(Message::isBulky);
+    agree(SET_RULES);
+    assertThat(instructions()).as("at the commit").anyMatch(Instruction::isBulky);
+    Revision since = settings(Given.W).since();
+
+    assertThat(answerTo(Revision.NONE)).as("they may be on their way").noneMatch(Message::isBulky);
+    cell.run(Given.ELECTION.electionTimeout());
+    assertThat(answerTo(Revision.NONE)).as("they were lost").anyMatch(Message::isBulky);
+    cell.run(Given.ELECTION.electionTimeout());
+    assertThat(answerTo(since)).isNotEmpty().noneMatch(Message::isBulky);
+  }
+
+  @Test
+  void whatExceedsALimitIsRefusedWithTheLimit() {
+    String rules = "#".repeat(ServerSettings.MAX_RULES_BYTES - 1) + "\u00fc";
+    Command tooLarge = new Command.SetAccessRules(Optional.of(rules), "ann");
+    assertThat(refusal(Given.A, tooLarge).message()).contains("524289 bytes", "512 KiB");
+
+    agree(set("app.first", "x".repeat(100_000)));
+    assertThat(refusal(Given.W, set("app.second", "x".repeat(100_000))).message())
+        .contains("128 KiB");
+  }
+
+  @Test
+  @DisplayName("M17: large settings are refused while a node runs the previous release")
+  void thePreviousReleaseIsNotLeftBehind() {
+    agree(set("app.first", "x".repeat(5000)));
+    cell.tell(
+        Given.B,
+        Given.W,
+        new Message.BeatReply(
+            cell.leading(Given.W).term(),
+            cell.now.nanos(),
+            cell.of(Given.B).replica().signature(),
+            cell.of(Given.B).replica().acceptedRevision(),
+            cell.of(Given.B).slotReport(cell.now),
+            Optional.empty(),
+            Optional.of(Format.SCHEDULE)));
+    for (Command command : List.of(SET_RULES, set("app.second", "x".repeat(5000)))) {
+      CommandResult.Refused refused = refusal(Given.W, command);
+      assertThat(refused.kind()).isEqualTo(Kind.UNFIT);
+      assertThat(refused.message()).contains("8192 characters", "[b] cannot read", "upgrade");
+    }
+    assertThat(cell.traffic)
+        .allSatisfy(sent -> assertThat(WireFormat.manifest(sent)).doesNotEndWith("/7"));
+
+    Term term = cell.leading(Given.W).term();
+    cell.tell(Given.W, Given.A, new Message.Beat(term, Revision.NONE, 1, Optional.empty()));
+    assertThat(refusal(Given.A, SET_RULES).message()).contains("[w] cannot read");
+  }
+
+  private void agree(Command command) {
+    Revision before = cell.leading(Given.W).committed().revision();
+    VoterStep step = cell.give(Given.W, new VoterInput.Asked(1, command));
+    long trial = ((Message.TrySettings) Cell.sent(step).getFirst()).id();
+    for (NodeId node : List.of(Given.A, Given.B)) {
+      cell.tell(node, Given.W, new Message.SettingsTried(trial, node, List.of()));
+    }
+    cell.deliver();
+    assertThat(settings(Given.W).since().isAbove(before)).isTrue();
+  }
+
+  private Command signed(Command.SetParameters change) {
+    ServerSettings now = settings(Given.W);
+    return new Command.Signed(
+        change,
+        new ServerSettings(
+            now.since(),
+            change.set(),
+            now.accessRules(),
+            Optional.of(new ServerSettings.Signature(1, "signature"))));
+  }
+
+  /** What the leader sends to b's agent when it reports that it obeyed this revision. */
+  private List<Instruction> answerTo(Revision obeyed) {
+    sequence++;
+    cell.toAgents.clear();
+    cell.reports(
+        ReportBuilder.standby(Given.B)
+            .obeying(obeyed)
+            .hearing(cell.leading(Given.W).term(), 60_000)
+            .sequence(sequence)
+            .build());
+    return instructions();
+  }
+
+  private List<Instruction> instructions() {
+    return cell.toAgents.stream()
+        .filter(Instruction.class::isInstance)
+        .map(Instruction.class::cast)
+        .filter(order -> order.receiver().node().equals(Given.B))
+        .toList();
+  }
+
+  private List<NodeId> largeTraffic() {
+    return cell.traffic.stream()
+        .filter(sent -> WireFormat.encode(sent).length > SMALL_BYTES)
+        .map(Envelope::to)
+        .toList();
+  }
+
+  private CommandResult.Refused refusal(NodeId node, Command command) {
+    return cell.give(node, new VoterInput.Asked(1, command)).effects().stream()
+        .filter(Effect.Answer.class::isInstance)
+        .map(answer -> (CommandResult.Refused) ((Effect.Answer) answer).result())
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private ServerSettings settings(NodeId node) {
+    return cell.of(node).replica().settings();
+  }
+
+  private static Command.SetParameters set(String name, String value) {
+    return new Command.SetParameters(new TreeMap<>(Map.of(name, value)), List.of(), "ann");
+  }
+}

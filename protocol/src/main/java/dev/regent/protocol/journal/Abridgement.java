@@ -1,0 +1,69 @@
+package dev.regent.protocol.journal;
+
+import dev.regent.protocol.Revision;
+import dev.regent.protocol.ServerSettings;
+import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.state.SettingsChange;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/**
+ * Leaves large settings out of an entry when its receiver can restore them (M18).
+ *
+ * <p>Every entry carries the whole state, but the settings rarely change and may be hundreds of
+ * times larger than the rest. An abridged entry names the settings that it builds on. If it changes
+ * them, its event says how. Entries with small settings are never abridged, so that the previous
+ * release can read them.
+ */
+public final class Abridgement {
+  private Abridgement() {}
+
+  /**
+   * The form of {@code entry} for a receiver that has the settings {@code known}. It is the entry
+   * itself unless {@link #restore} returns exactly that entry from the abridged form.
+   */
+  public static Entry abridge(Entry entry, ServerSettings known) {
+    if (!entry.settings().isLarge()) {
+      return entry;
+    }
+    Entry abridged = map(entry, settings -> settings.abridged(known.since()));
+    return restore(abridged, known).filter(entry::equals).isPresent() ? abridged : entry;
+  }
+
+  /** The complete entry, or nothing if it builds on other settings than {@code known}. */
+  public static Optional<Entry> restore(Entry entry, ServerSettings known) {
+    if (entry.settings().base().isEmpty()) {
+      return Optional.of(entry);
+    }
+    return content(entry, known)
+        .map(content -> map(entry, settings -> settings.filledFrom(content)));
+  }
+
+  private static Optional<ServerSettings> content(Entry entry, ServerSettings known) {
+    Revision since = entry.settings().since();
+    if (known.since().equals(since)) {
+      return Optional.of(known);
+    }
+    if (entry.settings().base().equals(Optional.of(known.since()))
+        && entry.event() instanceof LedgerEvent.OfSettings event) {
+      LedgerEvent.OfSettings change =
+          event instanceof LedgerEvent.SettingsSigned signed ? signed.change() : event;
+      return Optional.of(SettingsChange.after(known, since, change));
+    }
+    return Optional.empty();
+  }
+
+  /** A signed change holds a second copy of the settings that it puts into the state. */
+  private static Entry map(Entry entry, UnaryOperator<ServerSettings> form) {
+    return new Entry(
+        entry.revision(),
+        entry.previous(),
+        entry.event() instanceof LedgerEvent.SettingsSigned(var change, var after)
+            ? new LedgerEvent.SettingsSigned(change, form.apply(after))
+            : entry.event(),
+        entry.state().with(form.apply(entry.settings())),
+        entry.at(),
+        entry.turns(),
+        entry.receipts());
+  }
+}
