@@ -3,6 +3,7 @@ package dev.regent.agent.adopt;
 import dev.regent.agent.container.Container;
 import dev.regent.agent.daemon.LocalServer;
 import dev.regent.agent.daemon.Refused;
+import dev.regent.agent.os.Account;
 import dev.regent.agent.postgres.Adoption;
 import dev.regent.agent.postgres.PlainSql;
 import dev.regent.agent.postgres.PostgresSettings;
@@ -122,7 +123,7 @@ public final class ContainerReplacement {
       old.call(List.of("rename", next.name(), old.name()), LIMIT);
     }
     var _ = old.running();
-    if (Processes.in(settings.dataDirectory()).isEmpty()) {
+    if (settings.account().processesIn(settings.dataDirectory()).isEmpty()) {
       removeLocks();
       PgCtl.run(settings, "start", "-l", settings.logFile().toString());
     }
@@ -177,12 +178,14 @@ public final class ContainerReplacement {
    * restart policy rests only when the container was told to stop.
    */
   private void stopOld() throws IOException {
-    List<ProcessStat> servers = Processes.roots(Processes.in(settings.dataDirectory()));
+    Account account = settings.account();
+    List<ProcessStat> servers =
+        Processes.roots(settings.account().processesIn(settings.dataDirectory()));
     CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS)
         .execute(() ->
             servers.stream()
                 .filter(server -> Processes.isAlive(server.pid(), server.startTicks()))
-                .forEach(server -> Libc.kill(server.pid(), Libc.SIGINT)));
+                .forEach(server -> account.signal(server.pid(), Libc.SIGINT)));
     old.call(List.of("stop", old.name()), LIMIT);
     if (exists(old)) {
       old.call(List.of("rm", "--force", old.name()), LIMIT);
@@ -191,7 +194,7 @@ public final class ContainerReplacement {
 
   /** They name a process of the old container, whose number is somebody else's on the machine. */
   private void removeLocks() throws IOException {
-    Files.deleteIfExists(settings.dataDirectory().resolve("postmaster.pid"));
+    settings.files().deleteUnsynced(settings.dataDirectory().resolve("postmaster.pid"));
     for (String directory : sockets(old).split(",", -1)) {
       run(
           old,
@@ -209,7 +212,7 @@ public final class ContainerReplacement {
 
   private PlainSql sql() throws IOException {
     Path lock = settings.dataDirectory().resolve("postmaster.pid");
-    List<String> lines = Files.exists(lock) ? Files.readAllLines(lock) : List.of();
+    List<String> lines = settings.files().read(lock).orElse("").lines().toList();
     if (lines.size() <= Postmaster.SOCKET) {
       throw new IOException(
           "no PostgreSQL runs in %s; data-directory is the path on this machine, and %s has %s"

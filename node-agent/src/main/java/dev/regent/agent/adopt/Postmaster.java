@@ -1,8 +1,13 @@
 package dev.regent.agent.adopt;
 
+import dev.regent.agent.os.Account;
+import dev.regent.agent.os.Login;
+import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.process.ProcessStat;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -68,23 +73,45 @@ record Postmaster(
         return Optional.empty();
       }
       Path data = process.resolve("cwd").toRealPath();
-      List<String> lines = Files.readAllLines(data.resolve("postmaster.pid"));
+      long pid = Long.parseLong(process.getFileName().toString());
+      // Not the owner of /proc/PID, which any process can turn into root.
+      int uid =
+          ProcessStat.realUid(pid).orElseThrow(() -> new NoSuchFileException(process.toString()));
+      PostgresFiles files = new PostgresFiles(() -> account(uid), data);
+      List<String> lines = files.read(data.resolve("postmaster.pid")).orElse("").lines().toList();
       if (lines.size() <= SOCKET || !lines.getFirst().equals(process.getFileName().toString())) {
         return Optional.empty();
       }
-      long pid = Long.parseLong(lines.getFirst());
+
       return Optional.of(
           new Postmaster(
               pid,
               data,
               program.resolveSibling(".").normalize(),
-              Files.getOwner(process).getName(),
+              name(uid),
               Integer.parseInt(lines.get(PORT)),
               lines.get(SOCKET),
               Unit.of(Files.readString(process.resolve("cgroup")))
                   .filter(service -> Unit.isFor(service, pid))));
     } catch (IOException | NumberFormatException goneOrNotOurs) {
       return Optional.empty();
+    }
+  }
+
+  private static Account account(int uid) {
+    try {
+      return Account.named(Integer.toUnsignedString(uid));
+    } catch (IOException withoutLogin) {
+      return Account.numbered(uid);
+    }
+  }
+
+  private static String name(int uid) {
+    String number = Integer.toUnsignedString(uid);
+    try {
+      return Login.of(number).name();
+    } catch (IOException withoutLogin) {
+      return number;
     }
   }
 }

@@ -80,7 +80,7 @@ final class DataNode implements AutoCloseable {
       LoadResult.Loaded settings, DatabaseSettings database, LocalPostgres postgres, Start start)
       throws Refused {
     Path data = Path.of(postgres.dataDirectory());
-    DirectoryLock lock = DirectoryLock.of(data);
+    DirectoryLock lock = DirectoryLock.of(postgres);
     try {
       LocalServer server = new LocalServer(settings, database, postgres);
       PostgresSettings engineSettings = server.engine(start.latest());

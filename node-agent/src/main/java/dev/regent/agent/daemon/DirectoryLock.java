@@ -1,15 +1,16 @@
 package dev.regent.agent.daemon;
 
-import dev.regent.agent.process.Passage;
+import dev.regent.agent.os.Account;
+import dev.regent.agent.os.LockFile;
+import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.postgres.DataPlace;
+import dev.regent.config.settings.LocalPostgres;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 
 /**
  * Keeps a second daemon away from a directory for as long as this process lives.
@@ -17,25 +18,31 @@ import java.util.Optional;
  * <p>The file lies beside the directory, so that the directory itself may be renamed (D1).
  */
 final class DirectoryLock implements AutoCloseable {
-  private final FileChannel channel;
-  private final FileLock lock;
+  private static final PostgresFiles OWN_FILES = new PostgresFiles(() -> Account.SELF);
 
-  /** Of other releases. */
-  private final Optional<DirectoryLock> beside;
+  private final List<LockFile> locks;
 
-  private DirectoryLock(FileChannel channel, FileLock lock, Optional<DirectoryLock> beside) {
-    this.channel = channel;
-    this.lock = lock;
-    this.beside = beside;
+  private DirectoryLock(List<LockFile> locks) {
+    this.locks = locks;
   }
 
   /**
-   * Takes the lock.
+   * Takes the lock of a server's data directory.
+   *
+   * @throws Refused when another daemon has it
+   */
+  static DirectoryLock of(LocalPostgres postgres) throws Refused {
+    Path data = Path.of(postgres.dataDirectory());
+    return new DirectoryLock(List.of(take(DataPlace.files(postgres), data, beside(data))));
+  }
+
+  /**
+   * Takes the lock of a directory that belongs to the daemon.
    *
    * @throws Refused when another daemon has it
    */
   static DirectoryLock of(Path directory) throws Refused {
-    return of(directory, beside(directory));
+    return new DirectoryLock(List.of(take(OWN_FILES, directory, beside(directory))));
   }
 
   /**
@@ -47,51 +54,33 @@ final class DirectoryLock implements AutoCloseable {
     Path old = beside(directory);
     Path parent = Objects.requireNonNull(old.toAbsolutePath().getParent());
     boolean mayLockBeside = Files.isWritable(Files.exists(old) ? old : parent);
-    Optional<DirectoryLock> other = mayLockBeside ? Optional.of(of(directory)) : Optional.empty();
-    DirectoryLock own = of(directory, directory.resolve(".regent-lock"));
-    return new DirectoryLock(own.channel, own.lock, other);
+    List<LockFile> locks = new ArrayList<>(mayLockBeside ? of(directory).locks : List.of());
+    locks.add(take(OWN_FILES, directory, directory.resolve(".regent-lock")));
+    return new DirectoryLock(locks);
   }
 
   private static Path beside(Path directory) {
     return directory.resolveSibling("." + directory.getFileName() + ".regent-lock");
   }
 
-  private static DirectoryLock of(Path directory, Path file) throws Refused {
+  private static LockFile take(PostgresFiles files, Path directory, Path file) throws Refused {
     try {
-      Passage.make(Objects.requireNonNull(file.toAbsolutePath().getParent()));
-      FileChannel channel =
-          FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-      FileLock lock = tryLock(channel);
-      if (lock == null) {
-        channel.close();
-        throw new Refused(
-            "another Regent daemon already manages "
-                + directory
-                + " (lock "
-                + file
-                + "): stop it first, or give this one another directory");
-      }
-      return new DirectoryLock(channel, lock, Optional.empty());
+      files.makeParents(file.toAbsolutePath());
+      return LockFile.tryLock(files, file)
+          .orElseThrow(() ->
+              new Refused(
+                  ("another Regent daemon already manages %s (lock %s): stop it first, or give"
+                          + " this one another directory")
+                      .formatted(directory, file)));
     } catch (IOException e) {
       throw new Refused("cannot lock " + directory + ": " + e.getMessage(), e);
     }
   }
 
-  @org.jspecify.annotations.Nullable
-  private static FileLock tryLock(FileChannel channel) throws IOException {
-    try {
-      return channel.tryLock();
-    } catch (OverlappingFileLockException sameProcess) {
-      return null;
-    }
-  }
-
   @Override
   public void close() throws IOException {
-    lock.release();
-    channel.close();
-    if (beside.isPresent()) {
-      beside.get().close();
+    for (LockFile lock : locks) {
+      lock.close();
     }
   }
 }

@@ -36,7 +36,7 @@ public record LocalServer(
     LoadResult.Loaded settings, DatabaseSettings database, LocalPostgres postgres) {
 
   /** For the guard of this server. */
-  public GuardSettings guard() {
+  public GuardSettings guard() throws IOException {
     LocalSettings local = settings.local();
     String name = database.name().name();
     return new GuardSettings(
@@ -50,7 +50,8 @@ public record LocalServer(
         switch (postgres.engine()) {
           case POSTGRESQL -> ServerKind.POSTGRESQL;
           case OPENGAUSS -> ServerKind.OPENGAUSS;
-        });
+        },
+        DataPlace.account(postgres));
   }
 
   private static Optional<GuardSettings.WatchdogSettings> watchdog(
@@ -174,7 +175,7 @@ public record LocalServer(
 
   /** Whether a daemon manages it at the moment. */
   public boolean isServed() throws IOException {
-    try (DirectoryLock _ = DirectoryLock.of(Path.of(postgres.dataDirectory()))) {
+    try (DirectoryLock _ = DirectoryLock.of(postgres)) {
       return false;
     } catch (Refused another) {
       return true;
@@ -186,7 +187,7 @@ public record LocalServer(
    * not for a database that somebody named here while it serves its clients.
    */
   void requireNoStranger() throws Refused, IOException {
-    Optional<Long> stranger = DataPlace.stranger(Path.of(postgres.dataDirectory()));
+    Optional<Long> stranger = DataPlace.stranger(postgres);
     if (stranger.isPresent() && !new GuardFiles(guard()).isPaused()) {
       throw new Refused(
           "PostgreSQL runs in %s (process %d), and not by Regent: regent adopt takes it over as it"

@@ -1,12 +1,16 @@
 package dev.regent.agent.daemon;
 
+import dev.regent.agent.os.Account;
+import dev.regent.agent.process.Commands;
 import dev.regent.config.settings.EngineKind;
 import dev.regent.config.settings.LocalPostgres;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -16,6 +20,8 @@ import java.util.stream.Stream;
 public final class PostgresPrograms {
   private static final Pattern MAJOR = Pattern.compile("PostgreSQL\\) (\\d{1,4})");
   private static final Path DEBIAN = Path.of("/usr/lib/postgresql");
+
+  private static final Duration VERSION_LIMIT = Duration.ofSeconds(30);
 
   private PostgresPrograms() {}
 
@@ -46,13 +52,22 @@ public final class PostgresPrograms {
     return directory.get();
   }
 
-  /** What {@code postgres --version} says. */
-  public static String version(Path directory) throws IOException {
-    Process process =
-        new ProcessBuilder(directory.resolve("postgres").toString(), "--version")
-            .redirectErrorStream(true)
-            .start();
-    return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+  /**
+   * What {@code postgres --version} prints. It never runs as root, because the binaries or their
+   * libraries may belong to PostgreSQL's user.
+   */
+  public static String version(Path directory, String osUser) throws IOException {
+    List<String> command = new ArrayList<>(accountOrNobody(osUser).detachedPrefix());
+    command.addAll(List.of(directory.resolve("postgres").toString(), "--version"));
+    return Commands.output(command, VERSION_LIMIT).strip();
+  }
+
+  private static Account accountOrNobody(String osUser) {
+    try {
+      return Account.named(osUser);
+    } catch (IOException notCreatedYet) {
+      return Account.UNPRIVILEGED;
+    }
   }
 
   /** The major version in that; empty when it is something else. */

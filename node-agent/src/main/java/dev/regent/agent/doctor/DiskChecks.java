@@ -1,20 +1,17 @@
 package dev.regent.agent.doctor;
 
+import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.os.Volumes;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.FileVisitResult;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.atomic.AtomicLong;
 
 /** How quick a disk is, and how much room it has. */
 final class DiskChecks {
@@ -30,10 +27,11 @@ final class DiskChecks {
   private DiskChecks() {}
 
   /** Writes a page and waits for the disk, again and again, as journal and WAL do. */
-  static Diagnosis speed(String about, Path directory) {
-    Path place = existing(directory);
+  static Diagnosis speed(String about, PostgresFiles.User user, Path directory) {
+    Path place = Volumes.existing(directory);
     try {
-      List<Duration> syncs = syncs(place);
+      List<Duration> syncs =
+          syncs(user, place.resolve(".regent-doctor-" + ProcessHandle.current().pid()));
       syncs.sort(null);
       Duration median = syncs.get(syncs.size() / 2);
       String text =
@@ -48,13 +46,16 @@ final class DiskChecks {
                   + " raise the timings (docs/configuration.md)");
     } catch (IOException failed) {
       return Diagnosis.bad(
-          about, "%s cannot be written: %s; mend it".formatted(place, failed.getMessage()));
+          about,
+          "%s cannot be written: %s; check its owner, its mode and the volume"
+              .formatted(place, failed.getMessage()));
     }
   }
 
-  private static List<Duration> syncs(Path place) throws IOException {
-    Path file = Files.createTempFile(place, ".regent-doctor", "");
-    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+  private static List<Duration> syncs(PostgresFiles.User user, Path file) throws IOException {
+    PostgresFiles files = new PostgresFiles(user, file);
+    files.createIfMissing(file);
+    try (FileChannel channel = files.open(file, StandardOpenOption.WRITE)) {
       List<Duration> syncs = new ArrayList<>();
       long began = System.nanoTime();
       while (syncs.size() < WRITES && System.nanoTime() - began < LIMIT.toNanos()) {
@@ -65,17 +66,17 @@ final class DiskChecks {
       }
       return syncs;
     } finally {
-      Files.delete(file);
+      files.deleteUnsynced(file);
     }
   }
 
   /** A lost standby is copied anew beside its old directory, which stays until that is done. */
-  static Diagnosis room(Path data) {
+  static Diagnosis room(PostgresFiles files, Path data) {
     String about = "room for a copy";
-    File place = existing(data).toFile();
+    File place = Volumes.of(data);
     double free = place.getUsableSpace() / GIGABYTE;
     try {
-      double used = size(data) / GIGABYTE;
+      double used = files.sizeOfTree(data) / GIGABYTE;
       String text =
           String.format(
               Locale.ROOT, "%s: %.1f GB are free, the database has %.1f GB", place, free, used);
@@ -89,38 +90,6 @@ final class DiskChecks {
     } catch (IOException unreadable) {
       return Diagnosis.look(about, data + " cannot be read: " + unreadable.getMessage());
     }
-  }
-
-  private static long size(Path data) throws IOException {
-    AtomicLong bytes = new AtomicLong();
-    if (Files.isDirectory(data)) {
-      Files.walkFileTree(
-          data,
-          new SimpleFileVisitor<>() {
-            @Override
-            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-              bytes.addAndGet(attributes.size());
-              return FileVisitResult.CONTINUE;
-            }
-
-            @Override
-            public FileVisitResult visitFileFailed(Path file, IOException gone) {
-              // A server that runs deletes files all the time.
-              return FileVisitResult.CONTINUE;
-            }
-          });
-    }
-    return bytes.get();
-  }
-
-  /** The directory itself, or the one that it would be made in. */
-  private static Path existing(Path directory) {
-    Path place = directory;
-    while (!Files.isDirectory(place)) {
-      Path parent = place.getParent();
-      place = parent == null ? Path.of("/") : parent;
-    }
-    return place;
   }
 
   private static double millis(Duration time) {

@@ -1,11 +1,15 @@
 package dev.regent.agent.doctor;
 
+import dev.regent.agent.os.Account;
+import dev.regent.agent.os.PathControl;
+import dev.regent.agent.os.PostgresFiles;
 import dev.regent.agent.process.Commands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -54,9 +58,17 @@ public record DistributionCluster(Path configuration, String systemctl) {
             .anyMatch(STARTS::equals);
   }
 
-  private static String read(Path file) {
+  /** These files belong to the cluster's owner, which is usually the user postgres. */
+  private PostgresFiles files() {
+    return new PostgresFiles(() -> {
+      Optional<Integer> owner = PathControl.of(configuration).firstOwner();
+      return owner.isPresent() ? Account.named(owner.get().toString()) : Account.SELF;
+    });
+  }
+
+  private String read(Path file) {
     try {
-      return Files.readString(file);
+      return files().read(file).orElse("");
     } catch (IOException unreadable) {
       return "";
     }
@@ -80,7 +92,7 @@ public record DistributionCluster(Path configuration, String systemctl) {
     if (changed.equals(lines)) {
       return;
     }
-    Files.write(start, changed);
+    files().edit(start, String.join("\n", changed) + "\n");
     String name =
         "%s-%s"
             .formatted(configuration.resolveSibling("").getFileName(), configuration.getFileName());

@@ -1,6 +1,8 @@
 package dev.regent.agent.doctor;
 
 import dev.regent.agent.daemon.LocalServer;
+import dev.regent.agent.os.Account;
+import dev.regent.agent.postgres.DataPlace;
 import dev.regent.agent.process.KernelRelease;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.DatabaseSettings;
@@ -66,7 +68,7 @@ public final class Doctor {
     if (!settings.local().postgres().isEmpty()) {
       findings.add(MachineChecks.watchdog(settings.local().watchdog()));
     }
-    findings.add(DiskChecks.speed("disk of the state directory", state));
+    findings.add(DiskChecks.speed("disk of the state directory", () -> Account.SELF, state));
     findings.addAll(PortChecks.own(settings, running));
     for (LocalPostgres postgres : settings.local().postgres()) {
       findings.addAll(server(postgres, running));
@@ -84,8 +86,9 @@ public final class Doctor {
             .map(ServerChecks::container)
             .orElseGet(() -> ServerChecks.programs(postgres)));
     findings.add(ServerChecks.passwords(settings.local()));
-    findings.add(DiskChecks.speed("disk of the data directory", data));
-    findings.add(DiskChecks.room(data));
+    findings.add(
+        DiskChecks.speed("disk of the data directory", () -> DataPlace.account(postgres), data));
+    findings.add(DiskChecks.room(DataPlace.files(postgres), data));
     database
         .flatMap(one -> one.dataNode(settings.local().self()))
         .map(node -> node.endpoint().port())

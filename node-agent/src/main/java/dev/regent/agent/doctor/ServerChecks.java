@@ -37,11 +37,12 @@ final class ServerChecks {
           PROGRAMS.stream()
               .filter(program -> !Files.isExecutable(directory.resolve(program)))
               .toList();
-      String version = PostgresPrograms.version(directory);
+
       if (!missing.isEmpty()) {
         return Diagnosis.bad(
             about, "%s lacks %s; install the server's whole package".formatted(directory, missing));
       }
+      String version = PostgresPrograms.version(directory, postgres.osUser());
       boolean known =
           PostgresPrograms.major(version)
               .filter(major -> major >= Versions.OLDEST && major <= Versions.NEWEST)

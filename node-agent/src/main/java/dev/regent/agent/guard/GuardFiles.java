@@ -75,8 +75,13 @@ public record GuardFiles(GuardSettings settings) {
     Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     Path parent = file.getParent();
     if (parent != null) {
-      force(parent, StandardOpenOption.READ);
+      syncDirectory(parent);
     }
+  }
+
+  /** Makes the changes to a directory of the daemon's own durable. */
+  public static void syncDirectory(Path directory) throws IOException {
+    force(directory, StandardOpenOption.READ);
   }
 
   private static void force(Path file, StandardOpenOption mode) throws IOException {

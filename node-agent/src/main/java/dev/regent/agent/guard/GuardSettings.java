@@ -1,5 +1,7 @@
 package dev.regent.agent.guard;
 
+import dev.regent.agent.os.Account;
+import dev.regent.agent.os.PostgresFiles;
 import dev.regent.protocol.NodeId;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,6 +17,7 @@ import java.util.Optional;
  * @param launcher put before the java command: detaches the guard from the daemon. Where a service
  *     manager kills a whole control group it must also leave that, as {@code systemd-run --scope
  *     --collect setsid --fork} does (H3: not in one kill domain)
+ * @param account the user that runs PostgreSQL
  */
 public record GuardSettings(
     NodeId node,
@@ -24,7 +27,8 @@ public record GuardSettings(
     Optional<VipSettings> vip,
     Optional<WatchdogSettings> watchdog,
     List<String> launcher,
-    ServerKind kind) {
+    ServerKind kind,
+    Account account) {
   /** Its own session, and a child of init. */
   public static final List<String> OWN_SESSION = List.of("setsid", "--fork");
 
@@ -33,6 +37,11 @@ public record GuardSettings(
     runDirectory = runDirectory.toAbsolutePath().normalize();
     stateDirectory = stateDirectory.toAbsolutePath().normalize();
     launcher = List.copyOf(launcher);
+  }
+
+  /** The way to the data directory and to the lock file beside it. */
+  public PostgresFiles postgresFiles() {
+    return new PostgresFiles(() -> account, dataDirectory);
   }
 
   /**

@@ -5,12 +5,13 @@ import dev.regent.protocol.HookResult;
 import dev.regent.protocol.NodeId;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -20,33 +21,45 @@ import org.slf4j.LoggerFactory;
  * A program of the operator's. Its output goes to the log.
  *
  * @param hook its key in the configuration
+ * @param user the value of {@code hook-user}; see {@link HookUser}
  * @param limit after which it is killed, with its children
  */
-record HookProgram(String hook, Path file, Duration limit, NodeId self, DatabaseName database) {
+record HookProgram(
+    String hook,
+    Path file,
+    Optional<String> user,
+    Duration limit,
+    NodeId self,
+    DatabaseName database) {
   private static final Logger LOG = LoggerFactory.getLogger(HookProgram.class);
+  private static final int LONGEST_LINE = 4096;
 
   /** Runs it to its end; an interrupt kills it. */
   HookResult run(List<String> arguments, Map<String, String> environment)
       throws InterruptedException {
     List<String> command = Stream.concat(Stream.of(file.toString()), arguments.stream()).toList();
     String words = String.join(" ", command);
-    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-    builder.environment().putAll(environment);
-    builder
-        .environment()
-        .putAll(
-            Map.of(
-                "REGENT_HOOK",
-                hook,
-                "REGENT_NODE",
-                self.name(),
-                "REGENT_DATABASE",
-                database.name()));
     try {
-      return await(builder.start(), words);
+      return await(start(command, environment), words);
+    } catch (NoSuchFileException missing) {
+      return result(false, "%s did not start: there is no such file".formatted(words));
     } catch (IOException failed) {
       return result(false, "%s did not start: %s".formatted(words, failed.getMessage()));
     }
+  }
+
+  private Process start(List<String> command, Map<String, String> environment) throws IOException {
+    HookUser runner = HookUser.of(file, user);
+    runner.warning().ifPresent(warning -> LOG.warn("{}", warning));
+    List<String> prefix = runner.account().detachedPrefix();
+    ProcessBuilder builder =
+        new ProcessBuilder(Stream.concat(prefix.stream(), command.stream()).toList());
+    builder.environment().putAll(runner.variables());
+    builder.environment().putAll(environment);
+    builder.environment().put("REGENT_HOOK", hook);
+    builder.environment().put("REGENT_NODE", self.name());
+    builder.environment().put("REGENT_DATABASE", database.name());
+    return builder.redirectErrorStream(true).start();
   }
 
   private HookResult await(Process process, String words) throws InterruptedException, IOException {
@@ -75,8 +88,18 @@ record HookProgram(String hook, Path file, Duration limit, NodeId self, Database
 
   private void log(Process process) {
     try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
-      output.lines().forEach(line -> LOG.info("{}: {}", file.getFileName(), line));
-    } catch (IOException | UncheckedIOException ended) {
+      StringBuilder line = new StringBuilder();
+      for (int next = output.read(); next >= 0 || !line.isEmpty(); next = output.read()) {
+        boolean ends = next < 0 || next == '\n';
+        if (!ends) {
+          line.append((char) next);
+        }
+        if (ends || line.length() == LONGEST_LINE) {
+          LOG.info("{}: {}", file.getFileName(), line.toString());
+          line.setLength(0);
+        }
+      }
+    } catch (IOException ended) {
       LOG.info("{}: no more output: {}", file.getFileName(), ended.getMessage());
     }
   }

@@ -1,11 +1,11 @@
 package dev.regent.agent.opengauss;
 
 import dev.regent.agent.guard.ServerKind;
+import dev.regent.agent.os.RawText;
 import dev.regent.agent.postgres.JobFailed;
 import dev.regent.agent.postgres.PostgresSettings;
 import dev.regent.agent.process.Commands;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +45,7 @@ public final class GaussAdoption {
             "no WAL streams to or from it, so there may be two primaries: %s, %s"
                 .formatted(look.role(), look.detail()));
       }
-      if (!Files.isSameFile(Path.of(look.rules()), server.layout().userRules())) {
+      if (!server.files().isSameFile(Path.of(look.rules()), server.layout().userRules())) {
         found.add(
             "its access rules are %s, not those of its data directory".formatted(look.rules()));
       }
@@ -56,7 +56,7 @@ public final class GaussAdoption {
     } catch (JobFailed silent) {
       throw new IOException(silent.getMessage(), silent);
     }
-    found.addAll(obstaclesOf(GaussFile.read(file())));
+    found.addAll(obstaclesOf(GaussFile.read(server.files(), file())));
     return found;
   }
 
@@ -78,8 +78,10 @@ public final class GaussAdoption {
 
   /** The data directory is Regent's from here on: only for a node that is durably paused. */
   public void own() throws IOException {
-    if (!Files.exists(server.layout().startedBefore())) {
-      server.files().write(server.layout().startedBefore(), GaussFile.read(file()).bytes());
+    if (!server.files().exists(server.layout().startedBefore())) {
+      server
+          .files()
+          .write(server.layout().startedBefore(), GaussFile.read(server.files(), file()).bytes());
     }
     server.own(server.data());
   }
@@ -87,7 +89,7 @@ public final class GaussAdoption {
   /** Notes its role, stops it, and puts back the settings that Regent changed. */
   public void handBack() throws IOException {
     try (Gsql sql = new Gsql(server)) {
-      if (server.runs() || !Files.exists(roleNote())) {
+      if (server.runs() || !server.files().exists(roleNote())) {
         server.files().write(roleNote(), GaussLook.ask(sql).inRecovery() ? "standby" : "primary");
       }
       if (!server.stop(LIMIT)) {
@@ -96,12 +98,12 @@ public final class GaussAdoption {
     } catch (JobFailed failed) {
       throw new IOException(failed.getMessage(), failed);
     }
-    GaussFile before = GaussFile.read(server.layout().startedBefore());
+    GaussFile before = GaussFile.read(server.files(), server.layout().startedBefore());
     server
         .files()
         .write(
             file(),
-            GaussFile.read(file())
+            GaussFile.read(server.files(), file())
                 .without(GaussConfig::isOwn)
                 .with(
                     before
@@ -121,7 +123,7 @@ public final class GaussAdoption {
 
   /** Starts it in the noted role, forgets that it was Regent's, and gives the command. */
   public String startPlain() throws IOException {
-    String role = Files.readString(roleNote());
+    String role = RawText.decode(server.files().readBytes(roleNote()));
     List<String> command = new ArrayList<>(server.settings().byHand());
     command.addAll(server.command("gs_ctl", "start", "-D", server.data().toString(), "-M", role));
     String said = Commands.output(command, LIMIT);

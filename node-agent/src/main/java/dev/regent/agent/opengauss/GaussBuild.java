@@ -2,13 +2,11 @@ package dev.regent.agent.opengauss;
 
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.postgres.ControlFile;
-import dev.regent.agent.postgres.DurableFiles;
 import dev.regent.agent.postgres.JobFailed;
 import dev.regent.protocol.SyncRule;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.PathMatcher;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -73,8 +71,8 @@ record GaussBuild(GaussServer server, GaussConfig config, GaussRecovery recovery
         "-q",
         "-T",
         upstream.timeline().toString());
-    if (Files.exists(side.resolve("build_completed.start"))
-        || !ControlFile.systemIdOf(side).equals(Optional.of(upstream.systemId()))) {
+    if (server.files().exists(side.resolve("build_completed.start"))
+        || !ControlFile.systemIdOf(server.files(), side).equals(Optional.of(upstream.systemId()))) {
       throw JobFailed.retry(
           "gs_ctl-failed",
           "gs_ctl build reported success, and %s is no whole copy of %s"
@@ -88,16 +86,17 @@ record GaussBuild(GaussServer server, GaussConfig config, GaussRecovery recovery
   private Path emptySide() throws JobFailed, IOException {
     server.directory().requirePlace();
     Path side = server.layout().sibling("new");
-    DurableFiles.deleteTree(side);
+    server.files().deleteTree(side);
     server.files().makeDirectory(side);
     return side;
   }
 
   private void takeOwnFiles(Path old, Path side) throws IOException {
-    if (Files.isDirectory(old)) {
-      try (DirectoryStream<Path> files = Files.newDirectoryStream(old, OWN_FILES)) {
-        for (Path file : files) {
-          server.files().write(side.resolve(file.getFileName()), Files.readAllBytes(file));
+    if (server.files().isDirectory(old)) {
+      PathMatcher own = old.getFileSystem().getPathMatcher("glob:" + OWN_FILES);
+      for (Path file : server.files().list(old)) {
+        if (own.matches(file.getFileName())) {
+          server.files().write(side.resolve(file.getFileName()), server.files().readBytes(file));
         }
       }
     }
@@ -105,7 +104,9 @@ record GaussBuild(GaussServer server, GaussConfig config, GaussRecovery recovery
 
   /** What a server needs to replicate, where its file does not say. */
   private void complete(Path side) throws IOException {
-    GaussFile file = GaussFile.read(side.resolve(GaussFile.NAME)).without("data_directory"::equals);
+    GaussFile file =
+        GaussFile.read(server.files(), side.resolve(GaussFile.NAME))
+            .without("data_directory"::equals);
     Map<String, String> missing =
         new TreeMap<>(
             Map.of(
@@ -129,7 +130,7 @@ record GaussBuild(GaussServer server, GaussConfig config, GaussRecovery recovery
 
   /** A build beside the data directory would write into the same tablespaces. */
   private void requireNoTablespace(Path directory) throws JobFailed, IOException {
-    if (!DurableFiles.isAbsentOrEmpty(directory.resolve("pg_tblspc"))) {
+    if (!server.files().holdsOnly(directory.resolve("pg_tblspc"))) {
       throw JobFailed.stop(
           "build-by-hand",
           "the database has tablespaces; during a pause: gs_ctl build -D " + server.data());

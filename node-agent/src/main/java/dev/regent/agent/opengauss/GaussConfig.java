@@ -61,7 +61,7 @@ record GaussConfig(GaussServer server, GaussLinks links, Gsql sql) {
     values.putAll(links.to(reached));
     values.put(NAMES, names(rule));
     Path file = directory.resolve(GaussFile.NAME);
-    GaussFile before = GaussFile.read(file);
+    GaussFile before = GaussFile.read(server.files(), file);
     // By this name the primary knows a standby (libpqrcv_connect).
     GaussFile after =
         before
@@ -98,14 +98,17 @@ record GaussConfig(GaussServer server, GaussLinks links, Gsql sql) {
   void writeRules(boolean open) throws IOException {
     String own = "local all \"%s\" trust\n".formatted(server.helpers().userName());
     GaussFile rules =
-        new GaussFile(open ? OPEN + own + GaussFile.read(server.layout().userRules()).text() : own);
-    if (!GaussFile.read(server.layout().hba()).equals(rules)) {
+        new GaussFile(
+            open
+                ? OPEN + own + GaussFile.read(server.files(), server.layout().userRules()).text()
+                : own);
+    if (!GaussFile.read(server.files(), server.layout().hba()).equals(rules)) {
       server.files().write(server.layout().hba(), rules.bytes());
     }
   }
 
   boolean isOpen() throws IOException {
-    return GaussFile.read(server.layout().hba()).text().startsWith(OPEN);
+    return GaussFile.read(server.files(), server.layout().hba()).text().startsWith(OPEN);
   }
 
   /** Admits clients, or refuses and ends them. */
@@ -130,7 +133,7 @@ record GaussConfig(GaussServer server, GaussLinks links, Gsql sql) {
   void reload() throws JobFailed, IOException {
     String loaded = "pg_conf_load_time()";
     List<String> before = sql.row(loaded);
-    server.processes().postmaster().ifPresent(life -> Libc.kill(life.pid(), Libc.SIGHUP));
+    server.processes().signalPostmaster(Libc.SIGHUP);
     if (!server
         .waits()
         .until(() -> !sql.row(loaded).equals(before), GaussServer.STEP, RELOAD_LIMIT)) {

@@ -53,7 +53,8 @@ public final class GaussEngine implements ManagedEngine {
     config =
         new GaussConfig(
             server,
-            GaussLinks.of(settings, GaussFile.read(server.layout().startedBefore())),
+            GaussLinks.of(
+                settings, GaussFile.read(server.files(), server.layout().startedBefore())),
             new Gsql(server));
     recovery = new GaussRecovery(server, config, guard);
     primary = new GaussPrimary(server, config, recovery);

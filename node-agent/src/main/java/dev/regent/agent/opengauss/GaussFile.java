@@ -1,8 +1,8 @@
 package dev.regent.agent.opengauss;
 
+import dev.regent.agent.os.PostgresFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
@@ -25,9 +25,9 @@ record GaussFile(String text) {
       Pattern.compile("\\s*([\\w.]+)\\s*=?\\s*(?:'((?:[^']++|'')*+)'|([^\\s#]*))");
 
   /** Empty where there is none. */
-  static GaussFile read(Path file) throws IOException {
+  static GaussFile read(PostgresFiles files, Path file) throws IOException {
     return new GaussFile(
-        Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "");
+        files.exists(file) ? new String(files.readBytes(file), StandardCharsets.ISO_8859_1) : "");
   }
 
   byte[] bytes() {

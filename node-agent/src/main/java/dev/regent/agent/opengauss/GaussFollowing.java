@@ -74,7 +74,7 @@ final class GaussFollowing {
     }
     if (!server.directory().isAbsent()) {
       server.directory().requireOurs();
-      Optional<SystemId> own = ControlFile.systemIdOf(server.data());
+      Optional<SystemId> own = ControlFile.systemIdOf(server.files(), server.data());
       if (!own.equals(Optional.of(upstream.systemId()))) {
         throw JobFailed.stop(
             "wrong-system-id",

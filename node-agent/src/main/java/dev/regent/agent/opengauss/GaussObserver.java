@@ -70,7 +70,7 @@ final class GaussObserver implements AutoCloseable {
     PostgresView view =
         new PostgresView(
             look.inRecovery() ? PostgresStatus.STANDBY : PostgresStatus.PRIMARY,
-            ControlFile.systemIdOf(server.data()),
+            ControlFile.systemIdOf(server.files(), server.data()),
             new WalPosition(term, end),
             end,
             consistent,
@@ -107,7 +107,7 @@ final class GaussObserver implements AutoCloseable {
     return seen(
         new PostgresView(
             status,
-            ControlFile.systemIdOf(server.data()),
+            ControlFile.systemIdOf(server.files(), server.data()),
             WalPosition.NONE,
             Lsn.ZERO,
             false,

@@ -11,7 +11,6 @@ import dev.regent.protocol.report.NodeReport;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.file.Files;
 import java.time.Duration;
 
 /** Makes a server the primary, gives it its synchronous rule, and stops it for a switchover. */
@@ -107,7 +106,7 @@ record GaussPrimary(GaussServer server, GaussConfig config, GaussRecovery recove
       throw JobFailed.stop("stopped-immediately", "killed after the bound of " + job.bound());
     }
     ByteBuffer control =
-        ByteBuffer.wrap(Files.readAllBytes(server.data().resolve("global/pg_control")))
+        ByteBuffer.wrap(server.files().readBytes(server.data().resolve("global/pg_control")))
             .order(ByteOrder.nativeOrder());
     int state = control.getInt(ServerKind.OPENGAUSS.stateOffset());
     if (state != SHUT_DOWN) {

@@ -2,13 +2,11 @@ package dev.regent.agent.opengauss;
 
 import dev.regent.agent.guard.Guard;
 import dev.regent.agent.postgres.JobFailed;
-import dev.regent.agent.postgres.LogTail;
 import dev.regent.agent.postgres.Waits;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.SyncRule;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,7 +52,7 @@ record GaussRecovery(GaussServer server, GaussConfig config, Guard guard) {
     // Of its last life; a start would obey them.
     for (String order :
         List.of("switchover", "primary", "disable_conn_file", TERM_FILE, "postmaster.pid")) {
-      Files.deleteIfExists(server.data().resolve(order));
+      server.files().deleteUnsynced(server.data().resolve(order));
     }
     server.keepInRecovery(server.data());
     config.write(server.data(), sources, SyncRule.BLOCK);
@@ -92,7 +90,7 @@ record GaussRecovery(GaussServer server, GaussConfig config, Guard guard) {
       throw JobFailed.retry(
           "died-at-start",
           "openGauss did not start: "
-              + new LogTail(server.settings().logFile(), 1500).read().strip());
+              + server.files().readTail(server.settings().logFile(), 1500).strip());
     }
     return GaussLook.askIfUp(config.sql()).isPresent();
   }

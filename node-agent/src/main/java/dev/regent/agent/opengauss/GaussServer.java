@@ -1,9 +1,9 @@
 package dev.regent.agent.opengauss;
 
 import dev.regent.agent.guard.ServerKind;
+import dev.regent.agent.os.PostgresFiles;
 import dev.regent.agent.postgres.DataProcesses;
 import dev.regent.agent.postgres.Directory;
-import dev.regent.agent.postgres.DurableFiles;
 import dev.regent.agent.postgres.Helpers;
 import dev.regent.agent.postgres.JobFailed;
 import dev.regent.agent.postgres.Layout;
@@ -23,7 +23,7 @@ record GaussServer(PostgresSettings settings, Directory directory, Helpers helpe
   static final Duration STEP = Duration.ofMillis(10);
 
   static GaussServer of(PostgresSettings settings, LongSupplier nanos) throws IOException {
-    DurableFiles files = DurableFiles.forUser(settings.osUser());
+    PostgresFiles files = settings.files();
     files.makeDirectory(settings.runDirectory());
     return new GaussServer(
         settings,
@@ -40,7 +40,7 @@ record GaussServer(PostgresSettings settings, Directory directory, Helpers helpe
     return settings.dataDirectory();
   }
 
-  DurableFiles files() {
+  PostgresFiles files() {
     return directory.files();
   }
 

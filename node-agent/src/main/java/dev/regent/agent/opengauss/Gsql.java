@@ -1,7 +1,6 @@
 package dev.regent.agent.opengauss;
 
 import dev.regent.agent.postgres.DataProcesses;
-import dev.regent.agent.postgres.DurableFiles;
 import dev.regent.agent.postgres.JobFailed;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -91,7 +90,7 @@ final class Gsql implements AutoCloseable {
     close();
     // Its lines: process, directory, time, port, socket (CreateLockFile).
     List<String> lock =
-        DurableFiles.read(server.layout().postmasterPid()).orElse("").lines().toList();
+        server.files().read(server.layout().postmasterPid()).orElse("").lines().toList();
     if (life.isEmpty() || lock.size() < 5) {
       throw JobFailed.retry("sql-failed", "no openGauss listens in " + server.data());
     }

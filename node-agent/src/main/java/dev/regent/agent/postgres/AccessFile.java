@@ -1,7 +1,7 @@
 package dev.regent.agent.postgres;
 
+import dev.regent.agent.os.PostgresFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -12,10 +12,10 @@ import java.util.List;
  */
 final class AccessFile {
   private final Layout layout;
-  private final DurableFiles files;
+  private final PostgresFiles files;
   private final HostAddresses addresses;
 
-  AccessFile(Layout layout, DurableFiles files, HostAddresses addresses) {
+  AccessFile(Layout layout, PostgresFiles files, HostAddresses addresses) {
     this.layout = layout;
     this.files = files;
     this.addresses = addresses;
@@ -44,11 +44,11 @@ final class AccessFile {
   HbaRules written() throws IOException {
     Path shared = layout.sharedRules();
     return HbaRules.read(
-        Files.isRegularFile(shared) ? shared : layout.userRules(), Versions.of(layout.data()));
+        files, files.isRegularFile(shared) ? shared : layout.userRules(), Versions.of(layout));
   }
 
   private HbaRules kept() throws IOException {
-    return HbaRules.read(layout.keptUserRules(), Versions.of(layout.data()));
+    return HbaRules.read(files, layout.keptUserRules(), Versions.of(layout));
   }
 
   boolean keeps(HbaRules rules) throws IOException {
@@ -61,12 +61,12 @@ final class AccessFile {
   }
 
   String text() throws IOException {
-    return DurableFiles.read(layout.hba()).orElse("");
+    return files.read(layout.hba()).orElse("");
   }
 
   boolean isOpen() {
     try {
-      return DurableFiles.read(layout.hba()).filter(Hba::isOpen).isPresent();
+      return files.read(layout.hba()).filter(Hba::isOpen).isPresent();
     } catch (IOException unreadable) {
       return false;
     }

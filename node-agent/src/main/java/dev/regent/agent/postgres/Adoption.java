@@ -1,15 +1,10 @@
 package dev.regent.agent.postgres;
 
-import dev.regent.agent.process.Passage;
+import dev.regent.agent.os.PostgresFiles;
 import dev.regent.protocol.NodeId;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 
@@ -25,12 +20,12 @@ public final class Adoption {
 
   private final PostgresSettings settings;
   private final Layout layout;
-  private final DurableFiles files;
+  private final PostgresFiles files;
 
   private Adoption(PostgresSettings settings) throws IOException {
     this.settings = settings;
     this.layout = Layout.of(settings);
-    this.files = DurableFiles.forUser(settings.osUser());
+    this.files = settings.files();
   }
 
   /** The files that a server was started with. */
@@ -93,7 +88,7 @@ public final class Adoption {
   /** Run directory and log, for a start before any daemon has made them. */
   public void makeOwnPlaces() throws IOException {
     files.makeDirectory(layout.run());
-    Passage.make(settings.logFile().resolveSibling(".").normalize());
+    files.makeParents(settings.logFile());
     files.keepFromOthers(settings.logFile());
   }
 
@@ -101,8 +96,8 @@ public final class Adoption {
   public void rewrite(String name, String text) throws IOException {
     Path file = layout.data().resolve(name);
     Path before = file.resolveSibling(name + ".of_old_container");
-    if (Files.exists(file) && !Files.exists(before)) {
-      Files.copy(file, before, StandardCopyOption.COPY_ATTRIBUTES);
+    if (files.exists(file) && !files.exists(before)) {
+      files.copy(file, before);
     }
     files.write(file, text);
   }
@@ -122,8 +117,8 @@ public final class Adoption {
     for (String name : List.of("postgresql.conf", "pg_hba.conf", "pg_ident.conf")) {
       Path here = layout.data().resolve(name);
       Path before = here.resolveSibling(name + BEFORE);
-      if (Files.exists(before)) {
-        DurableFiles.rename(before, here);
+      if (files.exists(before)) {
+        files.rename(before, here);
       }
     }
   }
@@ -133,7 +128,8 @@ public final class Adoption {
    * it.
    */
   public ServerFiles startedBefore() throws IOException {
-    return DurableFiles.read(layout.startedBefore())
+    return files
+        .read(layout.startedBefore())
         .map(ServerFiles::of)
         .orElseGet(() ->
             new ServerFiles(
@@ -149,7 +145,7 @@ public final class Adoption {
 
   /** Whether its next start is a recovery that only Regent ends: until {@link #handBack}. */
   public boolean startsUnderRegent() {
-    return Files.isSymbolicLink(layout.standbySignal());
+    return files.isSymbolicLink(layout.standbySignal());
   }
 
   /** Whether it takes writes. */
@@ -232,7 +228,7 @@ public final class Adoption {
     Path config = layout.data().resolve("postgresql.conf");
     if (!isSame(own.config(), config)) {
       String include = "include_if_exists = " + ConfigFiles.quote(own.config().toString()) + "\n";
-      replace(config, bytes("# The settings from before Regent, which go on:\n" + include));
+      replace(config, "# The settings from before Regent, which go on:\n" + include);
     }
     if (!isSame(own.hba(), layout.userRules())) {
       replace(layout.userRules(), rules(own.hba()));
@@ -247,45 +243,29 @@ public final class Adoption {
   private String rules(Path hba) throws IOException {
     String text = MarkedLines.without(read(hba));
     boolean refersToOthers = text.contains("@") || text.contains("include");
-    return refersToOthers ? bytes(HbaRules.read(hba, Versions.of(layout.data())).text()) : text;
+    return refersToOthers ? HbaRules.read(files, hba, Versions.of(layout)).text() : text;
   }
 
   private void replace(Path file, String text) throws IOException {
     Path before = file.resolveSibling(file.getFileName() + BEFORE);
-    if (Files.exists(file) && !Files.exists(before)) {
-      DurableFiles.rename(file, before);
+    if (files.exists(file) && !files.exists(before)) {
+      files.rename(file, before);
     }
-    files.write(file, "");
-    write(file, text);
+    files.write(file, text);
   }
 
-  /** As {@link #read} would give it. */
-  private static String bytes(String text) {
-    return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
-  }
-
-  private static boolean isSame(Path one, Path other) throws IOException {
-    return Files.exists(other) && Files.isSameFile(one, other);
+  private boolean isSame(Path one, Path other) throws IOException {
+    return files.exists(other) && files.isSameFile(one, other);
   }
 
   /** Byte for byte: a person's comments may be in any encoding. */
-  private static String read(Path file) throws IOException {
-    return Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
+  private String read(Path file) throws IOException {
+    return files.read(file).orElse("");
   }
 
-  /** Whole, with the owner and the rights that the file had; a link stays one. */
-  private static void write(Path file, String text) throws IOException {
-    if (read(file).equals(text)) {
-      return;
+  private void write(Path file, String text) throws IOException {
+    if (!read(file).equals(text)) {
+      files.edit(file, text);
     }
-    Path real = file.toRealPath();
-    Path aside = real.resolveSibling(real.getFileName() + ".regent_new");
-    Files.copy(
-        real, aside, StandardCopyOption.COPY_ATTRIBUTES, StandardCopyOption.REPLACE_EXISTING);
-    Files.writeString(aside, text, StandardCharsets.ISO_8859_1);
-    try (FileChannel channel = FileChannel.open(aside, StandardOpenOption.WRITE)) {
-      channel.force(true);
-    }
-    DurableFiles.rename(aside, real);
   }
 }

@@ -1,11 +1,9 @@
 package dev.regent.agent.postgres;
 
+import dev.regent.agent.os.PostgresFiles;
 import java.io.IOException;
-import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * What PostgreSQL's archiver still has to do: it archives each file of pg_wal that has a {@code
@@ -14,26 +12,22 @@ import java.util.stream.Stream;
  *
  * <p>Source: pgarch.c, xlogarchive.c; the same in 13 to 18.
  */
-record ArchiveStatus(Path wal, DurableFiles files) {
+record ArchiveStatus(Path wal, PostgresFiles files) {
   private static final String READY = ".ready";
   private static final String DONE = ".done";
 
   /** Has a file archived, unless the archiver knows it. */
   void offer(String file) throws IOException {
     if (!isKnown(file)) {
-      try {
-        Files.createFile(of(file, READY));
-        files.give(of(file, READY));
-      } catch (FileAlreadyExistsException meanwhile) {
-        // The server offered it.
-      }
+      // The server may offer it at the same moment.
+      files.createIfMissing(of(file, READY));
     }
   }
 
   /** Has a file archived that counts as archived. */
   void offerAgain(String file) throws IOException {
-    if (Files.exists(of(file, DONE))) {
-      DurableFiles.rename(of(file, DONE), of(file, READY));
+    if (files.exists(of(file, DONE))) {
+      files.rename(of(file, DONE), of(file, READY));
     } else {
       offer(file);
     }
@@ -41,40 +35,39 @@ record ArchiveStatus(Path wal, DurableFiles files) {
 
   /** The archiver does not try this file any more, and it does not count as archived. */
   void withdraw(String file) throws IOException {
-    Files.deleteIfExists(of(file, READY));
+    files.deleteUnsynced(of(file, READY));
   }
 
   /** Counts as archived from now on. */
   void settle(String file) throws IOException {
     offer(file);
-    DurableFiles.rename(of(file, READY), of(file, DONE));
+    files.rename(of(file, READY), of(file, DONE));
   }
 
   boolean isWaiting(String file) {
-    return Files.exists(of(file, READY));
+    return files.exists(of(file, READY));
   }
 
   /** Looks twice for the end state, since the archiver may rename in between. */
   boolean isKnown(String file) {
-    return Files.exists(of(file, DONE)) || isWaiting(file) || Files.exists(of(file, DONE));
+    return files.exists(of(file, DONE)) || isWaiting(file) || files.exists(of(file, DONE));
   }
 
   /** Whole segments that wait. */
   List<String> waitingSegments() throws IOException {
-    try (Stream<Path> entries = Files.list(directory())) {
-      return entries
-          .map(entry -> entry.getFileName().toString())
-          .filter(name -> name.matches("[0-9A-F]{24}\\.ready"))
-          .map(name -> name.substring(0, name.length() - READY.length()))
-          .toList();
-    }
+    return files.list(directory()).stream()
+        .map(entry -> entry.getFileName().toString())
+        .filter(name -> name.matches("[0-9A-F]{24}\\.ready"))
+        .map(name -> name.substring(0, name.length() - READY.length()))
+        .toList();
   }
 
   /** How many files wait; {@code enough} when there are more. */
   long waiting(long enough) throws IOException {
-    try (Stream<Path> entries = Files.list(directory())) {
-      return entries.filter(entry -> entry.toString().endsWith(READY)).limit(enough).count();
-    }
+    return files.list(directory()).stream()
+        .filter(entry -> entry.toString().endsWith(READY))
+        .limit(enough)
+        .count();
   }
 
   private Path of(String file, String state) {

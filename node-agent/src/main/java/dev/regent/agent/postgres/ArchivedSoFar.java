@@ -2,7 +2,6 @@ package dev.regent.agent.postgres;
 
 import dev.regent.protocol.Lsn;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -45,7 +44,7 @@ record ArchivedSoFar(ServerContext server) {
    */
   List<String> unknown(SqlSession own, ArchiveStatus archive) throws JobFailed, IOException {
     List<String> unknown = new ArrayList<>();
-    Optional<String> last = DurableFiles.read(server.layout().archivedNote()).map(String::strip);
+    Optional<String> last = server.files().read(server.layout().archivedNote()).map(String::strip);
     TimelineHistory history =
         new FlushPosition(server.layout()).history(FlushPosition.identify(own).timeline());
     if (last.isEmpty() || history.begin().isEmpty()) {
@@ -61,7 +60,7 @@ record ArchivedSoFar(ServerContext server) {
     Lsn end = endOfNext(last.get(), wal.segmentBytes());
     while (history.begin().get().isAtLeast(end)) {
       String name = wal.segmentName(history.ownerOf(end), new Lsn(end.value() - 1));
-      if (Files.exists(wal.directory().resolve(name))) {
+      if (server.files().exists(wal.directory().resolve(name))) {
         unknown.addFirst(name);
       }
       end = new Lsn(end.value() + wal.segmentBytes());

@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres;
 
+import dev.regent.agent.process.Libc;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -105,9 +106,9 @@ final class Archiving {
   }
 
   /** It would look again after a minute. PostgreSQL 13 does not tell its process. */
-  private static void wakeArchiver(SqlSession session) throws JobFailed {
+  private void wakeArchiver(SqlSession session) throws JobFailed {
     session
         .rows("SELECT pid FROM pg_stat_activity WHERE backend_type = 'archiver'")
-        .forEach(row -> Native.kill(Long.parseLong(row.getFirst()), Native.SIGHUP));
+        .forEach(row -> server.processes().signal(Long.parseLong(row.getFirst()), Libc.SIGHUP));
   }
 }

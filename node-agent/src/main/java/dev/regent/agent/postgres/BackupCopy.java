@@ -5,7 +5,6 @@ import dev.regent.protocol.SystemId;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.WalPosition;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -36,7 +35,7 @@ record BackupCopy(ServerContext server) {
       return false;
     }
     server.warnings().set(WARNING, Optional.empty());
-    if (!sizes.tablespaces().isEmpty() || Files.isSymbolicLink(server.layout().wal())) {
+    if (!sizes.tablespaces().isEmpty() || server.files().isSymbolicLink(server.layout().wal())) {
       giveUp(upstream, "it would write over the tablespaces or the linked pg_wal that are here");
       return false;
     }
@@ -83,8 +82,8 @@ record BackupCopy(ServerContext server) {
     Optional<String> problem = objection(upstream, side);
     if (problem.isEmpty()) {
       // Every start is one of a standby (H1), and goes on to the newest timeline.
-      Files.deleteIfExists(side.resolve("recovery.signal"));
-      Files.deleteIfExists(side.resolve(Layout.SIGNAL));
+      server.files().deleteUnsynced(side.resolve("recovery.signal"));
+      server.files().deleteUnsynced(side.resolve(Layout.SIGNAL));
       LOG.info("copied by {}", program);
     }
     return problem;
@@ -92,14 +91,14 @@ record BackupCopy(ServerContext server) {
 
   private Optional<String> objection(UpstreamServer upstream, Path side)
       throws JobFailed, IOException {
-    Optional<SystemId> copied = ControlFile.systemIdOf(side);
+    Optional<SystemId> copied = ControlFile.systemIdOf(server.files(), side);
     if (!copied.equals(Optional.of(upstream.upstream().systemId()))) {
       return Optional.of(
           copied
               .map("what it copied is of another database, %s"::formatted)
               .orElse("it copied no database"));
     }
-    Matcher start = START.matcher(DurableFiles.read(side.resolve(LABEL)).orElse(""));
+    Matcher start = START.matcher(server.files().read(side.resolve(LABEL)).orElse(""));
     if (!start.find()) {
       return Optional.of("what it copied is no base backup, since there is no " + LABEL);
     }
@@ -115,8 +114,10 @@ record BackupCopy(ServerContext server) {
                 .formatted(begin.lsn()));
   }
 
-  private static boolean hasArchive(Path side) throws IOException {
-    return DurableFiles.read(side.resolve("postgresql.auto.conf"))
+  private boolean hasArchive(Path side) throws IOException {
+    return server
+        .files()
+        .read(side.resolve("postgresql.auto.conf"))
         .orElse("")
         .lines()
         .anyMatch(line -> line.strip().startsWith("restore_command"));

@@ -23,7 +23,7 @@ record Bootstrap(ServerContext server) {
     }
     directory.requirePlace();
     Path side = server.layout().sibling("init");
-    DurableFiles.deleteTree(side);
+    server.files().deleteTree(side);
     server.files().makeDirectory(side);
     initdb(side);
     createRoles(side);

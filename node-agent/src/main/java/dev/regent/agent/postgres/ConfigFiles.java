@@ -1,16 +1,17 @@
 package dev.regent.agent.postgres;
 
 import dev.regent.agent.engine.Job.Upstream;
+import dev.regent.agent.os.PostgresFiles;
 import dev.regent.config.settings.ServerParameters;
 import dev.regent.protocol.SyncRule;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The layers of settings, later ones winning: the data directory's postgresql.conf, Regent's, the
@@ -20,13 +21,13 @@ import java.util.stream.Collectors;
 final class ConfigFiles {
   private final PostgresSettings settings;
   private final Layout layout;
-  private final DurableFiles files;
+  private final PostgresFiles files;
   private final AccessFile access;
 
   /** Unknown for a daemon that just came: it may have died between writing and reloading. */
   private boolean needsReload = true;
 
-  ConfigFiles(PostgresSettings settings, DurableFiles files, HostAddresses addresses) {
+  ConfigFiles(PostgresSettings settings, PostgresFiles files, HostAddresses addresses) {
     this.settings = settings;
     this.layout = Layout.of(settings);
     this.files = files;
@@ -83,7 +84,7 @@ final class ConfigFiles {
   }
 
   Dynamic dynamic() throws IOException {
-    Map<String, String> values = written(layout.dynamic());
+    Map<String, String> values = written(files, layout.dynamic());
     return new Dynamic(
         values.getOrDefault("primary_conninfo", ""),
         values.getOrDefault("primary_slot_name", ""),
@@ -166,11 +167,11 @@ final class ConfigFiles {
   /** It is read last. */
   private void removeReservedFromAutoConf() throws IOException {
     Path auto = layout.data().resolve("postgresql.auto.conf");
-    if (!Files.isRegularFile(auto)) {
+    if (!files.isRegularFile(auto)) {
       return;
     }
     String kept =
-        Files.readAllLines(auto).stream()
+        lines(files.read(auto).orElse(""))
             .filter(line -> !ServerParameters.isOwned(line.split("=", 2)[0].strip()))
             .filter(
                 line -> !new ServerTls(settings).fixed().containsKey(line.split("=", 2)[0].strip()))
@@ -179,10 +180,16 @@ final class ConfigFiles {
     files.writeIfDifferent(auto, kept);
   }
 
+  /** Only a line feed ends a line: a value from ALTER SYSTEM may contain a carriage return. */
+  static Stream<String> lines(String text) {
+    return text.isEmpty() ? Stream.empty() : Stream.of(text.split("\n"));
+  }
+
   /** The settings in a file that Regent wrote; none when it is missing. */
-  static SortedMap<String, String> written(Path file) throws IOException {
+  static SortedMap<String, String> written(PostgresFiles files, Path file) throws IOException {
     SortedMap<String, String> values = new TreeMap<>();
-    DurableFiles.read(file)
+    files
+        .read(file)
         .orElse("")
         .lines()
         .map(line -> line.split(" = ", 2))

@@ -1,10 +1,12 @@
 package dev.regent.agent.postgres;
 
+import dev.regent.agent.os.PostgresFiles;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.TimelineId;
 import java.io.IOException;
-import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +23,7 @@ public record ControlFile(
     Map<String, String> fields) {
 
   private static final Duration LIMIT = Duration.ofSeconds(10);
-  private static final long STATE_OFFSET = 16;
+  private static final int STATE_OFFSET = 16;
 
   static final String SHUT_DOWN = "shut down";
 
@@ -50,25 +52,29 @@ public record ControlFile(
    * DB_SHUTDOWNED_IN_RECOVERY} of catalog/pg_control.h, after the identifier and two versions in
    * every version. False while it cannot be read.
    */
-  static boolean isShutDown(Path directory) {
-    try (RandomAccessFile control = open(directory)) {
-      control.seek(STATE_OFFSET);
-      int state = Integer.reverseBytes(control.readInt());
+  static boolean isShutDown(Layout layout) {
+    try {
+      int state = beginning(layout.files(), layout.data()).getInt(STATE_OFFSET);
       return state == 1 || state == 2;
     } catch (IOException unreadable) {
       return false;
     }
   }
 
-  private static RandomAccessFile open(Path directory) throws IOException {
-    return new RandomAccessFile(directory.resolve("global/pg_control").toFile(), "r");
+  private static ByteBuffer beginning(PostgresFiles files, Path directory) throws IOException {
+    Path file = directory.resolve("global/pg_control");
+    ByteBuffer bytes = files.readAt(file, 0, STATE_OFFSET + Integer.BYTES);
+    if (bytes.limit() < STATE_OFFSET + Integer.BYTES) {
+      throw new IOException(file + " is truncated");
+    }
+    return bytes.order(ByteOrder.nativeOrder());
   }
 
   /** The system identifier: the first eight bytes of pg_control in every version. */
-  public static Optional<SystemId> systemIdOf(Path directory) {
-    try (RandomAccessFile control = open(directory)) {
+  public static Optional<SystemId> systemIdOf(PostgresFiles files, Path directory) {
+    try {
       return Optional.of(
-          new SystemId(Long.toUnsignedString(Long.reverseBytes(control.readLong()))));
+          new SystemId(Long.toUnsignedString(beginning(files, directory).getLong())));
     } catch (IOException unreadable) {
       return Optional.empty();
     }

@@ -1,8 +1,8 @@
 package dev.regent.agent.postgres;
 
+import dev.regent.agent.os.Volumes;
 import dev.regent.protocol.SystemId;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,13 +32,13 @@ record Copy(ServerContext server, Directory directory) {
   /** Goes on with a swap that was interrupted. */
   void resume() throws IOException {
     Path ready = server.layout().sibling("ready");
-    if (!Files.isDirectory(ready)) {
+    if (!server.files().isDirectory(ready)) {
       return;
     }
     if (directory.isAbsent()) {
       moveIn(ready);
     } else {
-      DurableFiles.deleteTree(ready);
+      server.files().deleteTree(ready);
     }
   }
 
@@ -52,7 +52,7 @@ record Copy(ServerContext server, Directory directory) {
    * the backup and its archive do not.
    */
   boolean isUnprovenBackup() throws IOException {
-    return isFresh() && Files.exists(Layout.restoredMarker(server.layout().data()));
+    return isFresh() && server.files().exists(Layout.restoredMarker(server.layout().data()));
   }
 
   /**
@@ -82,17 +82,17 @@ record Copy(ServerContext server, Directory directory) {
     if (fromBackup && new BackupCopy(server).isMade(upstream, side, sizes)) {
       server.files().write(Layout.restoredMarker(side), "");
     } else {
-      DurableFiles.deleteTree(side);
+      server.files().deleteTree(side);
       server.files().makeDirectory(side);
       copy(upstream, side, slot, sizes.all());
-      Files.deleteIfExists(Layout.restoredMarker(side));
+      server.files().deleteUnsynced(Layout.restoredMarker(side));
     }
     requireSame(upstream, side);
     directory.mark(side);
     // From here on they are in use.
     server.files().delete(server.layout().outsideMarker());
     Path ready = server.layout().sibling("ready");
-    DurableFiles.rename(side, ready);
+    server.files().rename(side, ready);
     swap(ready);
   }
 
@@ -109,17 +109,17 @@ record Copy(ServerContext server, Directory directory) {
 
   private void removeInterrupted() throws IOException {
     for (Path place : server.layout().places()) {
-      DurableFiles.deleteTree(Layout.beside(place, NEW));
+      server.files().deleteTree(Layout.beside(place, NEW));
     }
     for (Path place : outside()) {
-      DurableFiles.deleteTree(place);
+      server.files().deleteTree(place);
     }
     server.files().delete(server.layout().outsideMarker());
   }
 
   /** What the copy that is being made has outside its directory. */
   private List<Path> outside() throws IOException {
-    String places = DurableFiles.read(server.layout().outsideMarker()).orElse("");
+    String places = server.files().read(server.layout().outsideMarker()).orElse("");
     return Arrays.stream(places.split("\0", -1))
         .filter(place -> !place.isEmpty())
         .map(Path::of)
@@ -128,7 +128,7 @@ record Copy(ServerContext server, Directory directory) {
 
   /** The replaced directory of the time before goes only when its replacement streams (D1). */
   void removeOldKept() throws IOException {
-    DurableFiles.deleteTree(server.layout().sibling(KEPT_BEFORE));
+    server.files().deleteTree(server.layout().sibling(KEPT_BEFORE));
   }
 
   private void swap(Path ready) throws JobFailed, IOException {
@@ -140,11 +140,11 @@ record Copy(ServerContext server, Directory directory) {
       if (keep) {
         directory.putAside();
       } else {
-        DurableFiles.rename(server.layout().place(), server.layout().sibling(NEW));
+        server.files().rename(server.layout().place(), server.layout().sibling(NEW));
       }
     }
     moveIn(ready);
-    DurableFiles.deleteTree(server.layout().sibling(NEW));
+    server.files().deleteTree(server.layout().sibling(NEW));
   }
 
   private void moveIn(Path ready) throws IOException {
@@ -176,17 +176,19 @@ record Copy(ServerContext server, Directory directory) {
 
   private Optional<Path> walLink() throws IOException {
     Path wal = server.layout().wal();
-    return Files.isSymbolicLink(wal) ? Optional.of(Places.end(wal)) : Optional.empty();
+    return server.files().isSymbolicLink(wal)
+        ? Optional.of(Places.end(server.files(), wal))
+        : Optional.empty();
   }
 
   /** A directory that takes the place of another one, on the same volume, made for the OS user. */
   private Path unused(Path location) throws IOException {
-    Path around = Places.around(location);
-    String name = Places.end(location).getFileName().toString();
+    Path around = Places.around(server.files(), location);
+    String name = Places.end(server.files(), location).getFileName().toString();
     String base = name.replaceFirst("\\.regent_\\d+$", "");
     int number = 1;
     Path candidate = around.resolve(base + ".regent_" + number);
-    while (!DurableFiles.isAbsentOrEmpty(candidate)) {
+    while (!server.files().holdsOnly(candidate)) {
       number++;
       candidate = around.resolve(base + ".regent_" + number);
     }
@@ -196,13 +198,17 @@ record Copy(ServerContext server, Directory directory) {
 
   /** Each volume takes its part: a tablespace, or a pg_wal that is a link, lies beside its own. */
   private void requireSpace(UpstreamServer.Sizes sizes) throws JobFailed, IOException {
-    Path beside = Places.around(server.layout().data());
+    Path beside = Places.around(server.files(), server.layout().data());
     Optional<Path> wal = walLink();
     Map<Path, Long> needs = new LinkedHashMap<>();
     needs.put(beside, sizes.data());
-    needs.merge(wal.isPresent() ? Places.around(wal.get()) : beside, sizes.wal(), Long::sum);
+    needs.merge(
+        wal.isPresent() ? Places.around(server.files(), wal.get()) : beside,
+        sizes.wal(),
+        Long::sum);
     for (Map.Entry<Path, Long> tablespace : sizes.tablespaces().entrySet()) {
-      needs.merge(Places.around(tablespace.getKey()), tablespace.getValue(), Long::sum);
+      needs.merge(
+          Places.around(server.files(), tablespace.getKey()), tablespace.getValue(), Long::sum);
     }
     Optional<Volumes.Need> tooSmall = Volumes.tooSmall(needs);
     if (tooSmall.isPresent()) {
@@ -219,7 +225,7 @@ record Copy(ServerContext server, Directory directory) {
   }
 
   private void requireSame(UpstreamServer upstream, Path side) throws JobFailed {
-    Optional<SystemId> copied = ControlFile.systemIdOf(side);
+    Optional<SystemId> copied = ControlFile.systemIdOf(server.files(), side);
     if (!copied.equals(Optional.of(upstream.upstream().systemId()))) {
       throw JobFailed.stop("wrong-system-id", "the copy is of " + copied);
     }

@@ -1,16 +1,13 @@
 package dev.regent.agent.postgres;
 
+import dev.regent.agent.os.PostgresFiles;
 import dev.regent.protocol.report.NodeReport.Copying;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Stream;
 
 /** How the copy gets on that is being made, for {@code status}; any thread may ask. */
 final class CopyProgress {
@@ -19,7 +16,12 @@ final class CopyProgress {
   /** Counting many files takes from the disk that is written to: it rests that much longer. */
   private static final int REST = 20;
 
+  private final PostgresFiles files;
   private volatile Optional<AtomicReference<Copying>> current = Optional.empty();
+
+  CopyProgress(PostgresFiles files) {
+    this.files = files;
+  }
 
   /** Ends with the copy, whatever became of it. */
   interface Counting extends AutoCloseable {
@@ -39,12 +41,12 @@ final class CopyProgress {
     };
   }
 
-  private static void count(List<Path> places, long total, AtomicReference<Copying> seen) {
+  private void count(List<Path> places, long total, AtomicReference<Copying> seen) {
     long began = System.nanoTime();
     try {
       while (true) {
         long start = System.nanoTime();
-        long bytes = places.stream().mapToLong(CopyProgress::size).sum();
+        long bytes = places.stream().mapToLong(this::size).sum();
         long now = System.nanoTime();
         seen.set(new Copying(bytes, total, Duration.ofNanos(now - began).toMillis()));
         Thread.sleep(INTERVAL.plusNanos((now - start) * REST));
@@ -59,17 +61,9 @@ final class CopyProgress {
   }
 
   /** Files that go meanwhile count nothing. */
-  private static long size(Path directory) {
-    try (Stream<Path> tree = Files.walk(directory)) {
-      return tree.mapToLong(CopyProgress::sizeOfFile).sum();
-    } catch (IOException | UncheckedIOException gone) {
-      return 0;
-    }
-  }
-
-  private static long sizeOfFile(Path file) {
+  private long size(Path directory) {
     try {
-      return Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) ? Files.size(file) : 0;
+      return files.sizeOfTree(directory);
     } catch (IOException gone) {
       return 0;
     }

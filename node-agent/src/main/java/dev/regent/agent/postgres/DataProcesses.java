@@ -1,10 +1,11 @@
 package dev.regent.agent.postgres;
 
+import dev.regent.agent.os.Account;
 import dev.regent.agent.process.ProcessStat;
 import dev.regent.agent.process.ProcessWork;
 import dev.regent.agent.process.Processes;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +22,7 @@ public record DataProcesses(Layout layout) {
   /** The postmaster that postmaster.pid names, if it lives and works in the data directory. */
   public Optional<Identity> postmaster() {
     try {
-      Optional<String> text = DurableFiles.read(layout.postmasterPid());
+      Optional<String> text = layout.files().read(layout.postmasterPid());
       if (text.isEmpty()) {
         return Optional.empty();
       }
@@ -46,7 +47,7 @@ public record DataProcesses(Layout layout) {
 
   private static boolean isPolling(long pid) {
     try {
-      String sleepsIn = Files.readString(Path.of("/proc", Long.toString(pid), "wchan"));
+      String sleepsIn = ProcessStat.waitChannel(pid);
       return sleepsIn.contains("poll") || sleepsIn.contains("select");
     } catch (IOException untold) {
       return false;
@@ -60,7 +61,7 @@ public record DataProcesses(Layout layout) {
    */
   boolean isOfNobody(Path lockFile) {
     try {
-      String text = DurableFiles.read(lockFile).orElse("");
+      String text = layout.files().read(lockFile).orElse("");
       boolean ours =
           text.lines()
               .skip(1)
@@ -69,7 +70,7 @@ public record DataProcesses(Layout layout) {
               .isPresent();
       Optional<ProcessStat> named = ProcessStat.read(firstNumber(text));
       return ours && named.isPresent() && (!named.get().isAlive() || !worksHere(named.get().pid()));
-    } catch (IOException | NumberFormatException beingWritten) {
+    } catch (IOException | IllegalArgumentException beingWritten) {
       return false;
     }
   }
@@ -79,12 +80,31 @@ public record DataProcesses(Layout layout) {
   }
 
   private boolean worksHere(long pid) throws IOException {
-    return Files.isSameFile(Path.of("/proc", Long.toString(pid), "cwd"), layout.data());
+    return Processes.worksIn(pid, layout.data());
   }
 
   /** All processes of the data directory that could still do something. */
   public List<Long> left() {
-    return Processes.in(layout.data()).stream().map(ProcessStat::pid).toList();
+    return account().processesIn(layout.data()).stream().map(ProcessStat::pid).toList();
+  }
+
+  /** Signals a process that PostgreSQL named, if it is one of PostgreSQL's user. */
+  public void signal(long pid, int signal) {
+    var _ = account().signal(pid, signal);
+  }
+
+  /** Signals the postmaster, if there is one. */
+  public void signalPostmaster(int signal) {
+    postmaster().ifPresent(postmaster -> signal(postmaster.pid(), signal));
+  }
+
+  /** The engine looked the user up when it opened. */
+  private Account account() {
+    try {
+      return layout.files().account();
+    } catch (IOException missing) {
+      throw new UncheckedIOException(missing);
+    }
   }
 
   /**

@@ -1,7 +1,6 @@
 package dev.regent.agent.postgres;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +39,7 @@ final class DelayedReplay implements Checks.Check {
 
   /** Whether the server of this layout applies late. */
   static boolean isOrdered(Layout layout) {
-    return Files.exists(layout.delay());
+    return layout.files().exists(layout.delay());
   }
 
   /** Whether a standby without a receiver has WAL to apply before it asks for more. */
@@ -54,7 +53,7 @@ final class DelayedReplay implements Checks.Check {
    */
   static List<List<String>> notInForce(ServerContext server, SqlSession session)
       throws JobFailed, IOException {
-    Optional<String> ordered = DurableFiles.read(server.layout().delay());
+    Optional<String> ordered = server.files().read(server.layout().delay());
     return ordered.isEmpty()
         ? List.of()
         : session.rows(
@@ -109,8 +108,9 @@ final class DelayedReplay implements Checks.Check {
       server.files().delete(server.layout().delay());
       needsReload = true;
     }
-    if ((needsReload || isOrdered(server.layout())) && Files.exists(server.layout().owner())) {
-      needsReload |= server.config().writeSettings(Versions.of(server.layout().data()));
+    if ((needsReload || isOrdered(server.layout()))
+        && server.files().exists(server.layout().owner())) {
+      needsReload |= server.config().writeSettings(Versions.of(server.layout()));
     }
     return needsReload;
   }

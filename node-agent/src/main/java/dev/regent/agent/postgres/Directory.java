@@ -1,15 +1,15 @@
 package dev.regent.agent.postgres;
 
+import dev.regent.agent.os.PostgresFiles;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.Term;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.Set;
 
 /** What the data directory is, and the durable notes about it. */
-public record Directory(PostgresSettings settings, Layout layout, DurableFiles files) {
+public record Directory(PostgresSettings settings, Layout layout, PostgresFiles files) {
   /** Why a directory is not intact in which nothing was changed yet. */
   static final String TO_BE_REWOUND = "to-be-rewound";
 
@@ -24,14 +24,28 @@ public record Directory(PostgresSettings settings, Layout layout, DurableFiles f
    * there for a start.
    */
   public boolean isAbsent() throws IOException {
-    return DurableFiles.holdsOnly(layout.place(), Set.of(Layout.SIGNAL));
+    return files.holdsOnly(layout.place(), Layout.SIGNAL);
+  }
+
+  /** Removes an empty directory that root made and that is closed to PostgreSQL's user. */
+  void removeIfEmptyAndClosed() throws IOException {
+    try {
+      var _ = isAbsent();
+    } catch (AccessDeniedException closed) {
+      try {
+        files.delete(layout.place());
+      } catch (IOException notEmpty) {
+        closed.addSuppressed(notEmpty);
+        throw closed;
+      }
+    }
   }
 
   /** Puts a whole one in place where {@link #isAbsent} said that there is no database. */
   public void replaceAbsent(Path whole) throws IOException {
-    Files.deleteIfExists(layout.standbySignal());
+    files.deleteUnsynced(layout.standbySignal());
     // An empty directory need not be removed first: a link never leads to nothing.
-    DurableFiles.rename(whole, layout.place());
+    files.rename(whole, layout.place());
   }
 
   /**
@@ -39,17 +53,17 @@ public record Directory(PostgresSettings settings, Layout layout, DurableFiles f
    */
   public void putAside() throws IOException {
     Path kept = layout.sibling(Copy.KEPT);
-    if (Files.isDirectory(kept)) {
-      DurableFiles.deleteTree(layout.sibling(Copy.KEPT_BEFORE));
-      DurableFiles.rename(kept, layout.sibling(Copy.KEPT_BEFORE));
+    if (files.isDirectory(kept)) {
+      files.deleteTree(layout.sibling(Copy.KEPT_BEFORE));
+      files.rename(kept, layout.sibling(Copy.KEPT_BEFORE));
     }
-    DurableFiles.rename(layout.place(), kept);
+    files.rename(layout.place(), kept);
   }
 
   /** Refuses a place that no directory can be renamed to. */
   public void requirePlace() throws JobFailed, IOException {
     Path place = layout.place();
-    if (Files.isSymbolicLink(layout.data()) && !Files.isDirectory(place)) {
+    if (files.isSymbolicLink(layout.data()) && !files.isDirectory(place)) {
       throw JobFailed.stop(
           "link-to-nothing",
           "data directory %s is a link to %s, which is not there; mount its volume, or make it"
@@ -63,7 +77,7 @@ public record Directory(PostgresSettings settings, Layout layout, DurableFiles f
 
   /** What is wrong with a data directory that a volume is mounted on. */
   Optional<String> mountPoint() throws IOException {
-    return Places.isMountPoint(layout.place())
+    return Places.isMountPoint(files, layout.place())
         ? Optional.of(
             "data directory %s is a mount point, which cannot be replaced by a copy; move the"
                     .formatted(layout.data())
@@ -74,7 +88,7 @@ public record Directory(PostgresSettings settings, Layout layout, DurableFiles f
 
   /** Only a directory that carries our marker is ever touched (D2). */
   public void requireOurs() throws JobFailed, IOException {
-    Optional<String> owner = DurableFiles.read(layout.owner()).map(String::strip);
+    Optional<String> owner = files.read(layout.owner()).map(String::strip);
     if (!owner.equals(Optional.of(settings.database().name()))) {
       throw JobFailed.stop(
           "not-ours",
@@ -97,12 +111,12 @@ public record Directory(PostgresSettings settings, Layout layout, DurableFiles f
    * directory, since pgBackRest refuses to back up one that does not.
    */
   void putStandbySignal(Path directory) throws IOException {
-    DurableFiles.link(directory.resolve(Layout.SIGNAL), SIGNAL_TARGET);
+    files.link(directory.resolve(Layout.SIGNAL), SIGNAL_TARGET);
   }
 
   /** Under a live lease a primary has it, too, also one that ran before Regent (H1). */
   void keepStandbySignal() throws IOException {
-    if (!Files.isSymbolicLink(layout.standbySignal())) {
+    if (!files.isSymbolicLink(layout.standbySignal())) {
       putStandbySignal(layout.data());
     }
   }
@@ -114,7 +128,7 @@ public record Directory(PostgresSettings settings, Layout layout, DurableFiles f
 
   /** True unless a rewind or a swap began and did not end (S2). */
   public boolean isIntact() {
-    return !Files.exists(layout.notIntactMarker());
+    return files.notExists(layout.notIntactMarker());
   }
 
   /**
@@ -127,7 +141,8 @@ public record Directory(PostgresSettings settings, Layout layout, DurableFiles f
 
   /** Whether that is why it is not intact. */
   boolean isNotIntactFor(String why) throws IOException {
-    return DurableFiles.read(layout.notIntactMarker())
+    return files
+        .read(layout.notIntactMarker())
         .filter(text -> text.strip().equals(why))
         .isPresent();
   }
@@ -146,7 +161,8 @@ public record Directory(PostgresSettings settings, Layout layout, DurableFiles f
   }
 
   public Optional<Revision> cut() throws IOException {
-    return DurableFiles.read(layout.cutMarker())
+    return files
+        .read(layout.cutMarker())
         .map(text -> text.strip().split(" ", -1))
         .map(
             fields -> new Revision(new Term(Long.parseLong(fields[0])), Long.parseLong(fields[1])));

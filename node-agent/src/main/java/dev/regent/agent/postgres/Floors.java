@@ -2,14 +2,12 @@ package dev.regent.agent.postgres;
 
 import dev.regent.config.settings.ServerParameters;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,9 +67,7 @@ record Floors(ServerContext server) {
   /** A server with more than it may have does not start. */
   private int slotsOnDisk() throws IOException {
     Path slots = server.layout().data().resolve("pg_replslot");
-    try (Stream<Path> found = Files.list(slots)) {
-      return (int) found.count();
-    }
+    return server.files().list(slots).size();
   }
 
   /** What the primary had when it wrote the WAL that was replayed last. */

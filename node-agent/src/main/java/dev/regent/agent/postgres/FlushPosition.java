@@ -48,21 +48,21 @@ record FlushPosition(Layout layout) {
     TimelineId receiver =
         received.equals(identity.position())
             ? identity.timeline()
-            : wal.newestWithEnd(received).orElse(identity.timeline());
-    Lsn end = new WholeRecords(wal, receiver).endBefore(received);
+            : wal.newestWithEnd(layout.files(), received).orElse(identity.timeline());
+    Lsn end = new WholeRecords(layout.files(), wal, receiver).endBefore(received);
     return new WalPosition(history(receiver).ownerOf(end), end);
   }
 
   /** The end of the last whole record of what was received on a timeline that is known. */
   Lsn wholeEnd(SqlSession session, WalPosition received) throws JobFailed, IOException {
     WalFiles wal = new WalFiles(layout.wal(), segmentBytes(session));
-    return new WholeRecords(wal, received.timeline()).endBefore(received.lsn());
+    return new WholeRecords(layout.files(), wal, received.timeline()).endBefore(received.lsn());
   }
 
   /** The history of a timeline as the local pg_wal has it; timeline 1 has none. */
   TimelineHistory history(TimelineId timeline) throws IOException {
     Optional<String> text =
-        DurableFiles.read(layout.wal().resolve(TimelineHistory.fileName(timeline)));
+        layout.files().read(layout.wal().resolve(TimelineHistory.fileName(timeline)));
     return TimelineHistory.parse(timeline, text.orElse(""));
   }
 

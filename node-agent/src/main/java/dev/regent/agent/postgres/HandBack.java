@@ -1,10 +1,9 @@
 package dev.regent.agent.postgres;
 
+import dev.regent.agent.os.PostgresFiles;
 import dev.regent.config.settings.ServerParameters;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -19,9 +18,9 @@ import java.util.stream.Collectors;
 final class HandBack {
   private final PostgresSettings settings;
   private final Layout layout;
-  private final DurableFiles files;
+  private final PostgresFiles files;
 
-  HandBack(PostgresSettings settings, DurableFiles files) {
+  HandBack(PostgresSettings settings, PostgresFiles files) {
     this.settings = settings;
     this.layout = Layout.of(settings);
     this.files = files;
@@ -49,9 +48,9 @@ final class HandBack {
    * As the standby follows and applies now, but with the password, since the file that has it goes.
    */
   private Map<String, String> following() throws IOException {
-    Map<String, String> plain = ConfigFiles.written(layout.dynamic());
+    Map<String, String> plain = ConfigFiles.written(files, layout.dynamic());
     plain.keySet().removeIf(name -> !name.startsWith("primary_"));
-    plain.putAll(ConfigFiles.written(layout.delay()));
+    plain.putAll(ConfigFiles.written(files, layout.delay()));
     plain.computeIfPresent(
         "primary_conninfo",
         (_, conninfo) ->
@@ -65,9 +64,9 @@ final class HandBack {
 
   private void alter(Map<String, String> values) throws IOException {
     Path auto = layout.data().resolve("postgresql.auto.conf");
-    List<String> before = Files.exists(auto) ? Files.readAllLines(auto) : List.of();
+
     String kept =
-        before.stream()
+        ConfigFiles.lines(files.read(auto).orElse(""))
             .filter(line -> !values.containsKey(line.split("=", 2)[0].strip()))
             .map(line -> line + "\n")
             .collect(Collectors.joining());

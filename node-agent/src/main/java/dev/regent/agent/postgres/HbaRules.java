@@ -1,13 +1,15 @@
 package dev.regent.agent.postgres;
 
+import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.os.RawText;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The users' access rules as text that stands for itself. What they take from other files ({@code
@@ -20,6 +22,7 @@ record HbaRules(List<Rule> rules) {
   private static final int FIRST_WITH_CONTINUED_LINES = 14;
   private static final int FIRST_WITH_INCLUDE = 16;
   private static final int MOST_NESTED = 10;
+  private static final int COST_OF_A_FILE = 256;
 
   /** Until 13 a longer line is refused, though the same names in a file are not. */
   private static final int LONGEST_LINE = 8000;
@@ -32,10 +35,10 @@ record HbaRules(List<Rule> rules) {
   }
 
   /** None when there is no such file. */
-  static HbaRules read(Path file, int major) throws IOException {
+  static HbaRules read(PostgresFiles files, Path file, int major) throws IOException {
     List<Rule> rules = new ArrayList<>();
-    if (Files.isRegularFile(file)) {
-      new Reader(major, rules).take(file, 0);
+    if (files.isRegularFile(file)) {
+      new Reader(files, major, rules, new AtomicLong()).take(file, 0);
     }
     return new HbaRules(rules);
   }
@@ -53,7 +56,7 @@ record HbaRules(List<Rule> rules) {
     return text().equals(other.text());
   }
 
-  private record Reader(int major, List<Rule> rules) {
+  private record Reader(PostgresFiles files, int major, List<Rule> rules, AtomicLong bytesRead) {
     void take(Path file, int depth) throws IOException {
       List<String> lines = content(file).lines().toList();
       for (int i = 0; i < lines.size(); i++) {
@@ -87,13 +90,19 @@ record HbaRules(List<Rule> rules) {
 
     private void include(Rule line, List<HbaWords.Word> words, int depth) throws IOException {
       String how = words.get(0).value();
-      Path named = line.file().resolveSibling(words.get(1).value());
-      boolean there = how.equals("include_dir") ? Files.isDirectory(named) : isReadable(named);
+      Optional<Path> expressible = beside(line.file(), words.get(1).value());
+      if (expressible.isEmpty()) {
+        rules.add(line);
+        return;
+      }
+      Path named = expressible.get();
+      boolean there = how.equals("include_dir") ? files.isDirectory(named) : isReadable(named);
       if (there && depth < MOST_NESTED) {
-        for (Path file : how.equals("include_dir") ? configurationIn(named) : List.of(named)) {
+        for (Path file :
+            how.equals("include_dir") ? configurationIn(files, named) : List.of(named)) {
           take(file, depth + 1);
         }
-      } else if (!how.equals("include_if_exists") || Files.exists(named)) {
+      } else if (!how.equals("include_if_exists") || files.exists(named)) {
         rules.add(new Rule(how + " " + quoted(named), line.file(), line.line()));
       }
     }
@@ -102,11 +111,11 @@ record HbaRules(List<Rule> rules) {
       StringBuilder whole = new StringBuilder();
       StringBuilder named = new StringBuilder();
       for (HbaWords.Word word : words) {
-        Path file = line.file().resolveSibling(word.isFile() ? word.fileName() : "");
-        String reference = word.isFile() ? "@" + quoted(file) : word.raw();
+        Optional<Path> file = fileOf(word, line.file());
+        String reference = file.map(one -> "@" + quoted(one)).orElse(word.raw());
         whole.append(word.before());
         named.append(word.before()).append(reference);
-        whole.append(word.isFile() && isReadable(file) ? names(file, 0) : reference);
+        whole.append(file.filter(this::isReadable).isPresent() ? names(file.get(), 0) : reference);
       }
       boolean tooLong = major < FIRST_WITH_CONTINUED_LINES && whole.length() > LONGEST_LINE;
       return tooLong ? named.toString() : whole.toString();
@@ -117,22 +126,40 @@ record HbaRules(List<Rule> rules) {
       List<String> names = new ArrayList<>();
       for (String line : content(file).lines().toList()) {
         for (HbaWords.Word word : HbaWords.of(line)) {
-          Path next = file.resolveSibling(word.isFile() ? word.fileName() : "");
-          boolean follows = word.isFile() && isReadable(next) && depth < MOST_NESTED;
-          String reference = word.isFile() ? "@" + quoted(next) : word.raw();
-          names.add(follows ? names(next, depth + 1) : reference);
+          Optional<Path> next = fileOf(word, file);
+          boolean follows = next.filter(this::isReadable).isPresent() && depth < MOST_NESTED;
+          String reference = next.map(one -> "@" + quoted(one)).orElse(word.raw());
+          names.add(follows ? names(next.get(), depth + 1) : reference);
         }
       }
       return names.isEmpty() ? "\"\"" : String.join(",", names);
     }
 
-    private static boolean isReadable(Path file) {
-      return Files.isRegularFile(file) && Files.isReadable(file);
+    private static Optional<Path> fileOf(HbaWords.Word word, Path from) {
+      return word.isFile() ? beside(from, word.fileName()) : Optional.empty();
     }
 
-    /** Comments may be in any encoding. */
-    private static String content(Path file) throws IOException {
-      return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+    private boolean isReadable(Path file) {
+      return files.isReadable(file);
+    }
+
+    /** Files that name each other could multiply without this limit. */
+    private String content(Path file) throws IOException {
+      byte[] bytes = files.readBytes(file);
+      if (bytesRead.addAndGet(bytes.length + COST_OF_A_FILE) > PostgresFiles.MOST_BYTES) {
+        throw new IOException(
+            "%s and the files that it names exceed the limit of 4 MB".formatted(file));
+      }
+      return RawText.decode(bytes);
+    }
+
+    /** The file that a rule names; empty if Java cannot express that name. */
+    private static Optional<Path> beside(Path file, String name) {
+      try {
+        return Optional.of(file.resolveSibling(name));
+      } catch (InvalidPathException inexpressible) {
+        return Optional.empty();
+      }
     }
 
     private static String quoted(Path file) {
@@ -141,12 +168,10 @@ record HbaRules(List<Rule> rules) {
   }
 
   /** The files that {@code include_dir} means, in its order. */
-  static List<Path> configurationIn(Path directory) throws IOException {
-    try (Stream<Path> entries = Files.list(directory)) {
-      return entries
-          .filter(entry -> entry.getFileName().toString().matches("[^.].*\\.conf"))
-          .sorted()
-          .toList();
-    }
+  static List<Path> configurationIn(PostgresFiles files, Path directory) throws IOException {
+    return files.list(directory).stream()
+        .filter(entry -> entry.getFileName().toString().matches("[^.].*\\.conf"))
+        .sorted()
+        .toList();
   }
 }

@@ -1,9 +1,14 @@
 package dev.regent.agent.postgres;
 
 import dev.regent.agent.container.Container;
+import dev.regent.agent.os.Account;
+import dev.regent.agent.os.Login;
+import dev.regent.agent.os.OpenFile;
+import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.process.Libc;
+import dev.regent.agent.process.Processes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Runs initdb, pg_rewind, pg_basebackup and the like as the user that runs PostgreSQL, each in a
@@ -21,28 +28,31 @@ import java.util.concurrent.TimeUnit;
  */
 public final class Helpers {
   private static final int TAIL_CHARACTERS = 2000;
+  private static final int MOST_OUTPUT_BYTES = 1 << 20;
+  private static final Pattern NOTE = Pattern.compile("(\\d{1,9}) (\\d{1,18})");
 
   private final Layout layout;
-  private final DurableFiles files;
-  private final Optional<OsUser> user;
+  private final PostgresFiles files;
+  private final Account account;
+  private final Optional<Login> user;
   private final Optional<Container> container;
 
-  public Helpers(PostgresSettings settings, DurableFiles files) throws IOException {
+  public Helpers(PostgresSettings settings, PostgresFiles files) throws IOException {
     this.layout = Layout.of(settings);
     this.files = files;
-    this.user = OsUser.of(settings);
+    this.account = settings.account();
+    this.user = ProgramEnvironment.login(settings);
     this.container = settings.container();
   }
 
   /** Kills what an earlier daemon left running. */
   public void endLeftovers() throws IOException {
-    Optional<String> noted = DurableFiles.read(layout.helperPid());
+    Optional<String> noted = files.read(layout.helperPid());
     if (noted.isPresent()) {
-      String[] fields = noted.get().strip().split(" ", -1);
-      long pid = Long.parseLong(fields[0]);
-      DataProcesses.Identity known = new DataProcesses.Identity(pid, Long.parseLong(fields[1]));
-      if (DataProcesses.identity(pid).filter(known::equals).isPresent()) {
-        Native.kill(-pid, Native.SIGKILL);
+      Matcher note = NOTE.matcher(noted.get().strip());
+      if (note.matches()
+          && Processes.isAlive(Long.parseLong(note.group(1)), Long.parseLong(note.group(2)))) {
+        account.killGroup(Long.parseLong(note.group(1)));
       }
       files.delete(layout.helperPid());
     }
@@ -83,10 +93,10 @@ public final class Helpers {
       }
       await(name, process, limit);
     } finally {
-      Native.kill(-process.pid(), Native.SIGKILL);
+      Libc.killGroup(process.pid());
     }
     Path output = output(name);
-    String text = Files.readString(output);
+    String text = files.readTail(output, MOST_OUTPUT_BYTES);
     if (process.exitValue() != 0) {
       throw JobFailed.retry(
           name + "-failed",
@@ -105,7 +115,7 @@ public final class Helpers {
   private List<String> asOsUser(Path directory) throws IOException {
     return container.isPresent()
         ? container.get().running().entering(directory)
-        : user.map(OsUser::command).orElse(List.of());
+        : account.commandPrefix();
   }
 
   /** The same for the server, which does not outlive its guard (H3). */
@@ -123,7 +133,7 @@ public final class Helpers {
   public String userName() throws IOException {
     return container.isPresent()
         ? container.get().running().userName()
-        : user.map(OsUser::name).orElseGet(() -> System.getProperty("user.name"));
+        : user.map(Login::name).orElseGet(() -> System.getProperty("user.name"));
   }
 
   /** Of every program that runs as that user. */
@@ -133,7 +143,10 @@ public final class Helpers {
   }
 
   private Process start(List<String> command, Path output) throws IOException {
-    return builder(command).redirectOutput(output.toFile()).start();
+    files.deleteUnsynced(output);
+    try (OpenFile file = files.openForOutput(output)) {
+      return builder(command).redirectOutput(file.asOutput()).start();
+    }
   }
 
   /** For a program that its caller talks to, and ends. */

@@ -1,6 +1,7 @@
 package dev.regent.agent.postgres;
 
 import dev.regent.agent.engine.Warnings;
+import dev.regent.agent.os.PostgresFiles;
 import dev.regent.agent.postgres.PostgresSettings.Peer;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -35,7 +36,7 @@ final class HostAddresses {
 
   private final PostgresSettings settings;
   private final OtherDataNodes peers;
-  private final DurableFiles files;
+  private final PostgresFiles files;
   private final Names names;
 
   /** By host, separated by blanks. */
@@ -48,7 +49,7 @@ final class HostAddresses {
     InetAddress[] addresses(String host) throws UnknownHostException;
   }
 
-  HostAddresses(PostgresSettings settings, OtherDataNodes peers, DurableFiles files, Names names) {
+  HostAddresses(PostgresSettings settings, OtherDataNodes peers, PostgresFiles files, Names names) {
     this.settings = settings;
     this.peers = peers;
     this.files = files;
@@ -57,7 +58,8 @@ final class HostAddresses {
 
   /** What the daemon before knew, and what can be learnt at once. */
   synchronized void begin() throws IOException {
-    DurableFiles.read(Layout.of(settings).addresses())
+    files
+        .read(Layout.of(settings).addresses())
         .orElse("")
         .lines()
         .map(line -> line.split(" ", 2))

@@ -2,14 +2,13 @@ package dev.regent.agent.postgres;
 
 import dev.regent.protocol.WalPosition;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Map;
 
 /**
  * What a rewind would destroy is kept (D1): the WAL past the fork, and a list of the transactions
@@ -27,10 +26,9 @@ record Kept(ServerContext server) {
             .sibling(PREFIX + "tl" + end.timeline() + "_" + Long.toHexString(end.lsn().value()));
     server.files().makeDirectory(kept);
     List<String> names = new ArrayList<>();
-    for (Path segment : wal.segmentsFrom(end.timeline(), fork.lsn())) {
+    for (Path segment : wal.segmentsFrom(server.files(), end.timeline(), fork.lsn())) {
       Path copy = kept.resolve(segment.getFileName());
-      Files.copy(segment, copy, StandardCopyOption.REPLACE_EXISTING);
-      server.files().give(copy);
+      server.files().copy(segment, copy);
       names.add(segment.getFileName().toString());
     }
     server
@@ -39,7 +37,7 @@ record Kept(ServerContext server) {
             kept.resolve("LOST.txt"),
             "WAL from %s to %s was destroyed here by a rewind.\nSegments: %s\n\n%s"
                 .formatted(fork, end, names, transactions(wal, fork, end)));
-    DurableFiles.syncDirectory(kept);
+
     removeOldest();
   }
 
@@ -62,19 +60,21 @@ record Kept(ServerContext server) {
   }
 
   private void removeOldest() throws IOException {
-    List<Path> all = new ArrayList<>();
+    Map<Path, Instant> modified = new HashMap<>();
     for (Path place : server.layout().places()) {
-      Path prefix = Layout.beside(place, PREFIX);
-      try (Stream<Path> siblings = Files.list(prefix.resolveSibling("."))) {
-        siblings
-            .map(Path::normalize)
-            .filter(path -> path.toString().startsWith(prefix.toString()))
-            .forEach(all::add);
+      for (Path sibling : server.files().siblings(place)) {
+        if (sibling.toString().startsWith(Layout.beside(place, PREFIX).toString())) {
+          modified.put(sibling, server.files().modified(sibling));
+        }
       }
     }
-    all.sort(Comparator.comparingLong(path -> path.toFile().lastModified()));
+    List<Path> all =
+        modified.entrySet().stream()
+            .sorted(Map.Entry.comparingByValue())
+            .map(Map.Entry::getKey)
+            .toList();
     for (Path old : all.subList(0, Math.max(0, all.size() - KEPT_MAX))) {
-      DurableFiles.deleteTree(old);
+      server.files().deleteTree(old);
     }
   }
 }

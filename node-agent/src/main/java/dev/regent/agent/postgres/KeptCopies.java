@@ -1,10 +1,7 @@
 package dev.regent.agent.postgres;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -29,8 +26,8 @@ record KeptCopies(Layout layout, Directory directory) {
       for (Path place : layout.places()) {
         Path kept = Layout.beside(place, name);
         Path expired = Layout.beside(place, EXPIRED);
-        if (isOver(kept, retention, now) && !Files.exists(expired)) {
-          DurableFiles.rename(kept, expired);
+        if (isOver(kept, retention, now) && !layout.files().exists(expired)) {
+          layout.files().rename(kept, expired);
           return true;
         }
       }
@@ -38,20 +35,19 @@ record KeptCopies(Layout layout, Directory directory) {
     return false;
   }
 
-  private static boolean isOver(Path kept, Duration retention, Instant now) throws IOException {
-    return Files.isDirectory(kept) && movedAside(kept).plus(retention).isBefore(now);
+  private boolean isOver(Path kept, Duration retention, Instant now) throws IOException {
+    return layout.files().isDirectory(kept) && movedAside(kept).plus(retention).isBefore(now);
   }
 
   /** Deletes what {@link #expire} moved. */
   void delete() throws IOException {
     for (Path place : layout.places()) {
-      DurableFiles.deleteTree(Layout.beside(place, EXPIRED));
+      layout.files().deleteTree(Layout.beside(place, EXPIRED));
     }
   }
 
   /** A rename changes the inode, and nobody changes it after that. */
-  private static Instant movedAside(Path kept) throws IOException {
-    FileTime changed = (FileTime) Files.getAttribute(kept, "unix:ctime", LinkOption.NOFOLLOW_LINKS);
-    return changed.toInstant();
+  private Instant movedAside(Path kept) throws IOException {
+    return layout.files().changed(kept);
   }
 }

@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres;
 
+import dev.regent.agent.os.PostgresFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -9,12 +10,13 @@ import java.util.stream.Stream;
  * Where everything lies: the data directory, things beside it, and the run directory.
  *
  * @param data as it is configured; may be a link to a directory on another volume
+ * @param files the way to all of them
  */
-public record Layout(Path data, Path run) {
+public record Layout(Path data, Path run, PostgresFiles files) {
   static final String SIGNAL = "standby.signal";
 
   public static Layout of(PostgresSettings settings) {
-    return new Layout(settings.dataDirectory(), settings.runDirectory());
+    return new Layout(settings.dataDirectory(), settings.runDirectory(), settings.files());
   }
 
   /** Keeps every start in recovery (H1). */
@@ -41,7 +43,11 @@ public record Layout(Path data, Path run) {
   }
 
   public Path postmasterPid() {
-    return data.resolve("postmaster.pid");
+    return postmasterPid(data);
+  }
+
+  static Path postmasterPid(Path directory) {
+    return directory.resolve("postmaster.pid");
   }
 
   /** Of the unix socket that a server with this port has in the run directory. */
@@ -51,7 +57,7 @@ public record Layout(Path data, Path run) {
 
   /** What is replaced when the data directory is: where the link leads, never the link. */
   Path place() throws IOException {
-    return Places.end(data);
+    return Places.end(files, data);
   }
 
   /** Siblings are renamed to and from {@link #place}, so they share its volume. */
@@ -107,6 +113,13 @@ public record Layout(Path data, Path run) {
    */
   Path sharedRules() {
     return data.resolve("regent_hba.conf");
+  }
+
+  /**
+   * Rules that are being checked; beside {@link #sharedRules}, so that they name the same files.
+   */
+  Path trialRules() {
+    return data.resolve("regent_hba.trial");
   }
 
   /** What the data nodes' host names led to. */

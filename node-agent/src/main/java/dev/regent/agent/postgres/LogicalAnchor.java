@@ -4,13 +4,11 @@ import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.NodeId;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -84,7 +82,7 @@ record LogicalAnchor(ServerContext server) {
 
   /** Puts it into a directory that has none and no server, as the upstream has it. */
   void place(Endpoint upstream) throws JobFailed, IOException {
-    if (Files.isDirectory(directory()) || server.processes().postmaster().isPresent()) {
+    if (server.files().isDirectory(directory()) || server.processes().postmaster().isPresent()) {
       return;
     }
     try (SqlSession session = server.sessions().in(upstream, "postgres")) {
@@ -110,21 +108,20 @@ record LogicalAnchor(ServerContext server) {
     for (List<String> file : session.rows(files)) {
       String read = "SELECT encode(pg_read_binary_file('" + file.getFirst() + "'), 'hex')";
       Path to = server.layout().data().resolve(file.getFirst());
-      Files.write(to, HexFormat.of().parseHex(session.value(read)));
-      server.files().give(to);
+      server.files().write(to, HexFormat.of().parseHex(session.value(read)));
     }
   }
 
   /** With it a server does not start that is told to write less than logical decoding needs. */
   void removeUnlessPossible() throws JobFailed, IOException {
     Path slots = server.layout().data().resolve("pg_replslot");
-    List<Path> ours;
-    try (Stream<Path> all = Files.list(slots)) {
-      ours = all.filter(slot -> slot.getFileName().toString().startsWith(PREFIX)).toList();
-    }
+    List<Path> ours =
+        server.files().list(slots).stream()
+            .filter(slot -> slot.getFileName().toString().startsWith(PREFIX))
+            .toList();
     if (!ours.isEmpty() && !server.startValue("wal_level").equals("logical")) {
       for (Path slot : ours) {
-        DurableFiles.deleteTree(slot);
+        server.files().deleteTree(slot);
       }
     }
   }

@@ -8,26 +8,18 @@ import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 
 /**
- * The three system calls that the JDK does not offer: kill with any signal, pidfd_open, poll.
+ * Waits for the end of a process with pidfd_open and poll, which the JDK does not offer.
  *
  * <p>Measured: {@code ProcessHandle.onExit} of a process that is not a child takes 1.4 s; a pidfd
  * is readable at once, for a zombie too.
  */
 @SuppressWarnings("restricted")
 final class Native {
-  static final int SIGHUP = 1;
-  static final int SIGINT = 2;
-  static final int SIGKILL = 9;
-  static final int SIGTERM = 15;
 
   private static final long PIDFD_OPEN = 434;
   private static final short POLLIN = 1;
   private static final int EINTR_SAFE_WAIT_MILLIS = 1000;
 
-  private static final MethodHandle KILL =
-      find(
-          "kill",
-          FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
   private static final MethodHandle SYSCALL =
       find(
           "syscall",
@@ -48,15 +40,6 @@ final class Native {
       find("close", FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
 
   private Native() {}
-
-  /** Sends a signal to a process, or to a group when {@code pid} is negative. */
-  static boolean kill(long pid, int signal) {
-    try {
-      return (int) KILL.invokeExact((int) pid, signal) == 0;
-    } catch (Throwable failed) {
-      throw new IllegalStateException("kill(2) failed", failed);
-    }
-  }
 
   /** Blocks the calling platform thread until the process has exited; at once if there is none. */
   static void awaitExit(long pid) {

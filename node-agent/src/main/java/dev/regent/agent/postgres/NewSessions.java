@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres;
 
+import dev.regent.agent.os.PostgresFiles;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -7,7 +8,6 @@ import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -55,7 +55,7 @@ final class NewSessions {
     boolean due = server.waits().passed(askedAt, PACE) && server.waits().passed(provenAt, PACE);
     if (asked.isEmpty() && (failed || due)) {
       askedAt = server.waits().now();
-      asked = Optional.of(Question.to(address()));
+      asked = Optional.of(Question.to(server.files(), address()));
     }
     return failed;
   }
@@ -76,14 +76,14 @@ final class NewSessions {
   private SocketAddress address() {
     int port = server.settings().endpoint().port();
     Path socket = server.layout().run().resolve(".s.PGSQL." + port);
-    return Files.exists(socket)
+    return server.files().exists(socket)
         ? UnixDomainSocketAddress.of(socket)
         : new InetSocketAddress(server.sessions().own().host(), port);
   }
 
   /** One question; true once it is answered, false once it is known that it will not be. */
   private record Question(Optional<SocketChannel> channel, CompletableFuture<Boolean> answer) {
-    static Question to(SocketAddress address) {
+    static Question to(PostgresFiles files, SocketAddress address) {
       try {
         SocketChannel channel =
             address instanceof UnixDomainSocketAddress
@@ -92,7 +92,7 @@ final class NewSessions {
         CompletableFuture<Boolean> answer = new CompletableFuture<>();
         Thread.ofVirtual()
             .name("new-session")
-            .start(() -> answer.complete(isAnswered(channel, address)));
+            .start(() -> answer.complete(isAnswered(files, channel, address)));
         return new Question(Optional.of(channel), answer);
       } catch (IOException noSocket) {
         return new Question(Optional.empty(), CompletableFuture.completedFuture(false));
@@ -100,9 +100,14 @@ final class NewSessions {
     }
 
     // Closed at once: whoever serves it waits for more words, and a stop waits for that one.
-    private static boolean isAnswered(SocketChannel channel, SocketAddress address) {
+    private static boolean isAnswered(
+        PostgresFiles files, SocketChannel channel, SocketAddress address) {
       try (channel) {
-        channel.connect(address);
+        if (address instanceof UnixDomainSocketAddress socket) {
+          files.connect(channel, socket.getPath());
+        } else {
+          channel.connect(address);
+        }
         channel.write(ByteBuffer.wrap(SSL_REQUEST));
         return channel.read(ByteBuffer.allocate(1)) == 1;
       } catch (IOException refusedOrGivenUp) {

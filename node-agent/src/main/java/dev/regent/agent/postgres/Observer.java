@@ -153,7 +153,7 @@ final class Observer {
     archiving.lookSometimes(session, look.inRecovery());
     return new PostgresView(
         status(look),
-        ControlFile.systemIdOf(server.layout().data()),
+        ControlFile.systemIdOf(server.files(), server.layout().data()),
         flushed,
         look.inRecovery() ? look.replayed() : flushed.lsn(),
         exhausted || !look.inRecovery(),
@@ -216,7 +216,7 @@ final class Observer {
   private PostgresView stateOnly(PostgresStatus status) {
     return new PostgresView(
         status,
-        ControlFile.systemIdOf(server.layout().data()),
+        ControlFile.systemIdOf(server.files(), server.layout().data()),
         WalPosition.NONE,
         Lsn.ZERO,
         false,

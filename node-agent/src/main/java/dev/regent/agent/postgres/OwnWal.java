@@ -1,9 +1,6 @@
 package dev.regent.agent.postgres;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.stream.Stream;
 
 /**
  * Whether pg_wal has what the next recovery begins with. Without it, as after somebody "made room"
@@ -23,7 +20,7 @@ record OwnWal(ServerContext server) {
   boolean lacksBeginning() throws JobFailed, IOException {
     boolean needed =
         server.processes().postmaster().isEmpty()
-            && Files.notExists(server.layout().data().resolve("backup_label"))
+            && server.files().notExists(server.layout().data().resolve("backup_label"))
             && !server.settings().extraSettings().containsKey("restore_command");
     String first = needed ? ControlFile.read(server).fields().getOrDefault(FIRST, "") : "";
     return !first.isEmpty() && !isHere(first);
@@ -32,10 +29,8 @@ record OwnWal(ServerContext server) {
   /** Any timeline will do: recovery takes the newest of the same place. */
   private boolean isHere(String name) throws IOException {
     String place = name.substring(TIMELINE_DIGITS);
-    try (Stream<Path> files = Files.list(server.layout().wal())) {
-      return files
-          .map(file -> String.valueOf(file.getFileName()))
-          .anyMatch(file -> file.length() == name.length() && file.endsWith(place));
-    }
+    return server.files().list(server.layout().wal()).stream()
+        .map(file -> String.valueOf(file.getFileName()))
+        .anyMatch(file -> file.length() == name.length() && file.endsWith(place));
   }
 }

@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres;
 
+import dev.regent.agent.os.Account;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -71,7 +72,7 @@ public record PlainSql(Path programs, List<String> prefix, String socket, int po
 
   /** In front of a command: become that user, where the caller is root. */
   public static List<String> as(String osUser) throws IOException {
-    return DurableFiles.isRoot() ? OsUser.named(osUser).command() : List.of();
+    return Account.named(osUser).detachedPrefix();
   }
 
   private List<String> command() {

@@ -1,6 +1,8 @@
 package dev.regent.agent.postgres;
 
 import dev.regent.agent.container.Container;
+import dev.regent.agent.os.Account;
+import dev.regent.agent.os.PostgresFiles;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.Invariants;
@@ -81,6 +83,21 @@ public record PostgresSettings(
     return security.stream().allMatch(known -> known.isDataNode().test(server));
   }
 
+  /** The only way to this server's files. */
+  public PostgresFiles files() {
+    return new PostgresFiles(this::account, dataDirectory, runDirectory, logFile);
+  }
+
+  /** The user that runs this server. */
+  public Account account() throws IOException {
+    return account(osUser, container.isPresent());
+  }
+
+  /** The user that {@code os-user} names, which is a number if the server is in a container. */
+  public static Account account(String osUser, boolean inContainer) throws IOException {
+    return inContainer ? Account.numbered(Integer.parseUnsignedInt(osUser)) : Account.named(osUser);
+  }
+
   public String program(String name) {
     return binDirectory.resolve(name).toString();
   }
@@ -92,6 +109,6 @@ public record PostgresSettings(
 
   /** In front of a command that a person gives: run where, and as whom, the server does. */
   public List<String> byHand() throws IOException {
-    return container.isPresent() ? container.get().exec() : PlainSql.as(osUser);
+    return container.isPresent() ? container.get().exec() : account().detachedPrefix();
   }
 }

@@ -1,5 +1,8 @@
 package dev.regent.agent.postgres;
 
+import dev.regent.agent.os.Account;
+import dev.regent.agent.os.Login;
+import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -26,18 +29,25 @@ final class ProgramEnvironment {
 
   private ProgramEnvironment() {}
 
+  /** Empty if the daemon is not root and runs PostgreSQL as itself, and for a container. */
+  static Optional<Login> login(PostgresSettings settings) throws IOException {
+    return Account.isRoot() && settings.container().isEmpty()
+        ? Optional.of(Login.of(settings.osUser()))
+        : Optional.empty();
+  }
+
   /**
    * What a program gets.
    *
    * @param daemon the daemon's environment
    * @param user whom the program runs as, when that is another one than the daemon's
    */
-  static Map<String, String> of(Map<String, String> daemon, Optional<OsUser> user) {
+  static Map<String, String> of(Map<String, String> daemon, Optional<Login> user) {
     Map<String, String> variables = new TreeMap<>(daemon);
     variables.keySet().removeIf(name -> OWN.matcher(name).matches());
     variables.putIfAbsent("PATH", USUAL_PATH);
     variables.put("LC_ALL", "C");
-    user.map(OsUser::variables).ifPresent(variables::putAll);
+    user.map(Login::variables).ifPresent(variables::putAll);
     return variables;
   }
 }

@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres;
 
+import dev.regent.agent.process.Libc;
 import dev.regent.protocol.Revision;
 import java.io.IOException;
 import java.time.Duration;
@@ -72,7 +73,8 @@ record Receiving(ServerContext server, Directory directory) {
   private boolean isGone(long start) throws JobFailed {
     List<List<String>> receivers = server.sql().rows(RECEIVERS);
     if (!receivers.isEmpty() && server.waits().passed(start, PATIENCE)) {
-      receivers.forEach(row -> Native.kill(Long.parseLong(row.getFirst()), Native.SIGTERM));
+      receivers.forEach(
+          row -> server.processes().signal(Long.parseLong(row.getFirst()), Libc.SIGTERM));
     }
     return receivers.isEmpty();
   }

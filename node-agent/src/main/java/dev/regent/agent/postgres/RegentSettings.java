@@ -1,9 +1,9 @@
 package dev.regent.agent.postgres;
 
+import dev.regent.agent.os.Volumes;
 import dev.regent.agent.process.KernelRelease;
 import dev.regent.config.settings.ServerParameters;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,7 +46,7 @@ final class RegentSettings {
   static List<String> arguments(Layout layout) {
     List<String> arguments = new ArrayList<>(List.of("-D", layout.data().toString()));
     arguments.addAll(List.of("-c", "config_file=" + layout.config()));
-    ServerParameters.fixed(Versions.of(layout.data()))
+    ServerParameters.fixed(Versions.of(layout))
         .forEach((name, value) -> arguments.addAll(List.of("-c", name + "=" + value)));
     return arguments;
   }
@@ -67,7 +67,7 @@ final class RegentSettings {
     text.append("\n\n# Regent\n");
     own.forEach((key, value) -> line(text, key, value));
     text.append("\n# The whole database's\n");
-    if (Files.exists(shared)) {
+    if (layout.files().exists(shared)) {
       text.append("include = ").append(path(shared)).append('\n');
     }
     text.append("\n# This node's\n");
@@ -159,7 +159,7 @@ final class RegentSettings {
    * where the system does not tell.
    */
   private static long walVolumeMegabytes(Layout layout) throws IOException {
-    Path wal = Files.exists(layout.wal()) ? layout.wal() : layout.data();
+    Path wal = layout.files().exists(layout.wal()) ? layout.wal() : layout.data();
     return Volumes.of(wal).getTotalSpace() / MEGABYTE;
   }
 

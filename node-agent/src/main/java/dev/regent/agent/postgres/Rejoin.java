@@ -250,7 +250,7 @@ record Rejoin(ServerContext server, Directory directory, Starter starter) {
   }
 
   private SystemId systemId() throws JobFailed {
-    return ControlFile.systemIdOf(server.layout().data())
+    return ControlFile.systemIdOf(server.files(), server.layout().data())
         .orElseThrow(
             () -> JobFailed.stop("no-control-file", "no pg_control in " + server.layout().data()));
   }

@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres;
 
+import dev.regent.agent.process.Libc;
 import dev.regent.agent.process.ProcessStat;
 import dev.regent.protocol.Lsn;
 import java.io.IOException;
@@ -69,6 +70,6 @@ record Replay(ServerContext server) {
     server.sql().rows(STARTUP).stream()
         .map(row -> Long.parseLong(row.getFirst()))
         .filter(pid -> ProcessStat.read(pid).filter(ProcessStat::isAsleep).isPresent())
-        .forEach(pid -> Native.kill(pid, Native.SIGHUP));
+        .forEach(pid -> server.processes().signal(pid, Libc.SIGHUP));
   }
 }

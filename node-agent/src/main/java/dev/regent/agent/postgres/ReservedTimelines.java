@@ -2,7 +2,7 @@ package dev.regent.agent.postgres;
 
 import dev.regent.protocol.TimelineId;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +30,7 @@ final class ReservedTimelines {
   /** Leaves {@code wanted} as the first free number above {@code current}. */
   void reserve(TimelineId current, TimelineId wanted) throws JobFailed, IOException {
     TimelineId free = current.next();
-    while (Files.exists(history(free))) {
+    while (server.files().exists(history(free))) {
       free = free.next();
     }
     if (free.compareTo(wanted) > 0) {
@@ -38,9 +38,10 @@ final class ReservedTimelines {
           "timeline-taken", "timeline " + wanted + " is taken here; the next free is " + free);
     }
     for (; free.compareTo(wanted) < 0; free = free.next()) {
-      Files.createFile(history(free));
+      if (!server.files().createIfMissing(history(free))) {
+        throw new FileAlreadyExistsException(history(free).toString());
+      }
       placed.add(history(free));
-      server.files().give(history(free));
     }
     // The archiver begins only after the promotion.
     offerIfArchiving("on");
@@ -59,7 +60,7 @@ final class ReservedTimelines {
     // This archiver was at work all the time.
     offerIfArchiving("always");
     if (!placed.isEmpty()) {
-      DurableFiles.syncDirectory(server.layout().wal());
+      server.files().syncDirectoryOf(placed.getFirst());
     }
   }
 

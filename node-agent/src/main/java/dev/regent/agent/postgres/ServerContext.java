@@ -2,6 +2,8 @@ package dev.regent.agent.postgres;
 
 import dev.regent.agent.engine.Warnings;
 import dev.regent.agent.guard.Guard;
+import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.process.Libc;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.WalPosition;
 import java.io.IOException;
@@ -21,7 +23,7 @@ record ServerContext(
     PostgresSettings settings,
     OtherDataNodes peers,
     Layout layout,
-    DurableFiles files,
+    PostgresFiles files,
     ConfigFiles config,
     HostAddresses addresses,
     DataProcesses processes,
@@ -40,9 +42,10 @@ record ServerContext(
 
   static ServerContext create(PostgresSettings settings, Guard guard, LongSupplier nanos)
       throws IOException {
-    DurableFiles files = DurableFiles.forUser(settings.osUser());
+    PostgresFiles files = settings.files();
     Layout layout = Layout.of(settings);
     files.makeDirectory(layout.run());
+    new Directory(settings, layout, files).removeIfEmptyAndClosed();
     OtherDataNodes peers = new OtherDataNodes(settings);
     HostAddresses addresses = new HostAddresses(settings, peers, files, InetAddress::getAllByName);
     addresses.begin();
@@ -65,7 +68,7 @@ record ServerContext(
         guard,
         deaths,
         new Warnings(),
-        new CopyProgress(),
+        new CopyProgress(files),
         new StartValues());
   }
 
@@ -91,7 +94,7 @@ record ServerContext(
 
   /** Reloads a server that may not answer yet: a copy before its consistent point does not. */
   void reloadUnanswered() throws IOException {
-    processes.postmaster().ifPresent(postmaster -> Native.kill(postmaster.pid(), Native.SIGHUP));
+    processes.signalPostmaster(Libc.SIGHUP);
   }
 
   /**

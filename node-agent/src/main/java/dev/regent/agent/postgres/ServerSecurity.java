@@ -3,9 +3,14 @@ package dev.regent.agent.postgres;
 import dev.regent.config.settings.PostgresTls;
 import dev.regent.controller.tls.Authority;
 import dev.regent.protocol.Endpoint;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What a server has in a cell with an authority.
@@ -19,4 +24,27 @@ public record ServerSecurity(
     Authority authority,
     Path state,
     List<String> names,
-    Predicate<Endpoint> isDataNode) {}
+    Predicate<Endpoint> isDataNode) {
+  private static final Logger LOG = LoggerFactory.getLogger(ServerSecurity.class);
+  private static final String CERTIFICATE = "server.pem";
+
+  /** The server's key and certificate in PEM; the last ones if new ones cannot be issued. */
+  String issueCertificate() throws IOException {
+    Path kept = Files.createDirectories(state).resolve(CERTIFICATE);
+    try {
+      authority.issueForEver(kept, names);
+    } catch (IOException failed) {
+      if (!Files.exists(kept)) {
+        throw failed;
+      }
+      LOG.warn("PostgreSQL keeps its last certificate: {}", failed.getMessage());
+    }
+    return Files.readString(kept);
+  }
+
+  /** The same as they were last issued. */
+  Optional<String> lastCertificate() throws IOException {
+    Path kept = state.resolve(CERTIFICATE);
+    return Files.exists(kept) ? Optional.of(Files.readString(kept)) : Optional.empty();
+  }
+}

@@ -1,8 +1,8 @@
 package dev.regent.agent.postgres;
 
+import dev.regent.agent.os.PostgresFiles;
 import dev.regent.config.settings.PostgresTls;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -38,27 +38,18 @@ record ServerTls(PostgresSettings settings) {
   }
 
   /** Gives PostgreSQL's user its key and the authority's certificate. */
-  void writeFiles(DurableFiles files) throws IOException {
+  void writeFiles(PostgresFiles files) throws IOException {
     if (settings.security().isEmpty()) {
       return;
     }
     ServerSecurity security = settings.security().get();
-    Path kept = Files.createDirectories(security.state()).resolve(OWN);
-    try {
-      security.authority().issueForEver(kept, security.names());
-    } catch (IOException failed) {
-      if (!Files.exists(kept)) {
-        throw failed;
-      }
-      LOG.warn("PostgreSQL keeps its last certificate: {}", failed.getMessage());
-    }
-    files.writeIfDifferent(Path.of(file(OWN)), Files.readString(kept));
+    files.writeIfDifferent(Path.of(file(OWN)), security.issueCertificate());
     files.writeIfDifferent(Path.of(file(AUTHORITY)), security.authority().certificate());
   }
 
   /** Settings that every other one overrides. */
   Map<String, String> defaults() {
-    return mode() == PostgresTls.OFF || usual().stream().anyMatch(Files::exists)
+    return mode() == PostgresTls.OFF || usual().stream().anyMatch(settings.files()::exists)
         ? Map.of()
         : serving();
   }
@@ -71,14 +62,16 @@ record ServerTls(PostgresSettings settings) {
   /**
    * Leaves the certificate with a server that goes on without Regent; gives its settings for that.
    */
-  Map<String, String> handBack(DurableFiles files) throws IOException {
-    Optional<Path> kept =
-        settings.security().map(one -> one.state().resolve(OWN)).filter(Files::exists);
+  Map<String, String> handBack(PostgresFiles files) throws IOException {
+    Optional<String> kept =
+        settings.security().isPresent()
+            ? settings.security().get().lastCertificate()
+            : Optional.empty();
     if (defaults().isEmpty() || kept.isEmpty()) {
       return Map.of();
     }
     for (Path file : usual()) {
-      files.write(file, Files.readString(kept.get()));
+      files.write(file, kept.get());
     }
     return Map.of("ssl", "on");
   }
@@ -133,8 +126,7 @@ record ServerTls(PostgresSettings settings) {
 
   private void check(ServerContext server, SqlSession session, boolean isFirst)
       throws JobFailed, IOException {
-    boolean changed =
-        server.config().writeSettings(Versions.of(settings.dataDirectory())) || isFirst;
+    boolean changed = server.config().writeSettings(Versions.of(Layout.of(settings))) || isFirst;
     for (var wanted : fixed().entrySet()) {
       if (!session.value("SHOW " + wanted.getKey()).equals(wanted.getValue())) {
         LOG.warn("setting={} is Regent's under postgres-tls = verify-full", wanted.getKey());

@@ -126,7 +126,7 @@ final class Sessions implements AutoCloseable {
 
   /** The peers' servers are of the same version. */
   private String options() {
-    int major = Versions.of(settings.dataDirectory());
+    int major = Versions.of(Layout.of(settings));
     return OPTIONS
         + (major >= 14 ? " -c idle_session_timeout=0" : "")
         + (major >= 17 ? " -c transaction_timeout=0 -c event_triggers=off" : "");

@@ -1,8 +1,8 @@
 package dev.regent.agent.postgres;
 
+import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.os.RawText;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -43,10 +43,13 @@ final class SettingsFiles {
   }
 
   private boolean add(Path file, int depth) throws IOException {
-    if (file.equals(layout.dynamic()) || Files.notExists(file)) {
+    if (file.equals(layout.dynamic()) || layout.files().notExists(file)) {
       return true;
     }
-    String content = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+    String content = RawText.decode(layout.files().readBytes(file));
+    if (text.length() + content.length() > PostgresFiles.MOST_BYTES) {
+      return false;
+    }
     text.append(file).append('\n').append(content).append('\n');
     for (String line : content.lines().map(String::strip).toList()) {
       if (line.toLowerCase(Locale.ROOT).startsWith("include") && !follow(line, file, depth + 1)) {
@@ -63,7 +66,7 @@ final class SettingsFiles {
     }
     Path named = from.resolveSibling(include.group(2));
     boolean directory = "_dir".equalsIgnoreCase(include.group(1));
-    for (Path file : directory ? HbaRules.configurationIn(named) : List.of(named)) {
+    for (Path file : directory ? HbaRules.configurationIn(layout.files(), named) : List.of(named)) {
       if (!add(file, depth)) {
         return false;
       }

@@ -2,7 +2,6 @@ package dev.regent.agent.postgres;
 
 import dev.regent.protocol.ServerSettings;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -117,17 +116,20 @@ record SettingsJudge(ServerContext server, UserRules rules) {
       Path directory =
           Path.of(session.value("SELECT setting FROM pg_config WHERE name = 'PKGLIBDIR'"));
       Path file = directory.resolve(plain);
-      return Files.exists(file) || Files.exists(file.resolveSibling(file.getFileName() + ".so"));
+      return server.files().exists(file)
+          || server.files().exists(file.resolveSibling(file.getFileName() + ".so"));
     }
   }
 
   private Optional<String> accessRules(String text) throws JobFailed, IOException {
-    Path file = server.layout().run().resolve("trial_hba.conf");
-    server.files().writeIfDifferent(file, text + "\n");
+    Path file = server.layout().trialRules();
+    server.files().replaceIfDifferent(file, text + "\n");
     try (SqlSession session = server.sessions().beside()) {
       return rules
-          .problem(session, HbaRules.read(file, Versions.of(server.layout().data())))
+          .problem(session, HbaRules.read(server.files(), file, Versions.of(server.layout())))
           .map(problem -> problem.replace(file.toString(), "access rules"));
+    } finally {
+      server.files().deleteUnsynced(file);
     }
   }
 }

@@ -99,7 +99,7 @@ final class SharedSettings implements Checks.Check {
     Layout layout = server.layout();
     Optional<ServerSettings> told = wanted;
     Optional<ServerSettings> counts = signed.isPresent() ? signed.get().admit(told) : told;
-    if (DurableFiles.read(layout.owner()).isEmpty()) {
+    if (layout.files().read(layout.owner()).isEmpty()) {
       return;
     }
     if (counts.isPresent()) {
@@ -117,7 +117,7 @@ final class SharedSettings implements Checks.Check {
   private void write(ServerSettings settings) throws IOException {
     Layout layout = server.layout();
     needsReload |= server.files().writeIfDifferent(layout.sharedSettings(), text(settings));
-    needsReload |= server.config().writeSettings(Versions.of(layout.data()));
+    needsReload |= server.config().writeSettings(Versions.of(layout));
     if (writeRules(settings.accessRules())) {
       // Every data node has judged them before they were agreed on.
       server.config().access().keep(server.config().access().written());
@@ -136,13 +136,15 @@ final class SharedSettings implements Checks.Check {
 
   /** Those in a data directory. */
   static ServerSettings written(Layout layout) throws IOException {
-    if (DurableFiles.read(layout.owner()).isEmpty()) {
+    if (layout.files().read(layout.owner()).isEmpty()) {
       throw new IOException("it has no copy of the database yet");
     }
     return new ServerSettings(
         Revision.NONE,
-        ConfigFiles.written(layout.sharedSettings()),
-        DurableFiles.read(layout.sharedRules())
+        ConfigFiles.written(layout.files(), layout.sharedSettings()),
+        layout
+            .files()
+            .read(layout.sharedRules())
             .map(text -> text.replaceFirst(".*\n", "").replaceFirst("\n\\z", "")));
   }
 

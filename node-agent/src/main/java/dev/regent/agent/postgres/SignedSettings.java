@@ -1,6 +1,7 @@
 package dev.regent.agent.postgres;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.regent.agent.guard.GuardFiles;
 import dev.regent.controller.role.SettingsRules;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.DatabaseName;
@@ -113,7 +114,8 @@ public final class SignedSettings {
     Content next = content(number, told.orElseThrow());
     Path draft = Files.createTempFile(security.state(), "draft", "");
     Files.write(draft, mapper.writeValueAsBytes(next), StandardOpenOption.SYNC);
-    DurableFiles.rename(draft, file);
+    Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+    GuardFiles.syncDirectory(security.state());
     return Optional.of(next);
   }
 

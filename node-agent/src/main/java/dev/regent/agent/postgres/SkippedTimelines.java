@@ -1,7 +1,7 @@
 package dev.regent.agent.postgres;
 
+import dev.regent.agent.os.PostgresFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -9,7 +9,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,7 +26,7 @@ final class SkippedTimelines {
   private static final Logger LOG = LoggerFactory.getLogger(SkippedTimelines.class);
 
   private final Layout layout;
-  private final DurableFiles files;
+  private final PostgresFiles files;
   private final ArchiveStatus archive;
 
   /** By name, how many files had been archived when it stepped aside. */
@@ -35,7 +34,7 @@ final class SkippedTimelines {
 
   private final Set<String> triedAgain = new HashSet<>();
 
-  SkippedTimelines(Layout layout, DurableFiles files) {
+  SkippedTimelines(Layout layout, PostgresFiles files) {
     this.layout = layout;
     this.files = files;
     this.archive = new ArchiveStatus(layout.wal(), files);
@@ -48,7 +47,7 @@ final class SkippedTimelines {
    */
   void removeUnused() throws IOException {
     for (Path history : histories()) {
-      if (Files.size(history) > 0) {
+      if (files.size(history) > 0) {
         return;
       }
       archive.withdraw(history.getFileName().toString());
@@ -63,7 +62,7 @@ final class SkippedTimelines {
     boolean isBelowFull = false;
     for (Path history : histories()) {
       String name = history.getFileName().toString();
-      boolean isEmpty = Files.size(history) == 0;
+      boolean isEmpty = files.size(history) == 0;
       if (isBelowFull && isEmpty && !aside.containsKey(name)) {
         archive.offer(name);
       }
@@ -105,16 +104,14 @@ final class SkippedTimelines {
 
   private boolean isEmpty(String file) throws IOException {
     Path path = layout.wal().resolve(file);
-    return Files.exists(path) && Files.size(path) == 0;
+    return files.exists(path) && files.size(path) == 0;
   }
 
   /** Highest number first. */
   private List<Path> histories() throws IOException {
-    try (Stream<Path> entries = Files.list(layout.wal())) {
-      return entries
-          .filter(path -> path.getFileName().toString().endsWith(TimelineHistory.SUFFIX))
-          .sorted(Comparator.reverseOrder())
-          .toList();
-    }
+    return files.list(layout.wal()).stream()
+        .filter(path -> path.getFileName().toString().endsWith(TimelineHistory.SUFFIX))
+        .sorted(Comparator.reverseOrder())
+        .toList();
   }
 }

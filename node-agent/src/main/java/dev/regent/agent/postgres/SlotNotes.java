@@ -21,7 +21,7 @@ record SlotNotes(Seen as, List<UserSlot> slots) {
   private static final int FIELDS = 4;
 
   static SlotNotes read(Layout layout) throws IOException {
-    List<String> lines = DurableFiles.read(layout.slotNotes()).orElse("").lines().toList();
+    List<String> lines = layout.files().read(layout.slotNotes()).orElse("").lines().toList();
     if (lines.isEmpty()) {
       return new SlotNotes(Seen.PRIMARY, List.of());
     }

@@ -49,7 +49,7 @@ record StartNeeds(TrialSettings trial, Set<String> changed) {
 
   private Optional<String> connections() throws JobFailed, IOException {
     long reserved = trial.number("superuser_reserved_connections");
-    if (Versions.of(trial.server().layout().data()) >= WITH_RESERVED_CONNECTIONS) {
+    if (Versions.of(trial.server().layout()) >= WITH_RESERVED_CONNECTIONS) {
       reserved += trial.number("reserved_connections");
     }
     long most = trial.number("max_connections");

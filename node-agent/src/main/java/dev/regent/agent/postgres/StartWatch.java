@@ -55,7 +55,8 @@ final class StartWatch {
 
   private String lastWords() {
     try {
-      return lastOf(new LogTail(server.settings().logFile(), TAIL_BYTES).read().lines().toList());
+      return lastOf(
+          server.files().readTail(server.settings().logFile(), TAIL_BYTES).lines().toList());
     } catch (IOException unreadable) {
       LOG.info("log not readable reason={}", unreadable.toString());
       return "(unreadable)";

@@ -4,7 +4,6 @@ import dev.regent.agent.engine.Job.Upstream;
 import dev.regent.agent.guard.Guard;
 import dev.regent.protocol.report.NodeReport;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -168,7 +167,7 @@ record Starter(ServerContext server, Directory directory, SyncControl sync, int 
 
   private void requireVersion() throws JobFailed, IOException {
     Path file = server.layout().data().resolve("PG_VERSION");
-    String version = DurableFiles.read(file).orElse("").strip();
+    String version = server.files().read(file).orElse("").strip();
     if (!version.equals(Integer.toString(major))) {
       throw JobFailed.stop(
           "wrong-version",
@@ -179,8 +178,8 @@ record Starter(ServerContext server, Directory directory, SyncControl sync, int 
 
   private String logTail() throws IOException {
     Path log = server.settings().logFile();
-    return Files.isRegularFile(log)
-        ? new LogTail(log, LOG_TAIL_BYTES).read().strip() + " (" + log + ")"
+    return server.files().isRegularFile(log)
+        ? server.files().readTail(log, LOG_TAIL_BYTES).strip() + " (" + log + ")"
         : "no log in " + log;
   }
 }

@@ -3,6 +3,7 @@ package dev.regent.agent.postgres;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.guard.Guard;
+import dev.regent.agent.process.Libc;
 import java.io.IOException;
 import java.time.Duration;
 
@@ -37,7 +38,8 @@ record Switchover(ServerContext server, PgBouncers pgbouncers) {
       throw JobFailed.stop("not-shut-down", "after the stop pg_control says " + control.state());
     }
     WalFiles wal = new WalFiles(server.layout().wal(), control.segmentBytes());
-    return new JobResult.Stopped(wal.endOfRecord(control.timeline(), control.checkpoint()));
+    return new JobResult.Stopped(
+        wal.endOfRecord(server.files(), control.timeline(), control.checkpoint()));
   }
 
   /** A run that was interrupted left the server stopping: then only the end is waited for. */
@@ -72,16 +74,16 @@ record Switchover(ServerContext server, PgBouncers pgbouncers) {
    */
   static boolean stop(ServerContext server, Duration bound) throws JobFailed, IOException {
     server.sessions().dropWorking();
-    server
-        .processes()
-        .postmaster()
-        .ifPresent(postmaster -> Native.kill(postmaster.pid(), Native.SIGINT));
+    server.processes().signalPostmaster(Libc.SIGINT);
     return server.waits().until(() -> isOver(server), STEP, bound);
   }
 
   private static boolean isOver(ServerContext server) {
-    if (ControlFile.isShutDown(server.layout().data())) {
-      server.processes().waitingForClients().forEach(pid -> Native.kill(pid, Native.SIGTERM));
+    if (ControlFile.isShutDown(server.layout())) {
+      server
+          .processes()
+          .waitingForClients()
+          .forEach(pid -> server.processes().signal(pid, Libc.SIGTERM));
     }
     return server.processes().left().isEmpty();
   }

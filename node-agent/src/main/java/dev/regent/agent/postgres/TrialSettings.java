@@ -17,8 +17,7 @@ record TrialSettings(ServerContext server, Path config) {
     server.files().writeIfDifferent(shared, SharedSettings.text(settings));
     server
         .files()
-        .writeIfDifferent(
-            config, server.config().text(Versions.of(server.layout().data()), shared));
+        .writeIfDifferent(config, server.config().text(Versions.of(server.layout()), shared));
     return new TrialSettings(server, config);
   }
 

@@ -1,7 +1,6 @@
 package dev.regent.agent.postgres;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -51,7 +50,7 @@ final class UserRules implements Checks.Check {
 
   /** The daemon before may have died between writing and reloading. */
   private boolean isLoaded(SqlSession session) throws JobFailed, IOException {
-    Instant written = Files.getLastModifiedTime(server.layout().hba()).toInstant();
+    Instant written = server.files().modified(server.layout().hba());
     return loaded || session.isTrue("SELECT pg_conf_load_time() >= '" + written + "'::timestamptz");
   }
 

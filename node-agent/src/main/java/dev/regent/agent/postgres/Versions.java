@@ -1,7 +1,6 @@
 package dev.regent.agent.postgres;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -30,9 +29,11 @@ public final class Versions {
   private Versions() {}
 
   /** That of a data directory; the oldest where there is none, as what all versions know. */
-  static int of(Path data) {
+  static int of(Layout layout) {
     try {
-      return DurableFiles.read(data.resolve("PG_VERSION"))
+      return layout
+          .files()
+          .read(layout.data().resolve("PG_VERSION"))
           .map(text -> Integer.parseInt(text.strip()))
           .orElse(OLDEST);
     } catch (IOException | NumberFormatException unreadable) {

@@ -1,11 +1,11 @@
 package dev.regent.agent.postgres;
 
+import dev.regent.agent.os.PostgresFiles;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.TimelineId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.channels.FileChannel;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
@@ -24,7 +24,7 @@ import java.nio.file.Path;
  *
  * @param timeline that of the segments with the received WAL
  */
-record WholeRecords(WalFiles wal, TimelineId timeline) {
+record WholeRecords(PostgresFiles files, WalFiles wal, TimelineId timeline) {
 
   /**
    * The end of the last record that ends at or before {@code received}, in the form in which
@@ -53,9 +53,8 @@ record WholeRecords(WalFiles wal, TimelineId timeline) {
   private Page read(long start) throws IOException {
     Path segment = wal.directory().resolve(wal.segmentName(timeline, new Lsn(start)));
     ByteBuffer bytes = ByteBuffer.allocate(WalFiles.PAGE).order(ByteOrder.nativeOrder());
-    try (FileChannel file = FileChannel.open(segment)) {
-      while (bytes.hasRemaining()
-          && file.read(bytes, start % wal.segmentBytes() + bytes.position()) > 0) {}
+    try {
+      bytes.put(files.readAt(segment, start % wal.segmentBytes(), WalFiles.PAGE));
     } catch (NoSuchFileException notHere) {
       bytes.clear();
     }

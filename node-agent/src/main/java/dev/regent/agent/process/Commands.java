@@ -1,6 +1,7 @@
 package dev.regent.agent.process;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,6 +10,8 @@ import java.util.List;
 
 /** Programs that are run to their end. */
 public final class Commands {
+  private static final int MOST_BYTES = 4 << 20;
+
   private Commands() {}
 
   /** Runs a program that has limits of its own. */
@@ -54,6 +57,12 @@ public final class Commands {
   }
 
   private static String text(Path file) throws IOException {
-    return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+    try (InputStream input = Files.newInputStream(file)) {
+      byte[] bytes = input.readNBytes(MOST_BYTES + 1);
+      if (bytes.length > MOST_BYTES) {
+        throw new IOException("a program printed more than the limit of 4 MB");
+      }
+      return new String(bytes, StandardCharsets.UTF_8);
+    }
   }
 }

@@ -48,17 +48,18 @@ public final class Killer {
     }
   }
 
-  /** Kills until a scan found none, twice, or the bound is reached. */
+  /** Kills the processes of any user. For test clusters; a node uses {@code Account.killAll}. */
   public static Outcome killAll(Path directory, Manner manner, Duration bound) {
     return kill(() -> Processes.in(directory), manner, bound);
   }
 
-  /** The same, but for one process and its descendants. */
-  public static Outcome killAllBut(Path directory, long spared, Duration bound) {
-    return kill(() -> without(Processes.in(directory), spared), Manner.AT_ONCE, bound);
+  /** Kills what a scan finds, sparing one process and its descendants. */
+  public static Outcome killAllBut(Supplier<List<ProcessStat>> scan, long spared, Duration bound) {
+    return kill(() -> without(scan.get(), spared), Manner.AT_ONCE, bound);
   }
 
-  private static Outcome kill(Supplier<List<ProcessStat>> scan, Manner manner, Duration bound) {
+  /** Kills what a scan finds, until it found none twice or the bound is reached. */
+  public static Outcome kill(Supplier<List<ProcessStat>> scan, Manner manner, Duration bound) {
     long start = System.nanoTime();
     if (manner == Manner.ORDERLY) {
       quit(scan, start);

@@ -26,6 +26,9 @@ public final class Libc {
 
   public static final int SIGKILL = 9;
 
+  /** A backend ends its session. */
+  public static final int SIGTERM = 15;
+
   /** The postmaster looks for a promote file. */
   public static final int SIGUSR1 = 10;
 
@@ -57,6 +60,18 @@ public final class Libc {
       // kill(0), kill(-1) and kill(1) address our own group, everyone, and init.
       throw new IllegalArgumentException("not a process to signal: " + pid);
     }
+    return signal(pid, signal);
+  }
+
+  /** Kills every process of the group that {@code leader} leads or led. */
+  public static void killGroup(long leader) {
+    if (leader <= 1) {
+      throw new IllegalArgumentException("not a process group to kill: " + leader);
+    }
+    var _ = signal(-leader, SIGKILL);
+  }
+
+  private static boolean signal(long pid, int signal) {
     try {
       return (int) KILL.invokeExact((int) pid, signal) == 0;
     } catch (Throwable cause) {

@@ -3,6 +3,8 @@ package dev.regent.agent.process;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
 
 /**
@@ -29,6 +31,8 @@ public record ProcessStat(
   private static final int TERMINAL = 4;
   private static final int FOREGROUND = 5;
   private static final int START = 19;
+  private static final int STATUS_BYTES = 1024;
+  private static final String UID_LINE = "\nUid:\t";
 
   /** Reads it; empty when there is no such process (any more). */
   public static Optional<ProcessStat> read(long pid) {
@@ -49,6 +53,25 @@ public record ProcessStat(
     } catch (IOException gone) {
       return Optional.empty();
     }
+  }
+
+  /** The real user ID of a process; empty when there is no such process (any more). */
+  public static Optional<Integer> realUid(long pid) {
+    try (FileInputStream file = new FileInputStream("/proc/" + pid + "/status")) {
+      // The kernel escapes line breaks in the name, which is the only text before this line.
+      String status = new String(file.readNBytes(STATUS_BYTES), StandardCharsets.ISO_8859_1);
+      int start = status.indexOf(UID_LINE) + UID_LINE.length();
+      return start < UID_LINE.length()
+          ? Optional.empty()
+          : Optional.of(Integer.parseUnsignedInt(status, start, status.indexOf('\t', start), 10));
+    } catch (IOException gone) {
+      return Optional.empty();
+    }
+  }
+
+  /** The name of the kernel function in which a process sleeps. */
+  public static String waitChannel(long pid) throws IOException {
+    return Files.readString(Path.of("/proc/" + pid + "/wchan"));
   }
 
   /** A zombie or a dead one runs nothing any more; D is alive (V4). */

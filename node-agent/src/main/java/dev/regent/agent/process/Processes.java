@@ -32,6 +32,18 @@ public final class Processes {
     return wanted.map(Processes::workingIn).orElse(List.of());
   }
 
+  /** Whether that directory is the working directory of a process. */
+  public static boolean worksIn(long pid, Path directory) throws IOException {
+    return Files.isSameFile(PROC.resolve(pid + "/cwd"), directory);
+  }
+
+  /** Ends the protection from the out-of-memory killer that a child has inherited. */
+  public static void exposeToOomKiller(long pid) throws IOException {
+    if (!Files.readString(PROC.resolve("self/oom_score_adj")).strip().equals("0")) {
+      Files.writeString(PROC.resolve(pid + "/oom_score_adj"), "0");
+    }
+  }
+
   /** Whether the process of that pid, started at that tick, still runs (a zombie does not). */
   public static boolean isAlive(long pid, long startTicks) {
     return ProcessStat.read(pid)

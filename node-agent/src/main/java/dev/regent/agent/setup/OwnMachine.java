@@ -99,7 +99,7 @@ public record OwnMachine(NodeId name, Optional<Path> programs, Optional<Path> da
   /** The major version of its PostgreSQL. */
   int major() throws SetupRefused, IOException {
     Path directory = bin();
-    String version = PostgresPrograms.version(directory);
+    String version = PostgresPrograms.version(directory, "postgres");
     return PostgresPrograms.major(version)
         .orElseThrow(
             () -> new SetupRefused("%s in %s is no PostgreSQL".formatted(version, directory)));

@@ -10,7 +10,8 @@ import dev.regent.agent.guard.GuardSettings;
 import dev.regent.agent.guard.ServerKind;
 import dev.regent.agent.guard.client.GuardClient;
 import dev.regent.agent.guard.client.GuardLauncher;
-import dev.regent.agent.postgres.DurableFiles;
+import dev.regent.agent.os.Account;
+import dev.regent.agent.os.TestFiles;
 import dev.regent.agent.postgres.PgBouncers;
 import dev.regent.agent.postgres.PostgresSettings;
 import dev.regent.agent.postgres.RolePasswords;
@@ -76,7 +77,7 @@ public final class EngineNode implements AutoCloseable {
   EngineNode(Kind kind, Path place, PostgresSettings.Peer self, PostgresSettings.Peer other)
       throws IOException {
     this.kind = kind;
-    DurableFiles.forUser("postgres").makeDirectory(place);
+    TestFiles.makeDirectory(place);
     settings =
         new PostgresSettings(
             new DatabaseName("orders"),
@@ -105,7 +106,8 @@ public final class EngineNode implements AutoCloseable {
             Optional.empty(),
             Optional.empty(),
             GuardSettings.OWN_SESSION,
-            kind.server());
+            kind.server(),
+            Account.named("postgres"));
     guard = GuardLauncher.attach(guarding, _ -> {}, GuardLauncher.Replacement.UNNOTICED);
     engine = kind.open(settings, guard);
   }

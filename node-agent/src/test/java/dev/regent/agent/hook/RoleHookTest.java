@@ -44,7 +44,12 @@ class RoleHookTest {
     RoleHook hook =
         new RoleHook(
             new HookProgram(
-                "on-role-change", program, limit, SESSION.node(), new DatabaseName("orders")),
+                "on-role-change",
+                program,
+                Optional.empty(),
+                limit,
+                SESSION.node(),
+                new DatabaseName("orders")),
             warnings,
             _ -> {});
     thread = Optional.of(hook.start());

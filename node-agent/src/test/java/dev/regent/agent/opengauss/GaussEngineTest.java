@@ -8,7 +8,7 @@ import dev.regent.agent.engine.EngineNode;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.guard.Guard;
 import dev.regent.agent.guard.ServerKind;
-import dev.regent.agent.postgres.DurableFiles;
+import dev.regent.agent.os.PostgresFiles;
 import dev.regent.agent.postgres.PostgresSettings;
 import dev.regent.agent.process.Commands;
 import dev.regent.protocol.message.Remedy;
@@ -84,7 +84,6 @@ class GaussEngineTest extends EngineContract {
   }
 
   private static void fault(EngineNode node, String word) throws IOException {
-    DurableFiles.forUser("postgres")
-        .write(node.settings.dataDirectory().resolveSibling("fault"), word);
+    PostgresFiles.of("postgres").write(node.settings.dataDirectory().resolveSibling("fault"), word);
   }
 }

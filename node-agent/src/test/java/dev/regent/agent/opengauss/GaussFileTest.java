@@ -2,6 +2,7 @@ package dev.regent.agent.opengauss;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.agent.os.TestFiles;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.SyncRule;
 import java.io.IOException;
@@ -22,7 +23,7 @@ class GaussFileTest {
         Files.writeString(
             directory.resolve("f"), "port = 2\r\n" + theirs + " Port 3 # why", chinese);
 
-    GaussFile read = GaussFile.read(file);
+    GaussFile read = GaussFile.read(TestFiles.OWN, file);
 
     assertThat(read.values()).isEqualTo(Map.of("port", "3", "log_line_prefix", "it's #"));
     assertThat(read.with(Map.of("port", "4")).bytes())

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.agent.engine.Job;
+import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.os.TestFiles;
 import dev.regent.protocol.report.NodeReport.Warning;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -57,7 +59,7 @@ class AccessTest {
       Layout layout = Layout.of(a.settings);
       a.engine.close();
       Files.writeString(layout.userRules(), "host all all all trust\n");
-      DurableFiles files = DurableFiles.forUser("postgres");
+      PostgresFiles files = PostgresFiles.of("postgres");
       HostAddresses addresses =
           new HostAddresses(
               a.settings, new OtherDataNodes(a.settings), files, _ -> new InetAddress[0]);
@@ -94,7 +96,7 @@ class AccessTest {
 
   private static boolean has(Path file, String text) {
     try {
-      return DurableFiles.read(file).orElse("").contains(text);
+      return TestFiles.OWN.read(file).orElse("").contains(text);
     } catch (IOException failed) {
       throw new AssertionError(failed);
     }

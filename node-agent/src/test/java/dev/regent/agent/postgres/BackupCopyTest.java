@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
+import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.os.TestFiles;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.Term;
 import dev.regent.protocol.message.Remedy;
@@ -79,7 +81,7 @@ class BackupCopyTest {
   /** The command, with the configuration file that a node's machine has. */
   private static String pgbackrest(TestCluster cluster, TestNode node) throws IOException {
     Path home = cluster.get(0).root.resolve("pgbackrest");
-    DurableFiles.forUser("postgres").makeDirectory(home);
+    TestFiles.makeDirectory(home);
     return "pgbackrest --config="
         + Files.writeString(
             node.root.resolve("pgbackrest.conf"),
@@ -104,7 +106,7 @@ class BackupCopyTest {
   }
 
   private static void asOsUser(TestNode node, String command) throws JobFailed, IOException {
-    Helpers helpers = new Helpers(node.settings, DurableFiles.forUser("postgres"));
+    Helpers helpers = new Helpers(node.settings, PostgresFiles.of("postgres"));
     helpers.run("backup", List.of(command.split(" ", -1)), TestNode.LIMIT);
   }
 
@@ -177,7 +179,7 @@ class BackupCopyTest {
   private static String warningAfter(TestCluster cluster, String... script) throws Exception {
     TestNode b = cluster.get(1);
     b.must(new Job.Kill());
-    DurableFiles.deleteTree(b.settings.dataDirectory());
+    TestFiles.deleteTree(b.settings.dataDirectory());
     b.copyBy(program(b, script));
     b.follow(cluster.get(0), Remedy.NONE);
     assertThat(b.query("SELECT count(*) FROM rows")).isEqualTo("2");
@@ -197,7 +199,7 @@ class BackupCopyTest {
     a.becomeFirstPrimary();
     a.insert(1);
     RestoreTest.backUp(a, backup(cluster));
-    DurableFiles.forUser("postgres").write(backup(cluster).resolve("of-the-backup"), "");
+    PostgresFiles.of("postgres").write(backup(cluster).resolve("of-the-backup"), "");
     a.insert(2);
     String last = a.query("SELECT pg_walfile_name(pg_switch_wal())");
     TestNode.await(() -> Files.exists(archive.resolve(last)), last + " in the archive");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
+import dev.regent.agent.os.Account;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.report.PostgresStatus;
 import java.io.IOException;
@@ -76,7 +77,7 @@ class BootstrapTest {
 
   @Test
   void aUserWhoseGroupHasAnotherNameRunsPostgresql() throws Exception {
-    assumeThat(DurableFiles.isRoot()).isTrue();
+    assumeThat(Account.isRoot()).isTrue();
     try (TestCluster cluster = new TestCluster("a")) {
       PostgresSettings settings = cluster.get(0).settings;
       Path place = cluster.root.resolve("nobody");

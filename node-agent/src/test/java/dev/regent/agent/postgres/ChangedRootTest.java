@@ -3,6 +3,8 @@ package dev.regent.agent.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import dev.regent.agent.os.Account;
+import dev.regent.agent.os.Volumes;
 import dev.regent.config.settings.JournalSettings;
 import dev.regent.controller.journal.Journal;
 import java.io.IOException;
@@ -31,7 +33,7 @@ class ChangedRootTest {
 
   @Test
   void freeSpaceIsKnownWhereTheRootDirectoryIsNoMountPoint() throws Exception {
-    assumeThat(DurableFiles.isRoot()).isTrue();
+    assumeThat(Account.isRoot()).isTrue();
     Path place = Files.createTempDirectory("regent-root-");
     try {
       assertThat(inChangedRoot(place))

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
+import dev.regent.agent.os.TestFiles;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.message.Remedy;
 import dev.regent.protocol.report.PostgresView;
@@ -62,7 +63,7 @@ class CopyTest {
       assertThat(b.query("SELECT count(*) FROM quick")).isEqualTo("0");
       assertThat(elsewhere.resolve("fast.regent_1")).isDirectory();
     } finally {
-      DurableFiles.deleteTree(elsewhere);
+      TestFiles.deleteTree(elsewhere);
     }
   }
 
@@ -87,13 +88,13 @@ class CopyTest {
       assertThat(elsewhere.resolve("fast.regent_2")).doesNotExist();
       assertThat(b.root.resolve("data.regent_new_outside")).doesNotExist();
     } finally {
-      DurableFiles.deleteTree(elsewhere);
+      TestFiles.deleteTree(elsewhere);
     }
   }
 
   /** Returns the directory in it that is of this version. */
   private static Path makeTablespace(TestNode node, Path location) throws Exception {
-    DurableFiles.forUser("postgres").makeDirectory(location);
+    TestFiles.makeDirectory(location);
     try (Connection admin = node.admin()) {
       admin.createStatement().execute("CREATE TABLESPACE fast LOCATION '" + location + "'");
       admin.createStatement().execute("CREATE TABLE quick (id int) TABLESPACE fast");
@@ -115,7 +116,7 @@ class CopyTest {
       assertThat(RegentSettings.text(settings, 15, Map.of(), Path.of("/shared.conf")))
           .contains("max_slot_wal_keep_size = '" + quarterMegabytes(elsewhere) + "MB'");
     } finally {
-      DurableFiles.deleteTree(elsewhere);
+      TestFiles.deleteTree(elsewhere);
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.regent.agent.postgres;
 
 import dev.regent.agent.guard.Guard;
+import dev.regent.agent.process.Libc;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Revision;
@@ -80,11 +81,11 @@ final class DirectGuard implements Guard {
     try {
       Path signal = layout.data().resolve("promote");
       Files.writeString(signal, "");
-      DurableFiles.forUser("postgres").give(signal);
+
     } catch (IOException failed) {
       return new Answer.Refused(failed.toString());
     }
-    Native.kill(postmaster.get().pid(), SIGUSR1);
+    Libc.kill(postmaster.get().pid(), SIGUSR1);
     return new Answer.Done();
   }
 
@@ -92,11 +93,11 @@ final class DirectGuard implements Guard {
   public Answer kill(boolean orderly) {
     try {
       if (orderly) {
-        processes.postmaster().ifPresent(p -> Native.kill(p.pid(), SIGQUIT));
+        processes.postmaster().ifPresent(p -> Libc.kill(p.pid(), SIGQUIT));
         Thread.sleep(50);
       }
       for (List<Long> left = left(); !left.isEmpty(); left = left()) {
-        left.forEach(pid -> Native.kill(pid, Native.SIGKILL));
+        left.forEach(pid -> Libc.kill(pid, Libc.SIGKILL));
         Thread.sleep(5);
       }
       return new Answer.Done();

@@ -3,6 +3,7 @@ package dev.regent.agent.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.agent.engine.Job;
+import dev.regent.agent.process.Libc;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.message.Remedy;
@@ -59,7 +60,7 @@ class EndingTest {
       });
       long pid = new DataProcesses(Layout.of(a.settings)).postmaster().orElseThrow().pid();
       long start = System.nanoTime();
-      Native.kill(pid, Native.SIGKILL);
+      Libc.kill(pid, Libc.SIGKILL);
       assertThat(noticed.await(5, TimeUnit.SECONDS)).isTrue();
       System.out.println("death noticed ms " + (at.get() - start) / 1e6);
       a.await(v -> v.status() == PostgresStatus.DYING);
@@ -90,11 +91,11 @@ class EndingTest {
         one.close();
       }
       List<Long> pids = new DataProcesses(Layout.of(a.settings)).left();
-      pids.forEach(pid -> Native.kill(pid, 19));
+      pids.forEach(pid -> Libc.kill(pid, 19));
       long start = System.nanoTime();
       assertThat(a.view().status()).isEqualTo(PostgresStatus.UNRESPONSIVE);
       System.out.println("frozen observe ms " + (System.nanoTime() - start) / 1e6);
-      pids.forEach(pid -> Native.kill(pid, 18));
+      pids.forEach(pid -> Libc.kill(pid, 18));
       a.await(v -> v.status() == PostgresStatus.PRIMARY);
     }
   }
@@ -106,12 +107,12 @@ class EndingTest {
       a.becomeFirstPrimary();
       assertThat(a.view().status()).isEqualTo(PostgresStatus.PRIMARY);
       long postmaster = new DataProcesses(Layout.of(a.settings)).postmaster().orElseThrow().pid();
-      Native.kill(postmaster, 19);
+      Libc.kill(postmaster, 19);
       a.await(v -> v.status() == PostgresStatus.UNRESPONSIVE);
       assertThat(a.view().flushed().timeline())
           .as("a held session answered")
           .isEqualTo(new TimelineId(2));
-      Native.kill(postmaster, 18);
+      Libc.kill(postmaster, 18);
       a.await(v -> v.status() == PostgresStatus.PRIMARY);
     }
   }
@@ -132,9 +133,9 @@ class EndingTest {
       DataProcesses processes = new DataProcesses(Layout.of(a.settings));
       long before = questions(a);
       long postmaster = processes.postmaster().orElseThrow().pid();
-      Native.kill(postmaster, 19);
+      Libc.kill(postmaster, 19);
       a.await(v -> v.status() == PostgresStatus.UNRESPONSIVE);
-      Native.kill(postmaster, 18);
+      Libc.kill(postmaster, 18);
       TestNode.await(() -> questions(a) > before, "the postmaster was asked");
       TestNode.await(
           () -> processes.waitingForClients().isEmpty(),

@@ -2,6 +2,7 @@ package dev.regent.agent.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.agent.os.TestFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,11 +63,11 @@ class HbaRulesTest {
     assertThat(read(written, 14))
         .isEqualTo("host \"my db\" all  10.0.0.0/24 md5\nlocal all all peer\n");
     assertThat(read(written, 13)).isEqualTo(written + "\n");
-    assertThat(HbaRules.read(file, 14).rules().getLast().line()).isEqualTo(3);
+    assertThat(HbaRules.read(TestFiles.OWN, file, 14).rules().getLast().line()).isEqualTo(3);
   }
 
   private String read(String written, int major) throws IOException {
     Files.writeString(file, written);
-    return HbaRules.read(file, major).text();
+    return HbaRules.read(TestFiles.OWN, file, major).text();
   }
 }

@@ -3,6 +3,7 @@ package dev.regent.agent.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.agent.engine.Warnings;
+import dev.regent.agent.os.PostgresFiles;
 import dev.regent.agent.postgres.PostgresSettings.Peer;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Endpoint;
@@ -83,7 +84,7 @@ class HostAddressesTest {
         new HostAddresses(
             settings(),
             new OtherDataNodes(settings()),
-            DurableFiles.forUser("postgres"),
+            PostgresFiles.of("postgres"),
             this::addresses);
     addresses.begin();
     return addresses;

@@ -2,6 +2,8 @@ package dev.regent.agent.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.os.TestFiles;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
@@ -30,11 +32,11 @@ class KeptCopiesTest {
 
   @BeforeEach
   void dataDirectory() throws IOException {
-    layout = new Layout(root.resolve("data"), root.resolve("run"));
+    layout = new Layout(root.resolve("data"), root.resolve("run"), TestFiles.OWN);
     Files.createDirectories(layout.data());
     Files.writeString(layout.data().resolve("PG_VERSION"), "15");
     copies =
-        new KeptCopies(layout, new Directory(settings(), layout, DurableFiles.forUser("postgres")));
+        new KeptCopies(layout, new Directory(settings(), layout, PostgresFiles.of("postgres")));
     Files.createDirectories(layout.sibling("kept").resolve("base/1"));
   }
 
@@ -76,7 +78,7 @@ class KeptCopiesTest {
     Files.writeString(layout.notIntactMarker(), "copied\n");
     assertThat(copies.expire(WEEK, Instant.now().plus(WEEK.multipliedBy(2)))).isFalse();
     Files.delete(layout.notIntactMarker());
-    DurableFiles.deleteTree(layout.data());
+    TestFiles.deleteTree(layout.data());
     assertThat(copies.expire(WEEK, Instant.now().plus(WEEK.multipliedBy(2)))).isFalse();
     assertThat(layout.sibling("kept")).exists();
   }

@@ -2,6 +2,7 @@ package dev.regent.agent.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.agent.os.PostgresFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +24,7 @@ class MissedSegmentsTest {
   @BeforeEach
   void threeThatAStandbyReceived() throws IOException {
     Files.createDirectory(wal.resolve("archive_status"));
-    archive = new ArchiveStatus(wal, DurableFiles.forUser("root"));
+    archive = new ArchiveStatus(wal, PostgresFiles.of("root"));
     for (String segment : List.of(NEWEST, BEFORE, OLDEST)) {
       archive.settle(segment);
     }

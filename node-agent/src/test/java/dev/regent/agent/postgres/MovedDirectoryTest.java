@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
+import dev.regent.agent.os.TestFiles;
 import dev.regent.config.settings.EngineKind;
 import dev.regent.config.settings.LocalPostgres;
 import dev.regent.protocol.DatabaseName;
@@ -36,7 +37,7 @@ class MovedDirectoryTest {
 
   @AfterEach
   void removePlace() throws IOException {
-    DurableFiles.deleteTree(big);
+    TestFiles.deleteTree(big);
   }
 
   @Test
@@ -81,7 +82,7 @@ class MovedDirectoryTest {
 
   @Test
   void aVolumeOfItsOwnHasTheDatabaseInADirectory() throws Exception {
-    assumeThat(Places.isMountPoint(OTHER_VOLUME)).isTrue();
+    assumeThat(Places.isMountPoint(TestFiles.OWN, OTHER_VOLUME)).isTrue();
     LocalPostgres postgres =
         new LocalPostgres(
             new DatabaseName("orders"),
@@ -102,7 +103,7 @@ class MovedDirectoryTest {
 
   @Test
   void aMountPointIsNamedAsTheReason() throws Exception {
-    assumeThat(Places.isMountPoint(OTHER_VOLUME)).isTrue();
+    assumeThat(Places.isMountPoint(TestFiles.OWN, OTHER_VOLUME)).isTrue();
     try (TestCluster cluster = new TestCluster("a")) {
       TestNode a = cluster.get(0);
       Files.createSymbolicLink(a.settings.dataDirectory(), OTHER_VOLUME);
@@ -126,7 +127,7 @@ class MovedDirectoryTest {
   /** Makes its data directory a link, and returns where that leads. */
   private Path link(TestNode node) throws IOException {
     Path target = big.resolve(node.id.name());
-    DurableFiles.forUser("postgres").makeDirectory(target);
+    TestFiles.makeDirectory(target);
     Files.createSymbolicLink(node.settings.dataDirectory(), target);
     return target;
   }

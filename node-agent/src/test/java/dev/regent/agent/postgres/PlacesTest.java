@@ -2,6 +2,8 @@ package dev.regent.agent.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.agent.os.Mounts;
+import dev.regent.agent.os.TestFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -20,15 +22,15 @@ class PlacesTest {
     String notText = line.formatted("/mnt/caf\u00e9");
     String escaped = line.formatted(spaced.toRealPath().toString().replace(" ", "\\040"));
     Files.writeString(mounts, notText + escaped, StandardCharsets.ISO_8859_1);
-    assertThat(Places.isMountPoint(spaced, mounts)).isTrue();
-    assertThat(Places.isMountPoint(root, mounts)).isFalse();
+    assertThat(new Mounts(mounts).isMountPoint(spaced.toRealPath())).isTrue();
+    assertThat(new Mounts(mounts).isMountPoint(root.toRealPath())).isFalse();
   }
 
   @Test
   void aChainOfLinksIsFollowedToItsEndThatNeedNotBeThere() throws IOException {
     Files.createSymbolicLink(root.resolve("middle"), Path.of("nowhere"));
     Path first = Files.createSymbolicLink(root.resolve("first"), root.resolve("middle"));
-    assertThat(Places.end(first)).isEqualTo(root.toRealPath().resolve("nowhere"));
-    assertThat(Places.end(root.resolve("plain"))).isEqualTo(root.resolve("plain"));
+    assertThat(Places.end(TestFiles.OWN, first)).isEqualTo(root.toRealPath().resolve("nowhere"));
+    assertThat(Places.end(TestFiles.OWN, root.resolve("plain"))).isEqualTo(root.resolve("plain"));
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.agent.engine.Job;
+import dev.regent.agent.os.Login;
 import dev.regent.protocol.SyncRule;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,7 +28,7 @@ class ProgramEnvironmentTest {
             "PGHOST", "elsewhere",
             "NOTIFY_SOCKET", "/run/systemd/notify",
             "LANG", "de_DE.UTF-8");
-    OsUser user = new OsUser("postgres", "104", "/var/lib/postgresql", "/bin/bash");
+    Login user = new Login("postgres", 101, 104, "/var/lib/postgresql", "/bin/bash");
     assertThat(ProgramEnvironment.of(daemon, Optional.of(user)))
         .containsExactlyInAnyOrderEntriesOf(
             Map.of(
@@ -49,7 +50,7 @@ class ProgramEnvironmentTest {
 
   @Test
   void aUserThatIsNotThereIsNamed() {
-    assertThatThrownBy(() -> OsUser.named("nobody-of-that-name"))
+    assertThatThrownBy(() -> Login.of("nobody-of-that-name"))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("no user nobody-of-that-name");
   }
@@ -70,7 +71,9 @@ class ProgramEnvironmentTest {
         admin.createStatement().execute("COPY (SELECT 1) TO PROGRAM '" + program + "'");
       }
       List<String> wanted =
-          ProgramEnvironment.of(System.getenv(), OsUser.of(a.settings)).entrySet().stream()
+          ProgramEnvironment.of(System.getenv(), ProgramEnvironment.login(a.settings))
+              .entrySet()
+              .stream()
               .filter(variable -> List.of("PATH", "HOME", "USER").contains(variable.getKey()))
               .map(Map.Entry::toString)
               .toList();

@@ -11,6 +11,8 @@ import dev.regent.agent.guard.GuardSettings;
 import dev.regent.agent.guard.ServerKind;
 import dev.regent.agent.guard.client.GuardClient;
 import dev.regent.agent.guard.client.GuardLauncher;
+import dev.regent.agent.os.Account;
+import dev.regent.agent.process.Libc;
 import dev.regent.agent.process.Processes;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.TimelineId;
@@ -41,7 +43,8 @@ class RealGuardTest {
               Optional.empty(),
               Optional.empty(),
               GuardSettings.OWN_SESSION,
-              ServerKind.POSTGRESQL);
+              ServerKind.POSTGRESQL,
+              Account.named("postgres"));
       try (GuardClient guard =
               GuardLauncher.attach(settings, line -> {}, GuardLauncher.Replacement.UNNOTICED);
           PostgresEngine engine =
@@ -69,7 +72,7 @@ class RealGuardTest {
   /** The guard's lock file names its process. */
   private static void endGuard(GuardSettings settings) throws IOException {
     String lock = Files.readString(new GuardFiles(settings).lock());
-    Native.kill(Long.parseLong(lock.split(" ", -1)[0]), Native.SIGKILL);
+    Libc.kill(Long.parseLong(lock.split(" ", -1)[0]), Libc.SIGKILL);
     assertThat(Processes.in(settings.dataDirectory())).isEmpty();
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
+import dev.regent.agent.os.PostgresFiles;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.TimelineId;
@@ -259,7 +260,7 @@ class RejoinTest {
       assertThat(histories(b)).containsExactly("00000002.history");
       // A daemon that died before it could remove them:
       Path left = b.settings.dataDirectory().resolve("pg_wal/00000003.history");
-      DurableFiles.forUser("postgres").write(left, "");
+      PostgresFiles.of("postgres").write(left, "");
       b.must(new Job.Kill());
       b.must(new Job.Start());
       assertThat(histories(b)).containsExactly("00000002.history");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
+import dev.regent.agent.os.TestFiles;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.Token;
@@ -51,7 +52,7 @@ class ReservedTimelinesTest {
   /** A new database whose WAL goes to the directory that is returned. */
   static Path archiving(TestNode node, String mode) throws IOException {
     Path archive = node.root.resolve("archive");
-    DurableFiles.forUser(node.settings.osUser()).makeDirectory(archive);
+    TestFiles.makeDirectory(archive);
     node.must(new Job.Bootstrap());
     Files.write(
         node.settings.dataDirectory().resolve("postgresql.conf"),

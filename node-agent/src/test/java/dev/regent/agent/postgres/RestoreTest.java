@@ -3,6 +3,8 @@ package dev.regent.agent.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.agent.engine.Job;
+import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.os.TestFiles;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.message.Remedy;
@@ -79,7 +81,7 @@ class RestoreTest {
   private static String notedBy(TestNode standby) {
     try {
       standby.observe();
-      return DurableFiles.read(Layout.of(standby.settings).archivedNote()).orElse("").strip();
+      return TestFiles.OWN.read(Layout.of(standby.settings).archivedNote()).orElse("").strip();
     } catch (IOException unreadable) {
       throw new UncheckedIOException(unreadable);
     }
@@ -150,7 +152,7 @@ class RestoreTest {
     if (!program.equals("pg_ctl")) {
       command.addAll(List.of("-p", Integer.toString(node.endpoint.port())));
     }
-    return new Helpers(node.settings, DurableFiles.forUser("postgres"))
+    return new Helpers(node.settings, PostgresFiles.of("postgres"))
         .run(program, command, TestNode.LIMIT);
   }
 }

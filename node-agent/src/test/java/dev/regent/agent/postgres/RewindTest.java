@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
+import dev.regent.agent.process.Libc;
 import dev.regent.protocol.message.Remedy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class RewindTest {
   private static final int SIGCONT = 18;
   private static final int SIGSTOP = 19;
-  private static final long SIGINT_BIT = 1L << (Native.SIGINT - 1);
+  private static final long SIGINT_BIT = 1L << (Libc.SIGINT - 1);
 
   @Test
   @DisplayName("S2, D1: a rewind that was broken off before pg_rewind began is no reason to copy")
@@ -47,13 +48,13 @@ class RewindTest {
   private static void breakOffInTheStop(TestNode node, Job rewind) throws Exception {
     DataProcesses processes = new DataProcesses(Layout.of(node.settings));
     long postmaster = processes.postmaster().orElseThrow().pid();
-    Native.kill(postmaster, SIGSTOP);
+    Libc.kill(postmaster, SIGSTOP);
     FutureTask<JobResult> job = new FutureTask<>(() -> node.run(rewind));
     Thread worker = Thread.ofVirtual().start(job);
     TestNode.await(() -> isAskedToStop(postmaster), "the stop began");
     worker.interrupt();
     StandbyTest.assertRefused(job.get(), "cancelled");
-    Native.kill(postmaster, SIGCONT);
+    Libc.kill(postmaster, SIGCONT);
     TestNode.await(() -> processes.left().isEmpty(), "stopped");
   }
 

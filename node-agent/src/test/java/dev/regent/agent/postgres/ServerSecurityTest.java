@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
+import dev.regent.agent.os.PostgresFiles;
 import dev.regent.config.settings.PostgresTls;
 import dev.regent.controller.tls.Authority;
 import dev.regent.controller.tls.Pem;
@@ -185,7 +186,7 @@ class ServerSecurityTest {
 
       a.restartEngine();
       SignedSettings.setAside(data.resolveSibling("state"));
-      DurableFiles files = DurableFiles.forUser(a.settings.osUser());
+      PostgresFiles files = PostgresFiles.of(a.settings.osUser());
       assertCertificateCountsAsItsOwn(a, files);
       files.write(data.resolve("server.key"), pem);
       files.write(data.resolve("company.crt"), pem);
@@ -211,7 +212,7 @@ class ServerSecurityTest {
     }
   }
 
-  private static void assertCertificateCountsAsItsOwn(TestNode node, DurableFiles files)
+  private static void assertCertificateCountsAsItsOwn(TestNode node, PostgresFiles files)
       throws IOException {
     Path certificate = node.settings.dataDirectory().resolve("server.crt");
     files.write(certificate, "");

@@ -104,7 +104,7 @@ class ServerSettingsTest {
       TestNode a = cluster.get(0);
       a.becomeFirstPrimary();
       a.must(new Job.Kill());
-      int major = Versions.of(a.settings.dataDirectory());
+      int major = Versions.of(Layout.of(a.settings));
       List<Bad> bad =
           BAD.stream().filter(one -> major >= one.first() && major <= one.last()).toList();
       alter(a, bad.stream().map(one -> one.name() + " = '" + one.value() + "'").toList());

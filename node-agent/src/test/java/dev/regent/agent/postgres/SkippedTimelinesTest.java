@@ -2,6 +2,8 @@ package dev.regent.agent.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.os.TestFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,13 +23,13 @@ class SkippedTimelinesTest {
 
   @BeforeEach
   void skippedFullAndUnused() throws IOException {
-    Layout layout = new Layout(root.resolve("data"), root.resolve("run"));
+    Layout layout = new Layout(root.resolve("data"), root.resolve("run"), TestFiles.OWN);
     wal = layout.wal();
     Files.createDirectories(wal.resolve("archive_status"));
     Files.createFile(wal.resolve(SKIPPED));
     Files.writeString(wal.resolve(FULL), "1\t0/1000000\tno recovery target specified\n");
     Files.createFile(wal.resolve(UNUSED));
-    DurableFiles files = DurableFiles.forUser("root");
+    PostgresFiles files = PostgresFiles.of("root");
     archive = new ArchiveStatus(wal, files);
     skipped = new SkippedTimelines(layout, files);
   }

@@ -3,6 +3,7 @@ package dev.regent.agent.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.agent.engine.Job;
+import dev.regent.agent.os.PostgresFiles;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.report.PostgresStatus;
 import java.nio.file.Files;
@@ -33,7 +34,7 @@ class StandbySignalTest {
       a.must(new Job.Open());
 
       Path backup = a.root.resolve("backup");
-      new Helpers(a.settings, DurableFiles.forUser("postgres"))
+      new Helpers(a.settings, PostgresFiles.of("postgres"))
           .run("pg_basebackup", baseBackup(a, backup), TestNode.LIMIT);
       assertThat(backup.resolve("PG_VERSION")).exists();
       assertThat(Files.isSymbolicLink(backup.resolve(Layout.SIGNAL))).isFalse();

@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres;
 
+import dev.regent.agent.os.TestFiles;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
 import java.io.IOException;
@@ -50,7 +51,7 @@ public final class TestCluster implements AutoCloseable {
 
   TestNode node(String name, String database) throws IOException {
     Path directory = root.resolve(name);
-    DurableFiles.forUser("postgres").makeDirectory(directory);
+    TestFiles.makeDirectory(directory);
     TestNode.Place place = new TestNode.Place(directory, programs, walLevel);
     return new TestNode(new NodeId(name), place, all, database);
   }
@@ -77,6 +78,6 @@ public final class TestCluster implements AutoCloseable {
   @Override
   public void close() throws IOException {
     nodes.forEach(TestNode::close);
-    DurableFiles.deleteTree(root);
+    TestFiles.deleteTree(root);
   }
 }

@@ -2,6 +2,7 @@ package dev.regent.agent.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.agent.os.TestFiles;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.TimelineId;
 import java.sql.Connection;
@@ -40,7 +41,7 @@ class WholeRecordsTest {
       assertThat(ends).hasSizeGreaterThan(20).contains(to);
 
       WalFiles wal = new WalFiles(Layout.of(a.settings).wal(), SEGMENT_BYTES);
-      WholeRecords records = new WholeRecords(wal, new TimelineId(2));
+      WholeRecords records = new WholeRecords(TestFiles.OWN, wal, new TimelineId(2));
       for (Lsn cut : cuts(ends).toList()) {
         Lsn last = isPadding(ends, cut) ? cut : ends.floor(cut);
         assertThat(records.endBefore(cut)).as("cut at %s", cut).isEqualTo(last);

@@ -157,7 +157,10 @@ public final class GuardLauncher {
 
   private void killAll() throws IOException {
     Killer.Outcome outcome =
-        Killer.killAll(files.settings().dataDirectory(), Killer.Manner.ORDERLY, KILL_BOUND);
+        files
+            .settings()
+            .account()
+            .killAll(files.settings().dataDirectory(), Killer.Manner.ORDERLY, KILL_BOUND);
     if (!outcome.isGone()) {
       throw new IOException(
           "processes "

@@ -2,11 +2,13 @@ package dev.regent.agent.guard.client;
 
 import dev.regent.agent.guard.GuardFiles;
 import dev.regent.agent.guard.process.GuardMain;
+import dev.regent.agent.guard.wire.GuardArguments;
+import dev.regent.agent.os.Account;
+import dev.regent.agent.os.LockFile;
 import dev.regent.agent.process.Libc;
 import dev.regent.agent.process.ProcessStat;
 import dev.regent.agent.process.Processes;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -21,21 +23,24 @@ record OldGuard(long pid, long startTicks) {
   private static final Duration DEATH = Duration.ofSeconds(5);
   private static final long PAUSE_NANOS = 2_000_000L;
 
-  /** The one of the lock file, if it is alive. */
+  /**
+   * The one of the lock file, if it is alive. PostgreSQL's user can write that file, so the process
+   * counts only if it is this user's guard of this data directory, or is already ending.
+   */
   static Optional<OldGuard> living(GuardFiles files) throws IOException {
-    if (!Files.exists(files.lock())) {
+    List<Long> numbers = LockFile.numbersIn(files.settings().postgresFiles(), files.lock());
+    if (numbers.size() != 2 || numbers.getFirst() <= 1) {
       return Optional.empty();
     }
-    String[] words = Files.readString(files.lock()).strip().split(" ", -1);
-    if (words.length != 2) {
-      return Optional.empty();
-    }
-    try {
-      OldGuard guard = new OldGuard(Long.parseLong(words[0]), Long.parseLong(words[1]));
-      return Optional.of(guard).filter(OldGuard::isAlive);
-    } catch (NumberFormatException halfWritten) {
-      return Optional.empty();
-    }
+    OldGuard guard = new OldGuard(numbers.get(0), numbers.get(1));
+    List<String> command = guard.command();
+    boolean isGuard =
+        command.contains(GuardMain.class.getName())
+            && command.contains(GuardArguments.dataArgument(files.settings()));
+    boolean isOurs = ProcessStat.realUid(guard.pid).equals(Optional.of(Account.SELF.uid()));
+    return guard.isAlive() && isOurs && (isGuard || command.isEmpty())
+        ? Optional.of(guard)
+        : Optional.empty();
   }
 
   /**
@@ -45,7 +50,9 @@ record OldGuard(long pid, long startTicks) {
    */
   void killAndConfirm() throws IOException {
     long end = System.nanoTime() + DEATH.toNanos();
-    Libc.kill(pid, Libc.SIGKILL);
+    if (!command().isEmpty()) {
+      Libc.kill(pid, Libc.SIGKILL);
+    }
     while (isAlive()) {
       if (System.nanoTime() > end) {
         throw new IOException("the old guard, process " + pid + ", does not die: reboot the node");
@@ -63,12 +70,6 @@ record OldGuard(long pid, long startTicks) {
   }
 
   private boolean isAlive() {
-    return Processes.isAlive(pid, startTicks) && isGuard();
-  }
-
-  private boolean isGuard() {
-    return ProcessStat.commandLine(pid)
-        .filter(line -> line.isEmpty() || line.contains(GuardMain.class.getName()))
-        .isPresent();
+    return Processes.isAlive(pid, startTicks);
   }
 }

@@ -1,14 +1,17 @@
 package dev.regent.agent.guard.process;
 
+import dev.regent.agent.guard.GuardSettings;
 import dev.regent.agent.guard.ServerKind;
 import dev.regent.agent.guard.core.GuardEffect;
 import dev.regent.agent.guard.core.GuardInput;
 import dev.regent.agent.guard.core.Launch;
+import dev.regent.agent.os.Account;
+import dev.regent.agent.os.OpenFile;
+import dev.regent.agent.os.PostgresFiles;
 import dev.regent.agent.process.ProcessStat;
 import dev.regent.agent.process.Processes;
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,17 +27,20 @@ import java.util.Optional;
  */
 final class ChildStarter {
   private static final Path SETPRIV = Path.of("/usr/bin/setpriv");
-  private static final Path OWN_OOM_SCORE = Path.of("/proc/self/oom_score_adj");
 
+  private final Account account;
+  private final PostgresFiles files;
   private final Path data;
   private final ServerKind kind;
   private final GuardLoop loop;
   private final GuardLog log;
   private volatile byte[] controlAtStart = new byte[0];
 
-  ChildStarter(Path data, ServerKind kind, GuardLoop loop, GuardLog log) {
-    this.data = data;
-    this.kind = kind;
+  ChildStarter(GuardSettings settings, GuardLoop loop, GuardLog log) {
+    this.account = settings.account();
+    this.files = settings.postgresFiles();
+    this.data = settings.dataDirectory();
+    this.kind = settings.kind();
     this.loop = loop;
     this.log = log;
   }
@@ -50,10 +56,10 @@ final class ChildStarter {
       loop.post(new GuardInput.StartFailed(effect.asker(), objection.get()));
       return;
     }
-    controlAtStart = new RecoveryMark(data, kind).read().orElse(new byte[0]);
+    controlAtStart = new RecoveryMark(files, data, kind).read().orElse(new byte[0]);
     try {
       // openGauss would take one that was left for an order.
-      Files.deleteIfExists(data.resolve(kind.promoteFile()));
+      files.deleteUnsynced(data.resolve(kind.promoteFile()));
       Process child = fork(effect.launch());
       log.say("postgres started pid=" + child.pid());
       loop.post(new GuardInput.PostgresStarted(effect.asker(), child.pid()));
@@ -67,11 +73,11 @@ final class ChildStarter {
     if (!Path.of(launch.dataDirectory()).toAbsolutePath().normalize().equals(data)) {
       return Optional.of("this guard protects " + data + ", not " + launch.dataDirectory());
     }
-    if (!Files.exists(data.resolve(kind.recoveryFile()))) {
+    if (!files.exists(data.resolve(kind.recoveryFile()))) {
       return Optional.of(
           "no " + kind.recoveryFile() + " in " + data + ": it would start writable (H1)");
     }
-    List<Long> alive = Processes.in(data).stream().map(ProcessStat::pid).toList();
+    List<Long> alive = account.processesIn(data).stream().map(ProcessStat::pid).toList();
     return alive.isEmpty()
         ? Optional.empty()
         : Optional.of("processes " + alive + " are still at work in " + data + ": kill them first");
@@ -79,13 +85,12 @@ final class ChildStarter {
 
   // In the data directory from its first instant, so that a scan does not miss it.
   private Process fork(Launch launch) throws IOException {
-    File output = new File(launch.logFile());
+    Path logFile = Path.of(launch.logFile());
     ProcessBuilder builder =
         new ProcessBuilder(dyingWithUs(launch.command()))
             .directory(data.toFile())
             .redirectInput(new File("/dev/null"))
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(output));
+            .redirectErrorStream(true);
     Map<String, String> environment = builder.environment();
     environment.clear();
     environment.put("PATH", "/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin");
@@ -95,9 +100,11 @@ final class ChildStarter {
         environment.put(variable.substring(0, equals), variable.substring(equals + 1));
       }
     }
-    Process child = builder.start();
-    makeKillable(child.pid());
-    return child;
+    try (OpenFile output = new PostgresFiles(() -> account, logFile).openForOutput(logFile)) {
+      Process child = builder.redirectOutput(output.asOutput()).start();
+      makeKillable(child.pid());
+      return child;
+    }
   }
 
   // Trace 25: PostgreSQL does not outlive its guard, also where the daemon did not ask for it.
@@ -106,7 +113,7 @@ final class ChildStarter {
     if (asked) {
       return command;
     }
-    if (!Files.isExecutable(SETPRIV)) {
+    if (!files.isRegularFile(SETPRIV)) {
       log.say("no " + SETPRIV + ": postgres will outlive a guard that is killed");
       return command;
     }
@@ -118,9 +125,7 @@ final class ChildStarter {
   // The guard's own protection from the out-of-memory killer is not for a server to inherit.
   private void makeKillable(long pid) {
     try {
-      if (!Files.readString(OWN_OOM_SCORE).strip().equals("0")) {
-        Files.writeString(Path.of("/proc/" + pid + "/oom_score_adj"), "0");
-      }
+      Processes.exposeToOomKiller(pid);
     } catch (IOException problem) {
       log.say("oom_score_adj of postgres stays: " + problem);
     }

@@ -1,7 +1,8 @@
 package dev.regent.agent.guard.process;
 
-import dev.regent.agent.guard.ServerKind;
+import dev.regent.agent.guard.GuardSettings;
 import dev.regent.agent.process.Killer;
+import dev.regent.agent.process.ProcessStat;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,8 +20,8 @@ final class FireDrill {
 
   private FireDrill() {}
 
-  static void run(Path runDirectory, GuardLog log) throws IOException {
-    Path nobodyElse = Files.createDirectories(runDirectory.resolve("drill"));
+  static void run(GuardSettings settings, GuardLog log) throws IOException {
+    Path nobodyElse = Files.createDirectories(settings.runDirectory().resolve("drill"));
     try {
       Process victim =
           new ProcessBuilder("sleep", "60")
@@ -28,11 +29,12 @@ final class FireDrill {
               .redirectInput(new File("/dev/null"))
               .redirectOutput(ProcessBuilder.Redirect.DISCARD)
               .start();
-      Killer.killAllBut(nobodyElse, victim.pid(), BOUND);
-      Look.at(nobodyElse, ServerKind.POSTGRESQL, new byte[0], 0);
+      settings.account().killAllBut(nobodyElse, victim.pid(), BOUND);
+      var _ = ProcessStat.realUid(victim.pid());
+      Look.at(nobodyElse, settings, new byte[0], 0);
     } catch (IOException noSleep) {
       log.say("fire drill without a victim: " + noSleep);
     }
-    Killer.killAll(nobodyElse, Killer.Manner.ORDERLY, BOUND);
+    settings.account().killAll(nobodyElse, Killer.Manner.ORDERLY, BOUND);
   }
 }

@@ -34,8 +34,8 @@ final class GuardEffectRunner {
     this.files = files;
     this.loop = loop;
     this.log = log;
-    this.promoter = new Promoter(data(), files.settings().kind(), loop, machine.clock());
-    this.starter = new ChildStarter(data(), files.settings().kind(), loop, log);
+    this.promoter = new Promoter(files.settings(), loop, machine.clock());
+    this.starter = new ChildStarter(files.settings(), loop, log);
     this.vip = new VipEffectRunner(files.settings().vip(), loop, machine.clock(), log);
     this.watchdog =
         machine.watchdog().map(device -> new WatchdogEffectRunner(device, loop, machine.clock()));
@@ -69,8 +69,7 @@ final class GuardEffectRunner {
 
   void scan(GuardEffect.Scan effect) {
     looks.begin(() ->
-        loop.post(
-            Look.at(data(), files.settings().kind(), starter.controlAtStart(), effect.epoch())));
+        loop.post(Look.at(data(), files.settings(), starter.controlAtStart(), effect.epoch())));
   }
 
   void changeVip(GuardEffect.VipChange change) {
@@ -86,8 +85,9 @@ final class GuardEffectRunner {
     Killer.Outcome outcome =
         effect
             .spare()
-            .map(spared -> Killer.killAllBut(data(), spared, KILL_BOUND))
-            .orElseGet(() -> Killer.killAll(data(), manner(effect.manner()), KILL_BOUND));
+            .map(spared -> files.settings().account().killAllBut(data(), spared, KILL_BOUND))
+            .orElseGet(() ->
+                files.settings().account().killAll(data(), manner(effect.manner()), KILL_BOUND));
     long millis = (System.nanoTime() - start) / 1_000_000L;
     log.say("killed left=" + outcome.left() + " millis=" + millis);
     loop.post(new GuardInput.Killed(effect.asker(), effect.spare().isEmpty(), outcome.left()));

@@ -7,10 +7,12 @@ import dev.regent.agent.guard.core.VipState;
 import dev.regent.agent.guard.core.Watchdog;
 import dev.regent.agent.guard.core.WatchdogTerms;
 import dev.regent.agent.guard.wire.GuardArguments;
+import dev.regent.agent.os.LockFile;
 import dev.regent.agent.process.Libc;
 import java.io.DataInputStream;
 import java.io.FileInputStream;
 import java.io.IOException;
+import java.lang.ref.Reference;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,7 +47,7 @@ public final class GuardMain {
   static void guard(GuardFiles files, Machine machine) throws IOException {
     GuardSettings settings = files.settings();
     SingleGuard single = new SingleGuard(files);
-    single.lock();
+    LockFile lock = single.lock();
     protectFromMemoryPressure();
     GuardLog log = new GuardLog();
     SessionStore sessions = new SessionStore(files.session());
@@ -60,7 +62,7 @@ public final class GuardMain {
     Thread.setDefaultUncaughtExceptionHandler((thread, cause) -> last.breakDown(cause));
     last.atShutdown();
     GuardEffectRunner runner = new GuardEffectRunner(files, loop, machine, log);
-    FireDrill.run(settings.runDirectory(), log);
+    FireDrill.run(settings, log);
     ServerSocketChannel server = single.listen();
     log.say("guard session=" + begin.session() + " paused=" + begin.paused() + " " + settings);
     try {
@@ -69,6 +71,8 @@ public final class GuardMain {
       loop.run(server, runner);
     } catch (IOException | RuntimeException cause) {
       last.breakDown(cause);
+    } finally {
+      Reference.reachabilityFence(lock);
     }
   }
 

@@ -49,7 +49,10 @@ final class LastAct {
   private void kill() {
     boolean harmless =
         loop.state().paused()
-            || Killer.killAll(files.settings().dataDirectory(), Killer.Manner.AT_ONCE, BOUND)
+            || files
+                .settings()
+                .account()
+                .killAll(files.settings().dataDirectory(), Killer.Manner.AT_ONCE, BOUND)
                 .isGone();
     if (harmless && machine.watchdog().isPresent()) {
       try {

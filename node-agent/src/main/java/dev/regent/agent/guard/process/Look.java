@@ -1,10 +1,11 @@
 package dev.regent.agent.guard.process;
 
+import dev.regent.agent.guard.GuardSettings;
 import dev.regent.agent.guard.ServerKind;
 import dev.regent.agent.guard.core.GuardInput;
+import dev.regent.agent.os.PostgresFiles;
 import dev.regent.agent.process.ProcessStat;
 import dev.regent.agent.process.Processes;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -17,10 +18,16 @@ final class Look {
    *
    * @param controlAtStart the control file when our server was started
    */
-  static GuardInput.Scanned at(Path data, ServerKind kind, byte[] controlAtStart, long epoch) {
-    boolean signal = !Files.notExists(data.resolve(kind.recoveryFile()));
-    boolean left = new RecoveryMark(data, kind).hasLeftRecovery(controlAtStart);
-    List<Long> roots = Processes.roots(Processes.in(data)).stream().map(ProcessStat::pid).toList();
+  static GuardInput.Scanned at(
+      Path data, GuardSettings settings, byte[] controlAtStart, long epoch) {
+    PostgresFiles files = settings.postgresFiles();
+    ServerKind kind = settings.kind();
+    boolean signal = !files.notExists(data.resolve(kind.recoveryFile()));
+    boolean left = new RecoveryMark(files, data, kind).hasLeftRecovery(controlAtStart);
+    List<Long> roots =
+        Processes.roots(settings.account().processesIn(data)).stream()
+            .map(ProcessStat::pid)
+            .toList();
     return new GuardInput.Scanned(epoch, roots, signal && !left);
   }
 }

@@ -1,14 +1,15 @@
 package dev.regent.agent.guard.process;
 
 import dev.regent.agent.clock.BootClock;
+import dev.regent.agent.guard.GuardSettings;
 import dev.regent.agent.guard.ServerKind;
 import dev.regent.agent.guard.core.GuardEffect;
 import dev.regent.agent.guard.core.GuardRules;
+import dev.regent.agent.os.Account;
+import dev.regent.agent.os.PostgresFiles;
 import dev.regent.agent.process.Libc;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Optional;
 
 /**
@@ -22,14 +23,18 @@ import java.util.Optional;
  * <p><b>Source.</b> PostgreSQL: xlogfuncs.c pg_promote, postmaster.c sigusr1_handler.
  */
 final class Promoter {
+  private final Account account;
+  private final PostgresFiles files;
   private final Path data;
   private final ServerKind kind;
   private final GuardLoop loop;
   private final BootClock clock;
 
-  Promoter(Path data, ServerKind kind, GuardLoop loop, BootClock clock) {
-    this.data = data;
-    this.kind = kind;
+  Promoter(GuardSettings settings, GuardLoop loop, BootClock clock) {
+    this.account = settings.account();
+    this.files = settings.postgresFiles();
+    this.data = settings.dataDirectory();
+    this.kind = settings.kind();
     this.loop = loop;
     this.clock = clock;
   }
@@ -39,20 +44,20 @@ final class Promoter {
     Path draft = data.resolve("promote.regent");
     Path file = data.resolve(kind.promoteFile());
     try {
-      Files.write(draft, new byte[0]);
+      files.createIfMissing(draft);
       if (isOver(effect)) {
-        Files.deleteIfExists(draft);
+        files.deleteUnsynced(draft);
         return tooLate(effect);
       }
-      Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      files.renameUnsynced(draft, file);
       if (isOver(effect)) {
-        Files.deleteIfExists(file);
+        files.deleteUnsynced(file);
         return tooLate(effect);
       }
     } catch (IOException problem) {
       return Optional.of("the promote file could not be written: " + problem);
     }
-    return Libc.kill(effect.pid(), Libc.SIGUSR1)
+    return account.signal(effect.pid(), Libc.SIGUSR1)
         ? Optional.empty()
         : Optional.of("postmaster " + effect.pid() + " is gone");
   }

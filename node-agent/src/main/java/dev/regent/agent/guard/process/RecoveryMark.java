@@ -1,10 +1,10 @@
 package dev.regent.agent.guard.process;
 
 import dev.regent.agent.guard.ServerKind;
+import dev.regent.agent.os.PostgresFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
@@ -21,11 +21,14 @@ import java.util.Optional;
  */
 final class RecoveryMark {
   private static final int IN_PRODUCTION = 6;
+  private static final int FILE_BYTES = 8192;
 
+  private final PostgresFiles files;
   private final Path file;
   private final int stateOffset;
 
-  RecoveryMark(Path data, ServerKind kind) {
+  RecoveryMark(PostgresFiles files, Path data, ServerKind kind) {
+    this.files = files;
     this.stateOffset = kind.stateOffset();
     this.file = data.resolve("global").resolve("pg_control");
   }
@@ -33,7 +36,7 @@ final class RecoveryMark {
   /** Its bytes, if they can be read. */
   Optional<byte[]> read() {
     try {
-      return Optional.of(Files.readAllBytes(file));
+      return Optional.of(files.readAt(file, 0, FILE_BYTES).array());
     } catch (IOException unreadable) {
       return Optional.empty();
     }

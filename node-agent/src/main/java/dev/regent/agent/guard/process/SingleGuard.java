@@ -1,20 +1,18 @@
 package dev.regent.agent.guard.process;
 
 import dev.regent.agent.guard.GuardFiles;
+import dev.regent.agent.os.LockFile;
+import dev.regent.agent.os.PostgresFiles;
 import dev.regent.agent.process.ProcessStat;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Optional;
 
 /**
  * One guard a data directory (H3): the lock file, then the socket. The kernel takes the lock back
@@ -30,28 +28,24 @@ final class SingleGuard {
   }
 
   /**
-   * Locks for as long as the process lives.
+   * Takes the lock, which the caller keeps for as long as the process lives.
    *
    * @throws IOException when another guard has it, or the socket answers
    */
-  void lock() throws IOException {
-    FileChannel channel =
-        FileChannel.open(
-            files.lock(),
-            StandardOpenOption.CREATE,
-            StandardOpenOption.READ,
-            StandardOpenOption.WRITE);
-    FileLock lock = channel.tryLock();
-    if (lock == null || isAnswered(files.socket())) {
+  LockFile lock() throws IOException {
+    PostgresFiles postgresFiles = files.settings().postgresFiles();
+    Optional<LockFile> lock = LockFile.tryLock(postgresFiles, files.lock());
+    if (lock.isEmpty() || isAnswered(files.socket())) {
       throw new IOException(
           "another guard lives on "
               + files.settings().dataDirectory()
-              + ": process "
-              + Files.readString(files.lock()).strip());
+              + LockFile.numbersIn(postgresFiles, files.lock()).stream()
+                  .findFirst()
+                  .map(pid -> ": process " + pid)
+                  .orElse(""));
     }
-    channel.truncate(0);
-    channel.write(ByteBuffer.wrap(identity().getBytes(StandardCharsets.UTF_8)));
-    channel.force(true);
+    lock.get().write(identity());
+    return lock.get();
   }
 
   /** The pipe, for the owner of this process only. */

@@ -4,6 +4,7 @@ import dev.regent.agent.guard.GuardSettings;
 import dev.regent.agent.guard.GuardSettings.VipSettings;
 import dev.regent.agent.guard.GuardSettings.WatchdogSettings;
 import dev.regent.agent.guard.ServerKind;
+import dev.regent.agent.os.Account;
 import dev.regent.protocol.NodeId;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,7 +24,7 @@ public final class GuardArguments {
   public static List<String> of(GuardSettings settings) {
     List<String> arguments = new ArrayList<>();
     arguments.add("node=" + settings.node());
-    arguments.add("data=" + settings.dataDirectory());
+    arguments.add(dataArgument(settings));
     arguments.add("run=" + settings.runDirectory());
     arguments.add("state=" + settings.stateDirectory());
     settings
@@ -34,7 +35,17 @@ public final class GuardArguments {
     if (settings.kind() != ServerKind.POSTGRESQL) {
       arguments.add("kind=" + settings.kind());
     }
+    if (!settings.account().isSelf()) {
+      arguments.add("uid=" + settings.account().uid());
+      arguments.add("gid=" + settings.account().gid());
+      settings.account().groups().forEach(group -> arguments.add("group=" + group));
+    }
     return List.copyOf(arguments);
+  }
+
+  /** The argument by which the guard of this data directory is recognized. */
+  public static String dataArgument(GuardSettings settings) {
+    return "data=" + settings.dataDirectory();
   }
 
   /**
@@ -52,7 +63,15 @@ public final class GuardArguments {
             .map(device -> new VipSettings(values(arguments, "vip").toList(), device)),
         value(arguments, "watchdog").map(device -> watchdog(device, arguments)),
         List.of(),
-        value(arguments, "kind").map(ServerKind::valueOf).orElse(ServerKind.POSTGRESQL));
+        value(arguments, "kind").map(ServerKind::valueOf).orElse(ServerKind.POSTGRESQL),
+        value(arguments, "uid").map(uid -> account(uid, arguments)).orElse(Account.SELF));
+  }
+
+  private static Account account(String uid, List<String> arguments) {
+    return new Account(
+        Integer.parseInt(uid),
+        Integer.parseInt(required(arguments, "gid")),
+        values(arguments, "group").map(Integer::valueOf).toList());
   }
 
   private static List<String> of(WatchdogSettings watchdog) {

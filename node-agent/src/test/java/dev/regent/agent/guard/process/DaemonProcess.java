@@ -5,6 +5,7 @@ import dev.regent.agent.guard.ServerKind;
 import dev.regent.agent.guard.client.GuardClient;
 import dev.regent.agent.guard.client.GuardLauncher;
 import dev.regent.agent.guard.wire.GuardArguments;
+import dev.regent.agent.os.Account;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -35,7 +36,8 @@ final class DaemonProcess {
             parsed.vip(),
             parsed.watchdog(),
             GuardSettings.OWN_SESSION,
-            ServerKind.POSTGRESQL);
+            ServerKind.POSTGRESQL,
+            Account.SELF);
     GuardClient guard =
         GuardLauncher.attach(settings, line -> {}, GuardLauncher.Replacement.UNNOTICED);
     Duration lease = Duration.ofMillis(Long.parseLong(arguments[0]));

@@ -11,6 +11,7 @@ import dev.regent.agent.guard.ServerKind;
 import dev.regent.agent.guard.client.GuardClient;
 import dev.regent.agent.guard.client.GuardLauncher;
 import dev.regent.agent.guard.wire.GuardArguments;
+import dev.regent.agent.os.Account;
 import dev.regent.agent.process.Libc;
 import dev.regent.agent.process.ProcessStat;
 import dev.regent.protocol.Session;
@@ -180,7 +181,8 @@ class GuardLifeTest {
             node.settings().vip(),
             node.settings().watchdog(),
             List.of(),
-            ServerKind.POSTGRESQL);
+            ServerKind.POSTGRESQL,
+            Account.SELF);
     Files.createDirectories(elsewhere.runDirectory());
 
     Process second = new ProcessBuilder(command(elsewhere)).redirectErrorStream(true).start();
@@ -202,7 +204,8 @@ class GuardLifeTest {
             node.settings().vip(),
             node.settings().watchdog(),
             List.of(),
-            ServerKind.POSTGRESQL);
+            ServerKind.POSTGRESQL,
+            Account.SELF);
 
     assertThatThrownBy(() -> new dev.regent.agent.guard.GuardFiles(settings).socket())
         .hasMessageContaining("choose a shorter run directory");

@@ -12,6 +12,7 @@ import dev.regent.agent.guard.GuardSettings.WatchdogSettings;
 import dev.regent.agent.guard.ServerKind;
 import dev.regent.agent.guard.client.GuardClient;
 import dev.regent.agent.guard.client.GuardLauncher;
+import dev.regent.agent.os.Account;
 import dev.regent.agent.process.Killer;
 import dev.regent.agent.process.Libc;
 import dev.regent.agent.process.ProcessStat;
@@ -57,7 +58,8 @@ final class GuardedNode implements AutoCloseable {
             extras.vip(),
             extras.watchdog(),
             GuardSettings.OWN_SESSION,
-            ServerKind.POSTGRESQL);
+            ServerKind.POSTGRESQL,
+            Account.SELF);
   }
 
   /** A node with a standby's data directory; nothing runs. */

@@ -1,4 +1,4 @@
-package dev.regent.agent.postgres;
+package dev.regent.agent.os;
 
 import java.io.File;
 import java.io.IOException;
@@ -8,8 +8,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** The volumes that a server's files lie on, or will lie on. */
-final class Volumes {
+/** The volumes that a server's files lie on, or will lie on. Only their sizes are read. */
+public final class Volumes {
   private Volumes() {}
 
   /**
@@ -17,7 +17,7 @@ final class Volumes {
    *
    * @param place a directory on it
    */
-  record Need(Path place, long bytes, long usable) {
+  public record Need(Path place, long bytes, long usable) {
     private Need and(Need other) {
       return new Need(place, bytes + other.bytes, usable);
     }
@@ -28,12 +28,12 @@ final class Volumes {
    * volume's sizes, zero where the system does not; {@link Files#getFileStore} would fail where the
    * root directory is no mount point, as after chroot(2).
    */
-  static File of(Path path) {
+  public static File of(Path path) {
     return existing(path).toFile();
   }
 
   /** The first volume with less space than is needed in all the directories on it. */
-  static Optional<Need> tooSmall(Map<Path, Long> bytesByDirectory) throws IOException {
+  public static Optional<Need> tooSmall(Map<Path, Long> bytesByDirectory) throws IOException {
     Map<Object, Need> volumes = new LinkedHashMap<>();
     for (Map.Entry<Path, Long> entry : bytesByDirectory.entrySet()) {
       Path place = existing(entry.getKey());
@@ -45,7 +45,8 @@ final class Volumes {
     return volumes.values().stream().filter(need -> need.bytes() > need.usable()).findFirst();
   }
 
-  private static Path existing(Path path) {
+  /** The path itself, or the nearest directory above it that exists. */
+  public static Path existing(Path path) {
     Path existing = path;
     while (!Files.exists(existing)) {
       Path parent = existing.getParent();

@@ -1,0 +1,63 @@
+package dev.regent.agent.os;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+
+/**
+ * Runs work on threads that have another user's IDs, so that the kernel checks every access as it
+ * would for that user. Linux keeps IDs for each thread.
+ *
+ * <p>Each caller waits for its work, so there are never more threads than callers, and a stalled
+ * disk holds up only those who use it. The work must consist of calls to the JDK: a thread or
+ * process that it started would inherit the IDs, and Regent's own jars may be closed to that user.
+ */
+final class AccountThreads {
+  private static final Map<Account, Executor> POOLS = new ConcurrentHashMap<>();
+
+  private AccountThreads() {}
+
+  /** Something to do with the account's IDs. */
+  interface Work<T> {
+    T run() throws IOException;
+  }
+
+  /** Waits for the end of the work even when interrupted, as a system call would. */
+  static <T> T run(Account account, Work<T> work) throws IOException {
+    try {
+      if (account.isSelf()) {
+        return work.run();
+      }
+      Executor pool = POOLS.computeIfAbsent(account, _ -> newPool());
+      return CompletableFuture.supplyAsync(() -> runAs(account, work), pool).join();
+    } catch (UncheckedIOException failed) {
+      throw failed.getCause();
+    } catch (CompletionException failed) {
+      if (failed.getCause() instanceof UncheckedIOException io) {
+        throw io.getCause();
+      }
+      throw failed.getCause() instanceof RuntimeException bug ? bug : failed;
+    }
+  }
+
+  private static Executor newPool() {
+    return Executors.newCachedThreadPool(
+        Thread.ofPlatform().daemon().name("as-postgres-", 1).factory());
+  }
+
+  private static <T> T runAs(Account account, Work<T> work) {
+    try {
+      if (SystemCalls.effectiveUid() != account.uid()) {
+        SystemCalls.become(account);
+      }
+      return work.run();
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
+  }
+}

@@ -1,0 +1,218 @@
+package dev.regent.agent.os;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.channels.SeekableByteChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The reading half of {@link PostgresFiles}. Every read has a bound. */
+public abstract sealed class FileReads permits PostgresFiles {
+  /** The largest file that is read whole: far more than any configuration file needs. */
+  public static final int MOST_BYTES = 4 << 20;
+
+  FileReads() {}
+
+  abstract FileAccess access() throws IOException;
+
+  /** Runs an operation as PostgreSQL's user. */
+  final <T> T asUser(Path path, FileAccess.Operation<T> operation) throws IOException {
+    try {
+      return access().asUser(path, operation);
+    } catch (AccessDeniedException denied) {
+      throw access().explained(path, denied);
+    }
+  }
+
+  /** Empty if there is no such file. {@code Files.exists} would ask with root's real ID. */
+  private Optional<BasicFileAttributes> stat(Path path, LinkOption... options) throws IOException {
+    try {
+      return Optional.of(
+          asUser(path, at -> Files.readAttributes(at, BasicFileAttributes.class, options)));
+    } catch (NoSuchFileException missing) {
+      return Optional.empty();
+    }
+  }
+
+  private Optional<BasicFileAttributes> statIfPossible(Path path, LinkOption... options) {
+    try {
+      return stat(path, options);
+    } catch (IOException unknown) {
+      return Optional.empty();
+    }
+  }
+
+  /** False also if that cannot be determined. */
+  public boolean exists(Path path, LinkOption... options) {
+    return statIfPossible(path, options).isPresent();
+  }
+
+  /** False also if that cannot be determined. */
+  public boolean notExists(Path path, LinkOption... options) {
+    try {
+      return stat(path, options).isEmpty();
+    } catch (IOException unknown) {
+      return false;
+    }
+  }
+
+  public boolean isDirectory(Path path, LinkOption... options) {
+    return statIfPossible(path, options).filter(BasicFileAttributes::isDirectory).isPresent();
+  }
+
+  public boolean isRegularFile(Path path) {
+    return statIfPossible(path).filter(BasicFileAttributes::isRegularFile).isPresent();
+  }
+
+  public boolean isSymbolicLink(Path path) {
+    return statIfPossible(path, LinkOption.NOFOLLOW_LINKS)
+        .filter(BasicFileAttributes::isSymbolicLink)
+        .isPresent();
+  }
+
+  /** Whether it is a regular file that PostgreSQL could read. */
+  public boolean isReadable(Path path) {
+    try {
+      return isRegularFile(path) && readAt(path, 0, 0).limit() == 0;
+    } catch (IOException unreadable) {
+      return false;
+    }
+  }
+
+  public boolean isSameFile(Path one, Path other) throws IOException {
+    Optional<Object> key = stat(one).map(BasicFileAttributes::fileKey);
+    return key.isPresent() && key.equals(stat(other).map(BasicFileAttributes::fileKey));
+  }
+
+  public long size(Path path) throws IOException {
+    return asUser(path, Files::size);
+  }
+
+  public Instant modified(Path path) throws IOException {
+    return asUser(path, at -> Files.getLastModifiedTime(at)).toInstant();
+  }
+
+  /** When the inode last changed, as it does in a rename. */
+  public Instant changed(Path path) throws IOException {
+    Object time =
+        asUser(path, at -> Files.getAttribute(at, "unix:ctime", LinkOption.NOFOLLOW_LINKS));
+    return ((FileTime) time).toInstant();
+  }
+
+  public Path readLink(Path link) throws IOException {
+    return asUser(link, Files::readSymbolicLink);
+  }
+
+  /** The path without links. This only computes a name, so it needs no change of IDs. */
+  public Path realPath(Path path) throws IOException {
+    return path.toRealPath();
+  }
+
+  /** The entries of a directory, in no particular order. */
+  public List<Path> list(Path directory) throws IOException {
+    return asUser(directory, FileReads::names).stream().map(directory::resolve).toList();
+  }
+
+  /** The entries beside a place, such as the data directory, that Regent named after it. */
+  public List<Path> siblings(Path place) throws IOException {
+    FileAccess.Operation<List<Path>> list = at -> names(FileAccess.parent(at));
+    return access().onEntry(place, list, list).stream()
+        .filter(name -> name.toString().startsWith(FileAccess.name(place) + ".regent_"))
+        .map(place::resolveSibling)
+        .toList();
+  }
+
+  private static List<Path> names(Path directory) throws IOException {
+    try (Stream<Path> entries = Files.list(directory)) {
+      return entries.map(Path::getFileName).toList();
+    }
+  }
+
+  /** Whether there is no such directory, or it holds nothing but entries with these names. */
+  public boolean holdsOnly(Path directory, String... names) throws IOException {
+    return stat(directory).filter(BasicFileAttributes::isDirectory).isPresent()
+        ? list(directory).stream().map(FileAccess::name).allMatch(List.of(names)::contains)
+        : stat(directory, LinkOption.NOFOLLOW_LINKS).isEmpty();
+  }
+
+  /** The total size of the files in a tree. What vanishes or is closed meanwhile counts as zero. */
+  public long sizeOfTree(Path root) throws IOException {
+    TreeSize size = new TreeSize();
+    asUser(root, at -> Files.walkFileTree(at, size));
+    return size.bytes();
+  }
+
+  /** A whole file as {@link RawText}; empty if there is no regular file of that name. */
+  public Optional<String> read(Path path) throws IOException {
+    return stat(path).filter(BasicFileAttributes::isRegularFile).isPresent()
+        ? Optional.of(RawText.decode(readBytes(path)))
+        : Optional.empty();
+  }
+
+  /** A whole file of at most {@link #MOST_BYTES}. */
+  public byte[] readBytes(Path path) throws IOException {
+    return asUser(
+        path,
+        at -> {
+          try (SeekableByteChannel file = openRegular(at)) {
+            if (file.size() > MOST_BYTES) {
+              throw new FileSystemException(
+                  path.toString(), null, "the file is larger than the limit of 4 MB");
+            }
+            return bytesAt(file, 0, MOST_BYTES);
+          }
+        });
+  }
+
+  /** Up to {@code length} bytes from a position on; fewer where the file ends. */
+  public ByteBuffer readAt(Path path, long position, int length) throws IOException {
+    return asUser(
+        path,
+        at -> {
+          try (SeekableByteChannel file = openRegular(at)) {
+            return ByteBuffer.wrap(bytesAt(file, position, length));
+          }
+        });
+  }
+
+  /** The last bytes of a log, as text for people. */
+  public String readTail(Path path, int length) throws IOException {
+    ByteBuffer tail = readAt(path, Math.max(0, size(path) - length), length);
+    return StandardCharsets.UTF_8.decode(tail).toString();
+  }
+
+  /** Opening a named pipe would wait for its other end. */
+  private static SeekableByteChannel openRegular(Path path) throws IOException {
+    if (!Files.readAttributes(path, BasicFileAttributes.class).isRegularFile()) {
+      throw new FileSystemException(path.toString(), null, "not a regular file");
+    }
+    return Files.newByteChannel(path);
+  }
+
+  /** Never past the file's size, so a link into this process's own /proc files yields nothing. */
+  private static byte[] bytesAt(SeekableByteChannel file, long position, int length)
+      throws IOException {
+    InputStream input = Channels.newInputStream(file.position(position));
+    return input.readNBytes(Math.clamp(file.size() - position, 0, length));
+  }
+
+  /** Opens a file for a caller that needs more than one operation on it. */
+  public FileChannel open(Path path, OpenOption... options) throws IOException {
+    return asUser(path, at -> FileChannel.open(at, options));
+  }
+}

@@ -1,0 +1,43 @@
+package dev.regent.agent.os;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+
+/**
+ * The mounted file systems.
+ *
+ * @param table a file in the format of proc_pid_mountinfo(5)
+ */
+public record Mounts(Path table) {
+  private static final int MOUNT_POINT_FIELD = 4;
+
+  public static Mounts ofThisProcess() {
+    return new Mounts(Path.of("/proc/self/mountinfo"));
+  }
+
+  /** Whether a volume is mounted on a path without links. The table's names need not be text. */
+  public boolean isMountPoint(Path realPath) throws IOException {
+    if (!Files.isReadable(table)) {
+      return false;
+    }
+    byte[] bytes = realPath.toString().getBytes(StandardCharsets.UTF_8);
+    String name = new String(bytes, StandardCharsets.ISO_8859_1);
+    try (Stream<String> lines = Files.lines(table, StandardCharsets.ISO_8859_1)) {
+      return lines
+          .map(mount -> unescaped(mount.split(" ", -1)[MOUNT_POINT_FIELD]))
+          .anyMatch(name::equals);
+    }
+  }
+
+  /** Source: mangle() in the kernel's fs/seq_file.c. */
+  private static String unescaped(String mountPoint) {
+    return mountPoint
+        .replace("\\040", " ")
+        .replace("\\011", "\t")
+        .replace("\\012", "\n")
+        .replace("\\134", "\\");
+  }
+}
