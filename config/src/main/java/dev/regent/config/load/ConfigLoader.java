@@ -34,17 +34,16 @@ public final class ConfigLoader {
   }
 
   private static LoadResult load(Path file, UnaryOperator<ConfigObject> part) {
-    // HOCON's parser looks for the neighbours of a bare name among its own resources.
     Path whole = file.toAbsolutePath();
     return switch (HoconFile.read(whole)) {
       case HoconFile.Content.Parsed parsed ->
-          read(part.apply(parsed.root()), new Place(whole.toString(), 1));
+          read(part.apply(parsed.root()), new Place(whole.toString(), 1), parsed.usesOldName());
       case HoconFile.Content.Unreadable unreadable ->
           new LoadResult.Invalid(List.of(unreadable.problem()));
     };
   }
 
-  private static LoadResult read(ConfigObject root, Place start) {
+  private static LoadResult read(ConfigObject root, Place start, boolean usesOldName) {
     Findings findings = new Findings(start);
     Defaults defaults = Defaults.fromReference();
     Section regent = Section.file(root, start, findings).section("regent", defaults.regent());
@@ -56,7 +55,10 @@ public final class ConfigLoader {
     LocalSettings local = new LocalReader(defaults).read(regent);
     findings.refuseAll(LocalRules.violations(cell.forLocalRules(), local));
 
-    List<ConfigProblem> problems = findings.problems();
+    List<ConfigProblem> problems =
+        findings.problems().stream()
+            .map(problem -> usesOldName ? problem : problem.withClusterKeys())
+            .toList();
     return problems.isEmpty() ? loaded(cell.settings(), local) : new LoadResult.Invalid(problems);
   }
 

@@ -2,6 +2,7 @@ package dev.regent.config.load;
 
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * One thing that is wrong in a configuration file.
@@ -23,6 +24,15 @@ public record ConfigProblem(
           .thenComparing(ConfigProblem::key)
           .thenComparing(ConfigProblem::wrong);
 
+  /**
+   * The readers name keys {@code regent.cell}; this returns the problem with the documented name.
+   */
+  ConfigProblem withClusterKeys() {
+    UnaryOperator<String> rename = text -> text.replace("regent.cell", "regent.cluster");
+    return new ConfigProblem(
+        file, line, rename.apply(key), value, rename.apply(wrong), rename.apply(allowed));
+  }
+
   /** {@code file:line: key = value: what is wrong; allowed: what would be right}. */
   @Override
   public String toString() {
@@ -33,6 +43,7 @@ public record ConfigProblem(
             key.isEmpty() ? "" : key + value.map(text -> " = " + text).orElse("") + ": ",
             wrong,
             allowed.isEmpty() ? "" : "; allowed: ",
-            allowed);
+            allowed)
+        .replaceAll("\\p{Cc}", "?");
   }
 }

@@ -7,6 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * What reading the files gave: where each setting was written, and the problems so far.
@@ -15,6 +17,8 @@ import java.util.TreeSet;
  * takes part in says nothing, so it is not reported as well.
  */
 final class Findings {
+  private static final int MAX_PROBLEMS = 200;
+
   private final Place start;
   private final Map<String, Place> places = new TreeMap<>();
   private final Map<String, Optional<String>> values = new TreeMap<>();
@@ -43,7 +47,7 @@ final class Findings {
 
   /** Whether the value, or what it is in, was reported already. */
   boolean isUnusable(String key) {
-    return unusable.stream().anyMatch(bad -> key.equals(bad) || isIn(key, bad));
+    return withSections(key).anyMatch(unusable::contains);
   }
 
   /** Says that not all names in a list are known; relations that need them all say nothing. */
@@ -66,7 +70,7 @@ final class Findings {
   }
 
   List<ConfigProblem> problems() {
-    return problems.stream().sorted(ConfigProblem.ORDER).distinct().toList();
+    return problems.stream().sorted(ConfigProblem.ORDER).distinct().limit(MAX_PROBLEMS).toList();
   }
 
   private String toBlame(Violation violation) {
@@ -86,16 +90,18 @@ final class Findings {
     return incomplete.contains(key) || isUnusable(key);
   }
 
-  private static boolean isIn(String key, String section) {
-    return key.startsWith(section + ".") || key.startsWith(section + "[");
+  /** Returns the key and the sections that contain it, innermost first. */
+  private static Stream<String> withSections(String key) {
+    return IntStream.iterate(key.length(), end -> end > 0, end -> end - 1)
+        .filter(end -> end == key.length() || key.charAt(end) == '.' || key.charAt(end) == '[')
+        .mapToObj(end -> key.substring(0, end));
   }
 
-  /** The setting's own place, or that of the innermost section around it that is written. */
+  /** Returns the setting's own place, or that of the innermost written section around it. */
   private Place placeOf(String key) {
-    return places.entrySet().stream()
-        .filter(entry -> key.equals(entry.getKey()) || isIn(key, entry.getKey()))
-        .reduce((outer, inner) -> inner)
-        .map(Map.Entry::getValue)
+    return withSections(key)
+        .flatMap(one -> Stream.ofNullable(places.get(one)))
+        .findFirst()
         .orElse(start);
   }
 }

@@ -67,7 +67,18 @@ final class Forms {
           text -> text.matches("[A-Za-z0-9][\\w.-]*"));
   static final Form<String> LINE = Form.text("one line of text", "unknown", Forms::isLine);
   static final Form<String> SETTING_VALUE =
-      Form.text("text without line ends", "", text -> text.chars().noneMatch(Forms::isControl));
+      new Form<>(
+          "one line of UTF-8 text",
+          "",
+          text -> QuotedValue.read(text).filter(Forms::isSettingValue));
+  static final Form<String> LISTEN_ADDRESSES =
+      new Form<>(LINE.allowed(), "*", text -> QuotedValue.read(text).filter(Forms::isLine));
+  static final Form<String> SETTING_NAME =
+      Form.text(
+          "the name of a PostgreSQL setting, such as work_mem or auto_explain.log_format",
+          "unknown",
+          Pattern.compile("[\\p{L}_][\\p{L}\\w]*+(?:\\.[\\p{L}_][\\p{L}\\w]*+)?")
+              .asMatchPredicate());
   static final Form<String> JDBC_URL =
       Form.text(
           "jdbc:postgresql://HOST:PORT/DATABASE without a user and a password in it",
@@ -156,6 +167,13 @@ final class Forms {
 
   private static boolean isLine(String text) {
     return !text.isBlank() && text.chars().noneMatch(Forms::isControl);
+  }
+
+  /** A tab is allowed. Other control characters and lone surrogates do not survive in a file. */
+  private static boolean isSettingValue(String text) {
+    return text.codePoints()
+        .noneMatch(point ->
+            (point != '\t' && isControl(point)) || Character.getType(point) == Character.SURROGATE);
   }
 
   private static boolean isPath(String text) {

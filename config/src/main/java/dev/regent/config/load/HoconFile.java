@@ -2,47 +2,59 @@ package dev.regent.config.load;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
-import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
-import com.typesafe.config.ConfigParseOptions;
-import com.typesafe.config.ConfigSyntax;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Reads a file, with those that it includes, as HOCON. */
-final class HoconFile {
-  /** Advice to rename files and the like, which fits no file of ours. */
+/** Reads a HOCON file and the files that it includes, within Regent's limits. */
+public final class HoconFile {
+  /** The parser's advice to rename the file, which does not apply to Regent's files. */
   private static final Pattern ADVICE = Pattern.compile("(?s) \\(if you .*");
 
-  private static final Pattern SAYS_WHERE = Pattern.compile("^.*?: [0-9]+: ");
+  private static final Pattern LOCATION = Pattern.compile("^.*?: [0-9]+: ");
 
   private HoconFile() {}
 
-  /** The file's content, or why there is none. */
-  sealed interface Content {
-    /** It is HOCON, and all substitutions are known. */
-    record Parsed(ConfigObject root) implements Content {}
+  /** The file's content, or why it could not be read. */
+  public sealed interface Content {
+    /**
+     * The content with all substitutions resolved. The shared section is at {@code regent.cell},
+     * whichever name the files use for it.
+     *
+     * @param usesOldName whether the files say {@code regent.cell} and never {@code regent.cluster}
+     */
+    record Parsed(ConfigObject root, boolean usesOldName) implements Content {}
 
-    /** It is not. */
+    /** The first problem. Its text does not quote the file, which may hold secrets. */
     record Unreadable(ConfigProblem problem) implements Content {}
   }
 
-  static Content read(Path file) {
-    Place start = new Place(file.toString(), 1);
+  /** Never throws because of what is in the file, or because the file is missing. */
+  public static Content read(Path file) {
+    Place start = new Place(file.toAbsolutePath().toString(), 1);
     try {
-      Config config =
-          ConfigFactory.parseFile(
-              file.toFile(),
-              ConfigParseOptions.defaults().setSyntax(ConfigSyntax.CONF).setAllowMissing(false));
-      return new Content.Parsed(config.resolve().root());
+      HoconIncluder files = new HoconIncluder();
+      Config config = files.resolve(file.toAbsolutePath());
+      return new Content.Parsed(withOneName(config).root(), files.usesOldName());
+    } catch (Refusal e) {
+      return unreadable(placeOf(e, start), withoutLocation(e));
     } catch (ConfigException.UnresolvedSubstitution e) {
       return unreadable(placeOf(e, start), "a substitution is unknown: " + message(e));
-    } catch (ConfigException.IO e) {
-      return unreadable(placeOf(e, start), "cannot be read: " + reason(e));
     } catch (ConfigException e) {
       return unreadable(placeOf(e, start), "syntax error: " + message(e));
+    } catch (StackOverflowError e) {
+      // The parser also recurses on malformed text that the scanner passes on, such as ${${${.
+      return unreadable(start, "syntax error: the file is nested too deeply");
     }
+  }
+
+  /** The scanner cannot rename the section in a file that is included inside {@code regent}. */
+  private static Config withOneName(Config config) {
+    return config.root().get("regent") instanceof ConfigObject regent
+            && regent.get("cluster") instanceof ConfigObject cluster
+        ? cluster.atPath("regent.cell").withFallback(config.withoutPath("regent.cluster"))
+        : config;
   }
 
   private static Content unreadable(Place place, String wrong) {
@@ -54,18 +66,15 @@ final class HoconFile {
     return Optional.ofNullable(e.origin()).map(origin -> Place.of(origin, start)).orElse(start);
   }
 
-  /** The parser's sentence without its place, its advice and the words that it quotes. */
+  private static String withoutLocation(ConfigException e) {
+    return LOCATION.matcher(String.valueOf(e.getMessage())).replaceFirst("");
+  }
+
+  /** Returns the parser's sentence without its location, its advice and the text that it quotes. */
   private static String message(ConfigException e) {
-    String sentence = SAYS_WHERE.matcher(String.valueOf(e.getMessage())).replaceFirst("");
+    String sentence = withoutLocation(e);
     return sentence.startsWith("Key ")
         ? "a key ends here without = or {"
         : Secrets.withoutQuotes(ADVICE.matcher(sentence).replaceFirst(""));
-  }
-
-  private static String reason(ConfigException.IO e) {
-    return Optional.ofNullable(e.getCause())
-        .map(Throwable::getMessage)
-        .map(text -> text.replace("resource not found on classpath", "no such included file"))
-        .orElse("unknown reason");
   }
 }

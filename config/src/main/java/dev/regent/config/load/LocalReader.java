@@ -11,6 +11,7 @@ import dev.regent.config.settings.WatchdogSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Reads {@code regent.self} and {@code regent.node}, the part that is this node's own. */
 final class LocalReader {
@@ -37,11 +38,13 @@ final class LocalReader {
         node.path("https-certificate"),
         new Hooks(
             node.path("on-role-change"), node.path("pre-promote"), node.path("fence-program")),
-        node.has("other-cells") ? otherCells(node) : List.of());
+        otherCells(node));
   }
 
   private static List<OtherCell> otherCells(Section node) {
-    return node.elements("other-cells", Defaults.none(Schema.OTHER_CELL)).stream()
+    return Stream.of("other-clusters", "other-cells")
+        .filter(node::has)
+        .flatMap(key -> node.elements(key, Defaults.none(Schema.OTHER_CELL)).stream())
         .map(cell ->
             new OtherCell(
                 cell.value("name", Forms.CELL_NAME), cell.oneOrMore("nodes", Forms.ENDPOINT)))
@@ -62,8 +65,8 @@ final class LocalReader {
         server.requiredPath("data-directory"),
         server.path("bin-directory"),
         server.value("os-user", Forms.USER),
-        settings(server.free("settings")),
-        server.value("listen-addresses", Forms.LINE),
+        settings(server.settings("settings")),
+        server.value("listen-addresses", Forms.LISTEN_ADDRESSES),
         server.has("pgbouncer") ? server.values("pgbouncer", Forms.PGBOUNCER) : List.of(),
         server.path("copy-program"),
         server.value("engine", Forms.ENGINE),
@@ -79,8 +82,7 @@ final class LocalReader {
 
   private static List<LocalPostgres.Setting> settings(Map<String, String> written) {
     return written.entrySet().stream()
-        .map(setting ->
-            new LocalPostgres.Setting(setting.getKey(), QuotedValue.read(setting.getValue())))
+        .map(setting -> new LocalPostgres.Setting(setting.getKey(), setting.getValue()))
         .toList();
   }
 

@@ -3,14 +3,21 @@ package dev.regent.config.load;
 import com.typesafe.config.ConfigOrigin;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** A line of a file. */
 record Place(String file, int line) {
-  /** Of a value; what has no place of its own (an environment variable) is at {@code otherwise}. */
+  /** The parser describes an origin as {@code FILE: LINE}; a merged value lists several of them. */
+  private static final Pattern ORIGIN =
+      Pattern.compile("(?s)(?:merge of (?:env variables?[^,]*,)*)?(/.*?): ([0-9]{1,9})(?:$|[-,])");
+
+  /** Returns where a value was written, or {@code otherwise} if it came from the environment. */
   static Place of(ConfigOrigin origin, Place otherwise) {
-    return Optional.ofNullable(origin.filename())
-        .map(file -> new Place(file, Math.max(1, origin.lineNumber())))
-        .orElse(otherwise);
+    Matcher first = ORIGIN.matcher(origin.description());
+    return first.lookingAt()
+        ? new Place(first.group(1), Integer.parseInt(first.group(2)))
+        : otherwise;
   }
 
   /** The directory that relative paths are resolved against. */

@@ -12,7 +12,7 @@ import java.util.Optional;
  */
 record Schema(String where, String nameKey, List<String> keys) {
   static final Schema FILE = section("", "regent");
-  static final Schema REGENT = section("regent", "self", "profile", "cell", "node");
+  static final Schema REGENT = section("regent", "self", "profile", "cluster", "node");
   static final Schema CELL =
       section("regent.cell", "name", "nodes", "lease", "election", "databases", "security");
   static final Schema NODE =
@@ -71,12 +71,13 @@ record Schema(String where, String nameKey, List<String> keys) {
           "on-role-change",
           "pre-promote",
           "fence-program",
-          "other-cells",
+          "other-clusters",
           "journal",
           "watchdog",
           "secrets",
           "postgres");
-  static final Schema OTHER_CELL = element("regent.node.other-cells[]", List.of("name", "nodes"));
+  static final Schema OTHER_CELL =
+      element("regent.node.other-clusters[]", List.of("name", "nodes"));
   static final Schema SQLITE = section("regent.node.journal", "kind", "file");
   static final Schema POSTGRESQL =
       section("regent.node.journal", "kind", "url", "user", "password-file");
@@ -134,6 +135,13 @@ record Schema(String where, String nameKey, List<String> keys) {
   /** The first key names the element. */
   private static Schema element(String where, List<String> keys) {
     return new Schema(where, keys.getFirst(), keys);
+  }
+
+  /** Whether the key is one of {@link #keys}, or the name that it had before "cluster". */
+  boolean accepts(String key) {
+    return keys.contains(key)
+        || (List.of("cell", "other-cells").contains(key)
+            && keys.contains(key.replace("cell", "cluster")));
   }
 
   /** What an unknown key was probably meant to be. */

@@ -140,9 +140,14 @@ final class Section {
     return found;
   }
 
-  /** All settings of PostgreSQL in a section, by their dotted keys. */
-  Map<String, String> free(String key) {
-    return free(key, Forms.SETTING_VALUE);
+  /** Returns the PostgreSQL settings in a section by their dotted names. */
+  Map<String, String> settings(String key) {
+    Map<String, String> settings = free(key, Forms.SETTING_VALUE);
+    settings.keySet().stream()
+        .filter(name -> Forms.SETTING_NAME.parse(name).isEmpty())
+        .forEach(
+            name -> refuse(key + "." + name, "not a valid name", Forms.SETTING_NAME.allowed()));
+    return settings;
   }
 
   /** All values in a section whose keys are free, by their dotted keys. */
@@ -205,7 +210,7 @@ final class Section {
 
   private void refuseUnknownKeys() {
     written.forEach((key, value) -> {
-      if (!schema.keys().contains(key)) {
+      if (!schema.accepts(key)) {
         refuseUnknown(key, value);
       }
     });
@@ -218,6 +223,7 @@ final class Section {
         fullKey(key), "unknown key" + schema.suggestion(key), String.join(", ", schema.keys()));
     schema
         .closest(key)
+        .map(meant -> meant.equals("cluster") ? "cell" : meant)
         .filter(meant -> !has(meant))
         .ifPresent(meant -> findings.unusable(fullKey(meant)));
   }

@@ -158,7 +158,7 @@ class BadNodeTest {
     assertThat(problems("self = a", "self = a, suspect-time = 3 s"))
         .containsExactly(
             "node.conf:2: regent.suspect-time: unknown key, it belongs in regent.cell.lease; "
-                + "allowed: self, profile, cell, node");
+                + "allowed: self, profile, cluster, node");
     assertThat(problems("regent {\n  self", "akka { loglevel = x }\nregent {\n  self"))
         .containsExactly("node.conf:1: akka: unknown key; allowed: regent");
   }

@@ -37,11 +37,7 @@ class SyntaxTest {
   void saysWhenThereIsNoSuchFile() {
     LoadResult result = ConfigLoader.load(directory.resolve("none.conf"));
     assertThat(((LoadResult.Invalid) result).message())
-        .endsWith(
-            "none.conf:1: cannot be read: "
-                + directory
-                + "/none.conf"
-                + " (No such file or directory)");
+        .endsWith("none.conf:1: cannot be read: no such file or directory");
   }
 
   @Test

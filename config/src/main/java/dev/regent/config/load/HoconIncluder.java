@@ -1,0 +1,135 @@
+package dev.regent.config.load;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigIncludeContext;
+import com.typesafe.config.ConfigIncluder;
+import com.typesafe.config.ConfigIncluderFile;
+import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigParseOptions;
+import com.typesafe.config.ConfigSyntax;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Opens the files of one configuration, so that each passes through {@link HoconScanner}. */
+final class HoconIncluder implements ConfigIncluder, ConfigIncluderFile {
+  private static final List<String> EXTENSIONS = List.of(".conf", ".json", ".properties");
+
+  private final HoconLimits limits = new HoconLimits();
+
+  /** The files that are being parsed, innermost first. */
+  private final Deque<Path> open = new ArrayDeque<>();
+
+  private Optional<ConfigIncluder> standard = Optional.empty();
+  private boolean saysCell;
+  private boolean saysCluster;
+
+  /** Parses the main file and resolves its substitutions. */
+  Config resolve(Path file) {
+    Config config = parse(file, ConfigSyntax.CONF);
+    limits.beforeResolving(start(file));
+    return config.resolve();
+  }
+
+  boolean usesOldName() {
+    return saysCell && !saysCluster;
+  }
+
+  @Override
+  public ConfigIncluder withFallback(ConfigIncluder fallback) {
+    standard = standard.or(() -> Optional.of(fallback));
+    return this;
+  }
+
+  @Override
+  public ConfigObject include(ConfigIncludeContext context, String name) {
+    return name.matches("(file|https?):.*")
+        ? standard.orElseThrow().include(context, name)
+        : includeFrom(Objects.requireNonNull(open.getFirst().getParent()), name, context);
+  }
+
+  @Override
+  public ConfigObject includeFile(ConfigIncludeContext context, File file) {
+    return includeFrom(Path.of("").toAbsolutePath(), file.getPath(), context);
+  }
+
+  /** As in HOCON, a name without a known extension stands for a file with each of them. */
+  private ConfigObject includeFrom(Path directory, String name, ConfigIncludeContext context) {
+    Stream<String> names =
+        EXTENSIONS.stream().anyMatch(name::endsWith)
+            ? Stream.of(name)
+            : EXTENSIONS.stream().map(name::concat);
+    List<Path> files =
+        names.map(one -> resolve(directory, one)).filter(one -> !Files.notExists(one)).toList();
+    boolean optional = context.parseOptions().getAllowMissing();
+    if (files.isEmpty() && !optional) {
+      throw new Refusal(start(open.getFirst()), "cannot be read: no such included file: " + name);
+    }
+    return files.stream()
+        .filter(file -> !optional || Files.isReadable(file))
+        .map(file -> parse(file, syntaxOf(file)))
+        .reduce(Config::withFallback)
+        .orElse(ConfigFactory.empty())
+        .root();
+  }
+
+  private Path resolve(Path directory, String name) {
+    try {
+      return directory.resolve(name);
+    } catch (InvalidPathException invalid) {
+      throw new Refusal(start(open.getFirst()), "the name of an included file is not a valid path");
+    }
+  }
+
+  private Config parse(Path file, ConfigSyntax syntax) {
+    if (open.stream().map(Path::normalize).anyMatch(file.normalize()::equals)) {
+      throw new Refusal(start(open.getFirst()), "the includes form a loop through " + file);
+    }
+    limits.file(start(file));
+    String text = syntax == ConfigSyntax.PROPERTIES ? read(file) : prepare(file);
+    limits.text(text.length(), start(file));
+    open.push(file);
+    limits.depth(open.size(), start(file));
+    Config config =
+        ConfigFactory.parseString(
+            text,
+            ConfigParseOptions.defaults()
+                .setSyntax(syntax)
+                .setOriginDescription(file.toString())
+                .setIncluder(this));
+    open.pop();
+    return config;
+  }
+
+  private String prepare(Path file) {
+    HoconScanner.Prepared prepared = HoconScanner.prepare(file.toString(), read(file), limits);
+    saysCell |= prepared.saysCell();
+    saysCluster |= prepared.saysCluster();
+    return prepared.text();
+  }
+
+  private static String read(Path file) {
+    try {
+      return TextFile.read(file);
+    } catch (IOException failed) {
+      throw new Refusal(start(file), "cannot be read: " + TextFile.reason(failed));
+    }
+  }
+
+  private static ConfigSyntax syntaxOf(Path file) {
+    return file.toString().endsWith(".properties") ? ConfigSyntax.PROPERTIES : ConfigSyntax.CONF;
+  }
+
+  private static Place start(Path file) {
+    return new Place(file.toString(), 1);
+  }
+}

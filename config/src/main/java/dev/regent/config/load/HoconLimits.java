@@ -1,0 +1,85 @@
+package dev.regent.config.load;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Bounds the stack, memory and time that the HOCON parser can need for a file and all that it
+ * includes. Every method throws a {@link Refusal} that names the limit.
+ */
+final class HoconLimits {
+  private static final int MAX_DEPTH = 32;
+  private static final int MAX_KEYS = 10_000;
+  private static final int MAX_KEY_LENGTH = 1_000;
+  private static final int MAX_FILES = 100;
+  private static final int MAX_APPENDS = 100;
+  private static final int MAX_SUBSTITUTIONS = 500;
+  private static final double MAX_EXPANDED_LENGTH = 16 << 20;
+
+  /** Values that each use the previous one three times grow fastest: by this per substitution. */
+  private static final double GROWTH = Math.cbrt(3);
+
+  private final Set<String> keyNames = new HashSet<>();
+  private final List<String> references = new ArrayList<>();
+  private int keys;
+  private int files;
+  private int appends;
+  private long length;
+
+  void file(Place place) {
+    require(++files <= MAX_FILES, place, "more than %d files are included", MAX_FILES);
+  }
+
+  /** Counts the text of a file without its comments. */
+  void text(int characters, Place place) {
+    length += characters;
+    require(length <= 2L * TextFile.MAX_BYTES, place, "the files hold more than %d MB", 2);
+  }
+
+  void depth(int depth, Place place) {
+    require(depth <= MAX_DEPTH, place, "values are nested more than %d levels deep", MAX_DEPTH);
+  }
+
+  void keyLength(int characters, Place place) {
+    require(
+        characters <= MAX_KEY_LENGTH, place, "a key has more than %d characters", MAX_KEY_LENGTH);
+  }
+
+  void key(List<String> names, Place place) {
+    keyNames.addAll(names);
+    require(++keys <= MAX_KEYS, place, "there are more than %d keys", MAX_KEYS);
+  }
+
+  /** The parser's time grows with the cube of the number of appends to one list. */
+  void append(Place place) {
+    require(++appends <= MAX_APPENDS, place, "+= is used more than %d times", MAX_APPENDS);
+  }
+
+  void reference(String path, Place place) {
+    references.add(path.split("\\.", 2)[0]);
+    require(
+        references.size() <= MAX_SUBSTITUTIONS,
+        place,
+        "there are more than %d substitutions",
+        MAX_SUBSTITUTIONS);
+  }
+
+  /** Substitutions of keys can multiply each other. Those of environment variables cannot. */
+  void beforeResolving(Place place) {
+    int most = (int) (Math.log(MAX_EXPANDED_LENGTH / Math.max(1, length)) / Math.log(GROWTH));
+    require(
+        references.stream().filter(keyNames::contains).count() <= most,
+        place,
+        "for its size, the configuration refers to its own keys with ${...} more than %d times",
+        most);
+  }
+
+  private static void require(boolean holds, Place place, String excess, int limit) {
+    if (!holds) {
+      throw new Refusal(
+          place, excess.replace("%d", Integer.toString(limit)) + ", which is the limit");
+    }
+  }
+}

@@ -1,0 +1,13 @@
+package dev.regent.config.load;
+
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigOriginFactory;
+
+/** A file is refused as a whole. It is unchecked because it passes through the HOCON parser. */
+final class Refusal extends ConfigException {
+  private static final long serialVersionUID = 1L;
+
+  Refusal(Place place, String reason) {
+    super(ConfigOriginFactory.newSimple(place.file()).withLineNumber(place.line()), reason, null);
+  }
+}
