@@ -39,12 +39,12 @@ class MarkdownReportTest {
 
   @Test
   void hasTheFloorBeside() {
-    assertThat(table).contains("by PostgreSQL itself: 0.31.");
+    assertThat(table).contains("caught-up standby in: 0.31.");
   }
 
   @Test
   void saysHowManyRunsWereDisturbed() {
-    assertThat(table).contains("**Disturbed were 1 of 4 runs**");
+    assertThat(table).contains("**1 of 4 runs were disturbed**");
   }
 
   @Test
