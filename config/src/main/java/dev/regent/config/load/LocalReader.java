@@ -37,7 +37,10 @@ final class LocalReader {
         node.has("http-names") ? node.values("http-names", Forms.HOST) : List.of(),
         node.path("https-certificate"),
         new Hooks(
-            node.path("on-role-change"), node.path("pre-promote"), node.path("fence-program")),
+            node.path("on-role-change"),
+            node.path("pre-promote"),
+            node.path("fence-program"),
+            node.optional("hook-user", Forms.USER)),
         otherCells(node));
   }
 

@@ -71,6 +71,7 @@ record Schema(String where, String nameKey, List<String> keys) {
           "on-role-change",
           "pre-promote",
           "fence-program",
+          "hook-user",
           "other-clusters",
           "journal",
           "watchdog",

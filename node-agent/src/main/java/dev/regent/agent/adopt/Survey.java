@@ -1,5 +1,7 @@
 package dev.regent.agent.adopt;
 
+import dev.regent.agent.os.Account;
+import dev.regent.agent.os.PathControl;
 import dev.regent.agent.postgres.PostgresSettings;
 import dev.regent.agent.postgres.Versions;
 import java.io.IOException;
@@ -182,11 +184,21 @@ record Survey(Postmaster server, ServerFacts facts, PostgresSettings wanted) {
     if (Path.of(facts.setting("config_file")).startsWith(wanted.runDirectory())) {
       obstacles.add(Finding.obstacle("Regent started it already").endedBy("regent status"));
     }
-    if (!server.osUser().equals(wanted.osUser()) && isRoot()) {
+    if (!server.osUser().equals(wanted.osUser()) && Account.isRoot()) {
       obstacles.add(
           Finding.obstacle(
                   "it runs as %s, and os-user is %s".formatted(server.osUser(), wanted.osUser()))
               .endedBy("set os-user = %s in regent.node.postgres".formatted(server.osUser())));
+    }
+    for (String setting : List.of("config_file", "hba_file")) {
+      Path file = Path.of(facts.setting(setting));
+      if (isClosedToPostgres(file)) {
+        obstacles.add(
+            Finding.obstacle(
+                    "Regent adds lines to %s as the user %s, who cannot change it"
+                        .formatted(file, wanted.osUser()))
+                .endedBy("make that user the file's owner"));
+      }
     }
     if (!isSameProgram()) {
       obstacles.add(
@@ -197,8 +209,13 @@ record Survey(Postmaster server, ServerFacts facts, PostgresSettings wanted) {
     }
   }
 
-  private static boolean isRoot() {
-    return "root".equals(System.getProperty("user.name"));
+  private boolean isClosedToPostgres(Path file) {
+    try {
+      return PathControl.of(file).changeableBy(wanted.account()).isEmpty();
+    } catch (IOException unknown) {
+      // The takeover reports it, if the file is really missing.
+      return false;
+    }
   }
 
   private boolean isSameProgram() {

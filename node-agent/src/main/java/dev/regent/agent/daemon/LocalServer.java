@@ -4,6 +4,9 @@ import dev.regent.agent.container.Container;
 import dev.regent.agent.guard.GuardFiles;
 import dev.regent.agent.guard.GuardSettings;
 import dev.regent.agent.guard.ServerKind;
+import dev.regent.agent.os.Account;
+import dev.regent.agent.os.PathControl;
+import dev.regent.agent.os.Volumes;
 import dev.regent.agent.postgres.DataPlace;
 import dev.regent.agent.postgres.PgBouncers;
 import dev.regent.agent.postgres.PostgresSettings;
@@ -171,6 +174,26 @@ public record LocalServer(
         ? PgBouncers.Access.NONE
         : new PgBouncers.Access(
             postgres.pgbouncers(), SecretStore.pgbouncer(settings.local().secrets()));
+  }
+
+  /**
+   * A warning if PostgreSQL's user could replace the files that the daemon uses as root. Such a
+   * node still starts, so that an upgrade does not take it out of service.
+   */
+  public Optional<String> exposure() throws IOException {
+    Account account = DataPlace.account(postgres);
+    LocalSettings local = settings.local();
+    for (String directory : List.of(local.stateDirectory(), local.runDirectory())) {
+      Optional<Path> changeable =
+          PathControl.of(Volumes.existing(Path.of(directory))).changeableBy(account);
+      if (!account.isSelf() && changeable.isPresent()) {
+        return Optional.of(
+            ("the user %s can change %s, and could become root through Regent's files in %s; move"
+                    + " state-directory and run-directory to places that only root can change")
+                .formatted(postgres.osUser(), changeable.get(), directory));
+      }
+    }
+    return Optional.empty();
   }
 
   /** Whether a daemon manages it at the moment. */

@@ -69,6 +69,7 @@ public final class Doctor {
       findings.add(MachineChecks.watchdog(settings.local().watchdog()));
     }
     findings.add(DiskChecks.speed("disk of the state directory", () -> Account.SELF, state));
+    findings.addAll(MachineChecks.hooks(settings.local().hooks()));
     findings.addAll(PortChecks.own(settings, running));
     for (LocalPostgres postgres : settings.local().postgres()) {
       findings.addAll(server(postgres, running));
@@ -86,6 +87,9 @@ public final class Doctor {
             .map(ServerChecks::container)
             .orElseGet(() -> ServerChecks.programs(postgres)));
     findings.add(ServerChecks.passwords(settings.local()));
+    database
+        .flatMap(one -> ServerChecks.exposure(new LocalServer(settings, one, postgres)))
+        .ifPresent(findings::add);
     findings.add(
         DiskChecks.speed("disk of the data directory", () -> DataPlace.account(postgres), data));
     findings.add(DiskChecks.room(DataPlace.files(postgres), data));

@@ -1,13 +1,18 @@
 package dev.regent.agent.doctor;
 
 import dev.regent.agent.guard.process.LinuxWatchdog;
+import dev.regent.agent.hook.HookUser;
 import dev.regent.agent.process.KernelRelease;
 import dev.regent.agent.process.Libc;
+import dev.regent.config.settings.Hooks;
 import dev.regent.config.settings.WatchdogSettings;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** What belongs to the machine as a whole. */
 final class MachineChecks {
@@ -15,6 +20,28 @@ final class MachineChecks {
   private static final int SHOWN_LETTERS = 8;
 
   private MachineChecks() {}
+
+  /** As which user each hook would run. */
+  static List<Diagnosis> hooks(Hooks hooks) {
+    return Stream.of(hooks.onRoleChange(), hooks.prePromote(), hooks.fence())
+        .flatMap(Optional::stream)
+        .distinct()
+        .map(file -> hook(Path.of(file), hooks.user()))
+        .toList();
+  }
+
+  private static Diagnosis hook(Path file, Optional<String> configured) {
+    try {
+      HookUser user = HookUser.of(file, configured);
+      return user.warning()
+          .map(warning -> Diagnosis.look("hook", warning))
+          .orElse(Diagnosis.ok("hook", "%s runs as %s".formatted(file, user.name())));
+    } catch (NoSuchFileException missing) {
+      return Diagnosis.look("hook", file + " does not exist; install it, or remove the setting");
+    } catch (IOException failed) {
+      return Diagnosis.look("hook", "%s cannot run: %s".formatted(file, failed.getMessage()));
+    }
+  }
 
   static Diagnosis rights() {
     return "root".equals(System.getProperty("user.name"))

@@ -1,6 +1,7 @@
 package dev.regent.agent.doctor;
 
 import dev.regent.agent.container.Container;
+import dev.regent.agent.daemon.LocalServer;
 import dev.regent.agent.daemon.PostgresPrograms;
 import dev.regent.agent.daemon.Refused;
 import dev.regent.agent.daemon.SecretStore;
@@ -65,6 +66,14 @@ final class ServerChecks {
           : Diagnosis.look("container", container.name() + " is stopped; the daemon starts it");
     } catch (IOException unfit) {
       return Diagnosis.bad("container", String.valueOf(unfit.getMessage()));
+    }
+  }
+
+  static Optional<Diagnosis> exposure(LocalServer server) {
+    try {
+      return server.exposure().map(warning -> Diagnosis.look("ownership", warning));
+    } catch (IOException unknown) {
+      return Optional.of(Diagnosis.look("ownership", "not checked: " + unknown.getMessage()));
     }
   }
 

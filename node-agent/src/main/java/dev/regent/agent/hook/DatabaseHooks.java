@@ -89,7 +89,8 @@ public final class DatabaseHooks {
   }
 
   private HookProgram program(String hook, String file, Duration limit) {
-    return new HookProgram(hook, Path.of(file), Optional.empty(), limit, local.self(), database);
+    return new HookProgram(
+        hook, Path.of(file), local.hooks().user(), limit, local.self(), database);
   }
 
   private Optional<CommandResult> ask(Command command) {
