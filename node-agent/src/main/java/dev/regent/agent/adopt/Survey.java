@@ -190,6 +190,17 @@ record Survey(Postmaster server, ServerFacts facts, PostgresSettings wanted) {
                   "it runs as %s, and os-user is %s".formatted(server.osUser(), wanted.osUser()))
               .endedBy("set os-user = %s in regent.node.postgres".formatted(server.osUser())));
     }
+    addClosedFiles(obstacles);
+    if (!isSameProgram()) {
+      obstacles.add(
+          Finding.obstacle(
+                  "it was started from %s, and bin-directory is %s"
+                      .formatted(server.programs(), wanted.binDirectory()))
+              .endedBy("set bin-directory = %s".formatted(server.programs())));
+    }
+  }
+
+  private void addClosedFiles(List<Finding> obstacles) {
     for (String setting : List.of("config_file", "hba_file")) {
       Path file = Path.of(facts.setting(setting));
       if (isClosedToPostgres(file)) {
@@ -199,13 +210,6 @@ record Survey(Postmaster server, ServerFacts facts, PostgresSettings wanted) {
                         .formatted(file, wanted.osUser()))
                 .endedBy("make that user the file's owner"));
       }
-    }
-    if (!isSameProgram()) {
-      obstacles.add(
-          Finding.obstacle(
-                  "it was started from %s, and bin-directory is %s"
-                      .formatted(server.programs(), wanted.binDirectory()))
-              .endedBy("set bin-directory = %s".formatted(server.programs())));
     }
   }
 

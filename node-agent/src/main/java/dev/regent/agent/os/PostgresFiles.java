@@ -272,7 +272,13 @@ public final class PostgresFiles extends FileReads {
   /** Creates a log file if it is missing, and closes it to users outside its group. */
   public void keepFromOthers(Path path) throws IOException {
     createIfMissing(path);
-    claim(path);
+    try {
+      claim(path);
+    } catch (AccessDeniedException foreign) {
+      // Root left it in a directory of PostgreSQL's user. That must not prevent a start.
+      rename(path, path.resolveSibling(FileAccess.name(path) + ".regent_foreign"));
+      createIfMissing(path);
+    }
     Set<PosixFilePermission> mode = asUser(path, at -> Files.getPosixFilePermissions(at));
     if (mode.retainAll(mode("rwxrwx---"))) {
       asUser(path, at -> Files.setPosixFilePermissions(at, mode));

@@ -100,13 +100,13 @@ final class Archiving {
       soFar.forget();
     }
     if (!missed.offered().equals(before)) {
-      wakeArchiver(session);
+      wakeArchiver(server, session);
     }
     return isRefused;
   }
 
   /** It would look again after a minute. PostgreSQL 13 does not tell its process. */
-  private void wakeArchiver(SqlSession session) throws JobFailed {
+  static void wakeArchiver(ServerContext server, SqlSession session) throws JobFailed {
     session
         .rows("SELECT pid FROM pg_stat_activity WHERE backend_type = 'archiver'")
         .forEach(row -> server.processes().signal(Long.parseLong(row.getFirst()), Libc.SIGHUP));

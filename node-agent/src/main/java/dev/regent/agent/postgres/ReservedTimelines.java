@@ -58,18 +58,22 @@ final class ReservedTimelines {
   /** The server was promoted. Followers fetch every history between their timeline and its own. */
   void keep() throws JobFailed, IOException {
     // This archiver was at work all the time.
-    offerIfArchiving("always");
+    if (offerIfArchiving("always")) {
+      Archiving.wakeArchiver(server, server.sql());
+    }
     if (!placed.isEmpty()) {
       server.files().syncDirectoryOf(placed.getFirst());
     }
   }
 
-  private void offerIfArchiving(String mode) throws JobFailed, IOException {
+  private boolean offerIfArchiving(String mode) throws JobFailed, IOException {
     if (!placed.isEmpty() && server.sql().value("SHOW archive_mode").equals(mode)) {
       for (Path history : placed) {
         archive.offer(name(history));
       }
+      return true;
     }
+    return false;
   }
 
   private Path history(TimelineId timeline) {

@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres;
 
+import dev.regent.agent.guard.GuardFiles;
 import dev.regent.config.settings.PostgresTls;
 import dev.regent.controller.tls.Authority;
 import dev.regent.protocol.Endpoint;
@@ -31,6 +32,7 @@ public record ServerSecurity(
   /** The server's key and certificate in PEM; the last ones if new ones cannot be issued. */
   String issueCertificate() throws IOException {
     Path kept = Files.createDirectories(state).resolve(CERTIFICATE);
+    GuardFiles.write(rootCertificate(), authority.certificate());
     try {
       authority.issueForEver(kept, names);
     } catch (IOException failed) {
@@ -42,7 +44,14 @@ public record ServerSecurity(
     return Files.readString(kept);
   }
 
-  /** The same as they were last issued. */
+  /**
+   * The authority's certificate for the daemon's own connections, where PostgreSQL cannot swap it.
+   */
+  Path rootCertificate() {
+    return state.resolve("authority.crt");
+  }
+
+  /** The server's key and certificate as they were last issued. */
   Optional<String> lastCertificate() throws IOException {
     Path kept = state.resolve(CERTIFICATE);
     return Files.exists(kept) ? Optional.of(Files.readString(kept)) : Optional.empty();

@@ -88,7 +88,7 @@ record ServerTls(PostgresSettings settings) {
 
   /** For libpq. Files that are not there keep it from those in its user's home. */
   String conninfo() {
-    Map<String, String> all = new TreeMap<>(connection("channel_binding"));
+    Map<String, String> all = new TreeMap<>(connection("channel_binding", file(AUTHORITY)));
     if (!all.isEmpty()) {
       List.of("sslrootcert", "sslcrl", "sslcert")
           .forEach(name -> all.putIfAbsent(name, file("none")));
@@ -100,15 +100,18 @@ record ServerTls(PostgresSettings settings) {
 
   /** For pgjdbc. */
   Map<String, String> properties() {
-    return mode() == PostgresTls.OFFER ? Map.of("sslmode", "prefer") : connection("channelBinding");
+    String root = settings.security().map(one -> one.rootCertificate().toString()).orElse("");
+    return mode() == PostgresTls.OFFER
+        ? Map.of("sslmode", "prefer")
+        : connection("channelBinding", root);
   }
 
-  private Map<String, String> connection(String binding) {
+  private Map<String, String> connection(String binding, String rootCertificate) {
     return switch (mode()) {
       case OFF, OFFER -> Map.of();
       case REQUIRE -> Map.of("sslmode", "require", binding, "require");
       case VERIFY_FULL ->
-          Map.of("sslmode", "verify-full", binding, "require", "sslrootcert", file(AUTHORITY));
+          Map.of("sslmode", "verify-full", binding, "require", "sslrootcert", rootCertificate);
     };
   }
 

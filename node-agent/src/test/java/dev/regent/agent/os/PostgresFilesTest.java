@@ -42,9 +42,11 @@ class PostgresFilesTest {
     assertThatIOException().isThrownBy(() -> files.copy(link, home.resolve("copy")));
     assertThatIOException().isThrownBy(() -> files.edit(link, "x"));
     assertThatIOException().isThrownBy(() -> files.openForOutput(link).close());
-    assertThatIOException().isThrownBy(() -> files.keepFromOthers(link));
+
     assertThatIOException().isThrownBy(() -> LockFile.tryLock(files, link));
     assertThatIOException().isThrownBy(() -> LockFile.numbersIn(files, link));
+    files.keepFromOthers(link);
+    assertThat(link).isEmptyFile();
     assertUntouched();
   }
 

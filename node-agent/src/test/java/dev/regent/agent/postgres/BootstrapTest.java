@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.os.Account;
+import dev.regent.agent.os.TestFiles;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.report.PostgresStatus;
 import java.io.IOException;
@@ -111,7 +112,8 @@ class BootstrapTest {
   void anInterruptedBootstrapIsMadeAgain() throws IOException {
     try (TestCluster cluster = new TestCluster("a")) {
       TestNode a = cluster.get(0);
-      Files.createDirectories(a.root.resolve("data.regent_init/base"));
+      TestFiles.makeDirectory(
+          TestFiles.makeDirectory(a.root.resolve("data.regent_init")).resolve("base"));
       a.must(new Job.Bootstrap());
       a.must(new Job.Bootstrap());
       a.must(new Job.Start());

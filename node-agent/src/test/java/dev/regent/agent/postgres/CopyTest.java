@@ -31,7 +31,8 @@ class CopyTest {
       a.becomeFirstPrimary();
       a.insert(1);
       Path left = b.root.resolve("data.regent_new/base");
-      Files.createDirectories(left);
+      TestFiles.makeDirectory(b.root.resolve("data.regent_new"));
+      TestFiles.makeDirectory(left);
       Path large = a.settings.dataDirectory().resolve("base/large");
       makeLargerThan(large, cluster.root);
 

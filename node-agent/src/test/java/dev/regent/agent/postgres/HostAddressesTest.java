@@ -3,7 +3,7 @@ package dev.regent.agent.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.agent.engine.Warnings;
-import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.os.TestFiles;
 import dev.regent.agent.postgres.PostgresSettings.Peer;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Endpoint;
@@ -82,10 +82,7 @@ class HostAddressesTest {
   private HostAddresses begun() throws IOException {
     HostAddresses addresses =
         new HostAddresses(
-            settings(),
-            new OtherDataNodes(settings()),
-            PostgresFiles.of("postgres"),
-            this::addresses);
+            settings(), new OtherDataNodes(settings()), TestFiles.OWN, this::addresses);
     addresses.begin();
     return addresses;
   }

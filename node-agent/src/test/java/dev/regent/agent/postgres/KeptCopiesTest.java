@@ -2,7 +2,6 @@ package dev.regent.agent.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.agent.os.PostgresFiles;
 import dev.regent.agent.os.TestFiles;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Endpoint;
@@ -35,8 +34,7 @@ class KeptCopiesTest {
     layout = new Layout(root.resolve("data"), root.resolve("run"), TestFiles.OWN);
     Files.createDirectories(layout.data());
     Files.writeString(layout.data().resolve("PG_VERSION"), "15");
-    copies =
-        new KeptCopies(layout, new Directory(settings(), layout, PostgresFiles.of("postgres")));
+    copies = new KeptCopies(layout, new Directory(settings(), layout, TestFiles.OWN));
     Files.createDirectories(layout.sibling("kept").resolve("base/1"));
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.os.TestFiles;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.TimelineId;
@@ -107,7 +108,7 @@ class RejoinTest {
       TestNode b = cluster.get(1);
       a.becomeFirstPrimary();
       a.insert(1);
-      Files.createDirectories(b.settings.dataDirectory());
+      TestFiles.makeDirectory(b.settings.dataDirectory());
       Files.createFile(b.settings.dataDirectory().resolve("standby.signal"));
       assertThat(b.view().status()).isEqualTo(PostgresStatus.ABSENT);
       b.follow(a, Remedy.NONE);

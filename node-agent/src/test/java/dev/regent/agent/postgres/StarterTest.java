@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
+import dev.regent.agent.os.TestFiles;
 import dev.regent.agent.process.ProcessStat;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.message.Remedy;
@@ -34,6 +35,7 @@ class StarterTest {
         log.seek(LARGER_THAN_A_STRING);
         log.write("Türkçe\n".repeat(1000).getBytes(StandardCharsets.ISO_8859_1));
       }
+      TestFiles.give(a.settings.logFile());
       // A file that no supported version starts with.
       Files.createFile(a.settings.dataDirectory().resolve("recovery.conf"));
 
