@@ -5,6 +5,7 @@ import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
+import dev.regent.controller.task.Periodic;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.net.Inet4Address;
@@ -73,19 +74,7 @@ final class AddressFilter {
 
   /** Looks the names up now and again, until interrupted. */
   Thread watch() {
-    return Thread.ofPlatform()
-        .daemon()
-        .name("member-addresses")
-        .start(() -> {
-          try {
-            while (true) {
-              resolve();
-              Thread.sleep(INTERVAL);
-            }
-          } catch (InterruptedException stop) {
-            Thread.currentThread().interrupt();
-          }
-        });
+    return Periodic.start("member-addresses", INTERVAL, this::resolve);
   }
 
   /** What a name led to once stays: the address may be changing at this moment. */

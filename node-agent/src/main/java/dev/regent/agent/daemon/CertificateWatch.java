@@ -3,13 +3,13 @@ package dev.regent.agent.daemon;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.LocalSettings;
 import dev.regent.config.settings.VipSettings;
+import dev.regent.controller.task.Periodic;
 import dev.regent.controller.tls.HttpsCertificates;
 import dev.regent.controller.tls.MemberTls;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -43,14 +43,7 @@ final class CertificateWatch {
                     .toList(),
                 local.httpsCertificate().map(Path::of),
                 local.httpNames().stream().filter(name -> !name.equalsIgnoreCase(host)).toList()));
-    Thread.ofPlatform()
-        .daemon()
-        .name("certificates")
-        .start(() -> {
-          while (!Thread.currentThread().isInterrupted()) {
-            found.accept(certificates.refresh(Instant.now()));
-            LockSupport.parkNanos(INTERVAL.toNanos());
-          }
-        });
+    Periodic.start(
+        "certificates", INTERVAL, () -> found.accept(certificates.refresh(Instant.now())));
   }
 }

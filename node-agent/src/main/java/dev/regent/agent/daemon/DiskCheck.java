@@ -1,5 +1,6 @@
 package dev.regent.agent.daemon;
 
+import dev.regent.controller.task.Periodic;
 import dev.regent.protocol.report.NodeReport.Warning;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,18 +38,7 @@ final class DiskCheck {
    * @param found what is wrong now, or nothing any more
    */
   void start(Consumer<Optional<String>> found) {
-    Thread.ofPlatform().daemon().name("disk-check").start(() -> work(found));
-  }
-
-  private void work(Consumer<Optional<String>> found) {
-    try {
-      while (true) {
-        found.accept(problem());
-        Thread.sleep(PACE);
-      }
-    } catch (InterruptedException stop) {
-      Thread.currentThread().interrupt();
-    }
+    Periodic.start("disk-check", PACE, () -> found.accept(problem()));
   }
 
   /** What cannot be written, why, and what it is needed for; empty when all can. */

@@ -3,6 +3,7 @@ package dev.regent.agent.daemon;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.CellSettings;
+import dev.regent.controller.task.Periodic;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -12,12 +13,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who belongs to a secured cell and who may command it, as the configuration's file says now:
- * nobody restarts daemons to let somebody in, or to keep somebody out. Everything else in it counts
- * from the start on. Thread-safe; {@link #get} reads no file.
+ * The keys and tokens of a secured cluster as the configuration file lists them now, so that access
+ * can be granted and revoked without a restart. All other settings are read only at start-up.
+ * Thread-safe; {@link #get} reads no file.
  *
- * <p><b>Failure modes.</b> While the file cannot be used, or secures no cell, what it said before
- * counts.
+ * <p><b>Failure modes.</b> While the file is invalid or has no security section, the last valid
+ * version stays in force.
  */
 final class LiveCell implements Supplier<CellSettings> {
   static final String WARNING = "configuration";
@@ -29,11 +30,7 @@ final class LiveCell implements Supplier<CellSettings> {
   private volatile CellSettings known;
   private String complaint = "";
 
-  /**
-   * As {@code started} has it.
-   *
-   * @param file where that was read
-   */
+  /** Starts with the settings {@code started}, which were read from {@code file}. */
   LiveCell(Path file, CellSettings started) {
     this.file = file;
     this.known = started;
@@ -44,24 +41,19 @@ final class LiveCell implements Supplier<CellSettings> {
     return known;
   }
 
-  /** Looks every few seconds, until interrupted; {@code found} takes what is to be mended. */
+  /**
+   * Rereads the file every few seconds until interrupted, and passes any problem to {@code found}.
+   */
   Thread watch(Consumer<Optional<String>> found) {
-    return Thread.ofPlatform()
-        .daemon()
-        .name("live-cell")
-        .start(() -> {
-          try {
-            while (true) {
-              Thread.sleep(INTERVAL);
-              look();
-              found.accept(
-                  Optional.of(complaint)
-                      .filter(why -> !why.isEmpty())
-                      .map("keys and tokens from before still count: "::concat));
-            }
-          } catch (InterruptedException stop) {
-            Thread.currentThread().interrupt();
-          }
+    return Periodic.start(
+        "live-cell",
+        INTERVAL,
+        () -> {
+          look();
+          found.accept(
+              Optional.of(complaint)
+                  .filter(why -> !why.isEmpty())
+                  .map("the previous keys and tokens remain in force: "::concat));
         });
   }
 
@@ -74,7 +66,9 @@ final class LiveCell implements Supplier<CellSettings> {
           known = cell;
           complaint = "";
         } else {
-          complain("it has no regent.cell.security any more, which takes a restart of all daemons");
+          complain(
+              "regent.cell.security was removed, which takes effect only after a"
+                  + " restart of all daemons");
         }
       }
     }
@@ -83,7 +77,10 @@ final class LiveCell implements Supplier<CellSettings> {
   private void complain(String why) {
     if (!why.equals(complaint)) {
       complaint = why;
-      LOG.warn("keys and tokens from before count, since the configuration is of no use: {}", why);
+      LOG.warn(
+          "The configuration file cannot be used, so the previous keys and tokens"
+              + " remain in force: {}",
+          why);
     }
   }
 }

@@ -4,6 +4,7 @@ import dev.regent.agent.address.Inquiry;
 import dev.regent.agent.address.VirtualAddress;
 import dev.regent.agent.engine.Warnings;
 import dev.regent.config.settings.VipSettings;
+import dev.regent.controller.task.Periodic;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -54,19 +55,7 @@ final class ReadersAddress {
 
   /** Looks from time to time until the thread is interrupted. */
   Thread start() {
-    return Thread.ofPlatform()
-        .daemon()
-        .name("readers-address")
-        .start(() -> {
-          try {
-            while (true) {
-              look();
-              Thread.sleep(INTERVAL);
-            }
-          } catch (InterruptedException closed) {
-            Thread.currentThread().interrupt();
-          }
-        });
+    return Periodic.start("readers-address", INTERVAL, this::look);
   }
 
   private Optional<String> take() {

@@ -1,7 +1,7 @@
 package dev.regent.agent.daemon;
 
 import dev.regent.agent.process.Supervisor;
-import java.time.Duration;
+import dev.regent.controller.task.Periodic;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
@@ -17,22 +17,7 @@ record SignsOfLife(Supervisor supervisor, Supplier<Executor> voters) {
     supervisor.ready();
     supervisor
         .patience()
-        .ifPresent(patience ->
-            Thread.ofPlatform()
-                .daemon()
-                .name("signs-of-life")
-                .start(() -> repeat(patience.dividedBy(4))));
-  }
-
-  private void repeat(Duration pace) {
-    try {
-      while (true) {
-        one();
-        Thread.sleep(pace);
-      }
-    } catch (InterruptedException stop) {
-      Thread.currentThread().interrupt();
-    }
+        .ifPresent(patience -> Periodic.start("signs-of-life", patience.dividedBy(4), this::one));
   }
 
   private void one() {

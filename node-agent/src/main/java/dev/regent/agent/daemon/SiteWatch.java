@@ -7,6 +7,7 @@ import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.SiteSettings;
 import dev.regent.controller.actor.CellSystem;
 import dev.regent.controller.http.view.Quorum;
+import dev.regent.controller.task.Periodic;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.MonotonicTime;
@@ -23,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -75,9 +75,7 @@ final class SiteWatch {
         .name("site-" + database.name())
         .start(() -> {
           try (SiteLine line = engine.siteLine()) {
-            while (!Thread.currentThread().isInterrupted()) {
-              LockSupport.parkNanos(step.apply(line).toNanos());
-            }
+            Periodic.repeat(SLOWLY, () -> step.apply(line));
           }
         });
   }

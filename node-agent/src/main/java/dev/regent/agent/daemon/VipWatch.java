@@ -3,6 +3,7 @@ package dev.regent.agent.daemon;
 import dev.regent.agent.engine.Warnings;
 import dev.regent.agent.guard.Guard;
 import dev.regent.config.settings.VipSettings;
+import dev.regent.controller.task.Periodic;
 import dev.regent.protocol.MonotonicTime;
 import java.net.NetworkInterface;
 import java.net.SocketException;
@@ -52,19 +53,7 @@ final class VipWatch {
 
   /** Looks from time to time until the thread is interrupted. */
   Thread start() {
-    return Thread.ofPlatform()
-        .daemon()
-        .name("vip-watch")
-        .start(() -> {
-          try {
-            while (true) {
-              look();
-              Thread.sleep(INTERVAL);
-            }
-          } catch (InterruptedException closed) {
-            Thread.currentThread().interrupt();
-          }
-        });
+    return Periodic.start("vip-watch", INTERVAL, this::look);
   }
 
   private Optional<String> deviceProblem() {

@@ -1,0 +1,63 @@
+package dev.regent.controller.task;
+
+import java.time.Duration;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Repeats a background task until its thread is interrupted.
+ *
+ * <p>No failure of one run ends the repetition, not even an {@link Error}. A watcher that died
+ * would go unnoticed, and the node would keep trusting what it saw last. A failure that repeats is
+ * logged only once.
+ */
+public final class Periodic {
+  private static final Logger LOG = LoggerFactory.getLogger(Periodic.class);
+
+  private Periodic() {}
+
+  /** Runs {@code task} now and after every {@code interval}, on a new daemon thread. */
+  public static Thread start(String name, Duration interval, Runnable task) {
+    return Thread.ofPlatform()
+        .daemon()
+        .name(name)
+        .start(() ->
+            repeat(
+                interval,
+                () -> {
+                  task.run();
+                  return interval;
+                }));
+  }
+
+  /**
+   * Runs {@code task} repeatedly on the calling thread.
+   *
+   * @param retry the pause after a run that failed
+   * @param task returns the pause before its next run
+   */
+  public static void repeat(Duration retry, Supplier<Duration> task) {
+    String lastFailure = "";
+    while (!Thread.currentThread().isInterrupted()) {
+      Duration pause = retry;
+      try {
+        pause = task.get();
+        lastFailure = "";
+      } catch (RuntimeException | Error failure) {
+        if (!failure.toString().equals(lastFailure)) {
+          lastFailure = failure.toString();
+          LOG.error(
+              "The background task {} failed and will be retried",
+              Thread.currentThread().getName(),
+              failure);
+        }
+      }
+      try {
+        Thread.sleep(pause);
+      } catch (InterruptedException stop) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+}
