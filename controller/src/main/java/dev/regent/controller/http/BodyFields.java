@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.regent.controller.http.view.DelayText;
 import dev.regent.controller.http.view.TimeText;
+import dev.regent.controller.http.view.Words;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.Revision;
@@ -26,7 +27,7 @@ final class BodyFields {
 
   private static final Pattern NODE = Pattern.compile("[A-Za-z][A-Za-z0-9_-]{0,39}");
   private static final Pattern MODE = Pattern.compile("performance|availability|protection");
-  private static final Pattern BY = Pattern.compile("[^\\p{Cntrl}]{1,100}");
+  private static final Pattern BY = Pattern.compile("[^\\p{Cc}\\p{Zl}\\p{Zp}]{1,100}");
 
   private final ObjectNode body;
   private final Caller caller;
@@ -52,7 +53,7 @@ final class BodyFields {
   boolean flag(String name) {
     Optional<JsonNode> value = field(name);
     if (value.isPresent() && !value.get().isBoolean()) {
-      problems.add("field %s is to be true or false, got: %s".formatted(name, value.get()));
+      refuse(name, "true or false", value.get());
     }
     return value.map(JsonNode::booleanValue).orElse(false);
   }
@@ -67,7 +68,7 @@ final class BodyFields {
     TreeMap<String, String> texts = new TreeMap<>();
     Optional<JsonNode> value = field(name);
     if (value.filter(found -> !found.isObject()).isPresent()) {
-      problems.add("field %s is to be an object, got: %s".formatted(name, value.get()));
+      refuse(name, "an object", value.get());
       return texts;
     }
     value.ifPresent(object ->
@@ -77,7 +78,8 @@ final class BodyFields {
               if (entry.getValue().isValueNode() && !entry.getValue().isNull()) {
                 texts.put(entry.getKey(), entry.getValue().asText());
               } else {
-                problems.add("%s in %s is to be a text".formatted(entry.getKey(), name));
+                problems.add(
+                    "%s in %s must be a string".formatted(Words.excerpt(entry.getKey()), name));
               }
             }));
     return texts;
@@ -94,7 +96,7 @@ final class BodyFields {
             names.add(one.asText());
           }
           if (!good) {
-            problems.add("field %s is to be a list of texts, got: %s".formatted(name, value));
+            refuse(name, "a list of strings", value);
           }
         });
     return List.copyOf(names);
@@ -105,7 +107,7 @@ final class BodyFields {
     known.add(name);
     JsonNode value = body.get(name);
     if (value == null || !(value.isTextual() || value.isNull())) {
-      problems.add("field %s is to be the lines as one text, or null for none".formatted(name));
+      problems.add("field %s must be one string with all lines, or null for none".formatted(name));
       return Optional.empty();
     }
     return value.isNull() ? Optional.empty() : Optional.of(value.textValue().strip());
@@ -118,10 +120,12 @@ final class BodyFields {
 
   Optional<Integer> number(String name) {
     Optional<JsonNode> value = field(name);
-    if (value.isPresent() && !value.get().canConvertToInt()) {
-      problems.add("field %s is to be a number, got: %s".formatted(name, value.get()));
+    Optional<JsonNode> whole =
+        value.filter(one -> one.canConvertToExactIntegral() && one.canConvertToInt());
+    if (value.isPresent() && whole.isEmpty()) {
+      refuse(name, "a whole number", value.get());
     }
-    return value.filter(JsonNode::canConvertToInt).map(JsonNode::intValue);
+    return whole.map(JsonNode::intValue);
   }
 
   /** A time from zero on. */
@@ -133,9 +137,8 @@ final class BodyFields {
             .flatMap(DelayText::parse)
             .filter(one -> one.compareTo(longest) <= 0);
     if (value.isPresent() && time.isEmpty()) {
-      problems.add(
-          "field %s is to be %s, at most %s, got: %s"
-              .formatted(name, DelayText.ALLOWED, DelayText.of(longest), value.get()));
+      refuse(
+          name, "%s, at most %s".formatted(DelayText.ALLOWED, DelayText.of(longest)), value.get());
     }
     return time;
   }
@@ -164,7 +167,8 @@ final class BodyFields {
         .forEachRemaining(name -> {
           if (!known.contains(name)) {
             all.add(
-                "field %s is not known here; known: %s".formatted(name, String.join(", ", known)));
+                "field %s is not known here; known: %s"
+                    .formatted(Words.excerpt(name), String.join(", ", known)));
           }
         });
     return List.copyOf(all);
@@ -179,9 +183,14 @@ final class BodyFields {
     Optional<JsonNode> value = field(name);
     Optional<T> parsed = value.filter(JsonNode::isTextual).map(JsonNode::textValue).flatMap(parser);
     if (value.isPresent() && parsed.isEmpty()) {
-      problems.add("field %s is to be %s, got: %s".formatted(name, expected, value.get()));
+      refuse(name, expected, value.get());
     }
     return parsed;
+  }
+
+  private void refuse(String name, String expected, JsonNode value) {
+    problems.add(
+        "field %s must be %s, got: %s".formatted(name, expected, Words.excerpt(value.toString())));
   }
 
   private Optional<JsonNode> field(String name) {

@@ -1,28 +1,15 @@
 package dev.regent.controller.http;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.regent.controller.http.request.JsonBody;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.NodeTags;
 import dev.regent.protocol.NodeTask;
-import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
 /** Reads the body of a command; a field that is not known is refused, not ignored. */
 final class CommandBody {
-  private static final ObjectMapper MAPPER =
-      JsonMapper.builder()
-          .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
-          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-          .build();
-
   private CommandBody() {}
 
   /** A command, or everything that is wrong with the body. */
@@ -68,19 +55,10 @@ final class CommandBody {
 
   /** {@code caller} is in the command with what it is known by. */
   static Parsed parse(Verb verb, byte[] body, Caller caller) {
-    if (body.length == 0) {
-      return read(verb, new BodyFields(MAPPER.createObjectNode(), caller));
-    }
-    try {
-      JsonNode json = MAPPER.readTree(body);
-      return json instanceof ObjectNode object
-          ? read(verb, new BodyFields(object, caller))
-          : bad("the body is to be a JSON object like {\"by\": \"ann\"}");
-    } catch (JsonProcessingException malformed) {
-      return bad("the body is not JSON: " + malformed.getOriginalMessage());
-    } catch (IOException unreadable) {
-      return bad("the body cannot be read: " + unreadable.getMessage());
-    }
+    return switch (JsonBody.parse(body)) {
+      case JsonBody.Valid(var fields) -> read(verb, new BodyFields(fields, caller));
+      case JsonBody.Invalid(var problem) -> new Parsed.Bad(List.of(problem));
+    };
   }
 
   private static Parsed read(Verb verb, BodyFields fields) {
@@ -164,9 +142,5 @@ final class CommandBody {
         fields.optionalNode("follows"),
         fields.time("delay", NodeTags.LONGEST_DELAY),
         fields.by());
-  }
-
-  private static Parsed bad(String problem) {
-    return new Parsed.Bad(List.of(problem));
   }
 }

@@ -6,6 +6,7 @@ import akka.http.javadsl.model.HttpResponse;
 import dev.regent.config.settings.AccessToken;
 import dev.regent.controller.http.view.HistoryViews;
 import dev.regent.controller.http.view.Quorum;
+import dev.regent.controller.http.view.Words;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.IdempotencyKey;
@@ -79,11 +80,11 @@ final class CommandRoute {
     Caller caller = options.door().caller(request);
     return switch (CommandBody.parse(verb, body, caller)) {
       case CommandBody.Parsed.Bad bad ->
-          done(Reply.error(400, "invalid", String.join("; ", bad.problems())));
+          done(Reply.error(400, "invalid", Words.problems(bad.problems())));
       case CommandBody.Parsed.Good(var command) ->
           options
               .door()
-              .refusal(caller, List.of(command))
+              .refusal(caller, List.of(command), access.view(database))
               .<CompletionStage<HttpResponse>>map(CommandRoute::done)
               .orElseGet(() -> ask(database, command, request, body));
     };
@@ -104,7 +105,7 @@ final class CommandRoute {
     return access
         .ask(database, given, options.commandTimeout())
         .thenApply(result -> answer(database, result))
-        .exceptionally(failure -> failed(database, command, CommandGate.cause(failure)));
+        .exceptionally(failure -> failed(database, CommandGate.cause(failure)));
   }
 
   private static String digest(String text) {
@@ -148,11 +149,11 @@ final class CommandRoute {
     };
   }
 
-  private HttpResponse failed(DatabaseName database, Command command, Throwable failure) {
+  private HttpResponse failed(DatabaseName database, Throwable failure) {
     if (failure instanceof TimeoutException) {
       return outcomeUnknown(database);
     }
-    LOG.error("command failed database={} command={}", database, command, failure);
+    LOG.error("A command failed: database={}", database, failure);
     return Reply.error(
         500,
         "internal",

@@ -13,6 +13,7 @@ import dev.regent.controller.http.view.MilestonesView;
 import dev.regent.controller.http.view.SettingsView;
 import dev.regent.controller.http.view.StatusViews;
 import dev.regent.controller.http.view.SummaryView;
+import dev.regent.controller.http.view.Words;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Revision;
@@ -131,11 +132,14 @@ final class DatabaseRoutes {
     }
     String limit = request.getUri().query().get("limit").orElse("" + HISTORY_DEFAULT);
     if (!limit.matches("[0-9]{1,4}") || !isAllowed(Integer.parseInt(limit))) {
-      return done(invalid("limit is a number from 1 to %d, got: %s".formatted(HISTORY_MAX, limit)));
+      return done(
+          invalid(
+              "limit is a number from 1 to %d, got: %s"
+                  .formatted(HISTORY_MAX, Words.excerpt(limit))));
     }
     Optional<String> from = request.getUri().query().get("from");
     if (from.isPresent() && from.flatMap(Revision::parse).isEmpty()) {
-      return done(invalid("from is a revision, as 3.18, got: " + from.get()));
+      return done(invalid("from is a revision, as 3.18, got: " + Words.excerpt(from.get())));
     }
     Revision first = from.flatMap(Revision::parse).orElse(voter.get().replica().acceptedRevision());
     return new HistoryBody(history, database)
@@ -159,7 +163,8 @@ final class DatabaseRoutes {
   private CompletionStage<HttpResponse> events(HttpRequest request, DatabaseName database) {
     Optional<String> last = request.getHeader("Last-Event-ID").map(HttpHeader::value);
     if (last.isPresent() && last.flatMap(Revision::parse).isEmpty()) {
-      return done(invalid("Last-Event-ID is a revision, as 3.18, got: " + last.get()));
+      return done(
+          invalid("Last-Event-ID is a revision, as 3.18, got: " + Words.excerpt(last.get())));
     }
     EventFeed feed = new EventFeed(access, history, database, last.flatMap(Revision::parse));
     BooleanSupplier isAllowed = () -> options.door().caller(request).may(Needed.by(request));
@@ -173,7 +178,7 @@ final class DatabaseRoutes {
     Optional<Revision> newest =
         access.view(database).map(voter -> voter.replica().acceptedRevision());
     if (wanted.isEmpty()) {
-      return done(invalid("an operation is a revision, as 3.18, got: " + id));
+      return done(invalid("an operation is a revision, as 3.18, got: " + Words.excerpt(id)));
     }
     if (newest.isEmpty()) {
       return done(down(access, database));
@@ -216,7 +221,7 @@ final class DatabaseRoutes {
         "unknown-database",
         "there is no database %s here; known: %s"
             .formatted(
-                name,
+                Words.excerpt(name),
                 String.join(", ", access.databases().stream().map(DatabaseName::name).toList())));
   }
 
@@ -224,7 +229,8 @@ final class DatabaseRoutes {
     return Reply.error(
         404,
         "unknown-path",
-        "nothing is served at %s; see docs/http-api.md".formatted(request.getUri().path()));
+        "nothing is served at %s; see docs/http-api.md"
+            .formatted(Words.excerpt(request.getUri().path())));
   }
 
   static HttpResponse down(DatabaseAccess access, DatabaseName database) {

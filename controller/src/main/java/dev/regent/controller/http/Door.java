@@ -11,9 +11,12 @@ import dev.regent.config.settings.CellSecurity;
 import dev.regent.config.settings.CellSettings;
 import dev.regent.config.settings.NodeRole;
 import dev.regent.controller.tls.MemberTls;
+import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.state.Scheduled;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -104,13 +107,28 @@ public sealed interface Door {
     };
   }
 
-  /** The answer to somebody who may not give all of these; empty for who may. */
-  default Optional<HttpResponse> refusal(Caller caller, List<Command> commands) {
+  /**
+   * The refusal for a caller that may not give all of these commands, or empty if it may.
+   *
+   * @param voter this node's replica, which knows the scheduled commands
+   */
+  default Optional<HttpResponse> refusal(
+      Caller caller, List<Command> commands, Optional<VoterState> voter) {
+    List<Scheduled> scheduled =
+        voter.flatMap(it -> it.replica().state()).map(DatabaseState::scheduled).orElse(List.of());
     return commands.stream()
-        .map(Needed::by)
-        .filter(needed -> !caller.may(Optional.of(needed)))
+        .filter(command -> !caller.may(Optional.of(Needed.by(command, scheduled))))
         .findFirst()
-        .map(needed -> refusal(caller, needed));
+        .map(command ->
+            command instanceof Command.Cancel cancel
+                    && scheduled.stream()
+                        .noneMatch(one -> one.operation().equals(cancel.operation()))
+                ? Reply.error(
+                    404,
+                    "unknown",
+                    "this node knows of no scheduled operation %s; see regent status"
+                        .formatted(cancel.operation()))
+                : refusal(caller, Needed.by(command, scheduled)));
   }
 
   /** The answer to somebody who may not have, or do, what {@code needed} may. */

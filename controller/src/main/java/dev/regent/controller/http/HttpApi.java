@@ -58,7 +58,8 @@ final class HttpApi implements Function<HttpRequest, CompletionStage<HttpRespons
       request.discardEntityBytes(materializer);
       return CompletableFuture.completedFuture(door.refusal(caller, needed.orElseThrow()));
     }
-    CompletionStage<HttpResponse> answer = route(request);
+    CompletionStage<HttpResponse> answer =
+        CompletableFuture.completedFuture(request).thenCompose(this::route);
     // A body that nobody reads would block its connection.
     return answer
         .exceptionally(failure -> failed(request, failure))

@@ -27,6 +27,8 @@ import akka.stream.javadsl.TLS;
 import akka.stream.javadsl.TLSPlacebo;
 import akka.stream.javadsl.Tcp;
 import akka.util.ByteString;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import dev.regent.protocol.Endpoint;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -53,6 +55,10 @@ public final class HttpServer {
 
   /** With Akka's default of 16, a few slow clients could fill the heap with waiting chunks. */
   private static final int BUFFERED_CHUNKS = 1;
+
+  /** Akka would log a malformed request as it came, with its line breaks and any token in it. */
+  private static final Config QUIET =
+      ConfigFactory.parseString("akka.http.server.parsing.error-logging-verbosity = off");
 
   private HttpServer() {}
 
@@ -82,7 +88,8 @@ public final class HttpServer {
       ActorSystem<?> system, DatabaseAccess access, HttpOptions options) {
     Materializer usual = SystemMaterializer.get(system).materializer();
     Materializer materializer = options.door() instanceof Door.Keyed ? apart(system) : usual;
-    ServerSettings settings = forEveryClient(ServerSettings.create(Adapter.toClassic(system)));
+    ServerSettings settings =
+        forEveryClient(ServerSettings.create(QUIET.withFallback(system.settings().config())));
     Flow<ByteString, ByteString, NotUsed> conversation =
         Flow.<HttpRequest>create()
             .mapAsync(1, new HttpApi(access, options, usual))

@@ -5,6 +5,7 @@ import dev.regent.config.settings.AccessRole;
 import dev.regent.controller.http.patroni.Probe;
 import dev.regent.controller.http.view.SettingsView;
 import dev.regent.protocol.Command;
+import dev.regent.protocol.state.Scheduled;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -49,19 +50,27 @@ final class Needed {
   }
 
   /**
-   * An operator keeps the database running; what could lose writes or let others in is not that.
+   * An operator keeps the database running; commands that can lose writes or grant access need an
+   * admin. Cancelling a scheduled command needs the same role as that command.
+   *
+   * @param scheduled the scheduled commands that this node knows of
    */
-  static AccessRole by(Command command) {
+  static AccessRole by(Command command, List<Scheduled> scheduled) {
     return switch (command) {
-      case Command.Try(var wanted) -> by(wanted);
-      case Command.Once once -> by(once.command());
-      case Command.Schedule later -> by(later.command());
+      case Command.Try(var wanted) -> by(wanted, scheduled);
+      case Command.Once once -> by(once.command(), scheduled);
+      case Command.Schedule later -> by(later.command(), scheduled);
+      case Command.Cancel cancel ->
+          scheduled.stream()
+              .filter(one -> one.operation().equals(cancel.operation()))
+              .findFirst()
+              .map(one -> by(one.command(), scheduled))
+              .orElse(AccessRole.ADMIN);
       case Command.Failover failover ->
           failover.acceptDataLoss() ? AccessRole.ADMIN : AccessRole.OPERATOR;
       case Command.Switchover _,
           Command.Pause _,
           Command.Resume _,
-          Command.Cancel _,
           Command.SetNode _,
           Command.RunTask _ ->
           AccessRole.OPERATOR;

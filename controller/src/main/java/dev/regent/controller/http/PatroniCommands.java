@@ -63,7 +63,7 @@ final class PatroniCommands {
               case Parsed.Good(var commands) ->
                   options
                       .door()
-                      .refusal(caller, commands)
+                      .refusal(caller, commands, access.view(database))
                       .<CompletionStage<HttpResponse>>map(PatroniCommands::done)
                       .orElseGet(() -> carryOut(verb, database, node, commands));
             });
@@ -73,11 +73,13 @@ final class PatroniCommands {
       Verb verb, DatabaseName database, Local node, List<Command> commands) {
     boolean isForLater = commands.stream().anyMatch(Command.Schedule.class::isInstance);
     String what = verb == Verb.RESTART ? "Restart" : "Switchover";
+    Verb given =
+        commands.stream().anyMatch(Command.Switchover.class::isInstance) ? Verb.SWITCHOVER : verb;
     return give(database, commands)
         .thenCompose(result ->
             isForLater && result instanceof CommandResult.Accepted
                 ? done(text(202, what + " scheduled"))
-                : answer(verb, database, node, result))
+                : answer(given, database, node, result))
         .exceptionally(failure -> text(503, verb + " status unknown"));
   }
 

@@ -208,7 +208,7 @@ class HealthPathsTest {
         "lag=1000",
         "lag=1kB",
         "lag=1.5GB",
-        "lag=.0000015GB",
+        "lag=.0015GB",
         "lag=1e3",
         "lag=1%20MB",
         "lag=10GB",

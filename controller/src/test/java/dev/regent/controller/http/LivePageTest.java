@@ -47,7 +47,7 @@ class LivePageTest {
   }
 
   @Test
-  void everyFileThatThePageNamesIsServed() {
+  void everyFileThatThePageNamesIsServedAndParsesNoHtml() {
     Set<String> seen = new TreeSet<>();
     Deque<String> left = new ArrayDeque<>(Set.of("index.html"));
     while (!left.isEmpty()) {
@@ -55,6 +55,9 @@ class LivePageTest {
       if (seen.add(name)) {
         Answer file = server.get("/ui/" + name);
         assertThat(file.code()).as(name).isEqualTo(200);
+        assertThat(file.body())
+            .as("%s must put text into the page as text", name)
+            .doesNotContainPattern("innerHTML|outerHTML|insertAdjacentHTML|document.write");
         FILE.matcher(file.body())
             .results()
             .map((MatchResult found) -> found.group(1))

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** As scripts that were made for Patroni give its commands. */
 class PatroniCommandsTest {
@@ -90,7 +91,13 @@ class PatroniCommandsTest {
         "/switchover | {\"leader\":\"a\",\"scheduled_at\":\"2030-01-01T00:00\"} | 422 | its zone",
         "/switchover | leader=a | 400 | the body is not JSON",
         "/failover | {} | 400 | only to a specific candidate",
-        "/restart | {\"role\":\"replica\"} | 400 | role is not offered here",
+        "/restart | {\"role\":\"replica\"} | 400 | condition role is not supported",
+        "/restart | {\"scheduled_at\":\"2030-01-01T00:00Z\"} | 400 | Unknown filter",
+        "/restart | {\"schedule\":null} | 422 | schedule must be",
+        "/restart | {\"timeout\":\"soon\"} | 400 | positive number of seconds",
+        "/restart | [{\"role\":\"replica\"}] | 400 | must be a JSON object",
+        "/switchover | {\"leader\":\"a\",\"candidate\":\"b.example\"} | 412 | does not exist",
+        "/failover | {\"leader\":\"b\",\"candidate\":\"a\"} | 412 | leader name does not match",
       })
   void whatIsNotUnderstoodIsRefusedBeforeAnythingIsDone(
       String path, String body, int code, String words) {
@@ -141,6 +148,65 @@ class PatroniCommandsTest {
     assertThat(server.access.asked.subList(0, 3))
         .containsExactlyElementsOf(commands.stream().map(Command.Try::new).toList());
     assertThat(server.access.asked.subList(3, 6)).containsExactlyElementsOf(commands);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\"True\"", "\"ON\"", "\"yes\"", "1", "true"})
+  void booleansAreReadAsPatroniReadsThem(String yes) {
+    patch("{\"synchronous_mode\":%1$s,\"synchronous_mode_strict\":%1$s}".formatted(yes));
+    patch("{\"pause\":%s}".formatted(yes));
+
+    assertThat(server.access.asked)
+        .containsExactly(
+            new Command.SetMode(Optional.of(ProtectionMode.PROTECTION), Optional.empty(), BY),
+            new Command.Pause(BY));
+  }
+
+  @Test
+  void aCountAloneLeavesTheModeAsItIsAndNullRestoresTheDefault() {
+    patch("{\"synchronous_node_count\":\"2\"}");
+    patch("{\"synchronous_mode\":\"Quorum\",\"synchronous_node_count\":null}");
+
+    assertThat(server.access.asked)
+        .containsExactly(
+            new Command.SetMode(Optional.empty(), Optional.of(2), BY),
+            new Command.SetMode(Optional.of(ProtectionMode.AVAILABILITY), Optional.of(1), BY));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'synchronous_mode':'enabled'}",
+        "{'synchronous_mode_strict':'quorum'}",
+        "{'synchronous_node_count':'two'}",
+        "{'pause':'t'}",
+        "{'pause':[true]}",
+        "{'pause':true,'pause':false}",
+        "{'pause':true}{'pause':false}",
+        "{'postgresql':'pg_hba'}",
+        "{'postgresql':{'parameters':['work_mem']}}",
+        "{'postgresql':{'parameters':{'shared_preload_libraries':['a','b']}}}",
+        "{'postgresql':{'pg_hba':'local all all peer'}}",
+        "{'postgresql':{'pg_hba':[{'type':'local'}]}}"
+      })
+  void aValueThatWouldBeMisreadIsRefused(String body) {
+    assertThat(patch(body.replace('\'', '"')).code()).isEqualTo(400);
+    assertThat(server.access.asked).isEmpty();
+  }
+
+  @Test
+  void theCandidateIsReadAsPatroniReadsIt() {
+    server.access.result =
+        CompletableFuture.completedFuture(
+            new CommandResult.Refused(CommandResult.Kind.CONFLICT, "not now"));
+
+    post("/switchover", "{\"leader\":\"a\",\"member\":\"b\"}");
+    post("/failover", "{\"leader\":\"a\",\"candidate\":\"b\"}");
+    post("/switchover", "{\"leader\":\"a\",\"candidate\":null}");
+
+    Command toB = new Command.Switchover(Optional.of(Samples.B), false, BY);
+    assertThat(server.access.asked)
+        .containsExactly(toB, toB, new Command.Switchover(Optional.empty(), false, BY));
   }
 
   @Test

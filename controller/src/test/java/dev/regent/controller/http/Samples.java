@@ -231,13 +231,14 @@ final class Samples {
 
   /** a, when somebody has set that for PostgreSQL. */
   static VoterState setting(String name, String value) {
-    LedgerEvent event =
-        new LedgerEvent.ParametersChanged(new TreeMap<>(Map.of(name, value)), List.of(), "ann");
-    return voter(
-        A,
-        following(Optional.of(W), 100),
-        StateChange.apply(state(PRIMARY_ON_A), REVISION, event),
-        healthyBoard());
+    return after(
+        new LedgerEvent.ParametersChanged(new TreeMap<>(Map.of(name, value)), List.of(), "ann"));
+  }
+
+  /** a, after {@code event} became the entry {@link #REVISION}. */
+  static VoterState after(LedgerEvent event) {
+    DatabaseState state = StateChange.apply(state(PRIMARY_ON_A), REVISION, event);
+    return voter(A, following(Optional.of(W), 100), entry(REVISION, event, state), healthyBoard());
   }
 
   /** a, when it has accepted that. */

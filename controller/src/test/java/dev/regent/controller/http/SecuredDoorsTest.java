@@ -136,9 +136,7 @@ class SecuredDoorsTest {
         new CellSecurity(
             digests, new TreeMap<>(TOKENS), new TreeMap<>(Map.of("carl", client)), PostgresTls.OFF);
     plain = new RunningServer(new Door.Plain(new Endpoint("10.0.0.1", 7481)));
-    keyed =
-        new RunningServer(
-            new Door.Keyed(tls(Samples.A, key(Samples.A)), SecuredDoorsTest::settings));
+    keyed = new RunningServer(new Door.Keyed(tls(Samples.A, key(Samples.A)), () -> settings(cell)));
   }
 
   @AfterAll
@@ -176,14 +174,14 @@ class SecuredDoorsTest {
         (who, shown) -> {});
   }
 
-  private static CellSettings settings() {
+  static CellSettings settings(CellSecurity security) {
     return new CellSettings(
         "test",
         Stream.of(Samples.A, Samples.B, Samples.W).map(SecuredDoorsTest::settings).toList(),
         Profile.DEFAULT.lease(),
         Profile.DEFAULT.election(),
         List.of(database()),
-        Optional.of(cell));
+        Optional.of(security));
   }
 
   private static DatabaseSettings database() {

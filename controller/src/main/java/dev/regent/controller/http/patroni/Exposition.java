@@ -16,6 +16,12 @@ final class Exposition {
     text.append("# HELP %s %s\n# TYPE %s %s\n".formatted(name, help, name, type));
   }
 
+  /** One label, with its value escaped as the format requires. */
+  static String label(String name, String value) {
+    String escaped = value.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
+    return name + "=\"" + escaped + '"';
+  }
+
   /** A value that is not known has no sample. */
   void sample(String name, String labels, Optional<? extends Number> value) {
     value.ifPresent(known ->

@@ -1,5 +1,7 @@
 package dev.regent.controller.http.patroni;
 
+import dev.regent.config.patroni.PatroniValues;
+import dev.regent.controller.http.view.Words;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -31,13 +33,16 @@ public record Filter(
   /** Reads the parameters that Patroni knows and ignores others, as Patroni does. */
   public static Parsed parse(Map<String, String> query) {
     Optional<String> lag = Optional.ofNullable(query.get("lag"));
-    Optional<Long> bytes = lag.flatMap(ByteSize::parse);
+    Optional<Long> bytes = lag.flatMap(PatroniValues::parseBytes).filter(size -> size >= 0);
     if (lag.isPresent() && bytes.isEmpty()) {
-      return new Parsed.Bad("lag is %s, got: %s".formatted(ByteSize.ALLOWED, lag.get()));
+      return new Parsed.Bad(
+          "lag must be a number of bytes, optionally with the unit B, kB, MB, GB or"
+              + " TB, such as 10MB, got: "
+              + Words.excerpt(lag.get()));
     }
     String mode = query.getOrDefault("mode", "apply");
     if (!mode.equals("apply") && !mode.equals("write")) {
-      return new Parsed.Bad("mode is apply or write, got: " + mode);
+      return new Parsed.Bad("mode must be apply or write, got: " + Words.excerpt(mode));
     }
     return new Parsed.Good(
         new Filter(

@@ -140,7 +140,7 @@ public final class Metrics {
             .toList();
     Metrics metrics = new Metrics();
     metrics.text.head("regent_info", "What runs here.");
-    metrics.text.sample("regent_info", "version=\"%s\"".formatted(version), Optional.of(1));
+    metrics.text.sample("regent_info", Exposition.label("version", version), Optional.of(1));
     metrics.text.head("regent_machine_info", "Differs from machine to machine, but for clones.");
     nodes.stream()
         .limit(1)
@@ -192,8 +192,11 @@ public final class Metrics {
       for (NodeView node : sample.status().nodes()) {
         for (StatusView.WarningView warning : node.warnings()) {
           String labels =
-              "%s,member=\"%s\",code=\"%s\""
-                  .formatted(sample.labels(), node.node(), warning.code());
+              String.join(
+                  ",",
+                  sample.labels(),
+                  Exposition.label("member", node.node()),
+                  Exposition.label("code", warning.code()));
           text.sample("regent_node_warning", labels, Optional.of(1));
         }
       }

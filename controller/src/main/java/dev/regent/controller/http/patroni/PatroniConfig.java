@@ -1,115 +1,194 @@
 package dev.regent.controller.http.patroni;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.regent.config.patroni.PatroniValues;
+import dev.regent.config.patroni.PatroniValues.SynchronousMode;
 import dev.regent.controller.http.patroni.PatroniOrders.Parsed;
+import dev.regent.controller.http.view.Words;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.ProtectionMode;
+import dev.regent.protocol.state.DatabaseState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
- * Changes of Patroni's dynamic configuration, as {@code PATCH /config} brings them: {@code pause},
- * the synchronous mode, and PostgreSQL's parameters and access rules. {@code null} takes one back.
+ * Translates the body of {@code PATCH /config} into commands: {@code pause}, the synchronous mode,
+ * and PostgreSQL's parameters and {@code pg_hba.conf} rules.
+ *
+ * <p>Values are read as Patroni reads them, and {@code null} restores Patroni's default. Where
+ * Patroni would silently ignore a value or fall back to a default, the request is refused.
  */
 final class PatroniConfig {
   private static final String MODE = "synchronous_mode";
   private static final String STRICT = "synchronous_mode_strict";
   private static final String COUNT = "synchronous_node_count";
-  private static final Set<String> ON = Set.of("true", "on", "yes", "quorum");
 
-  private final JsonNode wanted;
-  private final ConfigView present;
+  private final JsonNode body;
+  private final Local node;
   private final String by;
   private final List<Command> commands = new ArrayList<>();
-  private final List<String> unknown = new ArrayList<>();
+  private final List<String> unsupported = new ArrayList<>();
+  private final List<String> problems = new ArrayList<>();
 
-  private PatroniConfig(JsonNode wanted, ConfigView present, String by) {
+  private PatroniConfig(JsonNode body, Local node, String by) {
+    this.body = body;
+    this.node = node;
     this.by = by;
-    this.wanted = wanted;
-    this.present = present;
   }
 
-  /** The commands that make {@code present} what {@code wanted} says. */
-  static Parsed changes(JsonNode wanted, ConfigView present, String by) {
-    return wanted.isObject()
-        ? new PatroniConfig(wanted, present, by).read()
-        : new Parsed.Bad(400, "the body is to be a JSON object like {\"pause\": true}");
+  /** The commands that apply {@code body}, a JSON object, to the state that {@code node} knows. */
+  static Parsed changes(JsonNode body, Local node, String by) {
+    return new PatroniConfig(body, node, by).read();
   }
 
   private Parsed read() {
-    wanted.fieldNames().forEachRemaining(this::take);
-    if (wanted.has(MODE) || wanted.has(STRICT) || wanted.has(COUNT)) {
-      commands.add(mode());
+    body.fieldNames().forEachRemaining(this::readKey);
+    if (body.has(MODE) || body.has(STRICT) || body.has(COUNT)) {
+      commands.add(new Command.SetMode(mode(), count(), by));
     }
-    return unknown.isEmpty()
+    if (!unsupported.isEmpty()) {
+      problems.add(
+          "these keys cannot be changed through this API: %s (see docs/configuration.md)"
+              .formatted(Words.excerpt(String.join(", ", unsupported))));
+    }
+    return problems.isEmpty()
         ? new Parsed.Good(commands)
-        : new Parsed.Bad(
-            400,
-            "not changed here: %s; see docs/configuration.md. Nothing was done"
-                .formatted(String.join(", ", unknown)));
+        : new Parsed.Bad(400, Words.problems(problems) + ". Nothing was changed");
   }
 
-  private void take(String key) {
+  private void readKey(String key) {
     switch (key) {
       case MODE, STRICT, COUNT -> {}
-      case "pause" -> pause(isOn(wanted.get(key)));
-      case "postgresql" -> wanted.get(key).fieldNames().forEachRemaining(this::postgresql);
-      default -> unknown.add(key);
+      case "pause" ->
+          flag(key)
+              .filter(on -> on != node.isPaused())
+              .ifPresent(on -> commands.add(on ? new Command.Pause(by) : new Command.Resume(by)));
+      case "postgresql" -> postgresql(body.get(key));
+      default -> unsupported.add(key);
     }
   }
 
-  private void pause(boolean on) {
-    if (on != present.pause().isPresent()) {
-      commands.add(on ? new Command.Pause(by) : new Command.Resume(by));
+  private void postgresql(JsonNode section) {
+    if (!section.isObject()) {
+      refuse("postgresql", "an object", section);
     }
+    section
+        .fields()
+        .forEachRemaining(field -> {
+          switch (field.getKey()) {
+            case "parameters" -> parameters(field.getValue());
+            case "pg_hba" -> accessRules(field.getValue());
+            default -> unsupported.add("postgresql." + field.getKey());
+          }
+        });
   }
 
-  private void postgresql(String key) {
-    JsonNode value = wanted.get("postgresql").get(key);
-    switch (key) {
-      case "parameters" -> commands.add(parameters(value));
-      case "pg_hba" -> commands.add(accessRules(value));
-      default -> unknown.add("postgresql." + key);
+  private void parameters(JsonNode values) {
+    if (!values.isObject()) {
+      refuse("postgresql.parameters", "an object of names and values", values);
     }
-  }
-
-  private Command parameters(JsonNode values) {
     TreeMap<String, String> set = new TreeMap<>();
     List<String> reset = new ArrayList<>();
     values
         .fields()
-        .forEachRemaining(entry -> {
-          if (entry.getValue().isNull()) {
-            reset.add(entry.getKey());
+        .forEachRemaining(field -> {
+          JsonNode value = field.getValue();
+          if (value.isNull()) {
+            reset.add(field.getKey());
+          } else if (value.isValueNode()) {
+            set.put(field.getKey(), value.asText());
           } else {
-            set.put(entry.getKey(), entry.getValue().asText());
+            refuse(Words.excerpt(field.getKey()), "a string, a number, a boolean or null", value);
           }
         });
-    return new Command.SetParameters(set, reset, by);
+    if (!set.isEmpty() || !reset.isEmpty()) {
+      commands.add(new Command.SetParameters(set, reset, by));
+    }
   }
 
-  private Command accessRules(JsonNode lines) {
+  /** As in Patroni, null and an empty list both leave each node's own file in force. */
+  private void accessRules(JsonNode lines) {
     List<String> rules = new ArrayList<>();
-    lines.forEach(line -> rules.add(line.asText()));
-    return new Command.SetAccessRules(
-        rules.isEmpty() ? Optional.empty() : Optional.of(String.join("\n", rules)), by);
+    boolean isValid = lines.isNull() || lines.isArray();
+    for (JsonNode line : lines) {
+      isValid &= line.isTextual();
+      rules.add(line.asText());
+    }
+    if (!isValid) {
+      refuse("postgresql.pg_hba", "a list of strings, one for each rule, or null", lines);
+    }
+    commands.add(
+        new Command.SetAccessRules(
+            rules.isEmpty() ? Optional.empty() : Optional.of(String.join("\n", rules)), by));
   }
 
-  private Command mode() {
-    boolean synchronous =
-        wanted.has(MODE) ? isOn(wanted.get(MODE)) : !present.synchronousMode().equals(false);
-    boolean strict = wanted.has(STRICT) ? isOn(wanted.get(STRICT)) : present.strict();
-    ProtectionMode waiting = strict ? ProtectionMode.PROTECTION : ProtectionMode.AVAILABILITY;
-    return new Command.SetMode(
-        Optional.of(synchronous ? waiting : ProtectionMode.PERFORMANCE),
-        Optional.of(wanted.path(COUNT)).filter(JsonNode::canConvertToInt).map(JsonNode::intValue),
-        by);
+  /** A key that the body omits keeps the mode that was last requested, in force yet or not. */
+  private Optional<ProtectionMode> mode() {
+    ProtectionMode present =
+        node.voter()
+            .replica()
+            .state()
+            .map(DatabaseState::wantedMode)
+            .orElse(node.voter().setup().database().mode());
+    Optional<Boolean> synchronous =
+        value(
+                MODE,
+                PatroniValues::parseSynchronousMode,
+                SynchronousMode.OFF,
+                "quorum, " + PatroniValues.BOOLEANS)
+            .map(mode -> mode != SynchronousMode.OFF);
+    Optional<Boolean> strict = flag(STRICT);
+    if (synchronous.isEmpty() && strict.isEmpty()) {
+      return Optional.empty();
+    }
+    if (synchronous.orElse(present.isSynchronous())) {
+      return Optional.of(
+          strict.orElse(present == ProtectionMode.PROTECTION)
+              ? ProtectionMode.PROTECTION
+              : ProtectionMode.AVAILABILITY);
+    }
+    if (!body.has(MODE) && strict.orElse(false)) {
+      problems.add(
+          "%s cannot be stored while replication is asynchronous; set %s in the same request"
+              .formatted(STRICT, MODE));
+    }
+    return Optional.of(ProtectionMode.PERFORMANCE);
   }
 
-  private static boolean isOn(JsonNode value) {
-    return ON.contains(value.asText());
+  private Optional<Integer> count() {
+    return value(
+        COUNT,
+        text ->
+            PatroniValues.parseInteger(text)
+                .filter(count -> count > 0 && count <= Integer.MAX_VALUE)
+                .map(Long::intValue),
+        1,
+        "a positive integer");
+  }
+
+  private Optional<Boolean> flag(String key) {
+    return value(key, PatroniValues::parseBoolean, false, PatroniValues.BOOLEANS);
+  }
+
+  /** Empty if the body omits the key, or if its value is refused. */
+  private <T> Optional<T> value(
+      String key, Function<String, Optional<T>> parser, T ifNull, String expected) {
+    if (!body.has(key)) {
+      return Optional.empty();
+    }
+    JsonNode value = body.get(key);
+    Optional<T> parsed = value.isNull() ? Optional.of(ifNull) : parser.apply(value.asText());
+    if (parsed.isEmpty()) {
+      refuse(key, expected, value);
+    }
+    return parsed;
+  }
+
+  private void refuse(String key, String expected, JsonNode value) {
+    problems.add(
+        "%s must be %s, got: %s".formatted(key, expected, Words.excerpt(value.toString())));
   }
 }

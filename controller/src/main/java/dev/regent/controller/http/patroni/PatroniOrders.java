@@ -1,15 +1,13 @@
 package dev.regent.controller.http.patroni;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.MissingNode;
+import dev.regent.config.patroni.PatroniValues;
+import dev.regent.controller.http.request.JsonBody;
 import dev.regent.controller.http.view.TimeText;
+import dev.regent.controller.http.view.Words;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTask;
-import dev.regent.protocol.state.DatabaseState;
-import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -17,15 +15,17 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * What the bodies of Patroni's commands ask for, in Regent's terms. Fields that mean nothing here
- * are passed over, as Patroni does; those that would change what is done are refused.
+ * Translates the bodies of Patroni's commands into Regent's commands. A field that Patroni ignores
+ * is ignored here too. A field that Patroni obeys is either obeyed or refused.
  */
 public final class PatroniOrders {
   /** Who asks, in the history: these bodies do not say. */
   public static final String BY = "a tool, by Patroni's API";
 
   private static final Pattern NODE = Pattern.compile("[A-Za-z][A-Za-z0-9_-]{0,39}");
-  private static final ObjectMapper MAPPER = new ObjectMapper();
+  private static final List<String> RESTART_FIELDS = List.of("schedule", "timeout");
+  private static final List<String> RESTART_CONDITIONS =
+      List.of("role", "postgres_version", "restart_pending");
 
   private PatroniOrders() {}
 
@@ -75,57 +75,84 @@ public final class PatroniOrders {
    * @param by who asks, as the history is to have it
    */
   public static Parsed parse(Verb verb, byte[] body, Local node, String by) {
-    JsonNode json;
-    try {
-      json = body.length == 0 ? MissingNode.getInstance() : MAPPER.readTree(body);
-    } catch (JsonProcessingException malformed) {
-      return new Parsed.Bad(400, "the body is not JSON: " + malformed.getOriginalMessage());
-    } catch (IOException unreadable) {
-      return new Parsed.Bad(400, "the body cannot be read: " + unreadable.getMessage());
-    }
+    return switch (JsonBody.parse(body)) {
+      case JsonBody.Valid(var json) -> parse(verb, json, node, by);
+      case JsonBody.Invalid(var problem) -> new Parsed.Bad(400, problem);
+    };
+  }
+
+  private static Parsed parse(Verb verb, JsonNode json, Local node, String by) {
     return switch (verb) {
-      case SWITCHOVER -> switchover(json, node, by);
-      case FAILOVER -> failover(json, by);
-      case RESTART ->
-          refused(json, "role", "postgres_version", "restart_pending")
-              .orElseGet(() -> at(json, "schedule", task(node, NodeTask.Kind.RESTART, by)));
+      case SWITCHOVER, FAILOVER -> changePrimary(verb, json, node, by);
+      case RESTART -> restart(json, task(node, NodeTask.Kind.RESTART, by));
       case RELOAD -> good(task(node, NodeTask.Kind.RELOAD, by));
       case REINITIALIZE -> good(task(node, NodeTask.Kind.COPY, by));
       case CANCEL_SWITCHOVER -> cancel(node, Command.Switchover.class::isInstance, by);
       case CANCEL_RESTART ->
           cancel(node, one -> one.equals(task(node, NodeTask.Kind.RESTART, one.by())), by);
-      case CONFIG -> PatroniConfig.changes(json, ConfigView.of(node), by);
+      case CONFIG -> PatroniConfig.changes(json, node, by);
     };
   }
 
-  private static Parsed switchover(JsonNode json, Local node, String by) {
-    Optional<NodeId> leader = name(json, "leader");
-    Optional<NodeId> present =
+  /** As in Patroni, a failover that names the leader is a switchover. */
+  private static Parsed changePrimary(Verb verb, JsonNode json, Local node, String by) {
+    Optional<String> leader = text(json, "leader");
+    Optional<String> named = text(json, "candidate").or(() -> text(json, "member"));
+    if (verb == Verb.FAILOVER && named.isEmpty()) {
+      return new Parsed.Bad(400, "Failover could be performed only to a specific candidate");
+    }
+    if (verb == Verb.SWITCHOVER && leader.isEmpty()) {
+      return new Parsed.Bad(400, "Switchover could be performed only from a specific leader");
+    }
+    if (verb == Verb.FAILOVER && json.hasNonNull("scheduled_at")) {
+      return new Parsed.Bad(400, "Failover can't be scheduled");
+    }
+    Optional<String> primary =
         node.voter()
             .replica()
             .state()
-            .map(DatabaseState::phase)
-            .flatMap(phase -> phase.lastHolder())
-            .map(session -> session.node());
-    if (leader.isEmpty()) {
-      return new Parsed.Bad(400, "Switchover could be performed only from a specific leader");
-    }
-    if (!leader.equals(present)) {
+            .flatMap(state -> state.phase().lastHolder())
+            .map(session -> session.node().name());
+    if (leader.isPresent() && !leader.equals(primary)) {
       return new Parsed.Bad(
           412,
-          "leader name does not match: %s is the primary"
-              .formatted(present.map(NodeId::name).orElse("nobody")));
+          "leader name does not match: "
+              + primary.map("%s is the primary"::formatted).orElse("there is no primary"));
     }
-    return at(json, "scheduled_at", new Command.Switchover(name(json, "candidate"), false, by));
+    Optional<NodeId> candidate = named.filter(NODE.asMatchPredicate()).map(NodeId::new);
+    if (named.isPresent() && candidate.isEmpty()) {
+      return new Parsed.Bad(412, "candidate does not exist: " + Words.excerpt(named.get()));
+    }
+    if (leader.isEmpty()) {
+      return good(new Command.Failover(candidate, false, by));
+    }
+    Command switchover = new Command.Switchover(candidate, false, by);
+    return json.hasNonNull("scheduled_at")
+        ? at(json, "scheduled_at", switchover)
+        : good(switchover);
   }
 
-  private static Parsed failover(JsonNode json, String by) {
-    Optional<NodeId> candidate = name(json, "candidate");
-    if (candidate.isEmpty()) {
-      return new Parsed.Bad(400, "Failover could be performed only to a specific candidate");
+  /** Ignoring a condition or a misspelled time would restart a server that should keep running. */
+  private static Parsed restart(JsonNode json, Command restart) {
+    for (String field : (Iterable<String>) json::fieldNames) {
+      if (RESTART_CONDITIONS.contains(field)) {
+        if (json.hasNonNull(field)) {
+          return new Parsed.Bad(
+              400,
+              ("the restart condition %s is not supported; check it first, and then"
+                      + " send the request without it")
+                  .formatted(field));
+        }
+      } else if (!RESTART_FIELDS.contains(field)) {
+        return new Parsed.Bad(
+            400, "Unknown filter for the scheduled restart: " + Words.excerpt(field));
+      }
     }
-    return refused(json, "scheduled_at")
-        .orElseGet(() -> good(new Command.Failover(candidate, false, by)));
+    if (json.has("timeout")
+        && PatroniValues.parseSeconds(json.get("timeout").asText()).orElse(0L) <= 0) {
+      return new Parsed.Bad(400, "Timeout should be a positive number of seconds");
+    }
+    return json.has("schedule") ? at(json, "schedule", restart) : good(restart);
   }
 
   private static Command task(Local node, NodeTask.Kind kind, String by) {
@@ -133,12 +160,10 @@ public final class PatroniOrders {
   }
 
   private static Parsed at(JsonNode json, String field, Command command) {
-    if (!json.hasNonNull(field)) {
-      return good(command);
-    }
+
     return TimeText.parse(json.get(field).asText())
         .map(at -> good(new Command.Schedule(command, at)))
-        .orElseGet(() -> new Parsed.Bad(422, "%s is %s".formatted(field, TimeText.ALLOWED)));
+        .orElseGet(() -> new Parsed.Bad(422, "%s must be %s".formatted(field, TimeText.ALLOWED)));
   }
 
   private static Parsed cancel(Local node, Predicate<Command> which, String by) {
@@ -155,20 +180,11 @@ public final class PatroniOrders {
     return new Parsed.Good(List.of(command));
   }
 
-  /** A condition or a time that is passed over would do more than was asked. */
-  private static Optional<Parsed> refused(JsonNode json, String... fields) {
-    return Arrays.stream(fields)
-        .filter(json::hasNonNull)
-        .<Parsed>map(field ->
-            new Parsed.Bad(
-                400,
-                "%s is not offered here: leave it out, and ask when it is time".formatted(field)))
-        .findFirst();
-  }
-
-  private static Optional<NodeId> name(JsonNode json, String field) {
-    return Optional.of(json.path(field).asText())
-        .filter(text -> NODE.matcher(text).matches())
-        .map(NodeId::new);
+  /** Patroni treats null and an empty string like a missing field. */
+  private static Optional<String> text(JsonNode json, String field) {
+    return Optional.ofNullable(json.get(field))
+        .filter(value -> !value.isNull())
+        .map(value -> value.isTextual() ? value.textValue() : value.toString())
+        .filter(text -> !text.isEmpty());
   }
 }

@@ -1,0 +1,83 @@
+package dev.regent.controller.http.request;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.regent.controller.http.view.Words;
+import java.io.IOException;
+import java.util.Optional;
+
+/** Checks and parses a {@link JsonBody}. */
+final class JsonBodyParser {
+  /** Converting a number takes time that grows with the square of its length. */
+  private static final int MAX_DIGITS = 100;
+
+  private static final ObjectMapper MAPPER =
+      JsonMapper.builder().enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION).build();
+
+  private JsonBodyParser() {}
+
+  static JsonBody parse(byte[] bytes) {
+    if (bytes.length == 0) {
+      return new JsonBody.Valid(MAPPER.createObjectNode());
+    }
+    try {
+      Optional<String> problem = scan(bytes);
+      if (problem.isPresent()) {
+        return new JsonBody.Invalid(problem.get());
+      }
+      return MAPPER.readTree(bytes) instanceof ObjectNode object
+          ? new JsonBody.Valid(object)
+          : new JsonBody.Invalid("the body must be a JSON object, such as {}");
+    } catch (JsonProcessingException malformed) {
+      // The parser's explanation ends with remarks about its own options and input buffer.
+      String why = malformed.getOriginalMessage().split(": enable |\\s\\((for|start) ", 2)[0];
+      return new JsonBody.Invalid("the body is not JSON: " + Words.excerpt(why));
+    } catch (IOException undecodable) {
+      return new JsonBody.Invalid("the body is not JSON: its bytes are not valid UTF-8");
+    }
+  }
+
+  private static Optional<String> scan(byte[] bytes) throws IOException {
+    try (JsonParser parser = MAPPER.createParser(bytes)) {
+      for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
+        Optional<String> problem = problem(token, parser.getText());
+        if (problem.isPresent()) {
+          String place = parser.getParsingContext().pathAsPointer().toString();
+          return Optional.of(
+              "the body has %s at %s"
+                  .formatted(problem.get(), Words.excerpt(place.isEmpty() ? "/" : place)));
+        }
+        if (parser.getParsingContext().inRoot() && parser.nextToken() != null) {
+          return Optional.of("the body is not JSON: more text follows the first value");
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static Optional<String> problem(JsonToken token, String text) {
+    if (token.isNumeric() && text.length() > MAX_DIGITS) {
+      return Optional.of("a number with more than %d digits".formatted(MAX_DIGITS));
+    }
+    return text.codePoints()
+        .filter(code -> isSurrogate(code) || isForbiddenControl(code))
+        .mapToObj(code ->
+            (isSurrogate(code)
+                    ? "malformed Unicode (the unpaired surrogate U+%04X)"
+                    : "the control character U+%04X")
+                .formatted(code))
+        .findFirst();
+  }
+
+  private static boolean isSurrogate(int code) {
+    return Character.getType(code) == Character.SURROGATE;
+  }
+
+  private static boolean isForbiddenControl(int code) {
+    return (code < ' ' || code == 0x7f) && code != '\t' && code != '\n' && code != '\r';
+  }
+}

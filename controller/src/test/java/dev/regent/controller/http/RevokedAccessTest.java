@@ -1,0 +1,155 @@
+package dev.regent.controller.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.config.settings.AccessRole;
+import dev.regent.config.settings.AccessToken;
+import dev.regent.config.settings.CellSecurity;
+import dev.regent.config.settings.PostgresTls;
+import dev.regent.controller.tls.KeyMaker;
+import dev.regent.controller.tls.MemberKey;
+import dev.regent.controller.tls.MemberTls;
+import dev.regent.protocol.Command;
+import dev.regent.protocol.KeyDigest;
+import dev.regent.protocol.ProtectionMode;
+import dev.regent.protocol.event.LedgerEvent;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import javax.net.ssl.SSLSocketFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Permissions that depend on more than the request: what is listed now, and what is scheduled. */
+class RevokedAccessTest {
+  private static final String DATABASE = "/api/v1/databases/orders";
+  private static final String CANCEL = "{\"operation\":\"3.17\"}";
+
+  @TempDir static Path directory;
+  private static volatile CellSecurity security;
+  private static CellSecurity complete;
+  private static RunningServer server;
+  private static SSLSocketFactory anonymous;
+  private static SSLSocketFactory withCertificate;
+
+  @BeforeAll
+  static void start() throws IOException {
+    KeyMaker.make(directory.resolve("node"), Samples.A);
+    KeyMaker.make(directory.resolve("client"), Samples.B);
+    MemberKey node = MemberKey.read(directory.resolve("node"));
+    MemberKey client = MemberKey.read(directory.resolve("client"));
+    complete =
+        new CellSecurity(
+            new TreeMap<>(
+                Map.of(
+                    Samples.A,
+                    node.digest(),
+                    Samples.B,
+                    new KeyDigest("b".repeat(64)),
+                    Samples.W,
+                    new KeyDigest("c".repeat(64)))),
+            new TreeMap<>(
+                Map.of(
+                    "otto", new AccessToken(AccessRole.OPERATOR, AccessToken.digest("o")),
+                    "ada", new AccessToken(AccessRole.ADMIN, AccessToken.digest("a")))),
+            new TreeMap<>(
+                Map.of("carl", new AccessToken(AccessRole.READER, client.digest().hex()))),
+            PostgresTls.OFF);
+    security = complete;
+    MemberTls tls = MemberTls.of(Samples.A, node, () -> security, (_, _) -> {});
+    server = new RunningServer(new Door.Keyed(tls, () -> SecuredDoorsTest.settings(security)));
+    anonymous = MemberTls.visiting(node.digest());
+    CellSecurity ofClient =
+        new CellSecurity(
+            new TreeMap<>(Map.of(Samples.A, node.digest(), Samples.B, client.digest())),
+            new TreeMap<>(),
+            new TreeMap<>(),
+            PostgresTls.OFF);
+    withCertificate =
+        MemberTls.of(Samples.B, client, () -> ofClient, (_, _) -> {}).socketsTo(Samples.A);
+  }
+
+  @AfterAll
+  static void stop() {
+    server.close();
+  }
+
+  @BeforeEach
+  void reset() {
+    security = complete;
+    server.access.asked.clear();
+    server.access.become(Samples.primary());
+  }
+
+  @Test
+  void removingATokenOrACertificateEndsItsEventStream() throws IOException {
+    String request = "GET " + DATABASE + "/events";
+    try (BufferedReader byToken = send(anonymous, request, "o", "");
+        BufferedReader byCertificate = send(withCertificate, request, "", "")) {
+      assertThat(byToken.lines().anyMatch("event: status"::equals)).isTrue();
+      assertThat(byCertificate.lines().anyMatch("event: status"::equals)).isTrue();
+
+      security =
+          new CellSecurity(complete.keys(), new TreeMap<>(), new TreeMap<>(), PostgresTls.OFF);
+
+      // A chunk of length 0 ends the response.
+      assertThat(byToken.lines().anyMatch("0"::equals)).isTrue();
+      assertThat(byCertificate.lines().anyMatch("0"::equals)).isTrue();
+    }
+  }
+
+  @Test
+  void cancellingACommandNeedsTheRoleThatTheCommandNeeds() throws IOException {
+    schedule(new Command.SetMode(Optional.of(ProtectionMode.PROTECTION), Optional.empty(), "ada"));
+    assertThat(cancel("o")).contains(" 403 ");
+    assertThat(server.access.asked).isEmpty();
+    assertThat(cancel("a")).contains(" 202 ");
+
+    schedule(new Command.Pause("otto"));
+    assertThat(cancel("o")).contains(" 202 ");
+  }
+
+  @Test
+  void anOperatorCannotCancelThroughANodeThatHasNotSeenTheCommandYet() throws IOException {
+    assertThat(cancel("o")).contains(" 404 ");
+    assertThat(server.access.asked).isEmpty();
+  }
+
+  private static void schedule(Command command) {
+    Instant later = Instant.parse("2030-01-01T00:00:00Z");
+    server.access.become(
+        Samples.after(LedgerEvent.CommandScheduled.of(new Command.Schedule(command, later))));
+  }
+
+  private static String cancel(String token) throws IOException {
+    try (BufferedReader response = send(anonymous, "POST " + DATABASE + "/cancel", token, CANCEL)) {
+      return response.readLine();
+    }
+  }
+
+  private static BufferedReader send(
+      SSLSocketFactory sockets, String request, String token, String body) throws IOException {
+    Socket socket = sockets.createSocket(server.address.host(), server.address.port());
+    socket.setSoTimeout(20_000);
+    String text =
+        "%s HTTP/1.1\r\nHost: a\r\n%sContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s"
+            .formatted(
+                request,
+                token.isEmpty() ? "" : "Authorization: Bearer " + token + "\r\n",
+                body.length(),
+                body);
+    socket.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));
+    return new BufferedReader(
+        new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
+  }
+}
