@@ -70,15 +70,18 @@ final class Forms {
       new Form<>(
           "one line of UTF-8 text",
           "",
-          text -> QuotedValue.read(text).filter(Forms::isSettingValue));
+          text ->
+              Optional.of(text)
+                  .filter(Forms::isSettingValue)
+                  .flatMap(QuotedValue::read)
+                  .filter(Forms::isSettingValue));
   static final Form<String> LISTEN_ADDRESSES =
       new Form<>(LINE.allowed(), "*", text -> QuotedValue.read(text).filter(Forms::isLine));
   static final Form<String> SETTING_NAME =
       Form.text(
           "the name of a PostgreSQL setting, such as work_mem or auto_explain.log_format",
           "unknown",
-          Pattern.compile("[\\p{L}_][\\p{L}\\w]*+(?:\\.[\\p{L}_][\\p{L}\\w]*+)?")
-              .asMatchPredicate());
+          Texts::isSettingName);
   static final Form<String> JDBC_URL =
       Form.text(
           "jdbc:postgresql://HOST:PORT/DATABASE without a user and a password in it",

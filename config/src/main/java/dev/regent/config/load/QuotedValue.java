@@ -1,65 +1,35 @@
 package dev.regent.config.load;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
+import dev.regent.config.postgres.FileSyntaxException;
+import dev.regent.config.postgres.PostgresConf;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * A value in single quotes, as in postgresql.conf.
- *
- * <p>The rules are those of {@code DeescapeQuotedString} in PostgreSQL's guc-file.l.
- */
+/** A value in a HOCON file that is written in single quotes, as in postgresql.conf. */
 public final class QuotedValue {
   /** Matches one quoted string. The loop is possessive, so a long value needs no stack. */
   static final Pattern STRING = Pattern.compile("(?d)'((?:[^'\\\\\\n]|\\\\.|'')*+)'");
-
-  private static final Pattern ESCAPE = Pattern.compile("(?d)''|\\\\([0-7]{1,3}|.)");
 
   private QuotedValue() {}
 
   /** Returns the text that {@link #read} turns back into {@code value}. */
   public static String protect(String value) {
-    return STRING.matcher(value.strip()).matches()
-        ? "'" + value.replace("\\", "\\\\").replace("'", "''").replace("\n", "\\n") + "'"
-        : value;
+    return isQuoted(value) ? PostgresConf.literal(value) : value;
   }
 
   /**
    * Returns what PostgreSQL would read. Text that is not one quoted string is returned unchanged.
-   * The result is empty if octal escapes produce bytes that are not UTF-8.
+   * The result is empty if octal escapes produce a NUL or bytes that are not UTF-8.
    */
-  public static Optional<String> read(String written) {
-    Matcher quoted = STRING.matcher(written.strip());
-    if (!quoted.matches()) {
-      return Optional.of(written);
-    }
-    // An octal escape stands for one byte, so escapes are replaced with one character per byte.
-    String bytes =
-        ESCAPE
-            .matcher(new String(quoted.group(1).getBytes(UTF_8), ISO_8859_1))
-            .replaceAll(escape -> Matcher.quoteReplacement(unescape(escape.group().substring(1))));
+  static Optional<String> read(String written) {
     try {
-      return Optional.of(
-          UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes.getBytes(ISO_8859_1))).toString());
-    } catch (CharacterCodingException notUtf8) {
+      return isQuoted(written) ? PostgresConf.unquote(written.strip()) : Optional.of(written);
+    } catch (FileSyntaxException notText) {
       return Optional.empty();
     }
   }
 
-  private static String unescape(String code) {
-    return switch (code) {
-      case "b" -> "\b";
-      case "f" -> "\f";
-      case "n" -> "\n";
-      case "r" -> "\r";
-      case "t" -> "\t";
-      default ->
-          code.matches("[0-7]+") ? Character.toString(Integer.parseInt(code, 8) & 0xff) : code;
-    };
+  private static boolean isQuoted(String text) {
+    return STRING.matcher(text.strip()).matches();
   }
 }

@@ -28,7 +28,15 @@ public final class Texts {
   private static final Pattern CELL_NAME = Pattern.compile("[a-z][a-z0-9-]{0,39}");
   private static final Pattern USER = Pattern.compile("[a-z_][a-z0-9_-]{0,31}");
 
+  private static final Pattern SETTING_NAME =
+      Pattern.compile("(?=.{1,200}$)[\\p{L}_][\\p{L}\\w]*+(?:\\.[\\p{L}_][\\p{L}\\w]*+)?");
+
   private Texts() {}
+
+  /** Whether postgresql.conf accepts the text as the name of a setting. */
+  public static boolean isSettingName(String text) {
+    return SETTING_NAME.matcher(text).matches();
+  }
 
   /** A name, or an address that names one machine; not 0.0.0.0 and not a mistyped address. */
   public static boolean isHost(String text) {

@@ -3,6 +3,7 @@ package dev.regent.agent.cli;
 import dev.regent.agent.importer.KeyFate;
 import dev.regent.agent.importer.PatroniImport;
 import dev.regent.agent.importer.Unreadable;
+import dev.regent.config.load.TextFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -46,8 +47,16 @@ final class ImportCommand extends ParsedCommand {
       }
       terminal.out().print(table.text(false));
       written.forEach(file -> terminal.out().println("wrote " + file));
+      terminal
+          .out()
+          .println(
+              "Changes made with patronictl edit-config are not in these files. Compare them with"
+                  + " patronictl show-config.");
       return ExitCodes.OK;
-    } catch (Unreadable | IOException failed) {
+    } catch (IOException failed) {
+      terminal.err().println("regent import: cannot write to --out: " + TextFile.reason(failed));
+      return ExitCodes.FAILED;
+    } catch (Unreadable failed) {
       terminal.err().println("regent import: " + failed.getMessage());
       return ExitCodes.FAILED;
     }

@@ -1,18 +1,22 @@
 package dev.regent.agent.importer;
 
-/** What became of one key. */
+/**
+ * One line of the import report: what became of a key. It never holds a value that may be secret.
+ */
 public record KeyFate(String path, Kind kind, String text) {
-  /** How much of a key's meaning is left. */
+  /** The outcome. */
   public enum Kind {
-    /** It stands in Regent's configuration. */
-    TAKEN,
-    /** Regent has it, and the text says the step that is left to a person. */
+    /** The value is in Regent's configuration. */
+    IMPORTED,
+    /** The operator has to act or check, as the text says. */
     MANUAL,
-    /** Regent does so by itself, or keeps it where it is. */
-    NEEDLESS,
-    /** Regent has nothing like it: see to it yourself. */
-    LOST,
-    /** No key of Patroni's that this release knows. */
+    /** Regent does this without being told, or leaves it in place. */
+    UNNEEDED,
+    /** Patroni ignores the key, so it is not imported. */
+    IGNORED,
+    /** Regent has no equivalent. */
+    UNSUPPORTED,
+    /** This release does not know the key. */
     UNKNOWN
   }
 }

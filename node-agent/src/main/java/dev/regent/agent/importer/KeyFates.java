@@ -1,197 +1,144 @@
 package dev.regent.agent.importer;
 
-import static dev.regent.agent.importer.KeyFate.Kind.LOST;
+import static dev.regent.agent.importer.KeyFate.Kind.IMPORTED;
 import static dev.regent.agent.importer.KeyFate.Kind.MANUAL;
-import static dev.regent.agent.importer.KeyFate.Kind.NEEDLESS;
-import static dev.regent.agent.importer.KeyFate.Kind.TAKEN;
 import static dev.regent.agent.importer.KeyFate.Kind.UNKNOWN;
+import static dev.regent.agent.importer.KeyFate.Kind.UNNEEDED;
+import static dev.regent.agent.importer.KeyFate.Kind.UNSUPPORTED;
 
-import dev.regent.agent.postgres.Versions;
-import dev.regent.config.settings.ServerParameters;
-import java.util.LinkedHashMap;
-import java.util.List;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 
-/** What becomes of each key of Patroni: the longest beginning of its path counts. */
+/** What becomes of each Patroni key, whatever its value. The longest known prefix decides. */
 final class KeyFates {
-  static final String PRE_PROMOTE = "postgresql.pre_promote";
-  static final String ON_ROLE_CHANGE = "postgresql.callbacks.on_role_change";
-
-  private static final String NOT_READ = "not read; is it spelled as you meant it?";
-  private static final Map<String, KeyFate> KNOWN = new LinkedHashMap<>();
-
-  static final String SETTINGS = "postgresql.parameters.";
-  static final String CELL_SETTINGS = "bootstrap.dcs." + SETTINGS;
-
-  /** What the ledger keeps and no file says: the option of {@code set-node} for each key. */
-  private static final Map<String, String> BY_ORDER =
-      Map.of(
-          "tags.nofailover", "--never-primary yes",
-          "tags.nosync", "--never-synchronous yes",
-          "tags.noloadbalance", "--no-readers yes");
+  private static final String DCS = PatroniFile.DCS + ".";
+  private static final String NOT_KNOWN = "Regent does not know this key. Check its spelling.";
+  private static final String RUNS_AS =
+      "; it runs as the owner of its file, and as root only if root alone can change it";
+  private static final Map<String, KeyFate> KNOWN = new HashMap<>();
 
   static {
-    taken();
-    needless();
+    imported();
+    unneededForTheCluster();
+    unneededForPostgres();
     manual();
-    lost();
+    unsupported();
   }
 
   private KeyFates() {}
 
-  private static void taken() {
-    add("scope", TAKEN, "name of the cell and of the database");
-    add("name", TAKEN, "name of the node");
-    add("restapi.connect_address", TAKEN, "http-port: load balancers ask Regent there as before");
-    add("postgresql.connect_address", TAKEN, "host and port of the data node");
-    add("postgresql.listen", TAKEN, "listen-addresses");
-    add("postgresql.data_dir", TAKEN, "data-directory");
-    add("postgresql.bin_dir", TAKEN, "bin-directory");
-    add("bootstrap.dcs.maximum_lag_on_failover", TAKEN, "max-lag");
-    add("bootstrap.dcs.synchronous_mode", TAKEN, "mode");
-    add("bootstrap.dcs.synchronous_mode_strict", TAKEN, "mode");
-    add("bootstrap.dcs.synchronous_node_count", TAKEN, "confirmations");
-    add("watchdog.mode", TAKEN, "watchdog.mode");
-    add("watchdog.device", TAKEN, "watchdog.device");
-    add("tags.failover_priority", TAKEN, "priority");
-  }
-
-  private static void needless() {
-    String store = "Regent's nodes agree among themselves; leave the store as it is, or remove it";
-    for (String name :
-        new String[] {"etcd", "etcd3", "consul", "zookeeper", "exhibitor", "raft", "namespace"}) {
-      add(name, NEEDLESS, store);
-    }
-    String timings = "Regent's profile has its own timings: a failover takes some 4 s";
-    List.of("ttl", "loop_wait", "retry_timeout")
-        .forEach(key -> add("bootstrap.dcs." + key, NEEDLESS, timings));
-    for (String key : List.of("primary_start", "master_start", "primary_stop", "master_stop")) {
-      add("bootstrap.dcs." + key + "_timeout", NEEDLESS, timings);
-    }
-    add("bootstrap.dcs.member_slots_ttl", NEEDLESS, "a member has its slot until it is removed");
-    add("bootstrap.dcs.postgresql.pg_ident", NEEDLESS, "pg_ident.conf of the data directory stays");
-    add("bootstrap.dcs.slots", NEEDLESS, "every lasting slot follows the primary");
-    add("bootstrap.dcs.permanent_slots", NEEDLESS, "every lasting slot follows the primary");
-    add("bootstrap.dcs.postgresql.use_pg_rewind", NEEDLESS, "always so");
-    add("bootstrap.dcs.postgresql.use_slots", NEEDLESS, "always so");
-    add("bootstrap.dcs.postgresql.pg_hba", NEEDLESS, "pg_hba.conf of the data directory stays");
-    add("bootstrap.dcs.check_timeline", NEEDLESS, "always so");
-    add("bootstrap", NEEDLESS, "for the creation of a database, which is there");
-    add("postgresql.use_pg_rewind", NEEDLESS, "always so");
-    for (String when : List.of("rewind_failure", "diverged_timelines")) {
-      String key = "postgresql.remove_data_directory_on_" + when;
-      add(key, NEEDLESS, "what is replaced is kept for 7 days");
-      add("bootstrap.dcs." + key, NEEDLESS, "what is replaced is kept for 7 days");
-    }
-    add("postgresql.pg_hba", NEEDLESS, "pg_hba.conf of the data directory stays");
-    add("postgresql.pg_ident", NEEDLESS, "pg_ident.conf of the data directory stays");
-    add("postgresql.basebackup", NEEDLESS, "Regent calls pg_basebackup with options of its own");
-    add("postgresql.pgpass", NEEDLESS, "Regent has a file of its own");
-    add("postgresql.authentication", NEEDLESS, "Regent has roles of its own; yours stay");
-    add("postgresql.use_unix_socket", NEEDLESS, "Regent logs in by its own roles");
-    add("postgresql.custom_conf", NEEDLESS, "regent adopt keeps the files that the server reads");
-    add("postgresql.config_dir", NEEDLESS, "regent adopt keeps the files that the server reads");
-    add("watchdog.safety_margin", NEEDLESS, "the guard stops PostgreSQL before the device resets");
-    add("log", NEEDLESS, "the daemon writes to its standard output: journalctl -u regent");
-    add("restapi.listen", NEEDLESS, "Regent listens where the other nodes reach it");
-    add("ctl", NEEDLESS, "the command line reads the node's configuration");
-  }
-
-  private static void manual() {
-    String copy = "name a copy-program that restores your backup: docs/operations.md";
-    for (String key : List.of("create_replica_methods", "pgbackrest", "barman", "wal_e")) {
-      add("postgresql." + key, MANUAL, copy);
-    }
-    String restore = "set restore_command under settings, if you need it";
-    add("postgresql.recovery_conf", MANUAL, restore);
-    add("bootstrap.dcs.postgresql.recovery_conf", MANUAL, restore);
-    add("bootstrap.dcs.standby_cluster", MANUAL, "make it a second site: docs/second-site.md");
-    add("restapi", MANUAL, "TLS and who may command come with keys and tokens: docs/security.md");
-    add("tags.clonefrom", MANUAL, "name the source of each copy: regent reinit --from");
-  }
-
-  private static void lost() {
-    add("bootstrap.dcs", UNKNOWN, NOT_READ);
-    for (String key : List.of("ignore_slots", "maximum_lag_on_syncnode", "max_timelines_history")) {
-      add("bootstrap.dcs." + key, LOST, "Regent has no such setting");
-    }
-    add("bootstrap.dcs.failsafe_mode", NEEDLESS, "without a majority nothing writes; see safety");
-    add("postgresql.callbacks", LOST, "only on_role_change is called");
-    add(ON_ROLE_CHANGE, TAKEN, "on-role-change: called with the same arguments");
-    add(PRE_PROMOTE, TAKEN, "pre-promote: it has 10 s");
-    add("postgresql.before_stop", LOST, "no script is called before a stop");
-    add("postgresql.proxy_address", LOST, "clients ask the primary's path, or use the VIP");
-    add("tags", LOST, "Regent knows no such tag");
-    add("kubernetes", LOST, "Regent does not run by the API of Kubernetes");
-    add("citus", LOST, "Regent does not know Citus");
-  }
-
-  private static void add(String path, KeyFate.Kind kind, String text) {
-    KNOWN.put(path, new KeyFate(path, kind, text));
-  }
-
-  /** Not a command line with arguments. */
-  static boolean isProgram(String callback) {
-    return callback.strip().matches("/\\S+");
-  }
-
-  static KeyFate of(String node, String path, String value) {
-    for (String prefix : new String[] {SETTINGS, CELL_SETTINGS}) {
-      if (path.startsWith(prefix)) {
-        return ofSetting(path, path.substring(prefix.length()));
-      }
-    }
-    if (List.of(ON_ROLE_CHANGE, PRE_PROMOTE).contains(path) && !isProgram(value)) {
-      String hook = path.equals(PRE_PROMOTE) ? "pre-promote" : "on-role-change";
-      return new KeyFate(
-          path, LOST, "it has arguments; name a script that gives them as regent.node." + hook);
-    }
-    boolean off = path.startsWith("tags.") && value.equals("off");
-    if (off) {
-      return new KeyFate(path, NEEDLESS, "off, as always with Regent");
-    }
-    Optional<String> option = option(path, value);
-    if (option.isPresent()) {
-      String order = "regent set-node --node %s %s".formatted(node, option.get());
-      return new KeyFate(path, MANUAL, "after regent resume: " + order);
-    }
-    for (String beginning = path; !beginning.isEmpty(); beginning = parent(beginning)) {
-      KeyFate known = KNOWN.get(beginning);
+  static KeyFate of(String path) {
+    // The postgresql section means the same in the dynamic configuration.
+    String key = path.startsWith(DCS + "postgresql.") ? path.substring(DCS.length()) : path;
+    for (String prefix = key; !prefix.isEmpty(); prefix = parent(prefix)) {
+      KeyFate known = KNOWN.get(prefix);
       if (known != null) {
         return new KeyFate(path, known.kind(), known.text());
       }
     }
-    return new KeyFate(path, UNKNOWN, NOT_READ);
+    return new KeyFate(path, UNKNOWN, NOT_KNOWN);
   }
 
-  private static Optional<String> option(String path, String value) {
-    if (value.isEmpty()) {
-      return Optional.empty();
+  private static void imported() {
+    add(IMPORTED, "the name of the cluster and of its database", "scope");
+    add(IMPORTED, "the name of the node", "name postgresql.name");
+    add(IMPORTED, "http-port, so load balancers need no change", "restapi.connect_address");
+    add(IMPORTED, "the host and port of the data node", "postgresql.connect_address");
+    add(IMPORTED, "listen-addresses", "postgresql.listen");
+    add(IMPORTED, "data-directory", "postgresql.data_dir");
+    add(IMPORTED, "bin-directory", "postgresql.bin_dir");
+    add(IMPORTED, "max-lag", DCS + "maximum_lag_on_failover");
+    addUnder(DCS, IMPORTED, "mode", "synchronous_mode synchronous_mode_strict");
+    add(IMPORTED, "confirmations", DCS + "synchronous_node_count");
+    add(IMPORTED, "watchdog.mode", "watchdog.mode");
+    add(IMPORTED, "watchdog.device", "watchdog.device");
+    add(IMPORTED, "priority", "tags.failover_priority");
+    add(IMPORTED, "on-role-change" + RUNS_AS, PatroniMember.ON_ROLE_CHANGE);
+    add(IMPORTED, "pre-promote, with a limit of 10 s" + RUNS_AS, PatroniMember.PRE_PROMOTE);
+  }
+
+  private static void unneededForTheCluster() {
+    add(
+        UNNEEDED,
+        "Regent needs no external store. Keep it until you no longer need the way back.",
+        "etcd etcd3 consul zookeeper exhibitor raft namespace");
+    addUnder(
+        DCS,
+        UNNEEDED,
+        "Regent's timing profile replaces it.",
+        "ttl loop_wait retry_timeout primary_start_timeout master_start_timeout"
+            + " primary_stop_timeout master_stop_timeout");
+    add(UNNEEDED, "A node keeps its slot until it is removed.", DCS + "member_slots_ttl");
+    addUnder(DCS, UNNEEDED, "Permanent slots follow the primary.", "slots permanent_slots");
+    add(UNNEEDED, "Regent always does this.", DCS + "check_timeline");
+    add(UNNEEDED, "Regent has no external store that could fail.", DCS + "failsafe_mode");
+    add(UNNEEDED, "It applies only when a database cluster is created.", "bootstrap");
+    add(UNNEEDED, "Regent derives the watchdog timeout from the lease.", "watchdog.safety_margin");
+    add(UNNEEDED, "Regent logs to standard output: journalctl -u regent", "log");
+    add(UNNEEDED, "Regent listens on the node's own address.", "restapi.listen");
+    add(UNNEEDED, "The regent command reads the node's configuration.", "ctl");
+  }
+
+  private static void unneededForPostgres() {
+    String postgres = "postgresql.";
+    addUnder(postgres, UNNEEDED, "Regent always does this.", "use_pg_rewind use_slots");
+    addUnder(
+        postgres,
+        UNNEEDED,
+        "Regent reinitializes the standby and keeps the old data directory for 7 days.",
+        "remove_data_directory_on_rewind_failure remove_data_directory_on_diverged_timelines");
+    addUnder(
+        postgres,
+        UNNEEDED,
+        "regent adopt keeps the files that the server reads now.",
+        "pg_hba pg_ident custom_conf config_dir");
+    addUnder(postgres, UNNEEDED, "Regent chooses the options of pg_basebackup.", "basebackup");
+    addUnder(
+        postgres,
+        UNNEEDED,
+        "Regent connects with its own roles. Your roles stay as they are.",
+        "authentication superuser replication pg_rewind pgpass use_unix_socket"
+            + " use_unix_socket_repl");
+  }
+
+  private static void manual() {
+    addUnder(
+        "postgresql.",
+        MANUAL,
+        "Set copy-program to a script that restores your backup.",
+        "create_replica_methods create_replica_method pgbackrest barman wal_e");
+    add(MANUAL, "Set restore_command if your standbys need it.", "postgresql.recovery_conf");
+    add(MANUAL, "Set up a second site: docs/second-site.md", DCS + "standby_cluster");
+    add(MANUAL, "Set up TLS and API tokens: docs/security.md", "restapi");
+    add(MANUAL, "Name the source each time: regent reinit --from NODE", "tags.clonefrom");
+  }
+
+  private static void unsupported() {
+    add(UNKNOWN, NOT_KNOWN, PatroniFile.DCS);
+    addUnder(
+        DCS,
+        UNSUPPORTED,
+        "Regent has no such setting.",
+        "ignore_slots maximum_lag_on_syncnode max_timelines_history");
+    add(UNSUPPORTED, "Regent calls only on_role_change.", "postgresql.callbacks");
+    add(UNSUPPORTED, "Regent calls no script before a stop.", "postgresql.before_stop");
+    add(UNSUPPORTED, "Regent publishes no proxy address.", "postgresql.proxy_address");
+    add(UNSUPPORTED, "Regent has no such tag.", "tags");
+    add(UNSUPPORTED, "Regent does not use the Kubernetes API.", "kubernetes");
+    add(UNSUPPORTED, "Regent does not support Citus.", "citus");
+  }
+
+  private static void add(KeyFate.Kind kind, String text, String paths) {
+    addUnder("", kind, text, paths);
+  }
+
+  private static void addUnder(String prefix, KeyFate.Kind kind, String text, String keys) {
+    for (String key : keys.split(" ", -1)) {
+      KNOWN.put(prefix + key, new KeyFate(prefix + key, kind, text));
     }
-    return switch (path) {
-      case "tags.replicatefrom" -> Optional.of("--follows " + PatroniMember.name(value));
-      case "tags.failover_priority" ->
-          value.matches("0|-\\d+") ? option("tags.nofailover", "on") : Optional.empty();
-      default -> Optional.ofNullable(BY_ORDER.get(path));
-    };
   }
 
   private static String parent(String path) {
     return path.substring(0, Math.max(0, path.lastIndexOf('.')));
-  }
-
-  private static KeyFate ofSetting(String path, String name) {
-    return isTaken(name)
-        ? new KeyFate(path, TAKEN, "settings." + name)
-        : new KeyFate(path, NEEDLESS, "Regent sets " + name + " itself");
-  }
-
-  /** Whether a setting of PostgreSQL is a person's under Regent, too. */
-  static boolean isTaken(String name) {
-    boolean added = name.equals("unix_socket_directories");
-    return added
-        || (!ServerParameters.isOwned(name)
-            && !ServerParameters.fixed(Versions.NEWEST).containsKey(name));
   }
 }

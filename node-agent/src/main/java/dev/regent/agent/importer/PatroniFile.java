@@ -1,87 +1,89 @@
 package dev.regent.agent.importer;
 
+import dev.regent.config.load.TextFile;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
-import org.yaml.snakeyaml.constructor.SafeConstructor;
-import org.yaml.snakeyaml.error.MarkedYAMLException;
-import org.yaml.snakeyaml.error.YAMLException;
+import java.util.stream.Stream;
 
-/**
- * One node's {@code patroni.yml}, read as Patroni reads it: YAML 1.1, in which {@code on} is true
- * and the last of two equal keys counts.
- *
- * @param values by path, as {@code postgresql.listen}; what is no map stays whole
- */
-record PatroniFile(Path file, Map<String, Object> values) {
-  static PatroniFile read(Path file) throws Unreadable {
-    try (InputStream bytes = Files.newInputStream(file)) {
-      Object root = new Yaml(new SafeConstructor(new LoaderOptions())).load(bytes);
-      if (!(root instanceof Map<?, ?> map)) {
-        throw new Unreadable(file + ": no Patroni configuration: a map of keys is expected");
+/** One member's configuration: a {@code patroni.yml}, or a directory of such files. */
+record PatroniFile(Path file, YamlValue root) {
+  static final String DCS = "bootstrap.dcs";
+
+  /** The keys under {@code postgresql} that a member inherits from the dynamic configuration. */
+  private static final List<String> INHERITED = List.of("bin_dir", "callbacks", "pre_promote");
+
+  static PatroniFile read(Path path) throws Unreadable {
+    YamlValue root = new YamlValue.Mapping(Map.of());
+    for (Path part : parts(path)) {
+      YamlValue content = YamlReader.read(part);
+      if (!(content instanceof YamlValue.Mapping)) {
+        throw new Unreadable(part + " is not a Patroni configuration: it holds no map of keys");
       }
-      Map<String, Object> values = new LinkedHashMap<>();
-      flatten("", map, values);
-      return new PatroniFile(file, values);
-    } catch (MarkedYAMLException wrong) {
-      // Not the whole message, which quotes the line: there may be a password in it.
-      int line = wrong.getProblemMark() == null ? 1 : wrong.getProblemMark().getLine() + 1;
-      throw new Unreadable("%s:%d: %s".formatted(file, line, wrong.getProblem()));
-    } catch (YAMLException wrong) {
-      throw new Unreadable("%s: %s".formatted(file, wrong.getMessage()));
-    } catch (IOException unreadable) {
-      throw new Unreadable("%s cannot be read: %s".formatted(file, unreadable));
+      root = root.patchedWith(content);
+    }
+    return new PatroniFile(path, root);
+  }
+
+  private static List<Path> parts(Path path) throws Unreadable {
+    if (!Files.isDirectory(path)) {
+      return List.of(path);
+    }
+    try (Stream<Path> all = Files.list(path)) {
+      return all.filter(file -> file.toString().matches("(?s).*\\.ya?ml"))
+          .filter(Files::isRegularFile)
+          .sorted()
+          .toList();
+    } catch (IOException failed) {
+      throw new Unreadable("%s cannot be read: %s".formatted(path, TextFile.reason(failed)));
     }
   }
 
-  private static void flatten(String prefix, Map<?, ?> map, Map<String, Object> values) {
-    map.forEach((key, value) -> {
-      String path = prefix + key;
-      if (value instanceof Map<?, ?> inner && !inner.isEmpty()) {
-        flatten(path + ".", inner, values);
-      } else {
-        values.put(path, value == null ? "" : value);
-      }
-    });
+  /** A cluster has one dynamic configuration, whichever member's file supplied it. */
+  PatroniFile withDynamicConfiguration(YamlValue dcs) {
+    YamlValue without = root.patchedWith(bootstrap(new YamlValue.Null()));
+    return new PatroniFile(file, without.patchedWith(bootstrap(dcs)));
   }
 
-  /** A value as text, as PostgreSQL would be given it. */
-  Optional<String> text(String path) {
-    return Optional.ofNullable(values.get(path)).map(PatroniFile::text).filter(t -> !t.isEmpty());
+  private static YamlValue bootstrap(YamlValue dcs) {
+    return new YamlValue.Mapping(Map.of("bootstrap", new YamlValue.Mapping(Map.of("dcs", dcs))));
   }
 
-  static String text(Object value) {
-    return switch (value) {
-      case Boolean is -> is ? "on" : "off";
-      case List<?> list -> String.join(",", list.stream().map(PatroniFile::text).toList());
-      case Object other -> other.toString();
-    };
+  YamlValue get(String path) {
+    return root.get(source(path));
   }
 
-  boolean is(String path) {
-    return text(path).filter(value -> List.of("on", "true", "quorum").contains(value)).isPresent();
+  /** Returns where the value of a key comes from: the key itself, or the dynamic configuration. */
+  String source(String path) {
+    boolean inherited =
+        INHERITED.stream()
+            .filter(key -> path.startsWith("postgresql." + key))
+            .anyMatch(key -> !root.get("postgresql").entries().containsKey(key));
+    return inherited ? DCS + "." + path : path;
   }
 
-  /** One that has to be there. */
+  /** Returns a value that is present and not empty. */
+  Optional<String> text(String path) throws Unreadable {
+    Optional<String> text = get(path).text().filter(value -> !value.isEmpty());
+    requireDecoded(path, text.orElse(""));
+    return text;
+  }
+
   String require(String path) throws Unreadable {
-    return text(path).orElseThrow(() -> new Unreadable("%s: %s is missing".formatted(file, path)));
+    return text(path).orElseThrow(() -> problem(path, "is missing"));
   }
 
-  /** All under a prefix, without it. */
-  Map<String, String> under(String prefix) {
-    Map<String, String> found = new LinkedHashMap<>();
-    values.forEach((path, value) -> {
-      if (path.startsWith(prefix)) {
-        found.put(path.substring(prefix.length()), text(value));
-      }
-    });
-    return found;
+  void requireDecoded(String path, String value) throws Unreadable {
+    if (value.indexOf(TextFile.UNDECODABLE) >= 0) {
+      throw problem(path, "is not valid UTF-8; save the file as UTF-8");
+    }
+  }
+
+  /** Names the key but not its value, which may be a secret. */
+  Unreadable problem(String path, String what) {
+    return new Unreadable("%s: %s %s".formatted(file, path, what));
   }
 }

@@ -2,97 +2,150 @@ package dev.regent.agent.importer;
 
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
+import dev.regent.config.settings.Texts;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Makes Regent's configuration of the members' {@code patroni.yml}.
+ * Converts the {@code patroni.yml} files of a cluster's members to Regent's configuration.
  *
- * <p><b>Guarantees.</b> Nothing is written before every file is understood, and nothing that Regent
- * would refuse; no file that is there is changed. No password is read into what is written or said.
+ * <p>Nothing is written until every file has been read and Regent accepts the result, and no
+ * existing file is changed. Patroni's credentials are not copied. PostgreSQL settings may hold
+ * secrets, so they are never printed, and a file that has any is readable by its owner only.
  */
 public final class PatroniImport {
-  private final CellText text;
+  private final List<Output> outputs;
+  private final List<KeyFate> fates;
 
-  private PatroniImport(CellText text) {
-    this.text = text;
+  private PatroniImport(List<Output> outputs, List<KeyFate> fates) {
+    this.outputs = outputs;
+    this.fates = fates;
   }
 
+  private record Output(String name, String text, boolean isPrivate) {}
+
   /**
-   * Reads them.
+   * Reads the members' files.
    *
-   * @param witnesses further nodes, which only vote, as {@code NAME=HOST}
+   * @param witnesses additional nodes that only vote, as {@code NAME=HOST}
    */
   public static PatroniImport of(List<Path> paths, List<String> witnesses) throws Unreadable {
     List<PatroniFile> files = new ArrayList<>();
-    List<PatroniMember> members = new ArrayList<>();
     for (Path path : paths) {
-      PatroniFile file = PatroniFile.read(path);
-      files.add(file);
-      members.add(PatroniMember.of(file));
+      files.add(PatroniFile.read(path));
     }
-    List<CellText.Witness> only = new ArrayList<>();
-    for (String witness : witnesses) {
-      String[] parts = witness.split("=", 2);
-      if (parts.length != 2) {
-        throw new Unreadable("--witness %s: expected NAME=HOST".formatted(witness));
+    List<YamlValue> dynamic =
+        files.stream().map(file -> file.get(PatroniFile.DCS)).filter(YamlValue::isTruthy).toList();
+    YamlValue dcs = dynamic.isEmpty() ? new YamlValue.Null() : dynamic.getFirst();
+    PatroniReplication replication = PatroniReplication.of(dcs, files.size());
+    List<PatroniMember> members = new ArrayList<>();
+    Set<KeyFate> fates = new LinkedHashSet<>();
+    for (PatroniFile file : files) {
+      members.add(PatroniMember.of(file.withDynamicConfiguration(dcs)));
+      fates.addAll(MemberReport.of(members.getLast(), replication));
+    }
+    if (dynamic.stream().anyMatch(other -> !other.equals(dcs))) {
+      String text = "The files differ here. The first was used; check patronictl show-config.";
+      fates.add(new KeyFate(PatroniFile.DCS, KeyFate.Kind.MANUAL, text));
+    }
+    return new PatroniImport(
+        outputs(new ConfigurationText(scope(files), replication, members, witnesses(witnesses))),
+        List.copyOf(fates));
+  }
+
+  private static String scope(List<PatroniFile> files) throws Unreadable {
+    PatroniFile first = files.getFirst();
+    for (PatroniFile file : files) {
+      if (!file.text("scope").equals(first.text("scope"))) {
+        throw file.problem(
+            "scope",
+            "differs from that of %s; import one cluster at a time".formatted(first.file()));
       }
-      only.add(new CellText.Witness(parts[0], parts[1]));
     }
-    requireOneCluster(files);
-    return new PatroniImport(new CellText(members, only));
+    return PatroniMember.name(first.text("scope").orElse("cell"));
   }
 
-  private static void requireOneCluster(List<PatroniFile> files) throws Unreadable {
-    List<String> scopes =
-        files.stream().map(file -> file.text("scope").orElse("")).distinct().toList();
-    if (scopes.size() > 1) {
-      throw new Unreadable("these files are of several clusters: scope is " + scopes);
+  private static List<ConfigurationText.Witness> witnesses(List<String> options) throws Unreadable {
+    List<ConfigurationText.Witness> witnesses = new ArrayList<>();
+    for (String option : options) {
+      String[] parts = option.split("=", 2);
+      if (parts.length != 2
+          || !PatroniMember.name(parts[0]).equals(parts[0])
+          || !Texts.isHost(parts[1])) {
+        throw new Unreadable("--witness needs a node name and a host, such as w=10.0.0.9");
+      }
+      witnesses.add(new ConfigurationText.Witness(parts[0], parts[1]));
     }
+    return witnesses;
   }
 
-  /** What became of each key, a file after the other; equal lines of several files come once. */
+  private static List<Output> outputs(ConfigurationText text) throws Unreadable {
+    List<Output> outputs = new ArrayList<>();
+    outputs.add(new Output(ConfigurationText.SHARED_FILE, text.shared(), false));
+    for (PatroniMember member : text.members()) {
+      boolean hasSettings = !member.parameters().settings().isEmpty();
+      outputs.add(new Output(fileOf(member.name()), text.dataNode(member), hasSettings));
+    }
+    for (ConfigurationText.Witness witness : text.witnesses()) {
+      outputs.add(new Output(fileOf(witness.name()), ConfigurationText.witness(witness), false));
+    }
+    Set<String> names = new HashSet<>();
+    for (Output output : outputs) {
+      if (!names.add(output.name())) {
+        throw new Unreadable(
+            "two nodes would share %s; every node needs its own name".formatted(output.name()));
+      }
+    }
+    return outputs;
+  }
+
+  /** A node may have the name of the shared file. */
+  private static String fileOf(String node) {
+    return node + (List.of("cell", "cluster").contains(node) ? ".node.conf" : ".conf");
+  }
+
+  /** Returns what became of each key, file by file. A line that several files share comes once. */
   public List<KeyFate> fates() {
-    return text.members().stream().flatMap(PatroniImport::fates).distinct().toList();
-  }
-
-  private static Stream<KeyFate> fates(PatroniMember member) {
-    return member.file().values().entrySet().stream()
-        .map(entry ->
-            KeyFates.of(member.name(), entry.getKey(), PatroniFile.text(entry.getValue())));
+    return fates;
   }
 
   /**
-   * Writes {@code cell.conf} and a file for each node.
+   * Writes the shared file and one file per node, and returns their paths.
    *
-   * @return what was written
-   * @throws Unreadable when Regent would refuse it, with its words
+   * @throws Unreadable if a file exists already, or if Regent would refuse the result
    */
   public List<Path> write(Path directory) throws Unreadable, IOException {
-    Map<String, String> contents = contents();
-    for (String name : contents.keySet()) {
-      if (Files.exists(directory.resolve(name))) {
-        throw new Unreadable(directory.resolve(name) + " is there already; name another --out");
+    for (Output output : outputs) {
+      Path file = directory.resolve(output.name());
+      if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+        throw new Unreadable(file + " already exists; choose another directory with --out");
       }
     }
     Files.createDirectories(directory);
+    // Only the owner can enter a temporary directory, so no other user sees a file's first mode.
     Path draft = Files.createTempDirectory(directory, ".import");
     try {
-      for (Map.Entry<String, String> content : contents.entrySet()) {
-        Files.writeString(draft.resolve(content.getKey()), content.getValue());
+      for (Output output : outputs) {
+        Path file = Files.writeString(draft.resolve(output.name()), output.text());
+        if (output.isPrivate()) {
+          Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+        }
       }
-      for (String name : contents.keySet()) {
-        requireValid(draft, name);
+      for (Output node : outputs.subList(1, outputs.size())) {
+        requireValid(draft, node.name());
       }
       List<Path> written = new ArrayList<>();
-      for (String name : contents.keySet()) {
-        written.add(Files.move(draft.resolve(name), directory.resolve(name)));
+      for (Output output : outputs) {
+        written.add(Files.move(draft.resolve(output.name()), directory.resolve(output.name())));
       }
       return written;
     } finally {
@@ -100,24 +153,11 @@ public final class PatroniImport {
     }
   }
 
-  private Map<String, String> contents() throws Unreadable {
-    Map<String, String> contents = new LinkedHashMap<>();
-    contents.put("cell.conf", text.cell());
-    for (PatroniMember member : text.members()) {
-      contents.put(member.name() + ".conf", text.node(member));
-    }
-    for (CellText.Witness witness : text.witnesses()) {
-      contents.put(witness.name() + ".conf", CellText.witness(witness));
-    }
-    return contents;
-  }
-
   private static void requireValid(Path draft, String name) throws Unreadable {
-    boolean isNode = !name.equals("cell.conf");
-    if (isNode && ConfigLoader.load(draft.resolve(name)) instanceof LoadResult.Invalid invalid) {
+    if (ConfigLoader.load(draft.resolve(name)) instanceof LoadResult.Invalid invalid) {
       throw new Unreadable(
-          "Regent would refuse what comes of these files:\n"
-              + invalid.message().replace(draft + "/", ""));
+          "nothing was written, because Regent would refuse the resulting configuration:\n"
+              + invalid.message().replace(draft.toAbsolutePath() + "/", ""));
     }
   }
 

@@ -1,77 +1,99 @@
 package dev.regent.agent.importer;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
+import dev.regent.config.settings.Texts;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/** What one Patroni member becomes. */
+/** The data node that one Patroni member becomes. */
 record PatroniMember(
     PatroniFile file,
     String name,
     String host,
     int port,
     int httpPort,
-    int priority,
-    Map<String, String> settings) {
-  private static final Pattern ADDRESS = Pattern.compile("\\[?([^\\]]+?)]?(?::(\\d+))?");
-  private static final int POSTGRESQL = 5432;
-  private static final int REST_API = 8008;
-  private static final int USUAL_PRIORITY = 100;
-  private static final int MOST_PRIORITY = 1000;
+    PatroniParameters parameters) {
+  static final String PRE_PROMOTE = "postgresql.pre_promote";
+  static final String ON_ROLE_CHANGE = "postgresql.callbacks.on_role_change";
+
+  private static final int POSTGRESQL_PORT = 5432;
+  private static final int REST_API_PORT = 8008;
+  private static final int MAX_NAME_LENGTH = 40;
+
+  /** A command line that Python's {@code shlex} splits into one absolute path. */
+  private static final Pattern PROGRAM =
+      Pattern.compile("(/[^\\s'\"\\\\]+)|'(/[^']+)'|\"(/[^\"\\\\]+)\"");
 
   static PatroniMember of(PatroniFile file) throws Unreadable {
-    Matcher server = address(file, "postgresql.connect_address");
-    Matcher rest = address(file, "restapi.connect_address");
+    Optional<PatroniAddress> connect =
+        PatroniAddress.read(file, "postgresql.connect_address", POSTGRESQL_PORT);
+    Optional<PatroniAddress> listen = listen(file);
+    Optional<PatroniAddress> rest =
+        PatroniAddress.read(file, "restapi.connect_address", REST_API_PORT);
+    if (rest.isEmpty()) {
+      rest = PatroniAddress.read(file, "restapi.listen", REST_API_PORT);
+    }
+    PatroniAddress server =
+        connect.or(() -> listen).orElseThrow(() -> file.problem("postgresql.listen", "is missing"));
+    String host = connect.isPresent() ? server.hosts().getFirst() : hostOf(server, rest);
+    if (!Texts.isHost(host)) {
+      throw file.problem("postgresql.connect_address", "must name a host or an IPv4 address");
+    }
+    boolean isSpilo = file.text("name").isEmpty() && file.text("postgresql.name").isPresent();
     return new PatroniMember(
         file,
-        name(file.require("name")),
-        server.group(1),
-        port(server, POSTGRESQL),
-        port(rest, REST_API),
-        priority(file),
-        settings(file));
+        name(file.require(isSpilo ? "postgresql.name" : "name")),
+        host,
+        server.port(),
+        rest.map(PatroniAddress::port).orElse(REST_API_PORT),
+        PatroniParameters.of(file));
   }
 
-  private static Matcher address(PatroniFile file, String path) throws Unreadable {
-    String text = file.require(path);
-    Matcher address = ADDRESS.matcher(text);
-    if (!address.matches()) {
-      throw new Unreadable("%s: %s = %s; expected HOST:PORT".formatted(file.file(), path, text));
-    }
-    return address;
+  static Optional<PatroniAddress> listen(PatroniFile file) throws Unreadable {
+    return PatroniAddress.read(file, "postgresql.listen", POSTGRESQL_PORT);
   }
 
-  private static int port(Matcher address, int usual) {
-    return address.group(2) == null ? usual : Integer.parseInt(address.group(2));
+  /**
+   * Without {@code connect_address}, Patroni announces the listen address, or localhost for a
+   * wildcard. Regent's nodes must reach each other, so an address of the machine is preferred.
+   */
+  private static String hostOf(PatroniAddress listen, Optional<PatroniAddress> rest) {
+    Stream<String> ofRestApi =
+        rest.filter(_ -> listen.listensEverywhere()).stream().flatMap(PatroniAddress::remoteHosts);
+    return Stream.concat(listen.remoteHosts(), ofRestApi)
+        .findFirst()
+        .orElse(listen.listensEverywhere() ? "localhost" : listen.hosts().getFirst());
   }
 
-  /** Regent's names have letters, digits, {@code -} and {@code _}, and begin with a letter. */
+  /** Regent's names start with a letter and have letters, digits, {@code -} and {@code _}. */
   static String name(String text) {
-    String allowed = text.replaceAll("[^A-Za-z0-9_-]", "-");
-    return Character.isLetter(allowed.charAt(0)) ? allowed : "n" + allowed;
+    String allowed = text.replaceAll("[^A-Za-z0-9_-]", "-").replaceFirst("^(?![A-Za-z])", "n");
+    return allowed.substring(0, Math.min(allowed.length(), MAX_NAME_LENGTH));
   }
 
-  private static int priority(PatroniFile file) throws Unreadable {
-    if (file.is("tags.nofailover")) {
-      return 0;
-    }
-    String text = file.text("tags.failover_priority").orElse("1");
-    try {
-      int priority = Integer.parseInt(text);
-      // Patroni's usual 1 is Regent's usual 100.
-      return priority <= 0 ? 0 : Math.clamp(priority - 1L + USUAL_PRIORITY, 0, MOST_PRIORITY);
-    } catch (NumberFormatException wrong) {
-      throw new Unreadable(
-          "%s: tags.failover_priority = %s; expected a number".formatted(file.file(), text));
-    }
+  PatroniTags tags() {
+    return new PatroniTags(name, file.get("tags"));
   }
 
-  /** A node's own come after those of all. */
-  private static Map<String, String> settings(PatroniFile file) {
-    Map<String, String> settings = new LinkedHashMap<>(file.under(KeyFates.CELL_SETTINGS));
-    settings.putAll(file.under(KeyFates.SETTINGS));
-    settings.keySet().removeIf(setting -> !KeyFates.isTaken(setting));
-    return settings;
+  /** Returns a callback that is one program without arguments, which is what Regent can call. */
+  Optional<String> program(String path) throws Unreadable {
+    return file.text(path)
+        .map(command -> PROGRAM.matcher(command.strip()))
+        .filter(Matcher::matches)
+        .flatMap(program ->
+            Stream.of(1, 2, 3).flatMap(n -> Stream.ofNullable(program.group(n))).findFirst());
+  }
+
+  /** Patroni's {@code parse_mode}, for which anything unknown means off, even {@code on}. */
+  Optional<String> watchdogMode() throws Unreadable {
+    return file.text("watchdog.mode")
+        .map(mode -> mode.toLowerCase(Locale.ROOT))
+        .map(mode ->
+            List.of("require", "required").contains(mode)
+                ? "required"
+                : List.of("auto", "automatic").contains(mode) ? "automatic" : "off");
   }
 }

@@ -1,6 +1,6 @@
 package dev.regent.agent.importer;
 
-/** A file cannot be imported; the message names file, line and reason. */
+/** The import failed. The message names the file and the reason, and never a secret. */
 public final class Unreadable extends Exception {
   private static final long serialVersionUID = 1L;
 

@@ -1,4 +1,4 @@
-/** Reading other managers' configuration, and writing Regent's: {@code regent import}. */
+/** Converts Patroni's configuration files to Regent's, for {@code regent import}. */
 @NullMarked
 package dev.regent.agent.importer;
 

@@ -47,7 +47,7 @@ class PatroniImportTest {
   @TempDir Path directory;
 
   @Test
-  void whatRegentHasComesOutAsItsOwnConfiguration() throws Exception {
+  void writesAConfigurationThatRegentLoads() throws Exception {
     PatroniImport read = PatroniImport.of(members(2), List.of("w=10.0.0.9"));
     Path out = directory.resolve("out");
     assertThat(read.write(out)).hasSize(4);
@@ -63,19 +63,20 @@ class PatroniImportTest {
     assertThat(postgres.binDirectory()).contains("/usr/lib/postgresql/17/bin");
     assertThat(postgres.extra())
         .extracting(setting -> setting.name() + "=" + setting.value())
-        .containsExactlyInAnyOrder("max_connections=300", "jit=off");
+        .containsExactlyInAnyOrder("max_connections=250", "jit=off");
   }
 
   @Test
-  void eachKeyHasItsFateAndNoPasswordIsSaid() throws Exception {
+  void reportsEveryKeyButNoPassword() throws Exception {
     PatroniImport read = PatroniImport.of(members(1), List.of());
-    assertThat(fate(read, "etcd3.hosts")).contains(KeyFate.Kind.NEEDLESS);
-    assertThat(fate(read, "postgresql.callbacks.on_role_change")).contains(KeyFate.Kind.TAKEN);
-    assertThat(KeyFates.of("db1", KeyFates.ON_ROLE_CHANGE, "/bin/moved --now").kind())
-        .isEqualTo(KeyFate.Kind.LOST);
+    assertThat(fate(read, "etcd3.hosts")).contains(KeyFate.Kind.UNNEEDED);
+    assertThat(fate(read, "postgresql.callbacks.on_role_change")).contains(KeyFate.Kind.IMPORTED);
+    assertThat(read.fates())
+        .filteredOn(fate -> fate.path().endsWith("on_role_change"))
+        .allMatch(fate -> fate.text().contains("runs as the owner of its file"));
     assertThat(fate(read, "postgresql.paramters.jit")).contains(KeyFate.Kind.UNKNOWN);
     assertThat(fate(read, "tags.nosync")).contains(KeyFate.Kind.MANUAL);
-    assertThat(fate(read, "tags.nofailover")).contains(KeyFate.Kind.NEEDLESS);
+    assertThat(fate(read, "tags.nofailover")).contains(KeyFate.Kind.UNNEEDED);
     assertThat(read.fates().toString()).doesNotContain("se#cret");
   }
 
@@ -85,22 +86,15 @@ class PatroniImportTest {
         .filteredOn(fate -> fate.kind() == KeyFate.Kind.MANUAL)
         .map(KeyFate::text)
         .containsExactly(
-            "after regent resume: regent set-node --node db1 --never-synchronous yes",
-            "after regent resume: regent set-node --node db2 --never-synchronous yes");
-    assertThat(KeyFates.of("c", "tags.replicatefrom", "db.2").text()).endsWith("--follows db-2");
-    assertThat(KeyFates.of("c", "tags.failover_priority", "0").text())
-        .endsWith("--never-primary yes");
+            "After regent resume, run: regent set-node --node db1 --never-synchronous yes",
+            "After regent resume, run: regent set-node --node db2 --never-synchronous yes");
   }
 
   @Test
-  void whatWouldBeMissedIsNotCalledNeedless() {
-    assertThat(KeyFates.of("c", "bootstrap.dcs.synchronus_mode", "on").kind())
-        .isEqualTo(KeyFate.Kind.UNKNOWN);
-    assertThat(
-            KeyFates.of("c", "bootstrap.dcs.postgresql.recovery_conf.restore_command", "x").kind())
+  void keysThatMatterAreNotReportedAsUnneeded() {
+    assertThat(KeyFates.of("bootstrap.dcs.synchronus_mode").kind()).isEqualTo(KeyFate.Kind.UNKNOWN);
+    assertThat(KeyFates.of("bootstrap.dcs.postgresql.recovery_conf.restore_command").kind())
         .isEqualTo(KeyFate.Kind.MANUAL);
-    assertThat(KeyFates.of("c", KeyFates.PRE_PROMOTE, "/bin/gate -v").text())
-        .endsWith("pre-promote");
   }
 
   @Test
@@ -123,7 +117,7 @@ class PatroniImportTest {
   }
 
   @Test
-  void aByteOrderMarkAndLinesOfWindowsAreRead() throws Exception {
+  void readsAByteOrderMarkAndWindowsLineEnds() throws Exception {
     Path file = directory.resolve("windows.yml");
     Files.writeString(file, "\ufeff" + MEMBER.formatted(1).replace("\n", "\r\n"));
     assertThat(PatroniImport.of(List.of(file), List.of()).fates())
@@ -131,7 +125,7 @@ class PatroniImportTest {
   }
 
   @Test
-  void whatIsNoYamlIsNamedWithItsLineAndNotQuoted() throws Exception {
+  void aSyntaxErrorNamesTheLineWithoutQuotingIt() throws Exception {
     Path file = directory.resolve("tab.yml");
     Files.writeString(file, "scope: a\nname: b\n\tpassword: se#cret\n");
     assertThatThrownBy(() -> PatroniImport.of(List.of(file), List.of()))
@@ -141,7 +135,7 @@ class PatroniImportTest {
   }
 
   @Test
-  void nothingIsWrittenThatRegentWouldRefuseNorOverWhatIsThere() throws Exception {
+  void writesNothingInvalidAndOverwritesNothing() throws Exception {
     Path out = directory.resolve("out");
     PatroniImport two = PatroniImport.of(members(2), List.of());
     assertThatThrownBy(() -> two.write(out)).hasMessageContaining("voters");
@@ -149,7 +143,7 @@ class PatroniImportTest {
 
     Files.writeString(out.resolve("db1.conf"), "mine");
     PatroniImport three = PatroniImport.of(members(3), List.of());
-    assertThatThrownBy(() -> three.write(out)).hasMessageContaining("is there already");
+    assertThatThrownBy(() -> three.write(out)).hasMessageContaining("already exists");
     assertThat(out.resolve("db1.conf")).hasContent("mine");
     assertThat(out.resolve("cell.conf")).doesNotExist();
   }
