@@ -46,6 +46,7 @@ import java.util.Timer;
 import java.util.UUID;
 import java.util.WeakHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -240,6 +241,41 @@ class ArchitectureTest {
             .should()
             .beFreeOfCycles()
             .because("a package that can be read alone can be understood alone"));
+  }
+
+  @Test
+  void theSimulationModuleHasNoCyclesBetweenSubPackages() {
+    check(slices().matching("dev.regent.simulation.(**)").should().beFreeOfCycles());
+  }
+
+  @Test
+  void theHarnessDependsOnlyOnItsLowerLayers() {
+    List<String> layers =
+        Stream.of(
+                "harness.os",
+                "harness.postgres",
+                "harness.probes",
+                "harness.load",
+                "harness.control",
+                "harness.cluster",
+                "harness.hosts",
+                "harness.faults",
+                "drill",
+                "demo",
+                "lab",
+                "bench")
+            .map(layer -> "dev.regent.simulation." + layer + "..")
+            .toList();
+    for (int i = 1; i < layers.size(); i++) {
+      noClasses()
+          .that()
+          .resideInAPackage(layers.get(i - 1))
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage(layers.subList(i, layers.size()).toArray(String[]::new))
+          .because("the harness must not know the commands that run on it")
+          .check(REGENT);
+    }
   }
 
   private static String[] installedPackages() throws IOException {

@@ -1,10 +1,9 @@
 /**
- * The daemon's own actors in virtual time: event-sourced voters and agents as they are shipped,
- * with their mailboxes, timers, stash, journal and recovery, over the simulator's network, guards
- * and servers.
+ * Runs the daemon's real actors in virtual time, with their mailboxes, timers, journal and
+ * recovery, on the simulator's network, guards and servers.
  *
- * <p>The same seed gives the same run: whatever an actor does is an entry of the world's agenda,
- * and one thing happens at a time.
+ * <p>Every action of an actor is an event on the world's agenda, and events run one at a time, so a
+ * seed always produces the same run.
  */
 @NullMarked
 package dev.regent.simulation.actors;

@@ -17,11 +17,11 @@ import dev.regent.simulation.bench.cost.CostTable;
 import dev.regent.simulation.bench.fleet.FleetCost;
 import dev.regent.simulation.bench.fleet.FleetMeasurement;
 import dev.regent.simulation.command.CommandWords;
-import dev.regent.simulation.demo.CannotStart;
-import dev.regent.simulation.demo.PostgresInstallation;
-import dev.regent.simulation.drill.DrillFailed;
-import dev.regent.simulation.drill.Programs;
-import dev.regent.simulation.lab.Stage;
+import dev.regent.simulation.harness.hosts.LabHosts;
+import dev.regent.simulation.harness.os.CannotStart;
+import dev.regent.simulation.harness.os.DrillFailed;
+import dev.regent.simulation.harness.postgres.PostgresBinaries;
+import dev.regent.simulation.harness.postgres.PostgresInstallation;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -49,8 +49,8 @@ final class CostSession {
   CostSession(CommandWords words, Terminal terminal) throws CommandWords.Wrong, IOException {
     this.plan = CostPlan.of(words);
     this.desk = Desk.of(words, terminal, "cost");
-    Stage.check();
-    Programs programs = new PostgresInstallation(desk.site().say()).find();
+    LabHosts.check();
+    PostgresBinaries programs = new PostgresInstallation(desk.site().say()).find();
     List<Product> products =
         plan.peers() ? List.of(Product.REGENT, Product.PATRONI) : List.of(Product.REGENT);
     PeerPackages.provide(products, desk.site().say());
@@ -97,10 +97,10 @@ final class CostSession {
   private CellCost cell(ComparedSystem entry, String name, int run) throws IOException {
     var site = desk.site();
     site.say().accept("run %d: %s".formatted(run, name));
-    return Stage.with(site, stage -> cell(stage, entry, name, run));
+    return LabHosts.with(site, stage -> cell(stage, entry, name, run));
   }
 
-  private CellCost cell(Stage stage, ComparedSystem entry, String name, int run) {
+  private CellCost cell(LabHosts stage, ComparedSystem entry, String name, int run) {
     Contender contender = entry.on(stage);
     stage.endFirst(contender::close);
     try {
@@ -122,10 +122,10 @@ final class CostSession {
     site.say().accept("run %d: %d databases on one witness".formatted(run, databases));
     int heapMib = HEAP_MIB + databases / DATABASES_A_MIB;
     var order = new FleetMeasurement.Order(databases, run, heapMib, plan.rest());
-    return Stage.with(site, stage -> fleet(stage, order));
+    return LabHosts.with(site, stage -> fleet(stage, order));
   }
 
-  private FleetCost fleet(Stage stage, FleetMeasurement.Order order) {
+  private FleetCost fleet(LabHosts stage, FleetMeasurement.Order order) {
     try {
       FleetCost cost = FleetMeasurement.of(stage, order);
       if (!cost.problems().isEmpty()) {
@@ -143,7 +143,7 @@ final class CostSession {
     }
   }
 
-  private void keepLogs(Stage stage, String name) {
+  private void keepLogs(LabHosts stage, String name) {
     desk.site().say().accept("logs: " + desk.site().keepLogs(stage.place().root(), name));
   }
 }

@@ -5,8 +5,8 @@ import dev.regent.simulation.bench.report.MarkdownReport;
 import dev.regent.simulation.bench.report.Report;
 import dev.regent.simulation.bench.report.ReportPicture;
 import dev.regent.simulation.command.CommandWords;
-import dev.regent.simulation.demo.Screen;
-import dev.regent.simulation.lab.Site;
+import dev.regent.simulation.harness.hosts.LabSetup;
+import dev.regent.simulation.harness.os.Screen;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -17,7 +17,7 @@ import java.nio.file.Path;
  *
  * @param name of the results' files
  */
-record Desk(Site site, Screen screen, Path out, Path json, String name) {
+record Desk(LabSetup site, Screen screen, Path out, Path json, String name) {
 
   /** A name is part of a path, and of links. */
   private static final String NAMES = "[a-z][a-z0-9-]{0,39}";
@@ -37,7 +37,7 @@ record Desk(Site site, Screen screen, Path out, Path json, String name) {
     Path base = terminal.directory().toAbsolutePath().normalize();
     Path out = base.resolve(words.text("--out").orElse("docs/benchmarks"));
     Path json = words.text("--json").map(base::resolve).orElse(out.resolve(name + ".json"));
-    return new Desk(Site.of(words, terminal, screen, "bench"), screen, out, json, name);
+    return new Desk(LabSetup.of(words, terminal, screen, "bench"), screen, out, json, name);
   }
 
   /** Writes a comparison of failovers, its tables and its picture, anew each time. */

@@ -11,11 +11,11 @@ import dev.regent.simulation.bench.report.RunOutcome;
 import dev.regent.simulation.bench.report.Strike;
 import dev.regent.simulation.bench.run.Benchmark;
 import dev.regent.simulation.command.CommandWords;
-import dev.regent.simulation.demo.PostgresInstallation;
-import dev.regent.simulation.demo.Screen;
-import dev.regent.simulation.drill.Programs;
-import dev.regent.simulation.lab.Site;
-import dev.regent.simulation.lab.Stage;
+import dev.regent.simulation.harness.hosts.LabHosts;
+import dev.regent.simulation.harness.hosts.LabSetup;
+import dev.regent.simulation.harness.os.Screen;
+import dev.regent.simulation.harness.postgres.PostgresBinaries;
+import dev.regent.simulation.harness.postgres.PostgresInstallation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -26,7 +26,7 @@ import java.util.TreeMap;
 final class FailoverSession {
   private final BenchPlan plan;
   private final Desk desk;
-  private final Site site;
+  private final LabSetup site;
   private final Screen screen;
   private Report report;
 
@@ -36,7 +36,7 @@ final class FailoverSession {
     this.screen = desk.screen();
     this.site = desk.site();
     PeerPackages.provide(plan.products(), screen::say);
-    Programs programs = new PostgresInstallation(screen::say).find();
+    PostgresBinaries programs = new PostgresInstallation(screen::say).find();
     Report now =
         new Report(
             BenchMachine.facts(),
@@ -59,7 +59,7 @@ final class FailoverSession {
 
   int run() throws IOException {
     for (int run = report.floorMs().size(); run < plan.runs(); run++) {
-      long floor = Stage.with(site, Floor::millis);
+      long floor = LabHosts.with(site, Floor::millis);
       screen.say("floor: PostgreSQL alone promotes a standby in %d ms".formatted(floor));
       report = report.withFloor(floor);
     }

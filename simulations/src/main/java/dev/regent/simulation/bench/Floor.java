@@ -1,9 +1,9 @@
 package dev.regent.simulation.bench;
 
-import dev.regent.simulation.demo.DemoFiles;
-import dev.regent.simulation.drill.BarePair;
-import dev.regent.simulation.drill.DrillFailed;
-import dev.regent.simulation.lab.Stage;
+import dev.regent.simulation.harness.cluster.ClusterFiles;
+import dev.regent.simulation.harness.hosts.LabHosts;
+import dev.regent.simulation.harness.os.DrillFailed;
+import dev.regent.simulation.harness.probes.UnmanagedPair;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.List;
@@ -16,14 +16,14 @@ final class Floor {
   private Floor() {}
 
   /** On a pair of bare servers, which exists for this only; in milliseconds. */
-  static long millis(Stage stage) {
+  static long millis(LabHosts stage) {
     try {
-      DemoFiles.claim(stage.place());
+      ClusterFiles.claim(stage.place());
     } catch (IOException failed) {
       throw new DrillFailed("the floor cannot be measured: " + failed.getMessage(), failed);
     }
-    try (BarePair pair =
-        BarePair.start(stage.place().root().resolve("floor"), stage.programs(), PORTS)) {
+    try (UnmanagedPair pair =
+        UnmanagedPair.start(stage.place().root().resolve("floor"), stage.programs(), PORTS)) {
       return pair.promotionFloor().toMillis();
     } catch (SQLException failed) {
       throw new DrillFailed("the floor cannot be measured: " + failed.getMessage(), failed);

@@ -1,6 +1,6 @@
 /**
- * {@code regent bench failover}: Regent and its peers under the same faults; {@code bench cost}:
- * what they cost; docs/benchmarks.
+ * The command {@code regent bench}, which measures the failover times and the resource use of
+ * Regent and of other controllers. See docs/benchmarks.
  */
 @NullMarked
 package dev.regent.simulation.bench;

@@ -1,6 +1,6 @@
 /**
- * The invariants of docs/internals/safety.md, one small class each, checked after every event of a
- * world.
+ * The invariants of docs/internals/safety.md, one class each. The simulator checks them after every
+ * event.
  */
 @NullMarked
 package dev.regent.simulation.checks;

@@ -2,10 +2,10 @@ package dev.regent.simulation.command;
 
 import dev.regent.agent.cli.ExitCodes;
 import dev.regent.agent.cli.Terminal;
-import dev.regent.simulation.search.Bounds;
 import dev.regent.simulation.search.Layer;
 import dev.regent.simulation.search.Search;
 import dev.regent.simulation.search.SearchOutcome;
+import dev.regent.simulation.search.model.Bounds;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

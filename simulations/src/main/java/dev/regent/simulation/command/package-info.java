@@ -1,4 +1,4 @@
-/** The command line of the simulator. */
+/** The command {@code regent simulate}. */
 @NullMarked
 package dev.regent.simulation.command;
 

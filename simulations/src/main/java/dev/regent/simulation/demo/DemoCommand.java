@@ -3,7 +3,16 @@ package dev.regent.simulation.demo;
 import dev.regent.agent.cli.ExitCodes;
 import dev.regent.agent.cli.SubCommand;
 import dev.regent.agent.cli.Terminal;
-import dev.regent.simulation.drill.DrillFailed;
+import dev.regent.simulation.harness.cluster.ClusterDirectory;
+import dev.regent.simulation.harness.cluster.ClusterFiles;
+import dev.regent.simulation.harness.cluster.ClusterPlan;
+import dev.regent.simulation.harness.cluster.LocalCluster;
+import dev.regent.simulation.harness.os.CannotStart;
+import dev.regent.simulation.harness.os.DirectoryLock;
+import dev.regent.simulation.harness.os.DrillFailed;
+import dev.regent.simulation.harness.os.Screen;
+import dev.regent.simulation.harness.os.ShutdownHook;
+import dev.regent.simulation.harness.postgres.PostgresInstallation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,22 +68,22 @@ public final class DemoCommand implements SubCommand {
     Path base = terminal.directory().toAbsolutePath().normalize();
     Path wanted = base.resolve(options.directory().map(Path::of).orElse(DIRECTORY));
     var programs = new PostgresInstallation(screen::say).find();
-    CellPlace place = CellPlace.of(wanted, DemoPlanner.NODES, programs, screen::say);
-    try (DemoLock _ = DemoLock.of(place.root())) {
+    ClusterDirectory place = ClusterDirectory.of(wanted, DemoPlanner.NODES, programs, screen::say);
+    try (DirectoryLock _ = DirectoryLock.of(place.root())) {
       if (place.endProcesses()) {
         screen.say("ended what an earlier demo had left running in " + place.root());
       }
-      DemoPlan plan = new DemoPlanner(options, programs, screen::say).plan(place);
-      return run(options, new DemoCell(plan, screen::say), screen, base.resolve(URLS));
+      ClusterPlan plan = new DemoPlanner(options, programs, screen::say).plan(place);
+      return run(options, new LocalCluster(plan, screen::say), screen, base.resolve(URLS));
     }
   }
 
-  private static int run(DemoOptions options, DemoCell cell, Screen screen, Path urls)
+  private static int run(DemoOptions options, LocalCluster cell, Screen screen, Path urls)
       throws IOException {
-    Ending ending = Ending.watch(() -> end(cell, urls));
+    ShutdownHook ending = ShutdownHook.watch(() -> end(cell, urls));
     try {
       cell.start(options.keep());
-      DemoFiles.writeUrls(urls, cell.plan());
+      ClusterFiles.writeUrls(urls, cell.plan());
       return show(options, cell, screen);
     } finally {
       ending.close();
@@ -82,7 +91,7 @@ public final class DemoCommand implements SubCommand {
     }
   }
 
-  private static void end(DemoCell cell, Path urls) {
+  private static void end(LocalCluster cell, Path urls) {
     cell.close();
     try {
       Files.deleteIfExists(urls);
@@ -91,9 +100,10 @@ public final class DemoCommand implements SubCommand {
     }
   }
 
-  private static int show(DemoOptions options, DemoCell cell, Screen screen) throws IOException {
+  private static int show(DemoOptions options, LocalCluster cell, Screen screen)
+      throws IOException {
     return switch (options.mode()) {
-      case SHOW -> new Show(cell, screen).run();
+      case SHOW -> new InteractiveDemo(cell, screen).run();
       case DRILL -> new DrillRun(options, cell, screen).run();
       case MEASURE -> new Measurement(cell, screen).run();
     };

@@ -1,8 +1,8 @@
 package dev.regent.simulation.demo;
 
-import dev.regent.simulation.drill.Load;
 import dev.regent.simulation.drill.fault.Faults;
-import dev.regent.simulation.drill.load.Loads;
+import dev.regent.simulation.harness.load.Load;
+import dev.regent.simulation.harness.load.Loads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +13,8 @@ import java.util.Optional;
  * @param directory where everything is; empty: {@code .regent/demo}
  * @param json where the results of the drills go
  * @param only names of faults; none: all
- * @param load {@link dev.regent.simulation.drill.Load#name} of what goes on during the drills
+ * @param load {@link dev.regent.simulation.harness.load.Load#name} of what goes on during the
+ *     drills
  * @param vip an address that follows the primary, on {@code lo}
  */
 public record DemoOptions(

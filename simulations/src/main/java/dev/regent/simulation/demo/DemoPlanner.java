@@ -1,7 +1,12 @@
 package dev.regent.simulation.demo;
 
 import dev.regent.config.settings.Profile;
-import dev.regent.simulation.drill.Programs;
+import dev.regent.simulation.harness.cluster.ClusterDirectory;
+import dev.regent.simulation.harness.cluster.ClusterPlan;
+import dev.regent.simulation.harness.cluster.NodeFiles;
+import dev.regent.simulation.harness.cluster.NodePlan;
+import dev.regent.simulation.harness.os.FreePorts;
+import dev.regent.simulation.harness.postgres.PostgresBinaries;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,23 +25,23 @@ final class DemoPlanner {
   private static final int CLUSTER_PORTS = 2;
 
   private final DemoOptions options;
-  private final Programs programs;
+  private final PostgresBinaries programs;
   private final Consumer<String> say;
 
-  DemoPlanner(DemoOptions options, Programs programs, Consumer<String> say) {
+  DemoPlanner(DemoOptions options, PostgresBinaries programs, Consumer<String> say) {
     this.options = options;
     this.programs = programs;
     this.say = say;
   }
 
   /** The plan. Ports that are taken now are not in it, so leftovers have to be ended before. */
-  DemoPlan plan(CellPlace place) {
+  ClusterPlan plan(ClusterDirectory place) {
     FreePorts ports = new FreePorts();
-    return new DemoPlan(
+    return new ClusterPlan(
         place,
         programs,
-        DemoPlan.Terms.usual(options.profile().equals("fast") ? Profile.FAST : Profile.DEFAULT),
-        options.vip().map(address -> DemoPlan.Vip.of(address, "lo")),
+        ClusterPlan.Terms.usual(options.profile().equals("fast") ? Profile.FAST : Profile.DEFAULT),
+        options.vip().map(address -> ClusterPlan.Vip.of(address, "lo")),
         List.of(
             node(place.files("a"), "127.0.0.11", ports),
             node(place.files("b"), "127.0.0.12", ports),
@@ -58,14 +63,14 @@ final class DemoPlanner {
     return settings;
   }
 
-  private DemoNode node(NodeFiles files, String address, FreePorts ports) {
+  private NodePlan node(NodeFiles files, String address, FreePorts ports) {
     String name = files.id().name();
     boolean witness = name.equals("w");
-    return new DemoNode(
+    return new NodePlan(
         files.id(),
         witness,
         address,
-        new DemoNode.Ports(
+        new NodePlan.Ports(
             said(name, "HTTP", HTTP, new FreePorts().find(HTTP, List.of(address))),
             said(
                 name,

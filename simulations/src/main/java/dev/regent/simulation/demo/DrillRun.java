@@ -7,9 +7,12 @@ import dev.regent.simulation.drill.DrillResult;
 import dev.regent.simulation.drill.DrillTable;
 import dev.regent.simulation.drill.Drills;
 import dev.regent.simulation.drill.Fault;
-import dev.regent.simulation.drill.Ticks;
 import dev.regent.simulation.drill.fault.Faults;
-import dev.regent.simulation.drill.load.Loads;
+import dev.regent.simulation.harness.cluster.ClusterFiles;
+import dev.regent.simulation.harness.cluster.LocalCluster;
+import dev.regent.simulation.harness.load.Loads;
+import dev.regent.simulation.harness.os.ProbeClock;
+import dev.regent.simulation.harness.os.Screen;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,12 +23,12 @@ final class DrillRun implements Drills.Audience {
   private static final int HISTORY_LINES = 25;
 
   private final DemoOptions options;
-  private final DemoCell cell;
+  private final LocalCluster cell;
   private final Screen screen;
   private final List<Fault> faults;
   private final List<DrillResult> results = new ArrayList<>();
 
-  DrillRun(DemoOptions options, DemoCell cell, Screen screen) {
+  DrillRun(DemoOptions options, LocalCluster cell, Screen screen) {
     this.options = options;
     this.cell = cell;
     this.screen = screen;
@@ -33,10 +36,10 @@ final class DrillRun implements Drills.Audience {
   }
 
   int run() throws IOException {
-    MonotonicTime start = Ticks.now();
+    MonotonicTime start = ProbeClock.now();
     screen.say("starting nodes a, b and w in " + cell.plan().root());
     cell.awaitReady();
-    screen.say("ready after %d ms".formatted(Ticks.now().since(start).toMillis()));
+    screen.say("ready after %d ms".formatted(ProbeClock.now().since(start).toMillis()));
     screen.print(DrillTable.header());
     Drills drills = new Drills(cell, Loads.named(options.load()).orElseThrow(), this);
     drills.run(faults, options.runs());
@@ -79,7 +82,7 @@ final class DrillRun implements Drills.Audience {
   private void clean() throws IOException {
     if (!options.keep()) {
       cell.close();
-      new DemoFiles(cell.plan()).clear();
+      new ClusterFiles(cell.plan()).clear();
     }
   }
 

@@ -3,13 +3,19 @@ package dev.regent.simulation.demo;
 import dev.regent.agent.cli.ExitCodes;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
-import dev.regent.simulation.drill.Await;
-import dev.regent.simulation.drill.BarePair;
-import dev.regent.simulation.drill.CellStatus;
 import dev.regent.simulation.drill.GrantToWrite;
-import dev.regent.simulation.drill.NodeControl;
-import dev.regent.simulation.drill.Signals;
-import dev.regent.simulation.drill.Ticks;
+import dev.regent.simulation.harness.cluster.ClusterFiles;
+import dev.regent.simulation.harness.cluster.LocalCluster;
+import dev.regent.simulation.harness.control.ClusterStatus;
+import dev.regent.simulation.harness.control.NodeControl;
+import dev.regent.simulation.harness.control.Signals;
+import dev.regent.simulation.harness.os.Await;
+import dev.regent.simulation.harness.os.CannotStart;
+import dev.regent.simulation.harness.os.FreePorts;
+import dev.regent.simulation.harness.os.ProbeClock;
+import dev.regent.simulation.harness.os.ProcessUse;
+import dev.regent.simulation.harness.os.Screen;
+import dev.regent.simulation.harness.probes.UnmanagedPair;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -32,10 +38,10 @@ final class Measurement {
   private static final int PROMOTIONS = 5;
   private static final int SCRATCH_PORT = 25432;
 
-  private final DemoCell cell;
+  private final LocalCluster cell;
   private final Screen screen;
 
-  Measurement(DemoCell cell, Screen screen) {
+  Measurement(LocalCluster cell, Screen screen) {
     this.cell = cell;
     this.screen = screen;
   }
@@ -67,10 +73,10 @@ final class Measurement {
     control.daemon().ifPresent(Signals::kill);
     Await.until(START_LIMIT, node + " ended", () -> control.daemon().isEmpty());
     Await.until(START_LIMIT, node + " is silent", () -> !control.isAnswering());
-    MonotonicTime start = Ticks.now();
+    MonotonicTime start = ProbeClock.now();
     control.release();
     Await.until(START_LIMIT, node + " answers", control::isAnswering);
-    return Ticks.now().since(start).toMillis();
+    return ProbeClock.now().since(start).toMillis();
   }
 
   private void idle(Map<NodeId, Long> ready) throws IOException {
@@ -103,7 +109,7 @@ final class Measurement {
       Await.until(
           START_LIMIT,
           "the cell is redundant",
-          () -> cell.status().filter(CellStatus::redundant).isPresent());
+          () -> cell.status().filter(ClusterStatus::redundant).isPresent());
       Await.pass(CALM);
       millis.add(GrantToWrite.measure(cell, number).toMillis());
     }
@@ -114,18 +120,18 @@ final class Measurement {
     List<Long> millis = new ArrayList<>();
     for (int i = 0; i < PROMOTIONS; i++) {
       Path scratch = cell.plan().root().resolve("scratch");
-      DemoFiles.deleteTree(scratch);
+      ClusterFiles.deleteTree(scratch);
       FreePorts ports = new FreePorts();
       List<Integer> two =
           List.of(
               ports.find(SCRATCH_PORT, List.of("127.0.0.1")),
               ports.find(SCRATCH_PORT, List.of("127.0.0.1")));
-      try (BarePair pair = BarePair.start(scratch, cell.programs(), two)) {
+      try (UnmanagedPair pair = UnmanagedPair.start(scratch, cell.programs(), two)) {
         millis.add(pair.promotionFloor().toMillis());
       } catch (SQLException failed) {
         throw new CannotStart("the scratch servers failed: " + failed.getMessage(), failed);
       }
-      DemoFiles.deleteTree(scratch);
+      ClusterFiles.deleteTree(scratch);
     }
     return "bare pg_promote(false) until the first accepted write, ms: %s%n".formatted(millis);
   }

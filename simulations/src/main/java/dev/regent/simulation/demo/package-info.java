@@ -1,7 +1,6 @@
 /**
- * Three real nodes on one machine: daemons, guards and PostgreSQL as processes of their own.
- *
- * <p>{@link dev.regent.simulation.demo.DemoCommand} is {@code regent demo}.
+ * The command {@code regent demo}, which runs three real nodes on one machine. Start at {@link
+ * dev.regent.simulation.demo.DemoCommand}.
  */
 @NullMarked
 package dev.regent.simulation.demo;

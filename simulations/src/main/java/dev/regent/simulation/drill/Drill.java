@@ -2,6 +2,15 @@ package dev.regent.simulation.drill;
 
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
+import dev.regent.simulation.harness.control.RedundancyWatch;
+import dev.regent.simulation.harness.control.RunningCluster;
+import dev.regent.simulation.harness.control.Scene;
+import dev.regent.simulation.harness.load.Load;
+import dev.regent.simulation.harness.os.Await;
+import dev.regent.simulation.harness.os.DrillFailed;
+import dev.regent.simulation.harness.os.ProbeClock;
+import dev.regent.simulation.harness.probes.Commit;
+import dev.regent.simulation.harness.probes.Probes;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,7 +70,7 @@ final class Drill {
    * @param number used once in a database's life: the writers' names come from it
    * @throws DrillFailed when it could not even begin: then nothing was hurt
    */
-  static Observed run(Strike strike, DrilledCell cell, int number) {
+  static Observed run(Strike strike, RunningCluster cell, int number) {
     RedundancyWatch.awaitCalm(cell, REDUNDANCY_LIMIT);
     return new Drill(strike, Scene.of(cell)).run(number);
   }
@@ -71,14 +80,14 @@ final class Drill {
     try (Probes probes = started(ready, () -> Probes.start(places(scene.cell()), number));
         Load.Running load = started(ready, () -> strike.load().begin(scene.loadPlace()));
         RedundancyWatch watch = RedundancyWatch.start(scene.cell())) {
-      MonotonicTime struck = Ticks.now();
+      MonotonicTime struck = ProbeClock.now();
       strike(ready, probes, struck);
       load.stop();
       Optional<MonotonicTime> redundant = watch.await(REDUNDANCY_LIMIT);
       if (redundant.isEmpty()) {
         problems.add("not redundant again: " + watch.missing());
       }
-      MonotonicTime end = Ticks.now();
+      MonotonicTime end = ProbeClock.now();
       probes.stop();
       return new Observed(
           strike,
@@ -101,7 +110,7 @@ final class Drill {
     }
   }
 
-  private static Probes.Places places(DrilledCell cell) {
+  private static Probes.Places places(RunningCluster cell) {
     return new Probes.Places(
         cell.servers(), cell.client(), Thread::new, cell::threadsOn, LOCAL_BEAT);
   }
@@ -139,11 +148,11 @@ final class Drill {
       awaitWrites(probes, struck, Optional.of(scene.standby().node()));
     }
     MonotonicTime enough = struck.plus(fault.atLeast(scene.cell().timings()));
-    if (Ticks.now().isBefore(enough)) {
-      Await.pass(enough.since(Ticks.now()));
+    if (ProbeClock.now().isBefore(enough)) {
+      Await.pass(enough.since(ProbeClock.now()));
     }
     if (fault.effect() != Fault.Effect.DOWN) {
-      awaitWrites(probes, Ticks.now(), Optional.empty());
+      awaitWrites(probes, ProbeClock.now(), Optional.empty());
     }
   }
 

@@ -1,6 +1,9 @@
 package dev.regent.simulation.drill;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import dev.regent.simulation.harness.load.Load;
+import dev.regent.simulation.harness.probes.DualWrites;
+import dev.regent.simulation.harness.probes.Outage;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,23 +1,27 @@
 package dev.regent.simulation.drill;
 
+import dev.regent.simulation.harness.control.RunningCluster;
+import dev.regent.simulation.harness.load.Load;
+import dev.regent.simulation.harness.os.DrillFailed;
+import dev.regent.simulation.harness.probes.AcknowledgedRows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
 /** Drills one after the other on one cell. */
 public final class Drills {
-  private final DrilledCell cell;
+  private final RunningCluster cell;
   private final Audience audience;
   private final AcknowledgedRows promised = new AcknowledgedRows();
   private final Load load;
   private int number;
 
   /** Under no load. */
-  public Drills(DrilledCell cell, Audience audience) {
+  public Drills(RunningCluster cell, Audience audience) {
     this(cell, Load.none(), audience);
   }
 
-  public Drills(DrilledCell cell, Load load, Audience audience) {
+  public Drills(RunningCluster cell, Load load, Audience audience) {
     this.cell = cell;
     this.load = load;
     this.audience = audience;

@@ -1,5 +1,7 @@
 package dev.regent.simulation.drill;
 
+import dev.regent.simulation.harness.control.Scene;
+import dev.regent.simulation.harness.control.Timings;
 import java.sql.SQLException;
 import java.time.Duration;
 

@@ -1,6 +1,14 @@
 package dev.regent.simulation.drill;
 
 import dev.regent.protocol.NodeId;
+import dev.regent.simulation.harness.control.ClusterStatus;
+import dev.regent.simulation.harness.control.RunningCluster;
+import dev.regent.simulation.harness.control.Scene;
+import dev.regent.simulation.harness.os.Await;
+import dev.regent.simulation.harness.os.DrillFailed;
+import dev.regent.simulation.harness.os.ProbeClock;
+import dev.regent.simulation.harness.probes.Commit;
+import dev.regent.simulation.harness.probes.Writer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -30,7 +38,7 @@ public final class GrantToWrite {
    * @param number used once in a database's life
    * @throws DrillFailed when that did not happen within a minute
    */
-  public static Duration measure(DrilledCell cell, int number) {
+  public static Duration measure(RunningCluster cell, int number) {
     Scene scene = Scene.of(cell);
     NodeId next = scene.standby().node();
     var plan = new Writer.Plan(number, BEAT, List.of(scene.standby()));
@@ -40,9 +48,9 @@ public final class GrantToWrite {
       Await.until(
           LIMIT,
           next + " serves clients",
-          () -> cell.status().flatMap(CellStatus::primary).filter(next::equals).isPresent());
+          () -> cell.status().flatMap(ClusterStatus::primary).filter(next::equals).isPresent());
       Commit first = client.commits().acknowledged().getFirst();
-      Instant written = Instant.now().minus(Ticks.now().since(first.acknowledged()));
+      Instant written = Instant.now().minus(ProbeClock.now().since(first.acknowledged()));
       return Duration.between(lastGrant(cell.logs()), written);
     }
   }

@@ -2,6 +2,14 @@ package dev.regent.simulation.drill;
 
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
+import dev.regent.simulation.harness.control.Scene;
+import dev.regent.simulation.harness.os.DrillFailed;
+import dev.regent.simulation.harness.postgres.Login;
+import dev.regent.simulation.harness.postgres.Sql;
+import dev.regent.simulation.harness.probes.AcknowledgedRows;
+import dev.regent.simulation.harness.probes.DualWrites;
+import dev.regent.simulation.harness.probes.Outage;
+import dev.regent.simulation.harness.probes.Rows;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 /**
- * Drills: real faults on a running cell, on one host or in networks of its own, judged by probes
- * that are no part of Regent.
+ * Drills inject one real fault at a time into a running cluster and judge the outcome by what
+ * clients saw.
  *
- * <p>What is measured, and how exactly, is in docs/drill.md. Read {@link
- * dev.regent.simulation.drill.Drill} first; the faults are in {@code fault}.
+ * <p>docs/drill.md defines the measurements. Start at {@link dev.regent.simulation.drill.Drill};
+ * the faults are in {@code fault}.
  */
 @NullMarked
 package dev.regent.simulation.drill;

@@ -1,8 +1,8 @@
 /**
- * A workload of appends to lists and the check of its history, in the manner of Jepsen's
- * list-append: concurrent clients, any failures, and one order of appends that explains all.
+ * Checks the history of a list-append workload, as Jepsen does: one order of appends must explain
+ * what all concurrent clients saw.
  *
- * <p>{@link dev.regent.simulation.history.HistoryCheck} is a function of values.
+ * <p>{@link dev.regent.simulation.history.HistoryCheck} is a pure function.
  */
 @NullMarked
 package dev.regent.simulation.history;

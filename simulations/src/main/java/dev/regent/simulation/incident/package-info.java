@@ -1,6 +1,6 @@
 /**
- * Incidents that real clusters recorded: reads a history, says what would have caused it, and holds
- * the replay against the record. Start at {@link dev.regent.simulation.incident.Incident}.
+ * Turns the history of a real cluster into a scenario, replays it, and compares the replay with the
+ * record. Start at {@link dev.regent.simulation.incident.Incident}.
  */
 @NullMarked
 package dev.regent.simulation.incident;

@@ -7,14 +7,36 @@ import dev.regent.agent.process.Libc;
 import dev.regent.config.settings.Profile;
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.command.CommandWords;
-import dev.regent.simulation.demo.CannotStart;
-import dev.regent.simulation.demo.DemoLock;
-import dev.regent.simulation.demo.DemoPlan;
-import dev.regent.simulation.demo.Ending;
-import dev.regent.simulation.demo.Screen;
-import dev.regent.simulation.drill.Await;
-import dev.regent.simulation.drill.DrillFailed;
-import dev.regent.simulation.drill.Signals;
+import dev.regent.simulation.harness.cluster.ClusterPlan;
+import dev.regent.simulation.harness.control.Signals;
+import dev.regent.simulation.harness.hosts.ClusterShape;
+import dev.regent.simulation.harness.hosts.Installation;
+import dev.regent.simulation.harness.hosts.Lab;
+import dev.regent.simulation.harness.hosts.LabHosts;
+import dev.regent.simulation.harness.hosts.LabSetup;
+import dev.regent.simulation.harness.hosts.LabState;
+import dev.regent.simulation.harness.hosts.Network;
+import dev.regent.simulation.harness.hosts.Topology;
+import dev.regent.simulation.harness.os.Await;
+import dev.regent.simulation.harness.os.CannotStart;
+import dev.regent.simulation.harness.os.DirectoryLock;
+import dev.regent.simulation.harness.os.DrillFailed;
+import dev.regent.simulation.harness.os.Screen;
+import dev.regent.simulation.harness.os.Shell;
+import dev.regent.simulation.harness.os.ShutdownHook;
+import dev.regent.simulation.lab.fault.FaultRuns;
+import dev.regent.simulation.lab.fault.HostFaults;
+import dev.regent.simulation.lab.scenario.LabRuns;
+import dev.regent.simulation.lab.scenario.LabSteps;
+import dev.regent.simulation.lab.scenario.LabTable;
+import dev.regent.simulation.lab.scenario.ScenarioOutcomes;
+import dev.regent.simulation.lab.scenario.TrialFile;
+import dev.regent.simulation.lab.scenario.TrialRecord;
+import dev.regent.simulation.lab.trial.ChangeTrial;
+import dev.regent.simulation.lab.trial.SitesTrial;
+import dev.regent.simulation.lab.trial.Torture;
+import dev.regent.simulation.lab.trial.TwoSites;
+import dev.regent.simulation.lab.trial.UpgradeTrial;
 import dev.regent.simulation.scenario.BadScenario;
 import dev.regent.simulation.scenario.Scenario;
 import dev.regent.simulation.scenario.Scenarios;
@@ -65,7 +87,7 @@ public final class LabCommand implements SubCommand {
 
   @Override
   public String usage() {
-    return Guide.USAGE;
+    return LabHelp.USAGE;
   }
 
   @Override
@@ -92,7 +114,7 @@ public final class LabCommand implements SubCommand {
   private static int run(CommandWords words, Terminal terminal)
       throws CommandWords.Wrong, BadScenario, IOException {
     Screen screen = new Screen(terminal);
-    Site site = Site.of(words, terminal, screen, "lab");
+    LabSetup site = LabSetup.of(words, terminal, screen, "lab");
     List<String> plain = words.plain();
     String verb = plain.isEmpty() ? "" : plain.getFirst();
     List<String> rest = plain.isEmpty() ? plain : plain.subList(1, plain.size());
@@ -122,7 +144,7 @@ public final class LabCommand implements SubCommand {
     };
   }
 
-  private static CellShape shape(CommandWords words) throws CommandWords.Wrong {
+  private static ClusterShape shape(CommandWords words) throws CommandWords.Wrong {
     int data =
         switch (words.text("--data-nodes").orElse("2")) {
           case "2" -> 2;
@@ -130,31 +152,31 @@ public final class LabCommand implements SubCommand {
           default -> throw new CommandWords.Wrong("--data-nodes is 2 or 3");
         };
     int spares = (int) words.between("--spares", 0, 0, DATA_NODES.size() - data);
-    return new CellShape(
+    return new ClusterShape(
         DATA_NODES.subList(0, data),
         data == 2 ? List.of(new NodeId("w")) : List.of(),
         DATA_NODES.subList(data, data + spares),
-        DemoPlan.Terms.usual(profile(words)),
-        CellShape.Disk.SHARED);
+        ClusterPlan.Terms.usual(profile(words)),
+        ClusterShape.Disk.SHARED);
   }
 
-  private static int up(Site site, CellShape shape, Screen screen) throws IOException {
+  private static int up(LabSetup site, ClusterShape shape, Screen screen) throws IOException {
     Network.check();
-    try (DemoLock _ = lock(site)) {
+    try (DirectoryLock _ = lock(site)) {
       return Lab.with(
           site,
           shape,
           lab -> {
-            screen.print(Guide.of(site, lab));
-            Ending.awaitSignal();
+            screen.print(LabHelp.of(site, lab));
+            ShutdownHook.awaitSignal();
             return ExitCodes.OK;
           });
     }
   }
 
-  private static DemoLock lock(Site site) throws IOException {
+  private static DirectoryLock lock(LabSetup site) throws IOException {
     try {
-      return DemoLock.of(LabState.file(site.id()));
+      return DirectoryLock.of(LabState.file(site.id()));
     } catch (CannotStart _) {
       throw new CannotStart(
           "lab %s is running%s: end it with regent lab down --id %s, or choose another --id"
@@ -167,7 +189,7 @@ public final class LabCommand implements SubCommand {
     }
   }
 
-  private static int down(Site site) throws IOException {
+  private static int down(LabSetup site) throws IOException {
     Network.check();
     LabState.read(LabState.file(site.id()))
         .filter(LabState::isOwnerAlive)
@@ -180,7 +202,7 @@ public final class LabCommand implements SubCommand {
         });
     // Its lock is given back a moment after its first thread has ended.
     Await.holds(LOCK_LIMIT, () -> isFree(site));
-    try (DemoLock _ = lock(site)) {
+    try (DirectoryLock _ = lock(site)) {
       boolean found = Lab.clean(site);
       site.say()
           .accept(
@@ -191,15 +213,15 @@ public final class LabCommand implements SubCommand {
     }
   }
 
-  private static boolean isFree(Site site) {
-    try (DemoLock _ = lock(site)) {
+  private static boolean isFree(LabSetup site) {
+    try (DirectoryLock _ = lock(site)) {
       return true;
     } catch (CannotStart | IOException stillHeld) {
       return false;
     }
   }
 
-  private static int shell(Site site, List<String> rest) throws CommandWords.Wrong {
+  private static int shell(LabSetup site, List<String> rest) throws CommandWords.Wrong {
     Network.check();
     String wanted = Topology.prefix(site.id()) + (rest.isEmpty() ? "" : rest.getFirst());
     List<String> there = Network.namespaces(site.id());
@@ -274,9 +296,9 @@ public final class LabCommand implements SubCommand {
     return ExitCodes.OK;
   }
 
-  private static int run(Site site, Chosen chosen, Screen screen) throws IOException {
+  private static int run(LabSetup site, Chosen chosen, Screen screen) throws IOException {
     Network.check();
-    try (DemoLock _ = lock(site)) {
+    try (DirectoryLock _ = lock(site)) {
       boolean passed = chosen.scenarios().isEmpty() || runScenarios(site, chosen, screen);
       int failed = chosen.faults().isEmpty() ? 0 : FaultRuns.run(site, chosen.faults(), screen);
       return passed && failed == 0 ? ExitCodes.OK : ExitCodes.FAILED;
@@ -284,7 +306,8 @@ public final class LabCommand implements SubCommand {
   }
 
   /** True when none failed, and not all of them were skipped. */
-  private static boolean runScenarios(Site site, Chosen chosen, Screen screen) throws IOException {
+  private static boolean runScenarios(LabSetup site, Chosen chosen, Screen screen)
+      throws IOException {
     boolean isOne = chosen.scenarios().size() == 1;
     List<ScenarioOutcomes> trials =
         new LabRuns(site, screen, isOne, chosen.file()).run(chosen.scenarios());
@@ -302,27 +325,27 @@ public final class LabCommand implements SubCommand {
     return failed == 0 && skipped < trials.size();
   }
 
-  private static int torture(Site site, CommandWords words, Screen screen)
+  private static int torture(LabSetup site, CommandWords words, Screen screen)
       throws CommandWords.Wrong, IOException {
     long seed = words.number("--seed", 1);
     Duration length = Duration.ofMinutes(words.number("--minutes", 2));
-    CellShape shape = shape(words);
+    ClusterShape shape = shape(words);
     Network.check();
-    try (DemoLock _ = lock(site)) {
+    try (DirectoryLock _ = lock(site)) {
       return Lab.with(site, shape, lab -> Torture.run(lab, seed, length, screen));
     }
   }
 
-  private static int change(Site site, CommandWords words, Screen screen)
+  private static int change(LabSetup site, CommandWords words, Screen screen)
       throws CommandWords.Wrong, IOException {
     Profile profile = profile(words);
     Network.check();
-    try (DemoLock _ = lock(site)) {
+    try (DirectoryLock _ = lock(site)) {
       return Lab.with(site, ChangeTrial.shape(profile), lab -> ChangeTrial.run(lab, screen));
     }
   }
 
-  private static int sites(Site site, CommandWords words, Screen screen)
+  private static int sites(LabSetup site, CommandWords words, Screen screen)
       throws CommandWords.Wrong, IOException {
     for (String option : List.of("--package", "--profile", "--data-nodes", "--spares")) {
       if (words.has(option)) {
@@ -330,13 +353,14 @@ public final class LabCommand implements SubCommand {
       }
     }
     Network.check();
-    try (DemoLock _ = lock(site)) {
-      return Stage.with(site, TwoSites.topology(site.id()), stage -> SitesTrial.run(stage, screen));
+    try (DirectoryLock _ = lock(site)) {
+      return LabHosts.with(
+          site, TwoSites.topology(site.id()), stage -> SitesTrial.run(stage, screen));
     }
   }
 
   /** The package that is to follow. */
-  private static Path next(Site site, List<String> rest, Terminal terminal)
+  private static Path next(LabSetup site, List<String> rest, Terminal terminal)
       throws CommandWords.Wrong {
     if (rest.size() != 1 || site.installation().isEmpty()) {
       throw new CommandWords.Wrong("say the new package, and the one before it with --package");
@@ -344,10 +368,10 @@ public final class LabCommand implements SubCommand {
     return Installation.existing(rest.getFirst(), terminal.directory());
   }
 
-  private static int upgrade(Site site, CellShape shape, Path next, Screen screen)
+  private static int upgrade(LabSetup site, ClusterShape shape, Path next, Screen screen)
       throws IOException {
     Network.check();
-    try (DemoLock _ = lock(site)) {
+    try (DirectoryLock _ = lock(site)) {
       return Lab.with(site, shape, lab -> UpgradeTrial.run(lab, next, screen));
     }
   }

@@ -1,11 +1,8 @@
 /**
- * Nodes as hosts of their own on a real network: namespaces, a bridge, a firewall, the VIP.
+ * The command {@code regent lab}, which runs scenarios and faults on hosts in network namespaces.
+ * See docs/lab.md.
  *
- * <p>{@link dev.regent.simulation.lab.LabCommand} is {@code regent lab}; what it does and measures
- * is in docs/lab.md. {@link dev.regent.simulation.lab.Topology}, {@link
- * dev.regent.simulation.lab.Cuts} and {@link dev.regent.simulation.lab.LabSteps} are plans, without
- * a machine; {@link dev.regent.simulation.lab.Network} and {@link
- * dev.regent.simulation.lab.HostCommands} carry them out.
+ * <p>The hosts themselves are in {@code harness.hosts}.
  */
 @NullMarked
 package dev.regent.simulation.lab;

@@ -1,5 +1,6 @@
 /**
- * What becomes of a cell whose network stays broken: every cut, every leader, every primary (I9).
+ * Checks that a cluster regains a primary while its network stays broken, for every broken link,
+ * leader and primary (invariant I9).
  */
 @NullMarked
 package dev.regent.simulation.liveness;

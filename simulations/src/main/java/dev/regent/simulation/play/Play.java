@@ -9,7 +9,7 @@ import dev.regent.simulation.scenario.Step;
 import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.script.Convergence;
 import dev.regent.simulation.script.Director;
-import dev.regent.simulation.script.Mending;
+import dev.regent.simulation.script.Repairs;
 import dev.regent.simulation.world.WorldSettings;
 import dev.regent.simulation.world.base.Nanos;
 import java.time.Duration;
@@ -108,7 +108,7 @@ public final class Play {
 
   /** I8: once nothing is wrong any more, all comes good. */
   private Optional<String> settle() {
-    Mending.mend(cluster.world());
+    Repairs.mend(cluster.world());
     long limit = cluster.world().now() + Nanos.of(SETTLING);
     Optional<String> missing = Convergence.missing(cluster.world());
     while (missing.isPresent() && cluster.world().now() < limit) {

@@ -1,4 +1,4 @@
-/** Plays scenario files under Regent's rules, and shows what came of them. */
+/** Runs a scenario under Regent's rules, prints its timeline, and shrinks a failing schedule. */
 @NullMarked
 package dev.regent.simulation.play;
 

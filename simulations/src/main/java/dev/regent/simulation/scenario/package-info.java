@@ -1,4 +1,7 @@
-/** Scenario files: what happens to a cell and what must come of it, whoever controls the cell. */
+/**
+ * Reads, writes and judges scenario files. A scenario lists faults and the expected outcome, and
+ * does not depend on what controls the cluster.
+ */
 @NullMarked
 package dev.regent.simulation.scenario;
 

@@ -29,7 +29,7 @@ record Common(
    */
   record Usual(String daemonEnds, String isolatedNic, boolean bootsServer) {}
 
-  static Common of(WorldSettings settings, Knobs knobs, Usual usual) {
+  static Common of(WorldSettings settings, ModelSettings knobs, Usual usual) {
     SchemeTimes small = SchemeTimes.usual();
     SchemeTimes times =
         new SchemeTimes(

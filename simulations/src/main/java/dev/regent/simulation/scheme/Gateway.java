@@ -19,7 +19,7 @@ final class Gateway {
   private final int failures;
   private final SortedMap<String, Integer> failed = new TreeMap<>();
 
-  Gateway(Cell cell, Routers routers, Knobs knobs) {
+  Gateway(Cell cell, Routers routers, ModelSettings knobs) {
     this.cell = cell;
     this.routers = routers;
     this.pinged = knobs.flag("gateway.pinged", false);

@@ -25,7 +25,7 @@ final class Operator {
    * An operator who does {@code rejoin} to a server and the primary, so long after the server went
    * down; never when the time is 0, as it is unless a scenario says so.
    */
-  Operator(Cell cell, Knobs knobs, BiConsumer<SchemeHost, SchemeHost> rejoin) {
+  Operator(Cell cell, ModelSettings knobs, BiConsumer<SchemeHost, SchemeHost> rejoin) {
     this.cell = cell;
     this.after = knobs.time("operator.rejoins-after", "0s");
     this.rejoin = rejoin;

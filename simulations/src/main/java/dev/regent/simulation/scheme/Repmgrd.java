@@ -33,7 +33,7 @@ final class Repmgrd {
    * @param consensus {@code primary_visibility_consensus}
    */
   record Settings(int attempts, long interval, boolean witness, boolean consensus) {
-    static Settings of(Knobs knobs) {
+    static Settings of(ModelSettings knobs) {
       return new Settings(
           knobs.number("repmgr.reconnect-attempts", 6),
           knobs.time("repmgr.reconnect-interval", "10s"),

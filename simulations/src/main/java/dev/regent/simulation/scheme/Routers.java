@@ -35,7 +35,7 @@ final class Routers {
     static final Script NONE = new Script(1, "10s", 1, 1);
   }
 
-  Routers(Common common, Knobs knobs, Usual usual, Function<SchemeHost, Scripts> scripts) {
+  Routers(Common common, ModelSettings knobs, Usual usual, Function<SchemeHost, Scripts> scripts) {
     this.common = common;
     this.cell = common.cell();
     VrrpSettings first = settings(knobs, usual, "", usual.primary);
@@ -51,7 +51,7 @@ final class Routers {
   /** What a node's keepalived runs. */
   record Scripts(Check check, Notify onChange) {}
 
-  private static VrrpSettings settings(Knobs knobs, Usual usual, String who, int priority) {
+  private static VrrpSettings settings(ModelSettings knobs, Usual usual, String who, int priority) {
     Script script = usual.script;
     return new VrrpSettings(
         knobs.number("vrrp." + who + "priority", priority),

@@ -20,17 +20,25 @@ public final class Schemes {
   private Schemes() {}
 
   private enum Model {
-    REPMGR("keepalived-repmgr", new Common.Usual("crash", "down", true), RepmgrPair::new),
-    LECTURE("keepalived-notify", new Common.Usual("crash", "up", false), Lecture::new),
-    OPENGAUSS("keepalived-opengauss", new Common.Usual("crash", "up", false), OpenGauss::new),
-    CHECK_PG("keepalived-check-pg", new Common.Usual("crash", "up", false), CheckPg::new),
-    PATRONI("patroni", new Common.Usual("stop", "up", false), PatroniScheme::new);
+    REPMGR(
+        "keepalived-repmgr", new Common.Usual("crash", "down", true), KeepalivedRepmgrModel::new),
+    LECTURE(
+        "keepalived-notify", new Common.Usual("crash", "up", false), KeepalivedNotifyModel::new),
+    OPENGAUSS(
+        "keepalived-opengauss",
+        new Common.Usual("crash", "up", false),
+        KeepalivedOpenGaussModel::new),
+    CHECK_PG(
+        "keepalived-check-pg",
+        new Common.Usual("crash", "up", false),
+        KeepalivedCheckScriptModel::new),
+    PATRONI("patroni", new Common.Usual("stop", "up", false), PatroniModel::new);
 
     private final String text;
     private final Common.Usual usual;
-    private final BiFunction<Common, Knobs, Scheme> create;
+    private final BiFunction<Common, ModelSettings, Scheme> create;
 
-    Model(String text, Common.Usual usual, BiFunction<Common, Knobs, Scheme> create) {
+    Model(String text, Common.Usual usual, BiFunction<Common, ModelSettings, Scheme> create) {
       this.text = text;
       this.usual = usual;
       this.create = create;
@@ -64,7 +72,7 @@ public final class Schemes {
             .orElseThrow(
                 () -> new IllegalArgumentException(scenario.id() + " has no documented scheme"));
     Model model = Model.of(settings.model());
-    Knobs knobs = new Knobs(model.text, settings.settings());
+    ModelSettings knobs = new ModelSettings(model.text, settings.settings());
     Common common = Common.of(scenario.settings(), knobs, model.usual);
     Scheme scheme = model.create.apply(common, knobs);
     knobs.refuseOthers();

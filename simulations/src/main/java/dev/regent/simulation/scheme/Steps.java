@@ -213,6 +213,6 @@ final class Steps {
   }
 
   private static long nanos(String time) {
-    return Knobs.nanos(time).orElseThrow();
+    return ModelSettings.nanos(time).orElseThrow();
   }
 }

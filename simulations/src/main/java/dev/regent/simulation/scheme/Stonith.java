@@ -13,7 +13,7 @@ final class Stonith {
   private final String device;
   private final long patience;
 
-  Stonith(Cell cell, Knobs knobs) {
+  Stonith(Cell cell, ModelSettings knobs) {
     this.cell = cell;
     this.device = knobs.word("stonith.device", "none", "answers", "silent");
     this.patience = knobs.time("stonith.timeout", "10s");

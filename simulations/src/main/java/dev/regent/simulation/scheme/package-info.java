@@ -1,7 +1,7 @@
 /**
- * The deployments that docs/simulator.md lists, as small models on the same machines and servers:
- * what they do in the scenarios that Regent is run through. Settings have the values of who
- * described them unless a scenario says otherwise.
+ * Small models of the other high-availability deployments that docs/simulator.md describes. They
+ * run the same scenarios as Regent, for comparison, with each deployment's usual settings unless a
+ * scenario overrides them.
  */
 @NullMarked
 package dev.regent.simulation.scheme;

@@ -377,6 +377,6 @@ public final class Chaos {
   public void end() {
     over = true;
     world.sim().trace().news("chaos", "ends", kinds);
-    Mending.mend(world);
+    Repairs.mend(world);
   }
 }

@@ -1,4 +1,4 @@
-/** How faults are brought about: by scripts that read as prose, and by chance. */
+/** Injects faults into the simulated world, either from a script in a test or at random. */
 @NullMarked
 package dev.regent.simulation.script;
 

@@ -1,5 +1,7 @@
 package dev.regent.simulation.search;
 
+import dev.regent.simulation.search.state.Space;
+import dev.regent.simulation.search.state.StateTable;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,5 +1,10 @@
 package dev.regent.simulation.search;
 
+import dev.regent.simulation.search.model.Bounds;
+import dev.regent.simulation.search.model.GrantSequence;
+import dev.regent.simulation.search.model.LeaseBounds;
+import dev.regent.simulation.search.model.LedgerBounds;
+import dev.regent.simulation.search.model.VoterChange;
 import java.util.List;
 
 /** What is searched, and the bounds that are worth it; each is searched by itself. */
@@ -30,21 +35,21 @@ public enum Layer {
     @Override
     public List<Bounds> small() {
       return List.of(
-          lease(Plot.FAILOVER, 1, 1, 0),
-          lease(Plot.FAILOVER, 0, 1, 1),
-          lease(Plot.FENCED, 0, 1, 1),
-          lease(Plot.REPLACEMENT, 0, 1, 0),
-          lease(Plot.PAUSE, 0, 1, 0));
+          lease(GrantSequence.FAILOVER, 1, 1, 0),
+          lease(GrantSequence.FAILOVER, 0, 1, 1),
+          lease(GrantSequence.FENCED, 0, 1, 1),
+          lease(GrantSequence.REPLACEMENT, 0, 1, 0),
+          lease(GrantSequence.PAUSE, 0, 1, 0));
     }
 
     @Override
     public List<Bounds> large() {
       return List.of(
-          lease(Plot.FAILOVER, 1, 2, 0),
-          lease(Plot.FAILOVER, 1, 1, 1),
-          lease(Plot.FENCED, 1, 1, 1),
-          lease(Plot.REPLACEMENT, 1, 1, 0),
-          lease(Plot.PAUSE, 1, 2, 0));
+          lease(GrantSequence.FAILOVER, 1, 2, 0),
+          lease(GrantSequence.FAILOVER, 1, 1, 1),
+          lease(GrantSequence.FENCED, 1, 1, 1),
+          lease(GrantSequence.REPLACEMENT, 1, 1, 0),
+          lease(GrantSequence.PAUSE, 1, 2, 0));
     }
   };
 
@@ -56,7 +61,7 @@ public enum Layer {
   /** Within some minutes and 3 GB. */
   public abstract List<Bounds> large();
 
-  private static Bounds lease(Plot plot, int ticks, int rounds, int crashes) {
+  private static Bounds lease(GrantSequence plot, int ticks, int rounds, int crashes) {
     return new LeaseBounds(plot, 1, ticks, rounds, crashes, LeaseBounds.SLOWER, MOST);
   }
 }

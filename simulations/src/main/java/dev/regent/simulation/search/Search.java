@@ -1,5 +1,13 @@
 package dev.regent.simulation.search;
 
+import dev.regent.simulation.search.lease.LeaseSpace;
+import dev.regent.simulation.search.ledger.LedgerSpace;
+import dev.regent.simulation.search.model.Bounds;
+import dev.regent.simulation.search.model.DecisionFunctions;
+import dev.regent.simulation.search.model.LeaseBounds;
+import dev.regent.simulation.search.model.LedgerBounds;
+import dev.regent.simulation.search.state.Space;
+
 /** Every state within bounds, met once. Start here. */
 public final class Search {
   private Search() {}
@@ -12,19 +20,19 @@ public final class Search {
 
   /** Searches the real core. The same bounds give the same outcome. */
   public static SearchOutcome run(Bounds bounds) {
-    return run(bounds, Core.REAL);
+    return run(bounds, DecisionFunctions.REAL);
   }
 
   /** As {@link #run(Bounds)}, under somebody's eyes. */
   public static SearchOutcome run(Bounds bounds, Watch watch) {
-    return run(bounds, Core.REAL, watch);
+    return run(bounds, DecisionFunctions.REAL, watch);
   }
 
-  static SearchOutcome run(Bounds bounds, Core core) {
+  static SearchOutcome run(Bounds bounds, DecisionFunctions core) {
     return run(bounds, core, (_, _) -> {});
   }
 
-  private static SearchOutcome run(Bounds bounds, Core core, Watch watch) {
+  private static SearchOutcome run(Bounds bounds, DecisionFunctions core, Watch watch) {
     Space space =
         switch (bounds) {
           case LedgerBounds ledger -> new LedgerSpace(ledger, core);

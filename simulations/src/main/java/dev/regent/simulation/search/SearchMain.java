@@ -1,5 +1,6 @@
 package dev.regent.simulation.search;
 
+import dev.regent.simulation.search.model.Bounds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,7 +1,6 @@
 /**
- * Exhaustive search of the ledger and of the lease: the cores that the daemon runs, in every order
- * of events up to a bound. Start at {@code Search}; {@code LedgerSpace} and {@code LeaseSpace} say
- * what may happen.
+ * Explores every order of events, within bounds, on the real decision code of the ledger and the
+ * lease. Start at {@link dev.regent.simulation.search.Search}.
  */
 @NullMarked
 package dev.regent.simulation.search;

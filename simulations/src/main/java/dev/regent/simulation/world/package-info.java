@@ -1,7 +1,7 @@
 /**
- * A whole cell in virtual time: one thread, one seed, the real decision cores on every node.
+ * A whole cluster in virtual time, with the real decision code on every node.
  *
- * <p>The same seed and script give the same run, event by event.
+ * <p>It runs on one thread, and the same seed and script always produce the same events.
  */
 @NullMarked
 package dev.regent.simulation.world;

@@ -1,7 +1,7 @@
 package dev.regent.simulation.clients;
 
 import dev.regent.protocol.NodeId;
-import dev.regent.simulation.lab.Stage;
+import dev.regent.simulation.harness.hosts.LabHosts;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,10 +26,10 @@ final class ClientHost {
       "mount --bind \"$1\" /etc/pgbouncer && exec setpriv --reuid=\"$2\" --regid=\"$2\""
           + " --init-groups pgbouncer /etc/pgbouncer/pgbouncer.ini";
 
-  private final Stage stage;
+  private final LabHosts stage;
   private final Path home;
 
-  ClientHost(Stage stage) throws IOException {
+  ClientHost(LabHosts stage) throws IOException {
     this.stage = stage;
     this.home = Files.createDirectories(stage.place().root().resolve("client"));
   }

@@ -2,12 +2,12 @@ package dev.regent.simulation.clients;
 
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
-import dev.regent.simulation.demo.DemoCell;
-import dev.regent.simulation.drill.Await;
-import dev.regent.simulation.drill.Outage;
-import dev.regent.simulation.drill.Server;
-import dev.regent.simulation.drill.Ticks;
-import dev.regent.simulation.drill.Writer;
+import dev.regent.simulation.harness.cluster.LocalCluster;
+import dev.regent.simulation.harness.os.Await;
+import dev.regent.simulation.harness.os.ProbeClock;
+import dev.regent.simulation.harness.postgres.Server;
+import dev.regent.simulation.harness.probes.Outage;
+import dev.regent.simulation.harness.probes.Writer;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
@@ -22,7 +22,7 @@ final class Clients implements AutoCloseable {
 
   private final Map<Way, Writer> writers = new EnumMap<>(Way.class);
 
-  private Clients(DemoCell cell, int number) {
+  private Clients(LocalCluster cell, int number) {
     for (Way way : Way.values()) {
       NodeId name = new NodeId(way.name().toLowerCase(Locale.ROOT));
       Server there = new Server(name, way.endpoint(), cell.scratch().resolve("nowhere"));
@@ -36,7 +36,7 @@ final class Clients implements AutoCloseable {
    *
    * @param number used once in the database's life
    */
-  static Clients start(DemoCell cell, int number) {
+  static Clients start(LocalCluster cell, int number) {
     Clients clients = new Clients(cell, number);
     clients.awaitAll();
     return clients;
@@ -44,7 +44,7 @@ final class Clients implements AutoCloseable {
 
   /** Returns when all write from now on. */
   void awaitAll() {
-    MonotonicTime now = Ticks.now();
+    MonotonicTime now = ProbeClock.now();
     writers.forEach((way, writer) ->
         Await.until(LIMIT, "clients write by " + way, () -> since(writer, now) >= STEADY));
   }
@@ -57,7 +57,7 @@ final class Clients implements AutoCloseable {
 
   /** The longest time without an acknowledged write since then, by each way. */
   Map<Way, Duration> outages(MonotonicTime since) {
-    MonotonicTime now = Ticks.now();
+    MonotonicTime now = ProbeClock.now();
     Map<Way, Duration> outages = new EnumMap<>(Way.class);
     writers.forEach((way, writer) ->
         outages.put(way, Outage.longest(writer.commits().acknowledged(), since, now)));

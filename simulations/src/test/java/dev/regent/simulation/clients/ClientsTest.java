@@ -8,18 +8,18 @@ import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.simulation.demo.ArchivedClasses;
-import dev.regent.simulation.demo.CannotStart;
-import dev.regent.simulation.demo.DemoCell;
-import dev.regent.simulation.demo.DemoNode;
-import dev.regent.simulation.demo.DemoPlan;
-import dev.regent.simulation.drill.Await;
-import dev.regent.simulation.drill.CellStatus;
-import dev.regent.simulation.drill.CommandAnswer;
-import dev.regent.simulation.drill.NodeControl;
-import dev.regent.simulation.drill.RedundancyWatch;
-import dev.regent.simulation.drill.Ticks;
-import dev.regent.simulation.lab.Site;
-import dev.regent.simulation.lab.Stage;
+import dev.regent.simulation.harness.cluster.ClusterPlan;
+import dev.regent.simulation.harness.cluster.LocalCluster;
+import dev.regent.simulation.harness.cluster.NodePlan;
+import dev.regent.simulation.harness.control.ClusterStatus;
+import dev.regent.simulation.harness.control.CommandAnswer;
+import dev.regent.simulation.harness.control.NodeControl;
+import dev.regent.simulation.harness.control.RedundancyWatch;
+import dev.regent.simulation.harness.hosts.LabHosts;
+import dev.regent.simulation.harness.hosts.LabSetup;
+import dev.regent.simulation.harness.os.Await;
+import dev.regent.simulation.harness.os.CannotStart;
+import dev.regent.simulation.harness.os.ProbeClock;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -59,10 +59,10 @@ class ClientsTest {
   private static final String PREFIX = "/16";
   private static final String VIP6 = "2001:db8:12::10";
   private static final String READERS = "10.0.12.11";
-  private static final DemoPlan.Vip VIP =
-      new DemoPlan.Vip(
+  private static final ClusterPlan.Vip VIP =
+      new ClusterPlan.Vip(
           List.of("10.0.12.10" + PREFIX, VIP6 + "/64"), "eth0", List.of(READERS + PREFIX));
-  private static final DemoNode.Ports PORTS = new DemoNode.Ports(8008, 7400, 5432);
+  private static final NodePlan.Ports PORTS = new NodePlan.Ports(8008, 7400, 5432);
 
   /** The data nodes' names in document 004's file. */
   private static final Map<String, String> PRINTED = Map.of("a", "mdw", "b", "standby");
@@ -92,13 +92,13 @@ class ClientsTest {
     assumeTrue(
         PROGRAMS.stream().allMatch(ClientsTest::isInstalled),
         "Debian's packages haproxy, pgbouncer and prometheus are needed");
-    Site site = new Site("clients", directory.resolve("lab"), System.out::println);
-    return Stage.with(site, this::switchOverAndFailOver);
+    LabSetup site = new LabSetup("clients", directory.resolve("lab"), System.out::println);
+    return LabHosts.with(site, this::switchOverAndFailOver);
   }
 
   private static boolean canHaveHosts() {
     try {
-      Stage.check();
+      LabHosts.check();
       return Files.isWritable(Path.of("/run"));
     } catch (CannotStart _) {
       return false;
@@ -110,11 +110,11 @@ class ClientsTest {
         .anyMatch(place -> Files.isExecutable(Path.of(place, program)));
   }
 
-  private DemoCell started(Stage stage) {
+  private LocalCluster started(LabHosts stage) {
     ADDRESSES.forEach((host, address) ->
         stage.run(
             new NodeId(host), List.of("ip", "addr", "add", address + PREFIX, "dev", "eth0"), ""));
-    DemoCell cell = new DemoCell(plan(stage), System.out::println);
+    LocalCluster cell = new LocalCluster(plan(stage), System.out::println);
     stage.endFirst(cell::close);
     try {
       cell.start(false);
@@ -126,8 +126,8 @@ class ClientsTest {
     return cell;
   }
 
-  private List<Map<Way, Duration>> switchOverAndFailOver(Stage stage) {
-    DemoCell cell = started(stage);
+  private List<Map<Way, Duration>> switchOverAndFailOver(LabHosts stage) {
+    LocalCluster cell = started(stage);
     ClientHost host = host(stage);
     Monitoring monitoring = new Monitoring(stage, cell.plan().nodes());
     awaitCalm(cell, monitoring);
@@ -157,7 +157,7 @@ class ClientsTest {
     return List.of(switchover, death);
   }
 
-  private static ClientHost host(Stage stage) {
+  private static ClientHost host(LabHosts stage) {
     try {
       return new ClientHost(stage);
     } catch (IOException failed) {
@@ -166,7 +166,7 @@ class ClientsTest {
   }
 
   /** By the PgBouncer that Regent tells to wait. */
-  private static Process patientSession(ClientHost host, DemoCell cell) {
+  private static Process patientSession(ClientHost host, LocalCluster cell) {
     try {
       return host.startSession(
           "patient",
@@ -181,12 +181,13 @@ class ClientsTest {
     }
   }
 
-  private static DemoPlan plan(Stage stage) {
+  private static ClusterPlan plan(LabHosts stage) {
     // The first in HAProxy's files is the first primary.
-    DemoPlan usual =
+    ClusterPlan usual =
         stage.plan(
-            new DemoPlan.Terms(Profile.DEFAULT, ProtectionMode.AVAILABILITY, 1, List.of(200, 100)));
-    return new DemoPlan(
+            new ClusterPlan.Terms(
+                Profile.DEFAULT, ProtectionMode.AVAILABILITY, 1, List.of(200, 100)));
+    return new ClusterPlan(
         usual.place(),
         usual.programs(),
         usual.terms(),
@@ -199,12 +200,12 @@ class ClientsTest {
         List.of());
   }
 
-  private static DemoNode addressed(DemoNode node) {
+  private static NodePlan addressed(NodePlan node) {
     String address = Objects.requireNonNull(ADDRESSES.get(node.id().name()));
-    return new DemoNode(node.id(), node.witness(), address, PORTS, node.files(), node.network());
+    return new NodePlan(node.id(), node.witness(), address, PORTS, node.files(), node.network());
   }
 
-  private void startPrograms(ClientHost host, DemoCell cell) throws IOException {
+  private void startPrograms(ClientHost host, LocalCluster cell) throws IOException {
     host.addAddress("192.168.231.140/32", "lo");
     host.addAddress("2001:db8:12::201/64", "eth0");
     host.startHaproxy("document-004", printed());
@@ -216,7 +217,7 @@ class ClientsTest {
   }
 
   /** Who pauses it, as docs/clients.md says. */
-  private static String commander(DemoCell cell) throws IOException {
+  private static String commander(LocalCluster cell) throws IOException {
     Path password = cell.plan().secrets().resolve("regent_pgbouncer.password");
     return "\"regent_pgbouncer\" \"%s\"%n".formatted(Files.readString(password).strip());
   }
@@ -247,7 +248,7 @@ class ClientsTest {
         .replace("\n;admin_users", "\nadmin_users");
   }
 
-  private static void awaitCalm(DemoCell cell, Monitoring monitoring) {
+  private static void awaitCalm(LocalCluster cell, Monitoring monitoring) {
     RedundancyWatch.awaitCalm(cell, LIMIT);
     assertThat(monitoring.complaints(primary(cell))).isEmpty();
     String primary = Objects.requireNonNull(PRINTED.get(primary(cell).name()));
@@ -255,17 +256,17 @@ class ClientsTest {
         LIMIT, "HAProxy has found the one primary", () -> primaries().equals(List.of(primary)));
   }
 
-  private static NodeId primary(DemoCell cell) {
-    return cell.status().flatMap(CellStatus::primary).orElseThrow();
+  private static NodeId primary(LocalCluster cell) {
+    return cell.status().flatMap(ClusterStatus::primary).orElseThrow();
   }
 
-  private static void switchOver(DemoCell cell, NodeId target) {
+  private static void switchOver(LocalCluster cell, NodeId target) {
     CommandAnswer answer = cell.switchover(target);
     assertThat(answer.isAccepted()).as(answer.text()).isTrue();
   }
 
   /** No peer hears a FIN or RST. */
-  private static void die(Stage stage, DemoCell cell, NodeId node) {
+  private static void die(LabHosts stage, LocalCluster cell, NodeId node) {
     NodeControl control = cell.control(node);
     control.hold();
     stage.setCarrier(node, false);
@@ -291,7 +292,7 @@ class ClientsTest {
    * The server that libpq finds with the README's settings while the first host is dead. Behind a
    * router, so that no neighbour tells the client of it: without them it takes two minutes.
    */
-  private static String connected(Stage stage, DemoCell cell, List<NodeId> order) {
+  private static String connected(LabHosts stage, LocalCluster cell, List<NodeId> order) {
     NodeId dead = order.getFirst();
     String mac = stage.run(dead, List.of("cat", "/sys/class/net/eth0/address"), "").strip();
     String route =
@@ -305,13 +306,13 @@ class ClientsTest {
   }
 
   /** Whoever has an address: the one standby, or the primary. */
-  private static void awaitServer(Stage stage, DemoCell cell, String host, String role) {
+  private static void awaitServer(LabHosts stage, LocalCluster cell, String host, String role) {
     String sql = "SELECT CASE WHEN pg_is_in_recovery() THEN 'standby' ELSE 'primary' END";
     Await.until(
         LIMIT, host + " leads to the " + role, () -> ask(stage, cell, host, sql).equals(role));
   }
 
-  private static String ask(Stage stage, DemoCell cell, String hosts, String sql) {
+  private static String ask(LabHosts stage, LocalCluster cell, String hosts, String sql) {
     String settings =
         "host=%s dbname=%s user=%s passfile=%s connect_timeout=2"
             .formatted(hosts, cell.client().database(), cell.client().user(), cell.plan().pgpass());
@@ -325,14 +326,14 @@ class ClientsTest {
   }
 
   private static Map<Way, Duration> strike(
-      DemoCell cell, int number, NodeId next, Runnable operation) {
+      LocalCluster cell, int number, NodeId next, Runnable operation) {
     try (Clients clients = Clients.start(cell, number)) {
-      MonotonicTime struck = Ticks.now();
+      MonotonicTime struck = ProbeClock.now();
       operation.run();
       Await.until(
           LIMIT,
           next + " is the primary",
-          () -> cell.status().flatMap(CellStatus::primary).equals(Optional.of(next)));
+          () -> cell.status().flatMap(ClusterStatus::primary).equals(Optional.of(next)));
       clients.awaitAll();
       return clients.outages(struck);
     }

@@ -3,9 +3,9 @@ package dev.regent.simulation.clients;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.regent.protocol.NodeId;
-import dev.regent.simulation.demo.DemoNode;
-import dev.regent.simulation.drill.DrillFailed;
-import dev.regent.simulation.lab.Stage;
+import dev.regent.simulation.harness.cluster.NodePlan;
+import dev.regent.simulation.harness.hosts.LabHosts;
+import dev.regent.simulation.harness.os.DrillFailed;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -21,7 +21,7 @@ import java.util.TreeSet;
  *
  * @param nodes all of the cell's
  */
-record Monitoring(Stage stage, List<DemoNode> nodes) {
+record Monitoring(LabHosts stage, List<NodePlan> nodes) {
   private static final ObjectMapper MAPPER = new ObjectMapper();
   private static final int PATIENCE_MILLIS = 5_000;
 
@@ -30,7 +30,7 @@ record Monitoring(Stage stage, List<DemoNode> nodes) {
   /** What is wrong while all is well and that node is the primary; nothing when it is right. */
   List<String> complaints(NodeId primary) {
     List<String> complaints = new ArrayList<>();
-    for (DemoNode node : nodes) {
+    for (NodePlan node : nodes) {
       List<String> found = new ArrayList<>();
       cluster(node, found);
       itself(node, node.id().equals(primary), found);
@@ -41,7 +41,7 @@ record Monitoring(Stage stage, List<DemoNode> nodes) {
   }
 
   /** cluster_has_leader, cluster_has_replica, cluster_node_count, cluster_is_in_maintenance. */
-  private void cluster(DemoNode node, List<String> found) {
+  private void cluster(NodePlan node, List<String> found) {
     JsonNode cluster = json(node, "/cluster");
     long leaders = 0;
     long replicas = 0;
@@ -62,7 +62,7 @@ record Monitoring(Stage stage, List<DemoNode> nodes) {
   }
 
   /** node_is_primary, node_is_leader, node_is_replica, node_is_alive, node_tl_has_changed. */
-  private void itself(DemoNode node, boolean primary, List<String> found) {
+  private void itself(NodePlan node, boolean primary, List<String> found) {
     boolean replica = !primary && !node.witness();
     expect(node, "/primary", primary, found);
     expect(node, "/leader", primary, found);
@@ -82,14 +82,14 @@ record Monitoring(Stage stage, List<DemoNode> nodes) {
     }
   }
 
-  private static void expect(DemoNode node, String path, boolean wanted, List<String> found) {
+  private static void expect(NodePlan node, String path, boolean wanted, List<String> found) {
     int code = get(node, path).code();
     if (code != (wanted ? HttpURLConnection.HTTP_OK : HttpURLConnection.HTTP_UNAVAILABLE)) {
       found.add("%s is %d".formatted(path, code));
     }
   }
 
-  private void metrics(DemoNode node, List<String> found) {
+  private void metrics(NodePlan node, List<String> found) {
     try {
       String said =
           stage.run(
@@ -102,7 +102,7 @@ record Monitoring(Stage stage, List<DemoNode> nodes) {
     }
   }
 
-  private static JsonNode json(DemoNode node, String path) {
+  private static JsonNode json(NodePlan node, String path) {
     try {
       return MAPPER.readTree(get(node, path).body());
     } catch (IOException failed) {
@@ -110,7 +110,7 @@ record Monitoring(Stage stage, List<DemoNode> nodes) {
     }
   }
 
-  private static Answer get(DemoNode node, String path) {
+  private static Answer get(NodePlan node, String path) {
     URI uri = node.http().resolve(path);
     try {
       HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection();

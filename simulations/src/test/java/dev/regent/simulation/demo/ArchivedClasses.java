@@ -2,6 +2,7 @@ package dev.regent.simulation.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.simulation.harness.cluster.DaemonCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

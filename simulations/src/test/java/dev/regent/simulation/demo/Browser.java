@@ -2,7 +2,7 @@ package dev.regent.simulation.demo;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.regent.simulation.drill.Await;
+import dev.regent.simulation.harness.os.Await;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

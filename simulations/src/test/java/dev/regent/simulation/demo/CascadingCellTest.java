@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
-import dev.regent.simulation.drill.Await;
-import dev.regent.simulation.drill.CellStatus;
-import dev.regent.simulation.drill.Server;
-import dev.regent.simulation.drill.Signals;
-import dev.regent.simulation.drill.Sql;
+import dev.regent.simulation.harness.cluster.ClusterFiles;
+import dev.regent.simulation.harness.cluster.ClusterPlan;
+import dev.regent.simulation.harness.cluster.DaemonCommand;
+import dev.regent.simulation.harness.cluster.LocalCluster;
+import dev.regent.simulation.harness.control.ClusterStatus;
+import dev.regent.simulation.harness.control.Signals;
+import dev.regent.simulation.harness.os.Await;
+import dev.regent.simulation.harness.postgres.Server;
+import dev.regent.simulation.harness.postgres.Sql;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -32,8 +36,8 @@ class CascadingCellTest {
 
   @Test
   void aStandbyFollowsAnotherWheneverThatCanBe(@TempDir Path directory) throws Exception {
-    DemoPlan plan = UpgradeTest.withNewNode(DemoCellTest.plan(directory));
-    try (DemoCell cell = new DemoCell(plan, text -> {})) {
+    ClusterPlan plan = UpgradeTest.withNewNode(DemoCellTest.plan(directory));
+    try (LocalCluster cell = new LocalCluster(plan, text -> {})) {
       cell.start(false, DaemonCommand.own(Optional.empty()));
       cell.awaitReady();
       NodeId primary = primary(cell);
@@ -64,13 +68,13 @@ class CascadingCellTest {
           .isTrue();
       awaitSource(cell, follower, primary);
     } finally {
-      new DemoFiles(plan).clear();
+      new ClusterFiles(plan).clear();
     }
   }
 
   /** Whether it is a standby or the primary, the follower has its WAL from the other one. */
   private static void loseForAWhile(
-      DemoCell cell, NodeId followed, NodeId follower, NodeId primary) {
+      LocalCluster cell, NodeId followed, NodeId follower, NodeId primary) {
     Signals.killNode(cell, followed);
     awaitSource(cell, follower, primary);
     assertThat(primary(cell)).isEqualTo(primary);
@@ -78,20 +82,21 @@ class CascadingCellTest {
     awaitSource(cell, follower, followed);
   }
 
-  private static boolean follow(DemoCell cell, NodeId node, NodeId other) {
+  private static boolean follow(LocalCluster cell, NodeId node, NodeId other) {
     return cell.ask(WITNESS, "set-node", Map.of("node", node.name(), "follows", other.name()))
         .isAccepted();
   }
 
-  private static void awaitRedundant(DemoCell cell) {
-    Await.until(LIMIT, "redundant", () -> cell.status().filter(CellStatus::redundant).isPresent());
+  private static void awaitRedundant(LocalCluster cell) {
+    Await.until(
+        LIMIT, "redundant", () -> cell.status().filter(ClusterStatus::redundant).isPresent());
   }
 
-  private static NodeId primary(DemoCell cell) {
-    return Await.some(LIMIT, "a primary", () -> cell.status().flatMap(CellStatus::primary));
+  private static NodeId primary(LocalCluster cell) {
+    return Await.some(LIMIT, "a primary", () -> cell.status().flatMap(ClusterStatus::primary));
   }
 
-  private static void awaitSource(DemoCell cell, NodeId node, NodeId source) {
+  private static void awaitSource(LocalCluster cell, NodeId node, NodeId source) {
     Endpoint from = server(cell, source).endpoint();
     String streaming = "streaming %s:%d ".formatted(from.host(), from.port());
     Await.until(
@@ -99,7 +104,7 @@ class CascadingCellTest {
   }
 
   /** Its state, from whom it streams, and its process; empty when there is none. */
-  private static String receiver(DemoCell cell, NodeId node) {
+  private static String receiver(LocalCluster cell, NodeId node) {
     try (Sql sql = Sql.open(server(cell, node).endpoint(), cell.superuser(), Sql.Patience.LONG)) {
       return sql.value(
           "SELECT format('%s %s:%s %s', status, sender_host, sender_port, pid)"
@@ -109,7 +114,7 @@ class CascadingCellTest {
     }
   }
 
-  private static Server server(DemoCell cell, NodeId node) {
+  private static Server server(LocalCluster cell, NodeId node) {
     return cell.servers().stream().filter(one -> one.node().equals(node)).findFirst().orElseThrow();
   }
 }

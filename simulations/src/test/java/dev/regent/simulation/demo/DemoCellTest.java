@@ -5,14 +5,21 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.regent.agent.process.Processes;
 import dev.regent.protocol.NodeId;
-import dev.regent.simulation.drill.Await;
-import dev.regent.simulation.drill.CellStatus;
 import dev.regent.simulation.drill.DrillResult;
 import dev.regent.simulation.drill.Drills;
 import dev.regent.simulation.drill.Fault;
-import dev.regent.simulation.drill.RedundancyWatch;
-import dev.regent.simulation.drill.Server;
 import dev.regent.simulation.drill.fault.Faults;
+import dev.regent.simulation.harness.cluster.ClusterDirectory;
+import dev.regent.simulation.harness.cluster.ClusterFiles;
+import dev.regent.simulation.harness.cluster.ClusterPlan;
+import dev.regent.simulation.harness.cluster.LocalCluster;
+import dev.regent.simulation.harness.cluster.NodePlan;
+import dev.regent.simulation.harness.cluster.NodeProcesses;
+import dev.regent.simulation.harness.control.ClusterStatus;
+import dev.regent.simulation.harness.control.RedundancyWatch;
+import dev.regent.simulation.harness.os.Await;
+import dev.regent.simulation.harness.postgres.PostgresInstallation;
+import dev.regent.simulation.harness.postgres.Server;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -39,18 +46,18 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 class DemoCellTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
-  private DemoCell cell;
+  private LocalCluster cell;
   private Drills drills;
 
   @BeforeAll
   void start(@TempDir Path directory) throws IOException {
-    cell = new DemoCell(plan(directory), System.out::println);
+    cell = new LocalCluster(plan(directory), System.out::println);
     cell.start(false);
     cell.awaitReady();
     drills = new Drills(cell, Drills.Audience.none());
   }
 
-  static DemoPlan plan(Path directory) throws IOException {
+  static ClusterPlan plan(Path directory) throws IOException {
     DemoOptions options =
         new DemoOptions(
             DemoOptions.Mode.DRILL,
@@ -63,20 +70,21 @@ class DemoCellTest {
             "none",
             Optional.empty());
     var programs = new PostgresInstallation(System.out::println).find();
-    CellPlace place =
-        CellPlace.of(directory.resolve("demo"), DemoPlanner.NODES, programs, System.out::println);
+    ClusterDirectory place =
+        ClusterDirectory.of(
+            directory.resolve("demo"), DemoPlanner.NODES, programs, System.out::println);
     return new DemoPlanner(options, programs, System.out::println).plan(place);
   }
 
   @AfterAll
   void endsAndLeavesNothingRunning() throws IOException {
     cell.close();
-    for (DemoNode node : cell.plan().nodes()) {
+    for (NodePlan node : cell.plan().nodes()) {
       assertThat(NodeProcesses.named(node.files().daemonPid())).isEmpty();
       assertThat(NodeProcesses.guard(node.files())).isEmpty();
       assertThat(Processes.in(node.files().data())).isEmpty();
     }
-    new DemoFiles(cell.plan()).clear();
+    new ClusterFiles(cell.plan()).clear();
   }
 
   @Test
@@ -156,7 +164,7 @@ class DemoCellTest {
   }
 
   private NodeId primary() {
-    return Await.some(LIMIT, "a primary", () -> cell.status().flatMap(CellStatus::primary));
+    return Await.some(LIMIT, "a primary", () -> cell.status().flatMap(ClusterStatus::primary));
   }
 
   private void assertPassed(String fault) {

@@ -9,7 +9,11 @@ import dev.regent.config.settings.CellSettings;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.NodeRole;
 import dev.regent.protocol.NodeId;
-import dev.regent.simulation.drill.Programs;
+import dev.regent.simulation.harness.cluster.ClusterDirectory;
+import dev.regent.simulation.harness.cluster.ClusterFiles;
+import dev.regent.simulation.harness.cluster.ClusterPlan;
+import dev.regent.simulation.harness.cluster.NodePlan;
+import dev.regent.simulation.harness.postgres.PostgresBinaries;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,9 +29,9 @@ class DemoFilesTest {
 
   @Test
   void everyNodesFileIsReadByRegentItself() throws IOException {
-    DemoPlan plan = plan();
-    new DemoFiles(plan).write();
-    for (DemoNode node : plan.nodes()) {
+    ClusterPlan plan = plan();
+    new ClusterFiles(plan).write();
+    for (NodePlan node : plan.nodes()) {
       LoadResult result = ConfigLoader.load(node.files().configuration());
       assertThat(result).isInstanceOf(LoadResult.Loaded.class);
       LoadResult.Loaded loaded = (LoadResult.Loaded) result;
@@ -40,15 +44,15 @@ class DemoFilesTest {
 
   @Test
   void aSpareNodeNamesItselfAndTheOthersDoNot() throws IOException {
-    DemoPlan all = plan();
+    ClusterPlan all = plan();
     NodeId spare = new NodeId("c");
-    DemoNode like = all.nodes().getFirst();
-    DemoNode node =
-        new DemoNode(
+    NodePlan like = all.nodes().getFirst();
+    NodePlan node =
+        new NodePlan(
             spare, false, "127.0.0.14", like.ports(), all.place().files("c"), like.network());
-    DemoPlan plan =
+    ClusterPlan plan =
         with(all, Stream.concat(all.nodes().stream(), Stream.of(node)).toList(), List.of(spare));
-    new DemoFiles(plan).write();
+    new ClusterFiles(plan).write();
     assertThat(database(plan, "a").nodes()).doesNotContain(spare);
     DatabaseSettings own = database(plan, "c");
     assertThat(own.dataNode(spare)).isPresent();
@@ -58,11 +62,11 @@ class DemoFilesTest {
 
   @Test
   void aSecuredCellNamesTheKeyOfEachNode() throws IOException {
-    DemoPlan open = plan();
-    DemoPlan plan =
+    ClusterPlan open = plan();
+    ClusterPlan plan =
         with(open, open.nodes().stream().map(DemoFilesTest::asOnAHost).toList(), List.of())
             .withKeys();
-    new DemoFiles(plan).write();
+    new ClusterFiles(plan).write();
     Path file = plan.node(new NodeId("w")).files().configuration();
     LoadResult result = ConfigLoader.load(file);
     assertThat(result).isInstanceOf(LoadResult.Loaded.class);
@@ -71,15 +75,15 @@ class DemoFilesTest {
     assertThat(plan.urls().getFirst()).hasToString("https://127.0.0.11:7481");
   }
 
-  private static DatabaseSettings database(DemoPlan plan, String node) {
+  private static DatabaseSettings database(ClusterPlan plan, String node) {
     Path file = plan.node(new NodeId(node)).files().configuration();
     return ((LoadResult.Loaded) ConfigLoader.load(file)).cell().databases().getFirst();
   }
 
   @Test
   void passwordsAreRandomAndNobodyElsesToRead() throws IOException {
-    DemoPlan plan = plan();
-    new DemoFiles(plan).write();
+    ClusterPlan plan = plan();
+    new ClusterFiles(plan).write();
     Path file = plan.secrets().resolve("regent.password");
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
         .isEqualTo("rw-------");
@@ -89,10 +93,10 @@ class DemoFilesTest {
 
   @Test
   void whatIsNoDemoIsNotDeleted() throws IOException {
-    DemoPlan plan = plan();
+    ClusterPlan plan = plan();
     Files.createDirectories(plan.root());
     Files.writeString(plan.root().resolve("precious"), "");
-    assertThatThrownBy(() -> new DemoFiles(plan).clear())
+    assertThatThrownBy(() -> new ClusterFiles(plan).clear())
         .hasMessageContaining("give another --dir");
     assertThat(plan.root().resolve("precious")).exists();
   }
@@ -104,14 +108,14 @@ class DemoFilesTest {
   }
 
   /** Only hosts of their own are secured; here the next free port may be the one for commands. */
-  private static DemoNode asOnAHost(DemoNode node) {
-    DemoNode.Ports usual = new DemoNode.Ports(7480, 7400, 5432);
-    return new DemoNode(
+  private static NodePlan asOnAHost(NodePlan node) {
+    NodePlan.Ports usual = new NodePlan.Ports(7480, 7400, 5432);
+    return new NodePlan(
         node.id(), node.witness(), node.address(), usual, node.files(), node.network());
   }
 
-  private static DemoPlan with(DemoPlan plan, List<DemoNode> nodes, List<NodeId> spares) {
-    return new DemoPlan(
+  private static ClusterPlan with(ClusterPlan plan, List<NodePlan> nodes, List<NodeId> spares) {
+    return new ClusterPlan(
         plan.place(),
         plan.programs(),
         plan.terms(),
@@ -124,7 +128,7 @@ class DemoFilesTest {
         spares);
   }
 
-  private DemoPlan plan() {
+  private ClusterPlan plan() {
     DemoOptions options =
         new DemoOptions(
             DemoOptions.Mode.DRILL,
@@ -136,7 +140,8 @@ class DemoFilesTest {
             1,
             "none",
             Optional.empty());
-    return new DemoPlanner(options, new Programs(Path.of("/usr/bin"), "postgres"), line -> {})
-        .plan(new CellPlace(directory.resolve("demo"), DemoPlanner.NODES));
+    return new DemoPlanner(
+            options, new PostgresBinaries(Path.of("/usr/bin"), "postgres"), line -> {})
+        .plan(new ClusterDirectory(directory.resolve("demo"), DemoPlanner.NODES));
   }
 }

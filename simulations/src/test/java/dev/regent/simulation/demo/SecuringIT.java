@@ -6,10 +6,16 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.regent.controller.tls.Authority;
 import dev.regent.controller.tls.MemberKey;
 import dev.regent.protocol.NodeId;
-import dev.regent.simulation.drill.Await;
-import dev.regent.simulation.drill.Server;
-import dev.regent.simulation.drill.Signals;
-import dev.regent.simulation.drill.Sql;
+import dev.regent.simulation.harness.cluster.ClusterFiles;
+import dev.regent.simulation.harness.cluster.ClusterPlan;
+import dev.regent.simulation.harness.cluster.DaemonCommand;
+import dev.regent.simulation.harness.cluster.HttpNodes;
+import dev.regent.simulation.harness.cluster.LocalCluster;
+import dev.regent.simulation.harness.cluster.NodePlan;
+import dev.regent.simulation.harness.control.Signals;
+import dev.regent.simulation.harness.os.Await;
+import dev.regent.simulation.harness.postgres.Server;
+import dev.regent.simulation.harness.postgres.Sql;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -51,19 +57,19 @@ class SecuringIT {
   private static final String HIDDEN = "not-for-readers";
 
   @TempDir Path directory;
-  private DemoCell cell;
+  private LocalCluster cell;
   private final List<Process> commands = new ArrayList<>();
 
   @BeforeEach
   void plan() throws IOException {
-    cell = new DemoCell(DemoCellTest.plan(directory), _ -> {});
+    cell = new LocalCluster(DemoCellTest.plan(directory), _ -> {});
   }
 
   @AfterEach
   void stop() throws IOException {
     commands.forEach(Process::destroyForcibly);
     cell.close();
-    new DemoFiles(cell.plan()).clear();
+    new ClusterFiles(cell.plan()).clear();
   }
 
   @Test
@@ -99,7 +105,7 @@ class SecuringIT {
   }
 
   private void assertWitnessTakesNoSettings() {
-    DemoPlan secured = cell.plan().withKeys();
+    ClusterPlan secured = cell.plan().withKeys();
     var answer =
         new HttpNodes(secured)
             .ask(secured.api(secured.node(W)), "settings", Map.of("reset", List.of("work_mem")));
@@ -110,7 +116,7 @@ class SecuringIT {
   private void assertPageAsksForAToken() throws Exception {
     List<String> said = regent("token", "ann", "--role", "reader").lines().toList();
     String token = said.stream().filter(line -> line.matches("\\w{32}")).findAny().orElseThrow();
-    DemoNode node = cell.plan().node(A);
+    NodePlan node = cell.plan().node(A);
     Files.writeString(
         node.files().configuration(),
         "regent.cell.security.tokens.%s\n".formatted(said.getLast()),
@@ -164,7 +170,7 @@ class SecuringIT {
    * behind.
    */
   private void restartWithWrongClocks() throws IOException {
-    for (DemoNode node : cell.plan().nodes()) {
+    for (NodePlan node : cell.plan().nodes()) {
       String more = "regent.cell.security.postgres-tls = verify-full\n";
       if (node.id().equals(A)) {
         Path issued = node.files().state().resolve("https.pem");
@@ -195,7 +201,7 @@ class SecuringIT {
 
     Files.delete(key);
     start(B, directory.resolve("key"), "key").onExit().join();
-    for (DemoNode node : cell.plan().nodes()) {
+    for (NodePlan node : cell.plan().nodes()) {
       Files.writeString(
           node.files().configuration(),
           "regent.cell.security.keys.b = \"%s\"\n".formatted(MemberKey.read(key).digest()),
@@ -206,13 +212,13 @@ class SecuringIT {
   private void goBack() throws IOException {
     assertThat(regent("pause")).contains("until resume");
     // These nodes share one cell.conf; SecuringFilesTest looks at each machine's cell.conf.open.
-    new DemoFiles(cell.plan()).write();
+    new ClusterFiles(cell.plan()).write();
     cell.nodes().forEach(node -> cell.restart(node, DAEMON));
     Await.until(LIMIT, "resumed without a key", () -> cell.ask(W, "resume", Map.of()).isAccepted());
     cell.awaitReady();
   }
 
-  private static Process withWrongClock(DemoNode node) throws IOException {
+  private static Process withWrongClock(NodePlan node) throws IOException {
     ProcessBuilder daemon =
         process(DaemonCommand.daemon(node.files().configuration()), node.files().daemonLog());
     daemon

@@ -5,12 +5,17 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.regent.protocol.NodeId;
-import dev.regent.simulation.drill.Await;
-import dev.regent.simulation.drill.CellStatus;
-import dev.regent.simulation.drill.CommandAnswer;
-import dev.regent.simulation.drill.RedundancyWatch;
-import dev.regent.simulation.drill.Server;
-import dev.regent.simulation.drill.Signals;
+import dev.regent.simulation.harness.cluster.ClusterFiles;
+import dev.regent.simulation.harness.cluster.ClusterPlan;
+import dev.regent.simulation.harness.cluster.DaemonCommand;
+import dev.regent.simulation.harness.cluster.LocalCluster;
+import dev.regent.simulation.harness.cluster.NodePlan;
+import dev.regent.simulation.harness.control.ClusterStatus;
+import dev.regent.simulation.harness.control.CommandAnswer;
+import dev.regent.simulation.harness.control.RedundancyWatch;
+import dev.regent.simulation.harness.control.Signals;
+import dev.regent.simulation.harness.os.Await;
+import dev.regent.simulation.harness.postgres.Server;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -44,7 +49,7 @@ class SteeringTest {
   private static final NodeId WITNESS = new NodeId("w");
 
   @AutoClose private final HttpClient client = HttpClient.newHttpClient();
-  private DemoCell cell;
+  private LocalCluster cell;
   private Path files;
   private NodeId primary;
   private NodeId standby;
@@ -62,8 +67,8 @@ class SteeringTest {
             test ! -e "$REGENT_HOOK-fails"
             """);
     assertThat(hook.toFile().setExecutable(true)).isTrue();
-    cell = new DemoCell(DemoCellTest.plan(directory), _ -> {});
-    new DemoFiles(cell.plan()).write();
+    cell = new LocalCluster(DemoCellTest.plan(directory), _ -> {});
+    new ClusterFiles(cell.plan()).write();
     String more =
         """
         regent.node {
@@ -72,7 +77,7 @@ class SteeringTest {
         }
         """
             .formatted(hook, cell.servers().getFirst().endpoint());
-    for (DemoNode node : cell.plan().nodes()) {
+    for (NodePlan node : cell.plan().nodes()) {
       Files.writeString(node.files().configuration(), more, StandardOpenOption.APPEND);
     }
     cell.startNodes(_ -> DaemonCommand.own(Optional.empty()));
@@ -82,13 +87,13 @@ class SteeringTest {
   @AfterAll
   void stop() throws IOException {
     cell.close();
-    new DemoFiles(cell.plan()).clear();
+    new ClusterFiles(cell.plan()).clear();
   }
 
   @BeforeEach
   void calm() {
     RedundancyWatch.awaitCalm(cell, LIMIT);
-    primary = Await.some(LIMIT, "a primary", () -> cell.status().flatMap(CellStatus::primary));
+    primary = Await.some(LIMIT, "a primary", () -> cell.status().flatMap(ClusterStatus::primary));
     standby =
         cell.servers().stream()
             .map(Server::node)
@@ -106,7 +111,7 @@ class SteeringTest {
       Files.delete(refusal);
     }
     awaitHistory("pre-promote failed");
-    assertThat(cell.status().flatMap(CellStatus::primary)).contains(primary);
+    assertThat(cell.status().flatMap(ClusterStatus::primary)).contains(primary);
   }
 
   @Test
@@ -199,7 +204,7 @@ class SteeringTest {
   }
 
   private void awaitHistory(String text) {
-    awaitText("/api/v1/databases/%s/history".formatted(DemoPlan.DATABASE), text);
+    awaitText("/api/v1/databases/%s/history".formatted(ClusterPlan.DATABASE), text);
   }
 
   private void awaitText(String path, String text) {

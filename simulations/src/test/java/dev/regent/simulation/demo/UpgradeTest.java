@@ -4,17 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.regent.protocol.NodeId;
-import dev.regent.simulation.drill.AcknowledgedRows;
-import dev.regent.simulation.drill.Await;
-import dev.regent.simulation.drill.CellStatus;
 import dev.regent.simulation.drill.DrillResult;
 import dev.regent.simulation.drill.Drills;
-import dev.regent.simulation.drill.DualWrites;
-import dev.regent.simulation.drill.Probes;
-import dev.regent.simulation.drill.RedundancyWatch;
-import dev.regent.simulation.drill.Rows;
-import dev.regent.simulation.drill.Server;
 import dev.regent.simulation.drill.fault.Faults;
+import dev.regent.simulation.harness.cluster.ClusterDirectory;
+import dev.regent.simulation.harness.cluster.ClusterFiles;
+import dev.regent.simulation.harness.cluster.ClusterPlan;
+import dev.regent.simulation.harness.cluster.DaemonCommand;
+import dev.regent.simulation.harness.cluster.LocalCluster;
+import dev.regent.simulation.harness.cluster.NodePlan;
+import dev.regent.simulation.harness.control.ClusterStatus;
+import dev.regent.simulation.harness.control.RedundancyWatch;
+import dev.regent.simulation.harness.os.Await;
+import dev.regent.simulation.harness.os.FreePorts;
+import dev.regent.simulation.harness.postgres.Server;
+import dev.regent.simulation.harness.probes.AcknowledgedRows;
+import dev.regent.simulation.harness.probes.DualWrites;
+import dev.regent.simulation.harness.probes.Probes;
+import dev.regent.simulation.harness.probes.Rows;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -52,13 +59,13 @@ class UpgradeTest {
     DaemonCommand older =
         new DaemonCommand(FIRST.buildIn(directory.resolve("older")), Optional.empty());
     DaemonCommand present = DaemonCommand.own(Optional.empty());
-    DemoPlan plan = DemoCellTest.plan(directory);
-    try (DemoCell cell = new DemoCell(plan, text -> {})) {
+    ClusterPlan plan = DemoCellTest.plan(directory);
+    try (LocalCluster cell = new LocalCluster(plan, text -> {})) {
       cell.start(false, older);
       cell.awaitReady();
       Drills drills = new Drills(cell, Drills.Audience.none());
       NodeId last = primary(cell);
-      for (DemoNode node : plan.nodes()) {
+      for (NodePlan node : plan.nodes()) {
         if (!node.id().equals(last)) {
           restart(cell, node.id(), present);
         }
@@ -74,31 +81,31 @@ class UpgradeTest {
       drill(drills, "node-killed");
       restart(cell, last, present);
       drill(drills, "switchover");
-      try (DemoCell grown = new DemoCell(withNewNode(plan), text -> {})) {
+      try (LocalCluster grown = new LocalCluster(withNewNode(plan), text -> {})) {
         replace(cell, grown, present);
         assertThat(promised.count()).isPositive();
         assertThat(promised.missingIn(Rows.of(server(grown, NEW), cell.client()))).isZero();
       }
     } finally {
-      new DemoFiles(withNewNode(plan)).clear();
+      new ClusterFiles(withNewNode(plan)).clear();
     }
   }
 
-  static DemoPlan withNewNode(DemoPlan plan) {
-    CellPlace place = new CellPlace(plan.root(), List.of("a", "b", "w", NEW.name()));
-    DemoNode.Ports ports = plan.nodes().getFirst().ports();
-    DemoNode node =
-        new DemoNode(
+  static ClusterPlan withNewNode(ClusterPlan plan) {
+    ClusterDirectory place = new ClusterDirectory(plan.root(), List.of("a", "b", "w", NEW.name()));
+    NodePlan.Ports ports = plan.nodes().getFirst().ports();
+    NodePlan node =
+        new NodePlan(
             NEW,
             false,
             "127.0.0.14",
-            new DemoNode.Ports(
+            new NodePlan.Ports(
                 ports.http(),
                 ports.cluster(),
                 new FreePorts().find(5440, List.of("127.0.0.14", "127.0.0.1"))),
             place.files(NEW.name()),
             Optional.empty());
-    return new DemoPlan(
+    return new ClusterPlan(
         place,
         plan.programs(),
         plan.terms(),
@@ -112,7 +119,8 @@ class UpgradeTest {
   }
 
   /** M1, M8, M9: a new machine takes the place of the primary's, while clients write. */
-  private void replace(DemoCell cell, DemoCell grown, DaemonCommand command) throws IOException {
+  private void replace(LocalCluster cell, LocalCluster grown, DaemonCommand command)
+      throws IOException {
     NodeId old = primary(cell);
     grown.startBeside(NEW, command);
     try (Probes probes = Probes.start(places(grown), writers++)) {
@@ -128,18 +136,19 @@ class UpgradeTest {
   }
 
   /** A new daemon says hello a moment after it has started. */
-  private static void order(DemoCell cell, String command, Map<String, Object> fields, String end) {
+  private static void order(
+      LocalCluster cell, String command, Map<String, Object> fields, String end) {
     Await.until(LIMIT, command, () -> cell.ask(WITNESS, command, fields).isAccepted());
     Await.until(
         LIMIT, end, () -> cell.history(WITNESS).stream().anyMatch(line -> line.contains(end)));
   }
 
-  private static boolean isRedundant(DemoCell cell) {
-    return cell.status().filter(CellStatus::redundant).isPresent();
+  private static boolean isRedundant(LocalCluster cell) {
+    return cell.status().filter(ClusterStatus::redundant).isPresent();
   }
 
   /** While clients write. */
-  private void restart(DemoCell cell, NodeId node, DaemonCommand command) {
+  private void restart(LocalCluster cell, NodeId node, DaemonCommand command) {
     try (Probes probes = Probes.start(places(cell), writers++)) {
       cell.restart(node, command);
       Await.until(LIMIT, node + " answers", () -> cell.control(node).isAnswering());
@@ -156,16 +165,16 @@ class UpgradeTest {
         .allMatch(DrillResult::isPassed);
   }
 
-  private static Probes.Places places(DemoCell cell) {
+  private static Probes.Places places(LocalCluster cell) {
     return new Probes.Places(
         cell.servers(), cell.client(), Thread::new, cell::threadsOn, Duration.ofMillis(100));
   }
 
-  private static NodeId primary(DemoCell cell) {
-    return Await.some(LIMIT, "a primary", () -> cell.status().flatMap(CellStatus::primary));
+  private static NodeId primary(LocalCluster cell) {
+    return Await.some(LIMIT, "a primary", () -> cell.status().flatMap(ClusterStatus::primary));
   }
 
-  private static NodeId other(DemoCell cell, NodeId node) {
+  private static NodeId other(LocalCluster cell, NodeId node) {
     return cell.servers().stream()
         .map(Server::node)
         .filter(one -> !one.equals(node))
@@ -173,7 +182,7 @@ class UpgradeTest {
         .orElseThrow();
   }
 
-  private static Server server(DemoCell cell, NodeId node) {
+  private static Server server(LocalCluster cell, NodeId node) {
     return cell.servers().stream().filter(one -> one.node().equals(node)).findFirst().orElseThrow();
   }
 }

@@ -1,6 +1,17 @@
 package dev.regent.simulation.drill;
 
 import dev.regent.protocol.NodeId;
+import dev.regent.simulation.harness.control.ClusterStatus;
+import dev.regent.simulation.harness.control.CommandAnswer;
+import dev.regent.simulation.harness.control.NodeControl;
+import dev.regent.simulation.harness.control.RunningCluster;
+import dev.regent.simulation.harness.control.Timings;
+import dev.regent.simulation.harness.os.DrillFailed;
+import dev.regent.simulation.harness.postgres.Login;
+import dev.regent.simulation.harness.postgres.PostgresBinaries;
+import dev.regent.simulation.harness.postgres.Server;
+import dev.regent.simulation.harness.postgres.Sql;
+import dev.regent.simulation.harness.probes.UnmanagedPair;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -17,15 +28,15 @@ import java.util.concurrent.ThreadFactory;
 /**
  * Two servers without Regent, for testing the tests: what a drill says of a cell that does wrong.
  */
-final class BareCell implements DrilledCell, AutoCloseable {
-  final BarePair pair;
+final class BareCell implements RunningCluster, AutoCloseable {
+  final UnmanagedPair pair;
   private final Path root;
-  private final Programs programs = new Programs(newestPrograms(), "postgres");
+  private final PostgresBinaries programs = new PostgresBinaries(newestPrograms(), "postgres");
   private volatile NodeId primary = new NodeId("a");
 
   BareCell() throws IOException {
     this.root = Files.createTempDirectory("regent-bare-");
-    this.pair = BarePair.start(root, programs, twoPorts());
+    this.pair = UnmanagedPair.start(root, programs, twoPorts());
   }
 
   static Path newestPrograms() {
@@ -57,7 +68,7 @@ final class BareCell implements DrilledCell, AutoCloseable {
 
   /** Promotes the standby, and says that it is primary. */
   void promote() {
-    try (Sql sql = BarePair.open(b())) {
+    try (Sql sql = UnmanagedPair.open(b())) {
       sql.run("SELECT pg_promote()");
       primary = b().node();
     } catch (SQLException failed) {
@@ -81,7 +92,7 @@ final class BareCell implements DrilledCell, AutoCloseable {
   }
 
   @Override
-  public Programs programs() {
+  public PostgresBinaries programs() {
     return programs;
   }
 
@@ -92,12 +103,12 @@ final class BareCell implements DrilledCell, AutoCloseable {
 
   @Override
   public Login client() {
-    return BarePair.superuser();
+    return UnmanagedPair.superuser();
   }
 
   @Override
   public Login superuser() {
-    return BarePair.superuser();
+    return UnmanagedPair.superuser();
   }
 
   @Override
@@ -112,9 +123,9 @@ final class BareCell implements DrilledCell, AutoCloseable {
 
   /** Always claims to be redundant: whether it is, the drill must find out. */
   @Override
-  public Optional<CellStatus> status() {
+  public Optional<ClusterStatus> status() {
     return Optional.of(
-        new CellStatus(
+        new ClusterStatus(
             Optional.of(primary),
             Optional.empty(),
             nodes(),

@@ -2,6 +2,17 @@ package dev.regent.simulation.drill;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.simulation.harness.control.RedundancyCheck;
+import dev.regent.simulation.harness.control.Scene;
+import dev.regent.simulation.harness.os.Await;
+import dev.regent.simulation.harness.os.DrillFailed;
+import dev.regent.simulation.harness.os.ProbeClock;
+import dev.regent.simulation.harness.postgres.Server;
+import dev.regent.simulation.harness.postgres.Sql;
+import dev.regent.simulation.harness.probes.Commit;
+import dev.regent.simulation.harness.probes.DualWrites;
+import dev.regent.simulation.harness.probes.UnmanagedPair;
+import dev.regent.simulation.harness.probes.Writer;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -81,7 +92,7 @@ class DrillOnBareServersTest {
     try (client) {
       Await.until(LIMIT, "it writes", () -> client.commits().last().isPresent());
       cell.pair.kill(cell.a());
-      var killed = Ticks.now();
+      var killed = ProbeClock.now();
       cell.promote();
       Await.until(
           LIMIT,
@@ -152,7 +163,7 @@ class DrillOnBareServersTest {
   }
 
   private int rows(Server server) {
-    try (Sql sql = BarePair.open(server)) {
+    try (Sql sql = UnmanagedPair.open(server)) {
       return Integer.parseInt(sql.value("SELECT count(*) FROM writes"));
     } catch (SQLException failed) {
       throw new DrillFailed("cannot count", failed);

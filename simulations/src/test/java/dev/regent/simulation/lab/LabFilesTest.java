@@ -4,10 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
-import dev.regent.simulation.demo.CellPlace;
-import dev.regent.simulation.demo.DemoCell;
-import dev.regent.simulation.demo.DemoPlan;
-import dev.regent.simulation.drill.Programs;
+import dev.regent.simulation.harness.cluster.ClusterDirectory;
+import dev.regent.simulation.harness.cluster.ClusterPlan;
+import dev.regent.simulation.harness.cluster.LocalCluster;
+import dev.regent.simulation.harness.faults.HostCommands;
+import dev.regent.simulation.harness.faults.HostOperation;
+import dev.regent.simulation.harness.hosts.ClusterShape;
+import dev.regent.simulation.harness.hosts.Disks;
+import dev.regent.simulation.harness.hosts.LabState;
+import dev.regent.simulation.harness.hosts.Network;
+import dev.regent.simulation.harness.hosts.Topology;
+import dev.regent.simulation.harness.postgres.PostgresBinaries;
+import dev.regent.simulation.lab.probes.NodeTimelines;
+import dev.regent.simulation.lab.probes.VipProbe;
+import dev.regent.simulation.lab.scenario.LedgerDecisions;
 import dev.regent.simulation.scenario.NodeSight;
 import dev.regent.simulation.scenario.Recording;
 import dev.regent.simulation.scenario.Recording.Change;
@@ -67,15 +77,15 @@ class LabFilesTest {
 
   @Test
   void everyBlowHasItsHand() {
-    Topology topology = CellShape.usual().topology("one");
-    DemoPlan plan =
-        CellShape.usual()
+    Topology topology = ClusterShape.usual().topology("one");
+    ClusterPlan plan =
+        ClusterShape.usual()
             .plan(
                 topology,
-                new CellPlace(Path.of("/nowhere"), CellShape.usual().names()),
-                new Programs(Path.of("/nowhere"), "postgres"));
+                new ClusterDirectory(Path.of("/nowhere"), ClusterShape.usual().names()),
+                new PostgresBinaries(Path.of("/nowhere"), "postgres"));
     HostCommands commands =
-        new HostCommands(new DemoCell(plan, text -> {}), new Network(topology), text -> {});
+        new HostCommands(new LocalCluster(plan, text -> {}), new Network(topology), text -> {});
     assertThat(HostOperation.values()).allMatch(commands::can);
   }
 
@@ -83,15 +93,15 @@ class LabFilesTest {
   void aLineOfHistoryStandsAtItsTime() {
     Instant wall = Instant.parse("2026-01-01T00:00:10Z");
     String line = "2026-01-01T00:00:08.500Z 2.7 primary-revoked a: no renewal";
-    assertThat(Decisions.mark(line, wall, Duration.ofSeconds(3)))
+    assertThat(LedgerDecisions.mark(line, wall, Duration.ofSeconds(3)))
         .contains(
             new Mark(1_500_000_000L, Recording.Kind.DECISION, "primary-revoked a: no renewal"));
-    assertThat(Decisions.mark(line, wall, Duration.ofSeconds(1))).isEmpty();
+    assertThat(LedgerDecisions.mark(line, wall, Duration.ofSeconds(1))).isEmpty();
   }
 
   @Test
   void whatWasBeforeTheStartCountsAtTheStart() {
-    Lanes lanes = new Lanes();
+    NodeTimelines lanes = new NodeTimelines();
     lanes.show(new MonotonicTime(10), "a", DOWN);
     lanes.show(new MonotonicTime(20), "a", PRIMARY);
     lanes.show(new MonotonicTime(120), "a", PRIMARY);

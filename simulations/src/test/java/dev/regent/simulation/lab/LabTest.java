@@ -7,7 +7,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.regent.agent.cli.ExitCodes;
 import dev.regent.simulation.Typed;
 import dev.regent.simulation.demo.ArchivedClasses;
-import dev.regent.simulation.demo.CannotStart;
+import dev.regent.simulation.harness.hosts.ClusterShape;
+import dev.regent.simulation.harness.hosts.LabState;
+import dev.regent.simulation.harness.hosts.Network;
+import dev.regent.simulation.harness.os.CannotStart;
+import dev.regent.simulation.lab.scenario.TrialFile;
+import dev.regent.simulation.lab.scenario.TrialRecord;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -92,7 +97,7 @@ class LabTest {
 
   @Test
   void leftoversOfACrashAreRemovedByTheirNames() {
-    new Network(CellShape.usual().topology(ID)).build();
+    new Network(ClusterShape.usual().topology(ID)).build();
     assertThat(Network.namespaces(ID)).hasSize(6);
     assertThat(lab("down", "--id", ID)).isEqualTo(ExitCodes.OK);
     assertThat(Network.namespaces(ID)).isEmpty();

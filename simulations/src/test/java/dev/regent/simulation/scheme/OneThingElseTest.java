@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class OneThingElseTest {
 
   private static void assertGone(String id, String from, String to, String... gone) {
-    assertThat(Documents.notShown(Documents.changed(id, from, to))).contains(gone);
+    assertThat(SchemeScenarios.notShown(SchemeScenarios.changed(id, from, to))).contains(gone);
   }
 
   @Test
@@ -55,8 +55,8 @@ class OneThingElseTest {
   @Test
   void anotherPasswordIsAsBadAsAnotherRouterId() {
     assertThat(
-            Documents.notShown(
-                Documents.changed(
+            SchemeScenarios.notShown(
+                SchemeScenarios.changed(
                     "D001-router-id-mismatch",
                     "standby-router-id = 11",
                     "standby-router-id = 10, vrrp.standby-password = 2222")))

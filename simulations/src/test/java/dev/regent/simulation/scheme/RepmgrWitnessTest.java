@@ -30,7 +30,9 @@ class RepmgrWitnessTest {
   @Test
   void withTheWitnessOnItsSideItIsPromotedWhateverThePrimaryDoes() {
     String split = ALONE.formatted("true", "two primaries for 20s");
-    assertThat(Documents.notShown(Documents.read("split", split.replace("standby ]", "primary ]"))))
+    assertThat(
+            SchemeScenarios.notShown(
+                SchemeScenarios.read("split", split.replace("standby ]", "primary ]"))))
         .isEmpty();
   }
 
@@ -40,10 +42,11 @@ class RepmgrWitnessTest {
         ALONE
             .formatted("true, repmgr.primary-visibility-consensus = true", "never two primaries")
             .replace("isolate standby", "cut primary <-> standby");
-    assertThat(Documents.notShown(Documents.read("split", split))).isEmpty();
+    assertThat(SchemeScenarios.notShown(SchemeScenarios.read("split", split))).isEmpty();
   }
 
   private static List<String> notShown(String witness, String expected) {
-    return Documents.notShown(Documents.read("split", ALONE.formatted(witness, expected)));
+    return SchemeScenarios.notShown(
+        SchemeScenarios.read("split", ALONE.formatted(witness, expected)));
   }
 }

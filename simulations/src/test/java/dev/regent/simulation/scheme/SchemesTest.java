@@ -53,26 +53,26 @@ class SchemesTest {
 
   @Test
   void everyScenarioOfTheDocumentsIsThere() {
-    assertThat(Documents.ids()).containsAll(DESIGNED);
+    assertThat(SchemeScenarios.ids()).containsAll(DESIGNED);
   }
 
   @TestFactory
   Stream<DynamicTest> theSchemeShowsWhatItsDocumentSays() {
-    return Documents.ids().stream()
+    return SchemeScenarios.ids().stream()
         .map(id ->
             DynamicTest.dynamicTest(
                 id,
                 () -> {
-                  Scenario scenario = Documents.scenario(id);
+                  Scenario scenario = SchemeScenarios.scenario(id);
                   assertThat(scenario.scheme().orElseThrow().expected()).isNotEmpty();
-                  assertThat(Documents.notShown(scenario)).isEmpty();
+                  assertThat(SchemeScenarios.notShown(scenario)).isEmpty();
                 }));
   }
 
   @TestFactory
   Stream<DynamicTest> theSameScenarioGivesTheSameRecording() {
-    return Documents.ids().stream()
-        .map(Documents::scenario)
+    return SchemeScenarios.ids().stream()
+        .map(SchemeScenarios::scenario)
         .map(scenario ->
             DynamicTest.dynamicTest(
                 scenario.id(),
@@ -105,7 +105,7 @@ class SchemesTest {
   }
 
   private static void assertRefused(String from, String to, String... said) {
-    Scenario scenario = Documents.changed("D004-switchover", from, to);
+    Scenario scenario = SchemeScenarios.changed("D004-switchover", from, to);
     assertThatThrownBy(() -> Schemes.run(scenario))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContainingAll(said);

@@ -16,6 +16,7 @@ import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Term;
 import dev.regent.protocol.message.Message;
+import dev.regent.simulation.search.model.DecisionFunctions;
 import java.util.List;
 import java.util.Optional;
 
@@ -24,55 +25,59 @@ final class BrokenCores {
   private BrokenCores() {}
 
   /** L1: promises any term, whatever was promised before. */
-  static Core promisingLowerTerms() {
-    return new Core() {
+  static DecisionFunctions promisingLowerTerms() {
+    return new DecisionFunctions() {
       @Override
       public VoterStep vote(VoterState state, VoterInput input, MonotonicTime now) {
         boolean asked = message(input) instanceof Message.Prepare;
-        return Core.super.vote(asked ? with(state, forgetful(state.replica())) : state, input, now);
+        return DecisionFunctions.super.vote(
+            asked ? with(state, forgetful(state.replica())) : state, input, now);
       }
     };
   }
 
   /** L2: accepts what a leader of a term below the promise sends. */
-  static Core acceptingBelowThePromise() {
-    return new Core() {
+  static DecisionFunctions acceptingBelowThePromise() {
+    return new DecisionFunctions() {
       @Override
       public VoterStep vote(VoterState state, VoterInput input, MonotonicTime now) {
         boolean asked = message(input) instanceof Message.Accept;
-        return Core.super.vote(asked ? with(state, forgetful(state.replica())) : state, input, now);
+        return DecisionFunctions.super.vote(
+            asked ? with(state, forgetful(state.replica())) : state, input, now);
       }
     };
   }
 
   /** L1: the promise is not durable. */
-  static Core forgettingPromisesInACrash() {
-    return new Core() {
+  static DecisionFunctions forgettingPromisesInACrash() {
+    return new DecisionFunctions() {
       @Override
       public VoterState voter(VoterSetup setup, Replica recovered, MonotonicTime now) {
-        return Core.super.voter(setup, forgetful(recovered), now);
+        return DecisionFunctions.super.voter(setup, forgetful(recovered), now);
       }
     };
   }
 
   /** L3: a leader commits what it alone acked. */
-  static Core committingWithoutAMajority() {
-    return new Core() {
+  static DecisionFunctions committingWithoutAMajority() {
+    return new DecisionFunctions() {
       @Override
       public VoterStep vote(VoterState state, VoterInput input, MonotonicTime now) {
         boolean acked = message(input) instanceof Message.Accepted;
-        return Core.super.vote(acked ? with(state, countedTwice(state)) : state, input, now);
+        return DecisionFunctions.super.vote(
+            acked ? with(state, countedTwice(state)) : state, input, now);
       }
     };
   }
 
   /** M1: of an even number of voters half are taken for a majority. */
-  static Core committingWithHalfOfFour() {
-    return new Core() {
+  static DecisionFunctions committingWithHalfOfFour() {
+    return new DecisionFunctions() {
       @Override
       public VoterStep vote(VoterState state, VoterInput input, MonotonicTime now) {
         boolean acked = message(input) instanceof Message.Accepted && isHalfAcked(state);
-        return Core.super.vote(acked ? with(state, countedTwice(state)) : state, input, now);
+        return DecisionFunctions.super.vote(
+            acked ? with(state, countedTwice(state)) : state, input, now);
       }
     };
   }
@@ -87,32 +92,33 @@ final class BrokenCores {
   }
 
   /** V1: a slot is given though another token holds it. */
-  static Core givingTakenSlots() {
-    return new Core() {
+  static DecisionFunctions givingTakenSlots() {
+    return new DecisionFunctions() {
       @Override
       public VoterStep vote(VoterState state, VoterInput input, MonotonicTime now) {
         boolean asked = message(input) instanceof Message.LeaseRequest;
-        return Core.super.vote(asked ? with(state, new LeaseSlot.Empty()) : state, input, now);
+        return DecisionFunctions.super.vote(
+            asked ? with(state, new LeaseSlot.Empty()) : state, input, now);
       }
     };
   }
 
   /** V3: after a restart the slot counts as empty at once. */
-  static Core skippingTheBootWait() {
-    return new Core() {
+  static DecisionFunctions skippingTheBootWait() {
+    return new DecisionFunctions() {
       @Override
       public VoterState voter(VoterSetup setup, Replica recovered, MonotonicTime now) {
-        return with(Core.super.voter(setup, recovered, now), new LeaseSlot.Empty());
+        return with(DecisionFunctions.super.voter(setup, recovered, now), new LeaseSlot.Empty());
       }
     };
   }
 
   /** V3: a learner that becomes a voter has an empty slot (trace 20). */
-  static Core admittingWithAnEmptySlot() {
-    return new Core() {
+  static DecisionFunctions admittingWithAnEmptySlot() {
+    return new DecisionFunctions() {
       @Override
       public VoterStep vote(VoterState state, VoterInput input, MonotonicTime now) {
-        VoterStep step = Core.super.vote(state, input, now);
+        VoterStep step = DecisionFunctions.super.vote(state, input, now);
         boolean admitted = !state.replica().admitted() && step.next().replica().admitted();
         return admitted
             ? new VoterStep(
@@ -126,25 +132,25 @@ final class BrokenCores {
   }
 
   /** V5: an ack counts for the current round, whichever round it is of. */
-  static Core countingAcksOfAnyRound() {
-    return new Core() {
+  static DecisionFunctions countingAcksOfAnyRound() {
+    return new DecisionFunctions() {
       @Override
       public AgentStep act(AgentState state, AgentInput input, MonotonicTime now) {
-        return Core.super.act(state, ofThisRound(state, input), now);
+        return DecisionFunctions.super.act(state, ofThisRound(state, input), now);
       }
     };
   }
 
   /** No rule is broken, but a promotion is taken for a violation: to see how far a search gets. */
-  static Core objectingToThePromotionOf(NodeId node) {
-    return new Core() {
+  static DecisionFunctions objectingToThePromotionOf(NodeId node) {
+    return new DecisionFunctions() {
       @Override
       public AgentStep act(AgentState state, AgentInput input, MonotonicTime now) {
         boolean promoted =
             input instanceof AgentInput.JobEnded(_, JobResult result)
                 && result instanceof JobResult.Promoted;
         Invariants.require(!promoted || !state.setup().self().equals(node), node + " promotes");
-        return Core.super.act(state, input, now);
+        return DecisionFunctions.super.act(state, input, now);
       }
     };
   }

@@ -2,6 +2,8 @@ package dev.regent.simulation.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.simulation.search.state.SortedInts;
+import dev.regent.simulation.search.state.Space;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

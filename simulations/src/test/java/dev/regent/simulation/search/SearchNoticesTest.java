@@ -2,6 +2,13 @@ package dev.regent.simulation.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.simulation.search.model.Bounds;
+import dev.regent.simulation.search.model.DecisionFunctions;
+import dev.regent.simulation.search.model.GrantSequence;
+import dev.regent.simulation.search.model.LeaseBounds;
+import dev.regent.simulation.search.model.LedgerBounds;
+import dev.regent.simulation.search.model.Participants;
+import dev.regent.simulation.search.model.VoterChange;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -53,39 +60,43 @@ class SearchNoticesTest {
 
   @Test
   void aTakenSlotThatIsGiven() {
-    assertThat(found(lease(Plot.FAILOVER, 0, 0), BrokenCores.givingTakenSlots())).startsWith("V1");
+    assertThat(found(lease(GrantSequence.FAILOVER, 0, 0), BrokenCores.givingTakenSlots()))
+        .startsWith("V1");
   }
 
   @Test
   void aBootWaitThatIsSkipped() {
-    assertThat(found(lease(Plot.FAILOVER, 0, 1), BrokenCores.skippingTheBootWait()))
+    assertThat(found(lease(GrantSequence.FAILOVER, 0, 1), BrokenCores.skippingTheBootWait()))
         .startsWith("V1");
   }
 
   @Test
   void aLearnerThatIsAdmittedWithAnEmptySlot() {
-    assertThat(found(lease(Plot.REPLACEMENT, 0, 0), BrokenCores.admittingWithAnEmptySlot()))
+    assertThat(
+            found(lease(GrantSequence.REPLACEMENT, 0, 0), BrokenCores.admittingWithAnEmptySlot()))
         .startsWith("V1");
   }
 
   @Test
   void anAckOfAnEarlierRound() {
-    LeaseBounds bounds = new LeaseBounds(Plot.FAILOVER, 1, 1, 2, 0, LeaseBounds.SLOWER, MOST);
+    LeaseBounds bounds =
+        new LeaseBounds(GrantSequence.FAILOVER, 1, 1, 2, 0, LeaseBounds.SLOWER, MOST);
     assertThat(found(bounds, BrokenCores.countingAcksOfAnyRound())).startsWith("V1");
   }
 
   @Test
   void clocksThatDifferByMoreThanRho() {
-    LeaseBounds bounds = new LeaseBounds(Plot.FAILOVER, 1, 1, 1, 0, 0, MOST);
-    assertThat(found(bounds, Core.REAL)).startsWith("V1");
+    LeaseBounds bounds = new LeaseBounds(GrantSequence.FAILOVER, 1, 1, 1, 0, 0, MOST);
+    assertThat(found(bounds, DecisionFunctions.REAL)).startsWith("V1");
   }
 
   @ParameterizedTest
-  @EnumSource(Plot.class)
-  void thatAPlotIsPlayedToItsEnd(Plot plot) {
-    int crashes = plot == Plot.FENCED ? 1 : 0;
+  @EnumSource(GrantSequence.class)
+  void thatAPlotIsPlayedToItsEnd(GrantSequence plot) {
+    int crashes = plot == GrantSequence.FENCED ? 1 : 0;
 
-    assertThat(found(lease(plot, 0, crashes), BrokenCores.objectingToThePromotionOf(Cast.B)))
+    assertThat(
+            found(lease(plot, 0, crashes), BrokenCores.objectingToThePromotionOf(Participants.B)))
         .isEqualTo("b promotes");
   }
 
@@ -93,11 +104,11 @@ class SearchNoticesTest {
     return new LedgerBounds(VoterChange.NONE, candidacies, 0, crashes, 0, false, MOST);
   }
 
-  private static LeaseBounds lease(Plot plot, int ticks, int crashes) {
+  private static LeaseBounds lease(GrantSequence plot, int ticks, int crashes) {
     return new LeaseBounds(plot, 1, ticks, 1, crashes, LeaseBounds.SLOWER, MOST);
   }
 
-  private static String found(Bounds bounds, Core core) {
+  private static String found(Bounds bounds, DecisionFunctions core) {
     return Search.run(bounds, core).trace().map(SearchOutcome.Trace::violation).orElse("nothing");
   }
 }

@@ -2,6 +2,7 @@ package dev.regent.simulation.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.simulation.search.model.Bounds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;

@@ -1,6 +1,6 @@
 package dev.regent.simulation.bench.contender;
 
-import dev.regent.simulation.lab.Stage;
+import dev.regent.simulation.harness.hosts.LabHosts;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedMap;
@@ -93,7 +93,7 @@ final class AutoFailoverFiles {
 
   /** The same as every other system's servers have. */
   static String serverSettings() {
-    return lines(Stage.serverSettings());
+    return lines(LabHosts.serverSettings());
   }
 
   private static String lines(SortedMap<String, String> settings) {

@@ -2,14 +2,14 @@ package dev.regent.simulation.bench.contender;
 
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
-import dev.regent.simulation.demo.CannotStart;
-import dev.regent.simulation.drill.Await;
-import dev.regent.simulation.drill.ClientDatabase;
-import dev.regent.simulation.drill.DrillFailed;
-import dev.regent.simulation.drill.Login;
-import dev.regent.simulation.drill.Server;
-import dev.regent.simulation.drill.Sql;
-import dev.regent.simulation.lab.Stage;
+import dev.regent.simulation.harness.hosts.LabHosts;
+import dev.regent.simulation.harness.os.Await;
+import dev.regent.simulation.harness.os.CannotStart;
+import dev.regent.simulation.harness.os.DrillFailed;
+import dev.regent.simulation.harness.postgres.Login;
+import dev.regent.simulation.harness.postgres.Server;
+import dev.regent.simulation.harness.postgres.Sql;
+import dev.regent.simulation.harness.probes.ClientDatabase;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,13 +34,13 @@ final class AutoFailoverPair implements Contender {
 
   private static final String READY = "primary/primary/1 secondary/secondary/1";
 
-  private final Stage stage;
+  private final LabHosts stage;
   private final Hosts hosts;
   private final Level level;
   private final Replicated mode;
   private final String password = UUID.randomUUID().toString();
 
-  AutoFailoverPair(Stage stage, Level level, Replicated mode) {
+  AutoFailoverPair(LabHosts stage, Level level, Replicated mode) {
     this.stage = stage;
     this.hosts = new Hosts(stage);
     this.level = level;

@@ -1,12 +1,12 @@
 package dev.regent.simulation.bench.contender;
 
-import dev.regent.simulation.lab.Stage;
+import dev.regent.simulation.harness.hosts.LabHosts;
 
 /** One line of the comparison: a product with its settings. */
 public record ComparedSystem(Product product, Level level, Replicated mode) {
 
   /** Puts it on hosts; nothing is started yet. */
-  public Contender on(Stage stage) {
+  public Contender on(LabHosts stage) {
     return switch (product) {
       case REGENT -> new RegentCell(stage, level, mode);
       case PATRONI -> new PatroniContender(stage, level, mode);

@@ -1,17 +1,17 @@
 package dev.regent.simulation.bench.contender;
 
 import dev.regent.protocol.NodeId;
-import dev.regent.simulation.demo.CannotStart;
-import dev.regent.simulation.drill.Login;
-import dev.regent.simulation.drill.Server;
+import dev.regent.simulation.harness.os.CannotStart;
+import dev.regent.simulation.harness.postgres.Login;
+import dev.regent.simulation.harness.postgres.Server;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * A system that keeps one of two servers writable, on the hosts of a {@link
- * dev.regent.simulation.lab.Stage}. Whatever measures it looks at PostgreSQL, and asks the system
- * only whether it is ready.
+ * dev.regent.simulation.harness.hosts.LabHosts}. Whatever measures it looks at PostgreSQL, and asks
+ * the system only whether it is ready.
  *
  * <p>Everything that runs in the namespace of a host belongs to the system on that host.
  */

@@ -1,6 +1,6 @@
 package dev.regent.simulation.bench.contender;
 
-import dev.regent.simulation.drill.Server;
+import dev.regent.simulation.harness.postgres.Server;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -1,9 +1,9 @@
 package dev.regent.simulation.bench.contender;
 
 import dev.regent.protocol.NodeId;
-import dev.regent.simulation.demo.CannotStart;
-import dev.regent.simulation.drill.Await;
-import dev.regent.simulation.lab.Stage;
+import dev.regent.simulation.harness.hosts.LabHosts;
+import dev.regent.simulation.harness.os.Await;
+import dev.regent.simulation.harness.os.CannotStart;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -16,10 +16,10 @@ public final class Frontends {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final String USER = "root";
 
-  private final Stage stage;
+  private final LabHosts stage;
   private final Hosts hosts;
 
-  public Frontends(Stage stage) {
+  public Frontends(LabHosts stage) {
     this.stage = stage;
     this.hosts = new Hosts(stage);
   }
@@ -48,13 +48,13 @@ public final class Frontends {
     FrontendFiles files = new FrontendFiles(hosts.home(node));
     hosts.write(files.haproxyFile(), files.haproxy(hosts.servers()));
     int place = stage.dataNodes().indexOf(node);
-    hosts.write(files.keepalivedFile(), files.keepalived(place, Stage.vip()));
+    hosts.write(files.keepalivedFile(), files.keepalived(place, LabHosts.vip()));
     hosts.start(node, "haproxy", files.haproxyCommand());
     hosts.start(node, "keepalived", USER, files.keepalivedCommand());
   }
 
   private boolean hasVip(NodeId node) {
-    String address = Stage.vip().replaceAll("/.*", "");
+    String address = LabHosts.vip().replaceAll("/.*", "");
     return stage.run(node, List.of("ip", "-br", "addr"), "").contains(address + "/");
   }
 }

@@ -3,12 +3,12 @@ package dev.regent.simulation.bench.contender;
 import dev.regent.agent.process.ProcessStat;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
-import dev.regent.simulation.demo.CannotStart;
-import dev.regent.simulation.demo.DemoFiles;
-import dev.regent.simulation.drill.DrillFailed;
-import dev.regent.simulation.drill.Login;
-import dev.regent.simulation.drill.Server;
-import dev.regent.simulation.lab.Stage;
+import dev.regent.simulation.harness.cluster.ClusterFiles;
+import dev.regent.simulation.harness.hosts.LabHosts;
+import dev.regent.simulation.harness.os.CannotStart;
+import dev.regent.simulation.harness.os.DrillFailed;
+import dev.regent.simulation.harness.postgres.Login;
+import dev.regent.simulation.harness.postgres.Server;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,15 +34,15 @@ final class Hosts {
       "mount --bind \"$1\" " + SOCKETS + " && shift && exec setsid setpriv \"$@\"";
   private static final int LIMIT_SECONDS = 300;
 
-  private final Stage stage;
+  private final LabHosts stage;
 
-  Hosts(Stage stage) {
+  Hosts(LabHosts stage) {
     this.stage = stage;
   }
 
   /** Makes the home directories. */
   void make() throws IOException {
-    DemoFiles.claim(stage.place());
+    ClusterFiles.claim(stage.place());
     for (NodeId node : all()) {
       for (Path directory : List.of(home(node), sockets(node))) {
         Files.createDirectories(directory);

@@ -3,13 +3,13 @@ package dev.regent.simulation.bench.contender;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.regent.protocol.NodeId;
-import dev.regent.simulation.demo.CannotStart;
-import dev.regent.simulation.drill.Await;
-import dev.regent.simulation.drill.ClientDatabase;
-import dev.regent.simulation.drill.DrillFailed;
-import dev.regent.simulation.drill.Login;
-import dev.regent.simulation.drill.Server;
-import dev.regent.simulation.lab.Stage;
+import dev.regent.simulation.harness.hosts.LabHosts;
+import dev.regent.simulation.harness.os.Await;
+import dev.regent.simulation.harness.os.CannotStart;
+import dev.regent.simulation.harness.os.DrillFailed;
+import dev.regent.simulation.harness.postgres.Login;
+import dev.regent.simulation.harness.postgres.Server;
+import dev.regent.simulation.harness.probes.ClientDatabase;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -26,13 +26,13 @@ import java.util.function.BooleanSupplier;
 final class PatroniContender implements Contender {
   private static final ObjectMapper MAPPER = new ObjectMapper();
 
-  private final Stage stage;
+  private final LabHosts stage;
   private final Hosts hosts;
   private final PatroniFiles.Timers timers;
   private final Replicated mode;
   private final String password = UUID.randomUUID().toString();
 
-  PatroniContender(Stage stage, Level level, Replicated mode) {
+  PatroniContender(LabHosts stage, Level level, Replicated mode) {
     this.stage = stage;
     this.hosts = new Hosts(stage);
     this.timers = PatroniFiles.Timers.of(level);

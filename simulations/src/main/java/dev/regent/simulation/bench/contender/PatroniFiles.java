@@ -1,7 +1,7 @@
 package dev.regent.simulation.bench.contender;
 
 import dev.regent.protocol.NodeId;
-import dev.regent.simulation.lab.Stage;
+import dev.regent.simulation.harness.hosts.LabHosts;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedMap;
@@ -133,7 +133,7 @@ final class PatroniFiles {
   }
 
   private static String parameters() {
-    SortedMap<String, String> settings = Stage.serverSettings();
+    SortedMap<String, String> settings = LabHosts.serverSettings();
     return settings.entrySet().stream()
         .map(setting -> "        %s: %s%n".formatted(setting.getKey(), setting.getValue()))
         .collect(Collectors.joining());

@@ -1,9 +1,9 @@
 package dev.regent.simulation.bench.contender;
 
-import dev.regent.simulation.demo.Apt;
-import dev.regent.simulation.demo.CannotStart;
-import dev.regent.simulation.demo.PostgresInstallation;
-import dev.regent.simulation.drill.Programs;
+import dev.regent.simulation.harness.os.Apt;
+import dev.regent.simulation.harness.os.CannotStart;
+import dev.regent.simulation.harness.postgres.PostgresBinaries;
+import dev.regent.simulation.harness.postgres.PostgresInstallation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,7 +52,7 @@ public final class PeerPackages {
    * @throws CannotStart when that cannot be done here, with what to install
    */
   public static void provide(Collection<Product> products, Consumer<String> say) {
-    Programs programs = new PostgresInstallation(say).find();
+    PostgresBinaries programs = new PostgresInstallation(say).find();
     String postgres = version(programs);
     List<String> missing = new ArrayList<>();
     for (Product product : products) {
@@ -79,7 +79,7 @@ public final class PeerPackages {
     return needed.stream().filter(it -> !Files.exists(it.file())).map(Needed::name).toList();
   }
 
-  private static String version(Programs programs) {
+  private static String version(PostgresBinaries programs) {
     return Optional.ofNullable(programs.directory().getParent())
         .flatMap(directory -> Optional.ofNullable(directory.getFileName()))
         .map(Path::toString)
@@ -88,7 +88,7 @@ public final class PeerPackages {
 
   private static void install(List<String> missing, Consumer<String> say) {
     String names = String.join(" ", missing);
-    if (!Programs.isRoot() || !Apt.isHere()) {
+    if (!PostgresBinaries.isRoot() || !Apt.isHere()) {
       throw new CannotStart(
           "the peers are missing; on Debian or Ubuntu, as root: apt-get install " + names);
     }

@@ -1,7 +1,7 @@
 package dev.regent.simulation.bench.contender;
 
-import dev.regent.simulation.drill.DrillFailed;
-import dev.regent.simulation.lab.Stage;
+import dev.regent.simulation.harness.hosts.LabHosts;
+import dev.regent.simulation.harness.os.DrillFailed;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -59,7 +59,7 @@ public final class ProgramVersions {
 
   /** What all servers are told alike. */
   public static String servers() {
-    return Stage.serverSettings().toString();
+    return LabHosts.serverSettings().toString();
   }
 
   private static String first(String... command) {

@@ -3,15 +3,15 @@ package dev.regent.simulation.bench.contender;
 import dev.regent.config.settings.Profile;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProtectionMode;
-import dev.regent.simulation.demo.CannotStart;
-import dev.regent.simulation.demo.DemoCell;
-import dev.regent.simulation.demo.DemoPlan;
-import dev.regent.simulation.drill.CellStatus;
-import dev.regent.simulation.drill.CommandAnswer;
-import dev.regent.simulation.drill.DrillFailed;
-import dev.regent.simulation.drill.Login;
-import dev.regent.simulation.drill.Server;
-import dev.regent.simulation.lab.Stage;
+import dev.regent.simulation.harness.cluster.ClusterPlan;
+import dev.regent.simulation.harness.cluster.LocalCluster;
+import dev.regent.simulation.harness.control.ClusterStatus;
+import dev.regent.simulation.harness.control.CommandAnswer;
+import dev.regent.simulation.harness.hosts.LabHosts;
+import dev.regent.simulation.harness.os.CannotStart;
+import dev.regent.simulation.harness.os.DrillFailed;
+import dev.regent.simulation.harness.postgres.Login;
+import dev.regent.simulation.harness.postgres.Server;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,25 +19,25 @@ import java.util.Optional;
 
 /** Regent: daemons on the data nodes and on the witness. */
 final class RegentCell implements Contender {
-  private final Stage stage;
-  private final DemoCell cell;
+  private final LabHosts stage;
+  private final LocalCluster cell;
 
-  RegentCell(Stage stage, Level level, Replicated mode) {
+  RegentCell(LabHosts stage, Level level, Replicated mode) {
     this.stage = stage;
-    DemoPlan plan = stage.plan(terms(level, mode));
+    ClusterPlan plan = stage.plan(terms(level, mode));
     boolean secured = System.getenv().containsKey("REGENT_BENCH_SECURED");
-    this.cell = new DemoCell(secured ? plan.withKeys() : plan, said -> {});
+    this.cell = new LocalCluster(secured ? plan.withKeys() : plan, said -> {});
   }
 
-  private static DemoPlan.Terms terms(Level level, Replicated mode) {
+  private static ClusterPlan.Terms terms(Level level, Replicated mode) {
     Profile profile =
         switch (level) {
           case DEFAULT -> Profile.DEFAULT;
           case FAST -> Profile.FAST;
         };
     return switch (mode) {
-      case SYNC -> DemoPlan.Terms.usual(profile);
-      case ASYNC -> new DemoPlan.Terms(profile, ProtectionMode.PERFORMANCE, 1, List.of());
+      case SYNC -> ClusterPlan.Terms.usual(profile);
+      case ASYNC -> new ClusterPlan.Terms(profile, ProtectionMode.PERFORMANCE, 1, List.of());
     };
   }
 
@@ -81,7 +81,7 @@ final class RegentCell implements Contender {
 
   @Override
   public Optional<String> missing() {
-    Optional<CellStatus> status = cell.status();
+    Optional<ClusterStatus> status = cell.status();
     if (status.isEmpty()) {
       return Optional.of("no majority answers");
     }

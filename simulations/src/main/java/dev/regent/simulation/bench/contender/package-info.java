@@ -1,6 +1,6 @@
 /**
- * The systems that are measured, each put up on the same hosts: Regent, Patroni with etcd, and
- * pg_auto_failover. What they are told is in {@code PatroniFiles} and {@code AutoFailoverFiles}.
+ * Sets up the systems under test on the same hosts: Regent, Patroni with etcd, and
+ * pg_auto_failover. {@code PatroniFiles} and {@code AutoFailoverFiles} hold their configuration.
  */
 @NullMarked
 package dev.regent.simulation.bench.contender;

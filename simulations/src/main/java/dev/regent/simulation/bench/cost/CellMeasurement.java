@@ -4,13 +4,13 @@ import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.bench.contender.Contender;
 import dev.regent.simulation.bench.run.Situation;
-import dev.regent.simulation.drill.Await;
-import dev.regent.simulation.drill.DrillFailed;
-import dev.regent.simulation.drill.Server;
-import dev.regent.simulation.drill.Ticks;
-import dev.regent.simulation.lab.Beat;
-import dev.regent.simulation.lab.Stage;
-import dev.regent.simulation.lab.Standstill;
+import dev.regent.simulation.harness.hosts.LabHosts;
+import dev.regent.simulation.harness.os.Await;
+import dev.regent.simulation.harness.os.DrillFailed;
+import dev.regent.simulation.harness.os.PeriodicTask;
+import dev.regent.simulation.harness.os.ProbeClock;
+import dev.regent.simulation.harness.os.StallDetector;
+import dev.regent.simulation.harness.postgres.Server;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,13 +31,13 @@ public final class CellMeasurement {
   /** As long as the slowest needs to move. */
   private static final Duration FAILOVER = Duration.ofSeconds(60);
 
-  private final Stage stage;
+  private final LabHosts stage;
   private final Contender contender;
   private final Duration rest;
   private final List<String> skipped = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
 
-  private CellMeasurement(Stage stage, Contender contender, Duration rest) {
+  private CellMeasurement(LabHosts stage, Contender contender, Duration rest) {
     this.stage = stage;
     this.contender = contender;
     this.rest = rest;
@@ -53,7 +53,7 @@ public final class CellMeasurement {
    * @param rest how long it is watched at rest
    * @throws DrillFailed when it could not be measured
    */
-  public static CellCost of(Stage stage, Contender contender, Subject subject, Duration rest) {
+  public static CellCost of(LabHosts stage, Contender contender, Subject subject, Duration rest) {
     CellMeasurement measurement = new CellMeasurement(stage, contender, rest);
     CellCost.Measured measured = measurement.measure();
     return new CellCost(
@@ -76,8 +76,9 @@ public final class CellMeasurement {
       throw new DrillFailed("not ready: " + contender.missing().orElse(""));
     }
     Await.pass(SETTLE);
-    Standstill standstill = new Standstill();
-    try (Beat _ = Beat.start("standstill", Standstill.BEAT, Thread::new, standstill)) {
+    StallDetector standstill = new StallDetector();
+    try (PeriodicTask _ =
+        PeriodicTask.start("standstill", StallDetector.BEAT, Thread::new, standstill)) {
       Rest seen = rest();
       Optional<CellCost.FailoverCost> failover = failover();
       return new CellCost.Measured(
@@ -93,10 +94,10 @@ public final class CellMeasurement {
     SortedMap<Long, String> processes = controllers(before);
     Optional<SyncTrace> trace = trace(processes);
     try {
-      MonotonicTime begin = Ticks.now();
+      MonotonicTime begin = ProbeClock.now();
       Await.pass(rest);
       SortedMap<NodeId, Snapshot> after = snapshots();
-      long windowMs = Ticks.now().since(begin).toMillis();
+      long windowMs = ProbeClock.now().since(begin).toMillis();
       return new Rest(windowMs, costs(before, after), trace.flatMap(it -> counts(it, processes)));
     } finally {
       trace.ifPresent(SyncTrace::close);
@@ -175,19 +176,19 @@ public final class CellMeasurement {
   private CellCost.FailoverCost failover(NodeId victim) {
     List<NodeId> left = hosts().stream().filter(node -> !node.equals(victim)).toList();
     long before = left.stream().mapToLong(node -> census(node).controlCpuMillis()).sum();
-    MonotonicTime struck = Ticks.now();
+    MonotonicTime struck = ProbeClock.now();
     contender.hold(victim);
     stage.killAll(victim);
     boolean moved = Await.holds(FAILOVER, () -> primary().isPresent());
-    Optional<Long> movedAfter = Optional.of(Ticks.now().since(struck).toMillis());
-    Await.holds(FAILOVER, () -> Ticks.now().isAtLeast(struck.plus(FAILOVER)));
+    Optional<Long> movedAfter = Optional.of(ProbeClock.now().since(struck).toMillis());
+    Await.holds(FAILOVER, () -> ProbeClock.now().isAtLeast(struck.plus(FAILOVER)));
     long after = left.stream().mapToLong(node -> census(node).controlCpuMillis()).sum();
     if (!moved) {
       problems.add("no other primary within %d s".formatted(FAILOVER.toSeconds()));
     }
     return new CellCost.FailoverCost(
         left.stream().map(NodeId::name).toList(),
-        Ticks.now().since(struck).toMillis(),
+        ProbeClock.now().since(struck).toMillis(),
         after - before,
         movedAfter.filter(_ -> moved));
   }

@@ -1,6 +1,6 @@
 package dev.regent.simulation.bench.cost;
 
-import dev.regent.simulation.demo.ProcessUse;
+import dev.regent.simulation.harness.os.ProcessUse;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

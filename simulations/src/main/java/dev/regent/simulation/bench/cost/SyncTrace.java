@@ -1,7 +1,7 @@
 package dev.regent.simulation.bench.cost;
 
-import dev.regent.simulation.demo.Ending;
-import dev.regent.simulation.drill.DrillFailed;
+import dev.regent.simulation.harness.os.DrillFailed;
+import dev.regent.simulation.harness.os.ShutdownHook;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,12 +40,12 @@ final class SyncTrace implements AutoCloseable {
 
   private final Path instance;
   private final boolean mounted;
-  private final Ending ending;
+  private final ShutdownHook ending;
 
   private SyncTrace(Path instance, boolean mounted) {
     this.instance = instance;
     this.mounted = mounted;
-    this.ending = Ending.watch(this::remove);
+    this.ending = ShutdownHook.watch(this::remove);
   }
 
   /**

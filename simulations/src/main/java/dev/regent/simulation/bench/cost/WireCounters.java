@@ -4,8 +4,8 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.regent.protocol.NodeId;
-import dev.regent.simulation.drill.DrillFailed;
-import dev.regent.simulation.lab.Stage;
+import dev.regent.simulation.harness.hosts.LabHosts;
+import dev.regent.simulation.harness.os.DrillFailed;
 import java.util.List;
 
 /**
@@ -39,12 +39,12 @@ record WireCounters(long in, long out, long replicationIn, long replicationOut) 
           .formatted(TABLE);
 
   /** Begins to count on a host. */
-  static void count(Stage stage, NodeId node) {
+  static void count(LabHosts stage, NodeId node) {
     stage.run(node, List.of("nft", "-f", "-"), RULES);
   }
 
   /** What was counted so far. */
-  static WireCounters of(Stage stage, NodeId node) {
+  static WireCounters of(LabHosts stage, NodeId node) {
     return parse(
         stage.run(node, List.of("ip", "-s", "-j", "link", "show", "dev", "eth0"), ""),
         stage.run(node, List.of("nft", "-j", "list", "table", "inet", "regent_cost"), ""));

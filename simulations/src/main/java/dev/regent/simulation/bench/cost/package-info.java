@@ -1,4 +1,7 @@
-/** What a cell costs: memory, processors, network and syncs, at rest and in a failover. */
+/**
+ * Measures the memory, CPU, network traffic and disk syncs of a cluster, at rest and during a
+ * failover.
+ */
 @NullMarked
 package dev.regent.simulation.bench.cost;
 

@@ -2,15 +2,15 @@ package dev.regent.simulation.bench.fleet;
 
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
-import dev.regent.simulation.demo.DaemonCommand;
-import dev.regent.simulation.demo.DemoFiles;
-import dev.regent.simulation.demo.ProcessUse;
-import dev.regent.simulation.drill.Await;
-import dev.regent.simulation.drill.DrillFailed;
-import dev.regent.simulation.drill.Ticks;
-import dev.regent.simulation.lab.Beat;
-import dev.regent.simulation.lab.Stage;
-import dev.regent.simulation.lab.Standstill;
+import dev.regent.simulation.harness.cluster.ClusterFiles;
+import dev.regent.simulation.harness.cluster.DaemonCommand;
+import dev.regent.simulation.harness.hosts.LabHosts;
+import dev.regent.simulation.harness.os.Await;
+import dev.regent.simulation.harness.os.DrillFailed;
+import dev.regent.simulation.harness.os.PeriodicTask;
+import dev.regent.simulation.harness.os.ProbeClock;
+import dev.regent.simulation.harness.os.ProcessUse;
+import dev.regent.simulation.harness.os.StallDetector;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -40,12 +40,12 @@ public final class FleetMeasurement {
   /** What no other host of a stage has; host a gets it besides its own. */
   private static final String SECOND_ADDRESS = "192.0.2.13";
 
-  private final Stage stage;
+  private final LabHosts stage;
   private final Order order;
   private final NodeId hosts;
   private final List<String> problems = new ArrayList<>();
 
-  private FleetMeasurement(Stage stage, Order order) {
+  private FleetMeasurement(LabHosts stage, Order order) {
     this.stage = stage;
     this.order = order;
     this.hosts = stage.dataNodes().getFirst();
@@ -64,7 +64,7 @@ public final class FleetMeasurement {
    *
    * @throws DrillFailed when it could not be measured
    */
-  public static FleetCost of(Stage stage, Order order) {
+  public static FleetCost of(LabHosts stage, Order order) {
     FleetMeasurement measurement = new FleetMeasurement(stage, order);
     try {
       FleetCost.Measured measured = measurement.measure();
@@ -80,7 +80,7 @@ public final class FleetMeasurement {
   }
 
   private FleetCost.Measured measure() throws IOException {
-    DemoFiles.claim(stage.place());
+    ClusterFiles.claim(stage.place());
     Path root = stage.place().root();
     stage.run(hosts, List.of("ip", "addr", "add", SECOND_ADDRESS + "/24", "dev", "eth0"), "");
     Path configuration =
@@ -89,7 +89,7 @@ public final class FleetMeasurement {
                 new FleetFiles.Addresses(
                     stage.address(hosts), SECOND_ADDRESS, stage.address(stage.witness())))
             .write(root);
-    MonotonicTime begin = Ticks.now();
+    MonotonicTime begin = ProbeClock.now();
     Process witness = startWitness(configuration, root.resolve("witness.log"));
     try (HostsProcess simulated = startHosts(configuration, root.resolve("hosts.log"))) {
       return measure(begin, witness.pid(), simulated);
@@ -137,10 +137,11 @@ public final class FleetMeasurement {
   private FleetCost.Measured measure(MonotonicTime begin, long witness, HostsProcess simulated)
       throws IOException {
     awaitReady(witness, simulated);
-    long readyMs = Ticks.now().since(begin).toMillis();
+    long readyMs = ProbeClock.now().since(begin).toMillis();
     Await.pass(SETTLE);
-    Standstill standstill = new Standstill();
-    try (Beat _ = Beat.start("standstill", Standstill.BEAT, Thread::new, standstill)) {
+    StallDetector standstill = new StallDetector();
+    try (PeriodicTask _ =
+        PeriodicTask.start("standstill", StallDetector.BEAT, Thread::new, standstill)) {
       FleetCost.Rest rest = rest(witness, simulated);
       long lag = simulated.progress().map(FleetProgress::lagMs).orElse(0L);
       long before = ProcessUse.of(witness).cpuTicks();
@@ -211,11 +212,11 @@ public final class FleetMeasurement {
     ProcessUse before = ProcessUse.of(witness);
     ProcessUse simulatorBefore = ProcessUse.of(simulated.pid());
     long wireBefore = wire();
-    MonotonicTime begin = Ticks.now();
+    MonotonicTime begin = ProbeClock.now();
     Await.pass(order.rest());
     ProcessUse after = ProcessUse.of(witness);
     ProcessUse simulatorAfter = ProcessUse.of(simulated.pid());
-    long windowMs = Ticks.now().since(begin).toMillis();
+    long windowMs = ProbeClock.now().since(begin).toMillis();
     if (simulated.progress().filter(it -> it.ready() == order.databases()).isEmpty()) {
       problems.add(
           "at rest only %s of %d databases were redundant"

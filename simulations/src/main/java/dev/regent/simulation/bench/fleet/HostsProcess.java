@@ -1,6 +1,6 @@
 package dev.regent.simulation.bench.fleet;
 
-import dev.regent.simulation.drill.DrillFailed;
+import dev.regent.simulation.harness.os.DrillFailed;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,6 +1,6 @@
 /**
- * Many databases on one real witness: their data nodes are simulated in a process of their own,
- * which speaks to the witness as real ones do. What is real and what is not: docs/benchmarks.
+ * Measures one real witness that serves many database clusters. Their data nodes are simulated in a
+ * separate process that uses the real protocol.
  */
 @NullMarked
 package dev.regent.simulation.bench.fleet;

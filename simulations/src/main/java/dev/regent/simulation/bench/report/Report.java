@@ -1,6 +1,6 @@
 package dev.regent.simulation.bench.report;
 
-import dev.regent.simulation.demo.CannotStart;
+import dev.regent.simulation.harness.os.CannotStart;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

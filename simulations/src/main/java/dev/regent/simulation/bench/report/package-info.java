@@ -1,4 +1,4 @@
-/** What the benchmark found, as JSON, as a Markdown table and as a picture. Functions of values. */
+/** Formats benchmark results as JSON, as a Markdown table and as a chart. */
 @NullMarked
 package dev.regent.simulation.bench.report;
 

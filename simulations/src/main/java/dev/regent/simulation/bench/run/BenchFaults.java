@@ -1,12 +1,12 @@
 package dev.regent.simulation.bench.run;
 
 import dev.regent.protocol.NodeId;
-import dev.regent.simulation.drill.Await;
-import dev.regent.simulation.drill.DrillFailed;
-import dev.regent.simulation.drill.Signals;
-import dev.regent.simulation.drill.Sql;
 import dev.regent.simulation.drill.fault.HeldReplay;
-import dev.regent.simulation.lab.Disks;
+import dev.regent.simulation.harness.control.Signals;
+import dev.regent.simulation.harness.hosts.Disks;
+import dev.regent.simulation.harness.os.Await;
+import dev.regent.simulation.harness.os.DrillFailed;
+import dev.regent.simulation.harness.postgres.Sql;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;

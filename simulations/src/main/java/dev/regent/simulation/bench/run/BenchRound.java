@@ -3,21 +3,21 @@ package dev.regent.simulation.bench.run;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.simulation.bench.contender.Contender;
 import dev.regent.simulation.bench.report.RunOutcome;
-import dev.regent.simulation.drill.AcknowledgedRows;
-import dev.regent.simulation.drill.Await;
-import dev.regent.simulation.drill.Commit;
-import dev.regent.simulation.drill.DrillFailed;
-import dev.regent.simulation.drill.DualWrites;
-import dev.regent.simulation.drill.Load;
-import dev.regent.simulation.drill.Outage;
-import dev.regent.simulation.drill.Probes;
-import dev.regent.simulation.drill.RedundancyWatch;
-import dev.regent.simulation.drill.Rows;
-import dev.regent.simulation.drill.Server;
-import dev.regent.simulation.drill.Ticks;
-import dev.regent.simulation.lab.Beat;
-import dev.regent.simulation.lab.Stage;
-import dev.regent.simulation.lab.Standstill;
+import dev.regent.simulation.harness.control.RedundancyWatch;
+import dev.regent.simulation.harness.hosts.LabHosts;
+import dev.regent.simulation.harness.load.Load;
+import dev.regent.simulation.harness.os.Await;
+import dev.regent.simulation.harness.os.DrillFailed;
+import dev.regent.simulation.harness.os.PeriodicTask;
+import dev.regent.simulation.harness.os.ProbeClock;
+import dev.regent.simulation.harness.os.StallDetector;
+import dev.regent.simulation.harness.postgres.Server;
+import dev.regent.simulation.harness.probes.AcknowledgedRows;
+import dev.regent.simulation.harness.probes.Commit;
+import dev.regent.simulation.harness.probes.DualWrites;
+import dev.regent.simulation.harness.probes.Outage;
+import dev.regent.simulation.harness.probes.Probes;
+import dev.regent.simulation.harness.probes.Rows;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -67,7 +67,7 @@ final class BenchRound {
    *
    * @throws DrillFailed when it could not begin; then nothing was hurt
    */
-  static Result run(Stage stage, Contender contender, Plan plan) {
+  static Result run(LabHosts stage, Contender contender, Plan plan) {
     awaitCalm(contender);
     Quiet.await();
     return new BenchRound(Situation.of(stage, contender), plan).run(plan.number());
@@ -86,19 +86,20 @@ final class BenchRound {
 
   private Result run(int number) {
     BenchFault.Ready ready = prepare();
-    Standstill standstill = new Standstill();
+    StallDetector standstill = new StallDetector();
     try (Probes probes = started(ready, () -> Probes.start(places(), number));
         Load.Running running = started(ready, () -> load.begin(loadPlace()));
-        Beat _ = Beat.start("standstill", Standstill.BEAT, Thread::new, standstill);
+        PeriodicTask _ =
+            PeriodicTask.start("standstill", StallDetector.BEAT, Thread::new, standstill);
         RedundancyWatch watch = RedundancyWatch.start(new PairRedundancy(situation.contender()))) {
-      MonotonicTime struck = Ticks.now();
+      MonotonicTime struck = ProbeClock.now();
       strike(ready, probes, struck);
       running.stop();
       Optional<MonotonicTime> redundant = watch.await(REDUNDANCY_LIMIT);
       if (redundant.isEmpty()) {
         problems.add("not redundant again: " + watch.missing());
       }
-      Span span = new Span(struck, Ticks.now());
+      Span span = new Span(struck, ProbeClock.now());
       probes.stop();
       return result(probes, span, redundant, standstill.longest());
     }
@@ -114,7 +115,7 @@ final class BenchRound {
 
   /** Each writes a row every 20 ms. */
   private Probes.Places places() {
-    Stage stage = situation.stage();
+    LabHosts stage = situation.stage();
     Contender contender = situation.contender();
     return new Probes.Places(
         contender.servers(), contender.client(), stage.clientThreads(), stage::threads, BEAT);
@@ -154,7 +155,7 @@ final class BenchRound {
       ready.strike();
       boolean isLasting = !trouble.lasts().isZero();
       Duration least = isLasting ? trouble.lasts() : SETTLED;
-      Await.holds(least, () -> Ticks.now().isAtLeast(struck.plus(least)));
+      Await.holds(least, () -> ProbeClock.now().isAtLeast(struck.plus(least)));
       if (!isLasting) {
         awaitWrites(probes);
       }
@@ -166,7 +167,7 @@ final class BenchRound {
   }
 
   private void awaitWrites(Probes probes) {
-    MonotonicTime since = Ticks.now();
+    MonotonicTime since = ProbeClock.now();
     if (!Await.holds(SERVICE_LIMIT, () -> probes.hasWritten(since, Optional.empty()))) {
       problems.add("the client could not write for %d s".formatted(SERVICE_LIMIT.toSeconds()));
     }

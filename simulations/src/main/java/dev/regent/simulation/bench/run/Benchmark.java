@@ -4,13 +4,13 @@ import dev.regent.simulation.bench.contender.ComparedSystem;
 import dev.regent.simulation.bench.contender.Contender;
 import dev.regent.simulation.bench.report.RunOutcome;
 import dev.regent.simulation.bench.report.Strike;
-import dev.regent.simulation.demo.CannotStart;
-import dev.regent.simulation.drill.DrillFailed;
-import dev.regent.simulation.drill.Load;
-import dev.regent.simulation.drill.load.Loads;
-import dev.regent.simulation.lab.Disks;
-import dev.regent.simulation.lab.Site;
-import dev.regent.simulation.lab.Stage;
+import dev.regent.simulation.harness.hosts.Disks;
+import dev.regent.simulation.harness.hosts.LabHosts;
+import dev.regent.simulation.harness.hosts.LabSetup;
+import dev.regent.simulation.harness.load.Load;
+import dev.regent.simulation.harness.load.Loads;
+import dev.regent.simulation.harness.os.CannotStart;
+import dev.regent.simulation.harness.os.DrillFailed;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,11 +25,11 @@ public final class Benchmark {
   /** A system that was left broken is put up anew for the faults that are left. */
   private static final int STARTS_MAX_PER_FAULT = 2;
 
-  private final Site site;
+  private final LabSetup site;
   private final Wanted wanted;
   private final Consumer<RunOutcome> hears;
 
-  public Benchmark(Site site, Wanted wanted, Consumer<RunOutcome> hears) {
+  public Benchmark(LabSetup site, Wanted wanted, Consumer<RunOutcome> hears) {
     this.site = site;
     this.wanted = wanted;
     this.hears = hears;
@@ -62,15 +62,16 @@ public final class Benchmark {
     for (int start = 0; !left.isEmpty() && start < strikes.size() * STARTS_MAX_PER_FAULT; start++) {
       List<Strike> next = left;
       site.say().accept("run %d: %s".formatted(run, entry.label()));
-      left = Stage.with(site, stage -> onStage(stage, entry, next, run));
+      left = LabHosts.with(site, stage -> onStage(stage, entry, next, run));
     }
   }
 
   /** One system, up or not, in one run. */
-  private record Turn(Stage stage, ComparedSystem entry, Contender contender, int run) {}
+  private record Turn(LabHosts stage, ComparedSystem entry, Contender contender, int run) {}
 
   /** Gives those that are left when the system is no longer good for them. */
-  private List<Strike> onStage(Stage stage, ComparedSystem entry, List<Strike> strikes, int run) {
+  private List<Strike> onStage(
+      LabHosts stage, ComparedSystem entry, List<Strike> strikes, int run) {
     Turn turn = new Turn(stage, entry, entry.on(stage), run);
     stage.endFirst(turn.contender()::close);
     try {

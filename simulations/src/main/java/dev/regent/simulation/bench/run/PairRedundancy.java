@@ -1,10 +1,10 @@
 package dev.regent.simulation.bench.run;
 
 import dev.regent.simulation.bench.contender.Contender;
-import dev.regent.simulation.drill.DrillFailed;
-import dev.regent.simulation.drill.RedundancyWatch;
-import dev.regent.simulation.drill.Replication;
-import dev.regent.simulation.drill.Server;
+import dev.regent.simulation.harness.control.RedundancyWatch;
+import dev.regent.simulation.harness.os.DrillFailed;
+import dev.regent.simulation.harness.postgres.Replication;
+import dev.regent.simulation.harness.postgres.Server;
 import java.sql.SQLException;
 import java.util.List;
 

@@ -1,8 +1,8 @@
 package dev.regent.simulation.bench.run;
 
 import dev.regent.protocol.MonotonicTime;
-import dev.regent.simulation.drill.Await;
-import dev.regent.simulation.drill.Ticks;
+import dev.regent.simulation.harness.os.Await;
+import dev.regent.simulation.harness.os.ProbeClock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -32,10 +32,10 @@ record Quiet(long idle, long all) {
 
   /** Returns once the processors were idle for three quarters of 3 s, or 20 s are over. */
   static void await() {
-    MonotonicTime end = Ticks.now().plus(LIMIT);
+    MonotonicTime end = ProbeClock.now().plus(LIMIT);
     Quiet last = now();
     double idle = 0;
-    while (idle < IDLE_LEAST && Ticks.now().isBefore(end)) {
+    while (idle < IDLE_LEAST && ProbeClock.now().isBefore(end)) {
       Await.pass(WATCHED);
       Quiet next = now();
       idle = next.idleSince(last);

@@ -2,11 +2,11 @@ package dev.regent.simulation.bench.run;
 
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.bench.contender.Contender;
-import dev.regent.simulation.drill.DrillFailed;
-import dev.regent.simulation.drill.Login;
-import dev.regent.simulation.drill.Server;
-import dev.regent.simulation.drill.Sql;
-import dev.regent.simulation.lab.Stage;
+import dev.regent.simulation.harness.hosts.LabHosts;
+import dev.regent.simulation.harness.os.DrillFailed;
+import dev.regent.simulation.harness.postgres.Login;
+import dev.regent.simulation.harness.postgres.Server;
+import dev.regent.simulation.harness.postgres.Sql;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Comparator;
@@ -14,12 +14,12 @@ import java.util.List;
 import java.util.Optional;
 
 /** Who was what before a fault, by PostgreSQL's word. */
-public record Situation(Stage stage, Contender contender, Server primary, Server standby) {
+public record Situation(LabHosts stage, Contender contender, Server primary, Server standby) {
   private static final Sql.Patience PATIENCE =
       new Sql.Patience(Duration.ofSeconds(1), Duration.ofSeconds(2));
 
   /** Of a system with one primary. */
-  static Situation of(Stage stage, Contender contender) {
+  static Situation of(LabHosts stage, Contender contender) {
     List<Server> primaries = primaries(contender);
     if (primaries.size() != 1) {
       throw new DrillFailed("there are %d primaries before the fault".formatted(primaries.size()));

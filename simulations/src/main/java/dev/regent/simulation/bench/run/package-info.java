@@ -1,4 +1,4 @@
-/** Faults, the probes that watch them from outside the systems, and one run of one fault. */
+/** Runs one fault against one system, with probes that observe it from outside. */
 @NullMarked
 package dev.regent.simulation.bench.run;
 

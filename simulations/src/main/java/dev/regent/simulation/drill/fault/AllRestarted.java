@@ -1,10 +1,10 @@
 package dev.regent.simulation.drill.fault;
 
-import dev.regent.simulation.drill.Await;
 import dev.regent.simulation.drill.Fault;
-import dev.regent.simulation.drill.NodeControl;
-import dev.regent.simulation.drill.Scene;
-import dev.regent.simulation.drill.Signals;
+import dev.regent.simulation.harness.control.NodeControl;
+import dev.regent.simulation.harness.control.Scene;
+import dev.regent.simulation.harness.control.Signals;
+import dev.regent.simulation.harness.os.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -1,9 +1,9 @@
 package dev.regent.simulation.drill.fault;
 
 import dev.regent.simulation.drill.Fault;
-import dev.regent.simulation.drill.Scene;
-import dev.regent.simulation.drill.Signals;
-import dev.regent.simulation.drill.Timings;
+import dev.regent.simulation.harness.control.Scene;
+import dev.regent.simulation.harness.control.Signals;
+import dev.regent.simulation.harness.control.Timings;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -1,9 +1,9 @@
 package dev.regent.simulation.drill.fault;
 
-import dev.regent.simulation.drill.Await;
-import dev.regent.simulation.drill.DrillFailed;
-import dev.regent.simulation.drill.Replication;
-import dev.regent.simulation.drill.Sql;
+import dev.regent.simulation.harness.os.Await;
+import dev.regent.simulation.harness.os.DrillFailed;
+import dev.regent.simulation.harness.postgres.Replication;
+import dev.regent.simulation.harness.postgres.Sql;
 import java.sql.SQLException;
 import java.time.Duration;
 

@@ -1,11 +1,11 @@
 package dev.regent.simulation.drill.fault;
 
 import dev.regent.protocol.NodeId;
-import dev.regent.simulation.drill.Await;
 import dev.regent.simulation.drill.Fault;
-import dev.regent.simulation.drill.LogWatch;
-import dev.regent.simulation.drill.Scene;
-import dev.regent.simulation.drill.Signals;
+import dev.regent.simulation.harness.control.Scene;
+import dev.regent.simulation.harness.control.Signals;
+import dev.regent.simulation.harness.os.Await;
+import dev.regent.simulation.harness.os.LogWatch;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

@@ -1,11 +1,11 @@
 package dev.regent.simulation.drill.fault;
 
 import dev.regent.protocol.NodeId;
-import dev.regent.simulation.drill.CellStatus;
-import dev.regent.simulation.drill.DrillFailed;
 import dev.regent.simulation.drill.Fault;
-import dev.regent.simulation.drill.Scene;
-import dev.regent.simulation.drill.Signals;
+import dev.regent.simulation.harness.control.ClusterStatus;
+import dev.regent.simulation.harness.control.Scene;
+import dev.regent.simulation.harness.control.Signals;
+import dev.regent.simulation.harness.os.DrillFailed;
 
 /** The leader's daemon is killed together with the primary's postmaster; it is started again. */
 record LeaderKilled() implements Fault {
@@ -25,7 +25,7 @@ record LeaderKilled() implements Fault {
         scene
             .cell()
             .status()
-            .flatMap(CellStatus::leader)
+            .flatMap(ClusterStatus::leader)
             .orElseThrow(() -> new DrillFailed("nobody leads"));
     return () -> {
       Signals.killPostmaster(scene.primary());

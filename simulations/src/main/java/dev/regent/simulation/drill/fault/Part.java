@@ -1,7 +1,7 @@
 package dev.regent.simulation.drill.fault;
 
 import dev.regent.protocol.NodeId;
-import dev.regent.simulation.drill.Scene;
+import dev.regent.simulation.harness.control.Scene;
 
 /** The part that a node played when the drill began. */
 enum Part {

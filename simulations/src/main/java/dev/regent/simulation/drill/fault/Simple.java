@@ -2,9 +2,9 @@ package dev.regent.simulation.drill.fault;
 
 import dev.regent.agent.process.Libc;
 import dev.regent.simulation.drill.Fault;
-import dev.regent.simulation.drill.NodeControl;
-import dev.regent.simulation.drill.Scene;
-import dev.regent.simulation.drill.Signals;
+import dev.regent.simulation.harness.control.NodeControl;
+import dev.regent.simulation.harness.control.Scene;
+import dev.regent.simulation.harness.control.Signals;
 import java.util.function.Consumer;
 
 /**

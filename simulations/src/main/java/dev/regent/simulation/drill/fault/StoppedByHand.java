@@ -1,8 +1,8 @@
 package dev.regent.simulation.drill.fault;
 
 import dev.regent.simulation.drill.Fault;
-import dev.regent.simulation.drill.ManualActions;
-import dev.regent.simulation.drill.Scene;
+import dev.regent.simulation.harness.control.ManualActions;
+import dev.regent.simulation.harness.control.Scene;
 
 /** Somebody stops the primary's server in good order, with pg_ctl. */
 record StoppedByHand() implements Fault {

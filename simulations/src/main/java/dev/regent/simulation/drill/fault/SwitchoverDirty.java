@@ -1,10 +1,10 @@
 package dev.regent.simulation.drill.fault;
 
-import dev.regent.simulation.drill.Await;
-import dev.regent.simulation.drill.DrillFailed;
 import dev.regent.simulation.drill.Fault;
-import dev.regent.simulation.drill.Scene;
-import dev.regent.simulation.drill.Sql;
+import dev.regent.simulation.harness.control.Scene;
+import dev.regent.simulation.harness.os.Await;
+import dev.regent.simulation.harness.os.DrillFailed;
+import dev.regent.simulation.harness.postgres.Sql;
 import java.sql.SQLException;
 import java.time.Duration;
 

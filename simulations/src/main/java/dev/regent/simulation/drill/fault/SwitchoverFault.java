@@ -1,9 +1,9 @@
 package dev.regent.simulation.drill.fault;
 
-import dev.regent.simulation.drill.CommandAnswer;
-import dev.regent.simulation.drill.DrillFailed;
 import dev.regent.simulation.drill.Fault;
-import dev.regent.simulation.drill.Scene;
+import dev.regent.simulation.harness.control.CommandAnswer;
+import dev.regent.simulation.harness.control.Scene;
+import dev.regent.simulation.harness.os.DrillFailed;
 
 /**
  * The standby is asked to become primary while all are well.

@@ -1,8 +1,8 @@
 package dev.regent.simulation.drill.fault;
 
 import dev.regent.simulation.drill.Fault;
-import dev.regent.simulation.drill.Scene;
-import dev.regent.simulation.drill.Signals;
+import dev.regent.simulation.harness.control.Scene;
+import dev.regent.simulation.harness.control.Signals;
 
 /**
  * A switchover to a standby whose server is stopped. It is to be refused, or given up without harm:

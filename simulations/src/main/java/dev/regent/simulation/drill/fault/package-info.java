@@ -1,4 +1,4 @@
-/** The faults of the drills, each with how it is made and how it is healed. */
+/** The faults of the drills. Each one knows how to inject itself and how to undo that. */
 @NullMarked
 package dev.regent.simulation.drill.fault;
 

@@ -11,16 +11,16 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
 /** What the scenes share: the usual cells, and steps as small as one event. */
-final class SceneKit {
-  static final NodeId A = new NodeId("a");
-  static final NodeId B = new NodeId("b");
-  static final NodeId C = new NodeId("c");
-  static final NodeId W = new NodeId("w");
+public final class SceneKit {
+  public static final NodeId A = new NodeId("a");
+  public static final NodeId B = new NodeId("b");
+  public static final NodeId C = new NodeId("c");
+  public static final NodeId W = new NodeId("w");
 
   private SceneKit() {}
 
   /** Two data nodes and a witness, at rest: a is the primary, w leads. */
-  static Cluster usual(long seed) {
+  public static Cluster usual(long seed) {
     Cluster cluster = Cluster.settled(WorldSettings.usual(seed));
     cluster.until("w leads", seconds(60), () -> cluster.leader().equals(W));
     require(cluster.primary().equals(A), "a is the primary at first");
@@ -28,22 +28,22 @@ final class SceneKit {
   }
 
   /** Three data nodes, at rest: a is the primary. */
-  static Cluster three(long seed) {
+  public static Cluster three(long seed) {
     Cluster cluster = Cluster.settled(WorldSettings.usual(seed).threeDataNodes());
     require(cluster.primary().equals(A), "a is the primary at first");
     return cluster;
   }
 
-  static Duration seconds(long count) {
+  public static Duration seconds(long count) {
     return Duration.ofSeconds(count);
   }
 
-  static Duration millis(long count) {
+  public static Duration millis(long count) {
     return Duration.ofMillis(count);
   }
 
   /** Event by event, to stop at the very moment. */
-  static Cluster step(Cluster cluster, Duration bound, BooleanSupplier isSo) {
+  public static Cluster step(Cluster cluster, Duration bound, BooleanSupplier isSo) {
     World world = cluster.world();
     long end = world.now() + Nanos.of(bound);
     while (!isSo.getAsBoolean()) {
@@ -52,14 +52,14 @@ final class SceneKit {
     return cluster;
   }
 
-  static void require(boolean isSo, String what) {
+  public static void require(boolean isSo, String what) {
     if (!isSo) {
       throw new AssertionError("not so: " + what);
     }
   }
 
   /** A message arrives that a network may well bring: late, or of a life that has ended. */
-  static void arrives(Cluster cluster, NodeId from, NodeId to, Message message) {
+  public static void arrives(Cluster cluster, NodeId from, NodeId to, Message message) {
     cluster
         .node(to)
         .receive(
@@ -80,7 +80,7 @@ final class SceneKit {
                 message));
   }
 
-  static boolean is(Envelope envelope, Class<? extends Message> kind, NodeId from) {
+  public static boolean is(Envelope envelope, Class<? extends Message> kind, NodeId from) {
     return kind.isInstance(envelope.message()) && envelope.from().equals(from);
   }
 }

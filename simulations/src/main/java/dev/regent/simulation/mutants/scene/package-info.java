@@ -1,6 +1,7 @@
 /**
- * Directed scenarios: they hold two doors open at once, which chance does not. Each passes on the
- * core as it is, and fails on the mutants that name it.
+ * Scripted scenes for the mutants that random faults rarely reveal. Each scene passes on the real
+ * code and fails on the mutants that name it. The sub-packages follow the files in {@code
+ * resources/mutants}.
  */
 @NullMarked
 package dev.regent.simulation.mutants.scene;

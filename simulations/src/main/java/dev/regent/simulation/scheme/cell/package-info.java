@@ -1,4 +1,7 @@
-/** Machines, servers, wires and clients that every documented scheme is run on. */
+/**
+ * The simulated machines, servers, network and clients on which the models of other deployments
+ * run.
+ */
 @NullMarked
 package dev.regent.simulation.scheme.cell;
 

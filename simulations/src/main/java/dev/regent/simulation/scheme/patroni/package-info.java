@@ -1,4 +1,4 @@
-/** Patroni with etcd, HAProxy and a watchdog, as document 004 sets them up. */
+/** A model of Patroni with etcd, HAProxy and a watchdog. */
 @NullMarked
 package dev.regent.simulation.scheme.patroni;
 

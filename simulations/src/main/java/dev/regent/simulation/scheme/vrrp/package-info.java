@@ -1,4 +1,4 @@
-/** keepalived's VRRP: who holds the virtual address. */
+/** A model of keepalived's VRRP, which decides which node holds the virtual IP address. */
 @NullMarked
 package dev.regent.simulation.scheme.vrrp;
 

@@ -1,4 +1,7 @@
-/** What every part of a simulated world is made of: virtual time, chance, lives, a network. */
+/**
+ * The building blocks of the simulated world: virtual time, random numbers, process lifetimes,
+ * volumes and the network.
+ */
 @NullMarked
 package dev.regent.simulation.world.base;
 

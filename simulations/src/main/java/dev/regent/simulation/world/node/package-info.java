@@ -1,4 +1,6 @@
-/** One machine of a simulated world: its voter, agent and guard, each the real core. */
+/**
+ * One simulated machine, which hosts the real decision code of the voter, the agent and the guard.
+ */
 @NullMarked
 package dev.regent.simulation.world.node;
 

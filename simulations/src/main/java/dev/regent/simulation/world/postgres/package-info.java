@@ -1,4 +1,4 @@
-/** PostgreSQL as a model in virtual time, and the engine's jobs over it. */
+/** A model of PostgreSQL in virtual time, and of the jobs that Regent's engine runs on it. */
 @NullMarked
 package dev.regent.simulation.world.postgres;
 

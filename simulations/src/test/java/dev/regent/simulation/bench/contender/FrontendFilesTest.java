@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
-import dev.regent.simulation.drill.Server;
+import dev.regent.simulation.harness.postgres.Server;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;

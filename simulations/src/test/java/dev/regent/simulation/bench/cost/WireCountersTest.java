@@ -3,7 +3,7 @@ package dev.regent.simulation.bench.cost;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.regent.simulation.drill.DrillFailed;
+import dev.regent.simulation.harness.os.DrillFailed;
 import org.junit.jupiter.api.Test;
 
 class WireCountersTest {

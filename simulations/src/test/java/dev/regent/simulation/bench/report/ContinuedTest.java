@@ -3,7 +3,7 @@ package dev.regent.simulation.bench.report;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.regent.simulation.demo.CannotStart;
+import dev.regent.simulation.harness.os.CannotStart;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,0 @@
-package dev.regent.simulation.demo;
-
-import java.io.IOException;
-
-/** How a node's daemon is started, and started again. */
-public interface DaemonStart {
-  /** Starts it; what it prints goes to the node's log. */
-  Process start(DemoNode node) throws IOException;
-}

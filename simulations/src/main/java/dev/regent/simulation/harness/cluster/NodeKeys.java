@@ -1,0 +1,65 @@
+package dev.regent.simulation.harness.cluster;
+
+import dev.regent.config.settings.CellSecurity;
+import dev.regent.controller.tls.Authority;
+import dev.regent.controller.tls.KeyMaker;
+import dev.regent.controller.tls.MemberKey;
+import dev.regent.controller.tls.MemberTls;
+import dev.regent.protocol.KeyDigest;
+import dev.regent.protocol.NodeId;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import javax.net.ssl.SSLSocketFactory;
+
+/** The keys of a secured cell's nodes: whoever started the cell can read them all. */
+record NodeKeys(ClusterPlan plan) {
+  private static Path file(NodePlan node) {
+    return node.files().state().resolve(MemberKey.FILE);
+  }
+
+  /** Makes those that are not there. */
+  void make() throws IOException {
+    if (!Files.exists(plan.secrets().resolve(Authority.FILE))) {
+      Authority.make(plan.secrets()).write(plan.secrets());
+    }
+    for (NodePlan node : plan.founders()) {
+      KeyMaker.make(file(node), node.id());
+    }
+  }
+
+  /** For the shared file. */
+  String text() throws IOException {
+    return digests().entrySet().stream()
+        .map(entry -> "    %s = \"%s\"%n".formatted(entry.getKey(), entry.getValue().hex()))
+        .collect(
+            Collectors.joining(
+                "", "  security.keys {\n", "  }\n  security.postgres-tls = verify-full\n"));
+  }
+
+  private SortedMap<NodeId, KeyDigest> digests() throws IOException {
+    SortedMap<NodeId, KeyDigest> digests = new TreeMap<>();
+    for (NodePlan node : plan.founders()) {
+      digests.put(node.id(), MemberKey.read(file(node)).digest());
+    }
+    return digests;
+  }
+
+  /** To ask that node, as root on the first data node would. */
+  SSLSocketFactory way(URI node) throws IOException {
+    NodePlan first = plan.dataNodes().getFirst();
+    CellSecurity security = new CellSecurity(digests(), new TreeMap<>());
+    NodeId called =
+        plan.founders().stream()
+            .filter(one -> one.address().equals(node.getHost()))
+            .map(NodePlan::id)
+            .findFirst()
+            .orElseThrow(() -> new IOException("no node of this cell at " + node));
+    return MemberTls.of(first.id(), MemberKey.read(file(first)), () -> security, (who, key) -> {})
+        .socketsTo(called);
+  }
+}

@@ -1,0 +1,44 @@
+package dev.regent.simulation.harness.control;
+
+import dev.regent.simulation.harness.os.DrillFailed;
+import dev.regent.simulation.harness.postgres.Replication;
+import java.sql.SQLException;
+import java.util.Optional;
+
+/**
+ * Whether the cell is redundant, by its own word <em>and</em> by PostgreSQL's: each standby
+ * receives on the primary's timeline, and has flushed and replayed past a position that the primary
+ * had after the question was asked. A state of {@code streaming} alone proves nothing.
+ */
+public final class RedundancyCheck implements RedundancyWatch.Check {
+  private final RunningCluster cell;
+  private String missing = "not looked yet";
+
+  public RedundancyCheck(RunningCluster cell) {
+    this.cell = cell;
+  }
+
+  @Override
+  public String missing() {
+    return missing;
+  }
+
+  @Override
+  public boolean holds() {
+    Optional<ClusterStatus> status = cell.status();
+    if (status.isEmpty() || status.get().primary().isEmpty() || !status.get().redundant()) {
+      missing =
+          status
+              .map(found -> "phase %s: %s".formatted(found.phase(), found.missing()))
+              .orElse("no node answers with a majority");
+      return false;
+    }
+    try {
+      Scene scene = Scene.of(cell);
+      missing = Replication.missing(scene.primary(), scene.standbys(), cell.superuser());
+    } catch (SQLException | DrillFailed failed) {
+      missing = "PostgreSQL: " + failed.getMessage();
+    }
+    return missing.isEmpty();
+  }
+}

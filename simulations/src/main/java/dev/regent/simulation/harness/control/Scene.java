@@ -1,0 +1,75 @@
+package dev.regent.simulation.harness.control;
+
+import dev.regent.protocol.NodeId;
+import dev.regent.simulation.harness.load.Load;
+import dev.regent.simulation.harness.os.Await;
+import dev.regent.simulation.harness.os.DrillFailed;
+import dev.regent.simulation.harness.postgres.Server;
+import dev.regent.simulation.harness.postgres.Sql;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The cell as it was when the drill began: who played which part.
+ *
+ * @param standbys every data node of the database but the primary's
+ */
+public record Scene(RunningCluster cell, Server primary, List<Server> standbys) {
+  private static final Duration STATUS_LIMIT = Duration.ofSeconds(10);
+
+  public Scene {
+    standbys = List.copyOf(standbys);
+  }
+
+  /** Finds the parts in a redundant cell. */
+  public static Scene of(RunningCluster cell) {
+    // The lead may just be changing hands: then nobody tells for a moment.
+    ClusterStatus status =
+        Await.some(
+            STATUS_LIMIT,
+            "a status that tells of a primary",
+            () -> cell.status().filter(now -> now.primary().isPresent()));
+    NodeId primary = status.primary().orElseThrow();
+    List<NodeId> others =
+        status.dataNodes().stream().filter(node -> !primary.equals(node)).toList();
+    return new Scene(cell, servers(cell, List.of(primary)).getFirst(), servers(cell, others));
+  }
+
+  private static List<Server> servers(RunningCluster cell, List<NodeId> among) {
+    List<Server> found =
+        cell.servers().stream().filter(server -> among.contains(server.node())).toList();
+    if (found.isEmpty()) {
+      throw new DrillFailed("no data node among " + among);
+    }
+    return found;
+  }
+
+  /** The first of the standbys. */
+  public Server standby() {
+    return standbys.getFirst();
+  }
+
+  /** The node without a server. */
+  public NodeId witness() {
+    return cell.nodes().stream()
+        .filter(node -> cell.servers().stream().noneMatch(server -> server.node().equals(node)))
+        .findFirst()
+        .orElseThrow(() -> new DrillFailed("there is no witness"));
+  }
+
+  /** Whom a load is for; its clients are on this process's host. */
+  public Load.Place loadPlace() {
+    return new Load.Place(
+        primary, standby(), cell.client(), cell.superuser(), cell.programs(), Thread::new);
+  }
+
+  /** A superuser's session, patient. */
+  public Sql superuser(Server server) {
+    return Sql.at(server, cell.superuser(), Sql.Patience.LONG);
+  }
+
+  /** A client's session, patient. */
+  public Sql client(Server server) {
+    return Sql.at(server, cell.client(), Sql.Patience.LONG);
+  }
+}

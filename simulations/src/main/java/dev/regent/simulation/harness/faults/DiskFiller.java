@@ -1,0 +1,37 @@
+package dev.regent.simulation.harness.faults;
+
+import dev.regent.simulation.harness.os.DrillFailed;
+import dev.regent.simulation.harness.postgres.Server;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** A file that takes all room of a data node's small disk, beside its data. */
+public record DiskFiller(Path file) {
+  private static final int CHUNK = 4096;
+
+  public static DiskFiller of(Server server) {
+    return new DiskFiller(server.dataDirectory().resolveSibling("filler"));
+  }
+
+  /** Returns when there is no room left. */
+  public void fill() {
+    byte[] chunk = new byte[CHUNK];
+    try (OutputStream out = Files.newOutputStream(file)) {
+      while (true) {
+        out.write(chunk);
+      }
+    } catch (IOException full) {
+      // As wanted.
+    }
+  }
+
+  public void remove() {
+    try {
+      Files.deleteIfExists(file);
+    } catch (IOException failed) {
+      throw new DrillFailed("cannot make room: " + failed.getMessage(), failed);
+    }
+  }
+}

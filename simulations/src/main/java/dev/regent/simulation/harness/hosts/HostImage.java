@@ -1,0 +1,79 @@
+package dev.regent.simulation.harness.hosts;
+
+import dev.regent.simulation.harness.cluster.ClusterFiles;
+import dev.regent.simulation.harness.os.CannotStart;
+import dev.regent.simulation.harness.os.Shell;
+import dev.regent.simulation.harness.postgres.PostgresBinaries;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What the hosts of a lab are copies of, where Regent is installed on them from a package: a
+ * machine that has Debian's smallest installation and PostgreSQL. Made once for each release of
+ * Debian, and kept.
+ *
+ * @param root its files
+ * @param programs PostgreSQL's, as the machine itself names them
+ * @param file the package
+ */
+record HostImage(Path root, PostgresBinaries programs, Path file) {
+  static final String NEWEST = "13";
+  private static final String BEFORE = "12";
+  private static final Path KEPT = Path.of("/var/cache/regent/debian");
+  private static final String TOOL = "debootstrap";
+  private static final Duration LIMIT = Duration.ofMinutes(20);
+
+  /** Those that there can be trees of. */
+  static List<String> releases() {
+    return List.of(BEFORE, NEWEST);
+  }
+
+  /**
+   * That of a site; empty when its nodes run the work tree. Takes minutes and a Debian archive when
+   * there is none yet.
+   *
+   * @throws CannotStart with what is missing
+   */
+  static Optional<HostImage> of(LabSetup site) throws IOException {
+    if (site.installation().isEmpty()) {
+      return Optional.empty();
+    }
+    Installation wanted = site.installation().get();
+    Path root = KEPT.resolve(wanted.debian());
+    if (Files.notExists(root)) {
+      if (!Shell.has(TOOL)) {
+        throw new CannotStart(
+            "%s is missing; install it: apt-get install %s".formatted(TOOL, TOOL));
+      }
+      site.say().accept("making a Debian %s in %s, once".formatted(wanted.debian(), root));
+      make(wanted.debian().equals(BEFORE) ? "bookworm" : "trixie", root);
+    }
+    return Optional.of(new HostImage(root, programs(root), wanted.file()));
+  }
+
+  /** Aside first: where it is, all is there. */
+  private static void make(String suite, Path root) throws IOException {
+    Path draft = root.resolveSibling(root.getFileName() + ".new");
+    ClusterFiles.deleteTree(draft);
+    Files.createDirectories(draft);
+    Shell.run(
+        "%s of %s".formatted(TOOL, suite),
+        List.of(TOOL, "--variant=minbase", "--include=postgresql", suite, draft.toString()),
+        "",
+        LIMIT);
+    Files.move(draft, root);
+  }
+
+  private static PostgresBinaries programs(Path root) throws IOException {
+    try (Stream<Path> versions = Files.list(root.resolve("usr/lib/postgresql"))) {
+      Path version = versions.findFirst().orElseThrow();
+      return new PostgresBinaries(
+          Path.of("/").resolve(root.relativize(version)).resolve("bin"), "postgres");
+    }
+  }
+}

@@ -1,0 +1,39 @@
+package dev.regent.simulation.harness.hosts;
+
+import dev.regent.simulation.command.CommandWords;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * What the nodes of a lab run instead of the work tree.
+ *
+ * @param file a package of Regent
+ * @param debian the release of Debian that each host has
+ */
+public record Installation(Path file, String debian) {
+
+  /** As the command line says; empty when it names no package. */
+  static Optional<Installation> of(CommandWords words, Path directory) throws CommandWords.Wrong {
+    String debian = words.text("--debian").orElse(HostImage.NEWEST);
+    if (!HostImage.releases().contains(debian)) {
+      throw new CommandWords.Wrong(
+          "--debian is one of %s, got: %s"
+              .formatted(String.join(", ", HostImage.releases()), debian));
+    }
+    Optional<String> file = words.text("--package");
+    return file.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Installation(existing(file.get(), directory), debian));
+  }
+
+  /** A package that is there. */
+  public static Path existing(String name, Path directory) throws CommandWords.Wrong {
+    Path file = directory.resolve(name).toAbsolutePath().normalize();
+    if (!name.endsWith(".deb") || !Files.isRegularFile(file)) {
+      throw new CommandWords.Wrong(
+          "%s is no package; ./regent package deb makes one".formatted(name));
+    }
+    return file;
+  }
+}

@@ -1,0 +1,92 @@
+package dev.regent.simulation.harness.postgres;
+
+import dev.regent.simulation.harness.os.Await;
+import dev.regent.simulation.harness.os.DrillFailed;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+
+/** Whether standbys follow a primary, by PostgreSQL's own word. */
+public final class Replication {
+  private static final Duration LIMIT = Duration.ofSeconds(1);
+
+  private Replication() {}
+
+  /**
+   * The end of a whole record that the primary has on its disk, after all that was committed there
+   * before.
+   *
+   * <p>{@code pg_current_wal_flush_lsn()} is often the end of a page in the middle of a record.
+   * When nobody writes, its rest is flushed, and can be replayed, up to 15 s later; so this writes
+   * a record itself. It does not wait for standbys.
+   */
+  public static String position(Sql primary) throws SQLException {
+    primary.run("BEGIN");
+    primary.run("SET LOCAL synchronous_commit = local");
+    String position = primary.value("SELECT pg_logical_emit_message(true, 'regent', 'here')");
+    primary.run("COMMIT");
+    return position;
+  }
+
+  /**
+   * What keeps the servers from being redundant; empty text when they are. Each standby must
+   * receive on the primary's timeline, and flush and replay past a position that the primary had
+   * after this was asked: a state of {@code streaming} alone proves nothing.
+   */
+  public static String missing(Server primary, List<Server> standbys, Login superuser)
+      throws SQLException {
+    try (Sql sql = Sql.at(primary, superuser, Sql.Patience.USUAL)) {
+      String timeline =
+          sql.value(
+              "SELECT ('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))"
+                  + "::bit(32)::int");
+      String position = position(sql);
+      for (Server standby : standbys) {
+        String missing = missing(standby, timeline, position, superuser);
+        if (!missing.isEmpty()) {
+          return missing;
+        }
+      }
+      return areFlushed(sql, position, standbys.size())
+          ? ""
+          : "a standby has not flushed %s yet".formatted(position);
+    }
+  }
+
+  // The standby itself is asked what it has replayed: when nobody writes, it tells the primary of
+  // that only every wal_receiver_status_interval, which is 10 s.
+  private static String missing(Server server, String timeline, String position, Login superuser)
+      throws SQLException {
+    try (Sql standby = Sql.at(server, superuser, Sql.Patience.USUAL)) {
+      String received =
+          standby.value("SELECT received_tli FROM pg_stat_wal_receiver WHERE status = 'streaming'");
+      if (!received.equals(timeline)) {
+        return "%s receives on timeline '%s', the primary writes on %s"
+            .formatted(server.node(), received, timeline);
+      }
+      return becomesTrue(standby, "SELECT pg_last_wal_replay_lsn() >= '%s'".formatted(position))
+          ? ""
+          : "%s has not replayed %s yet".formatted(server.node(), position);
+    }
+  }
+
+  private static boolean areFlushed(Sql primary, String position, int standbys) {
+    return becomesTrue(
+        primary,
+        ("SELECT count(*) >= %d FROM pg_stat_replication"
+                + " WHERE state = 'streaming' AND flush_lsn >= '%s'")
+            .formatted(standbys, position));
+  }
+
+  private static boolean becomesTrue(Sql server, String query) {
+    return Await.holds(
+        LIMIT,
+        () -> {
+          try {
+            return server.isTrue(query);
+          } catch (SQLException broken) {
+            throw new DrillFailed("a server broke off: " + broken.getMessage(), broken);
+          }
+        });
+  }
+}

@@ -1,0 +1,63 @@
+package dev.regent.simulation.lab.fault;
+
+import dev.regent.simulation.drill.DrillResult;
+import dev.regent.simulation.drill.DrillTable;
+import dev.regent.simulation.drill.Drills;
+import dev.regent.simulation.drill.Fault;
+import dev.regent.simulation.drill.fault.Faults;
+import dev.regent.simulation.harness.faults.HostCommands;
+import dev.regent.simulation.harness.hosts.ClusterShape;
+import dev.regent.simulation.harness.hosts.Lab;
+import dev.regent.simulation.harness.hosts.LabSetup;
+import dev.regent.simulation.harness.os.Screen;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Drills on a lab: the faults of its hosts, and those of {@code regent demo --drill}. */
+public final class FaultRuns {
+  private FaultRuns() {}
+
+  /** Whether there is a fault of that name. */
+  public static boolean has(String name) {
+    return HostFaults.names().contains(name) || Faults.names().contains(name);
+  }
+
+  /**
+   * Runs them on one lab, those that fill disks on another, and prints a line for each.
+   *
+   * @return how many did not pass, those that could not be run any more among them
+   */
+  public static int run(LabSetup site, List<String> names, Screen screen) throws IOException {
+    List<String> onSmall = names.stream().filter(HostFaults::fillsDisks).toList();
+    List<String> usual = names.stream().filter(name -> !HostFaults.fillsDisks(name)).toList();
+    return run(site, ClusterShape.usual(), usual, screen)
+        + run(site, ClusterShape.usual().with(ClusterShape.Disk.SMALL), onSmall, screen);
+  }
+
+  private static int run(LabSetup site, ClusterShape shape, List<String> names, Screen screen)
+      throws IOException {
+    return names.isEmpty() ? 0 : Lab.with(site, shape, lab -> runOn(lab, names, screen));
+  }
+
+  private static int runOn(Lab lab, List<String> names, Screen screen) {
+    HostCommands commands = new HostCommands(lab.cell(), lab.network(), screen::say);
+    List<Fault> faults = names.stream().flatMap(name -> named(name, commands)).toList();
+    screen.print(DrillTable.header());
+    Drills drills =
+        new Drills(lab.cell(), Drills.Audience.of(result -> screen.print(DrillTable.line(result))));
+    List<DrillResult> results = drills.run(faults, 1);
+    int passed = (int) results.stream().filter(DrillResult::isPassed).count();
+    if (passed < faults.size()) {
+      lab.keepFiles();
+      screen.say("the files are kept; logs: %s/*/log/".formatted(lab.cell().plan().root()));
+    }
+    return faults.size() - passed;
+  }
+
+  private static Stream<Fault> named(String name, HostCommands commands) {
+    return HostFaults.names().contains(name)
+        ? Stream.of(HostFaults.named(name, commands))
+        : Faults.named(List.of(name)).stream();
+  }
+}

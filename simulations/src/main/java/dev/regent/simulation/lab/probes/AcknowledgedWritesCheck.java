@@ -1,0 +1,80 @@
+package dev.regent.simulation.lab.probes;
+
+import dev.regent.simulation.harness.control.RunningCluster;
+import dev.regent.simulation.harness.control.Scene;
+import dev.regent.simulation.harness.os.DrillFailed;
+import dev.regent.simulation.harness.postgres.Server;
+import dev.regent.simulation.harness.postgres.Sql;
+import dev.regent.simulation.harness.probes.AcknowledgedRows;
+import dev.regent.simulation.harness.probes.Commit;
+import dev.regent.simulation.harness.probes.DualWrites;
+import dev.regent.simulation.harness.probes.Rows;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+
+/** Holds what clients were told against the rows of a cell that serves, when all have stopped. */
+public final class AcknowledgedWritesCheck {
+  private static final Duration REPLAY_LIMIT = Duration.ofMinutes(1);
+
+  private AcknowledgedWritesCheck() {}
+
+  /**
+   * A sentence for each promise that was not kept, or that nobody could look at.
+   *
+   * @param commits of writers that know which node took their row
+   * @param others of all other writers
+   */
+  public static List<String> broken(
+      RunningCluster cell, List<Commit> commits, List<Commit> others, AppendClients lists) {
+    List<String> broken = new ArrayList<>();
+    Duration dual = DualWrites.proven(commits);
+    if (!dual.isZero()) {
+      broken.add("two nodes acknowledged commits at once for " + dual.toMillis() + " ms");
+    }
+    AcknowledgedRows promised = new AcknowledgedRows();
+    promised.add(commits);
+    promised.add(others);
+    try {
+      Scene scene = Scene.of(cell);
+      Map<Integer, BitSet> rows = Rows.of(scene.primary(), cell.client());
+      int lost = promised.missingIn(rows);
+      if (lost > 0) {
+        broken.add(lost + " acknowledged rows are missing");
+      }
+      broken.addAll(lists.violations(scene));
+      broken.addAll(differences(scene, rows));
+    } catch (SQLException | DrillFailed failed) {
+      broken.add("rows and lists could not be read: " + failed.getMessage());
+    }
+    return broken;
+  }
+
+  /**
+   * A sentence for each standby that has other rows than the primary.
+   *
+   * @param rows the primary's
+   * @throws DrillFailed when a standby does not replay what there is
+   */
+  public static List<String> differences(Scene scene, Map<Integer, BitSet> rows)
+      throws SQLException {
+    List<String> found = new ArrayList<>();
+    for (Server standby : scene.standbys()) {
+      awaitReplayed(scene, standby);
+      if (!Rows.of(standby, scene.cell().client()).equals(rows)) {
+        found.add("the rows on %s and %s differ".formatted(scene.primary().node(), standby.node()));
+      }
+    }
+    return found;
+  }
+
+  private static void awaitReplayed(Scene scene, Server server) throws SQLException {
+    try (Sql primary = scene.superuser(scene.primary());
+        Sql standby = scene.superuser(server)) {
+      Rows.awaitReplayed(primary, standby, REPLAY_LIMIT);
+    }
+  }
+}

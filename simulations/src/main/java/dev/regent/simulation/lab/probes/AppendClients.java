@@ -1,0 +1,86 @@
+package dev.regent.simulation.lab.probes;
+
+import dev.regent.simulation.harness.cluster.LocalCluster;
+import dev.regent.simulation.harness.control.Scene;
+import dev.regent.simulation.harness.hosts.Topology;
+import dev.regent.simulation.harness.os.DrillFailed;
+import dev.regent.simulation.harness.os.NetworkNamespaces;
+import dev.regent.simulation.harness.os.PeriodicTask;
+import dev.regent.simulation.harness.postgres.Sql;
+import dev.regent.simulation.history.Anomaly;
+import dev.regent.simulation.history.HistoryCheck;
+import dev.regent.simulation.history.Operation;
+import dev.regent.simulation.world.base.SplitMix;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The clients of the list workload, on both clients' hosts, and the check of what they saw. */
+public final class AppendClients implements AutoCloseable {
+  private static final int CLIENTS = 4;
+  private static final Duration BEAT = Duration.ofMillis(40);
+
+  private final List<AppendClient> clients = new ArrayList<>();
+  private final List<PeriodicTask> beats = new ArrayList<>();
+
+  private AppendClients() {}
+
+  /**
+   * Makes their table and starts them.
+   *
+   * @param chance which lists they take, and when they read
+   * @throws DrillFailed when the primary does not take the table
+   */
+  public static AppendClients start(LocalCluster cell, Topology topology, SplitMix chance) {
+    makeTable(Scene.of(cell));
+    AppendClients all = new AppendClients();
+    for (int id = 1; id <= CLIENTS; id++) {
+      var client = new AppendClient(id, cell.servers(), cell.client(), chance.fork());
+      String host = id % 2 == 1 ? Topology.CLIENT_BY_VIP : Topology.CLIENT_BY_HOSTS;
+      all.clients.add(client);
+      all.beats.add(
+          PeriodicTask.start(
+              "append-" + id, BEAT, NetworkNamespaces.threads(topology.namespace(host)), client));
+    }
+    return all;
+  }
+
+  private static void makeTable(Scene scene) {
+    try (Sql sql = scene.client(scene.primary())) {
+      sql.run(AppendClient.TABLE);
+    } catch (SQLException failed) {
+      throw new DrillFailed("cannot make the table of lists: " + failed.getMessage(), failed);
+    }
+  }
+
+  /** Returns when none asks for anything any more. */
+  @Override
+  public void close() {
+    beats.forEach(PeriodicTask::close);
+    clients.forEach(AppendClient::drop);
+  }
+
+  /** What no order of appends explains, held against the lists that the primary has now. */
+  List<String> violations(Scene scene) throws SQLException {
+    return HistoryCheck.check(history(), AppendClient.lists(scene.primary(), scene.cell().client()))
+        .stream()
+        .map(Anomaly::text)
+        .toList();
+  }
+
+  /** How much they did, in words. */
+  public String summary() {
+    return "%d appends and reads, %d acknowledged, %d unknown"
+        .formatted(
+            history().size(), results(Operation.Done.class), results(Operation.Unknown.class));
+  }
+
+  private long results(Class<? extends Operation.Result> kind) {
+    return history().stream().filter(it -> kind.isInstance(it.result())).count();
+  }
+
+  private List<Operation> history() {
+    return clients.stream().flatMap(client -> client.history().stream()).toList();
+  }
+}

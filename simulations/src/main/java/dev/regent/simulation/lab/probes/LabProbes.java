@@ -1,0 +1,193 @@
+package dev.regent.simulation.lab.probes;
+
+import dev.regent.protocol.Endpoint;
+import dev.regent.protocol.MonotonicTime;
+import dev.regent.protocol.NodeId;
+import dev.regent.simulation.harness.cluster.LocalCluster;
+import dev.regent.simulation.harness.faults.HostCommands;
+import dev.regent.simulation.harness.hosts.Topology;
+import dev.regent.simulation.harness.os.Await;
+import dev.regent.simulation.harness.os.DrillFailed;
+import dev.regent.simulation.harness.os.NetworkNamespaces;
+import dev.regent.simulation.harness.os.PeriodicTask;
+import dev.regent.simulation.harness.os.ProbeClock;
+import dev.regent.simulation.harness.os.StallDetector;
+import dev.regent.simulation.harness.postgres.Server;
+import dev.regent.simulation.harness.probes.Commit;
+import dev.regent.simulation.harness.probes.Writer;
+import dev.regent.simulation.scenario.NodeSight;
+import dev.regent.simulation.scenario.Recording.Change;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.ThreadFactory;
+import java.util.stream.Stream;
+
+/**
+ * All probes of one run: on each data node a writer and one that looks; on the clients' hosts a
+ * writer through the VIP, one with all hosts in its connection string, and a reader. None of them
+ * asks Regent anything.
+ */
+public final class LabProbes implements AutoCloseable {
+  private static final Duration BEAT = Duration.ofMillis(20);
+
+  /** The VIP has no node of its own; a commit through it says little about who made it. */
+  private static final NodeId VIP = new NodeId("vip");
+
+  private static final Duration START_LIMIT = Duration.ofSeconds(30);
+  private static final int WRITERS_MAX = 10;
+
+  private final List<Writer> local = new ArrayList<>();
+  private final List<NodeProbe> looks = new ArrayList<>();
+  private final List<PeriodicTask> beats = new ArrayList<>();
+  private final NodeTimelines lanes = new NodeTimelines();
+  private final Writer byVip;
+  private final Writer byHosts;
+  private final VipProbe vip;
+  private final Reader reader;
+  private final StallDetector standstill = new StallDetector();
+
+  /**
+   * Which run it is.
+   *
+   * @param number used once in a database's life
+   * @param beat how often each data node's own writer writes
+   */
+  public record Run(int number, Duration beat) {}
+
+  private LabProbes(LocalCluster cell, Topology topology, HostCommands commands, Run run) {
+    int id = run.number() * WRITERS_MAX;
+    Server virtual =
+        new Server(VIP, new Endpoint(Topology.VIP, port(cell)), cell.scratch().resolve("nowhere"));
+    ThreadFactory first = NetworkNamespaces.threads(topology.namespace(Topology.CLIENT_BY_VIP));
+    ThreadFactory second = NetworkNamespaces.threads(topology.namespace(Topology.CLIENT_BY_HOSTS));
+    this.byVip = Writer.start(new Writer.Plan(id, BEAT, List.of(virtual)), cell.client(), first);
+    this.byHosts =
+        Writer.start(new Writer.Plan(id + 1, BEAT, cell.servers()), cell.client(), second);
+    for (Server server : cell.servers()) {
+      ThreadFactory there = cell.threadsOn(server.node());
+      var plan = new Writer.Plan(id + 2 + local.size(), run.beat(), List.of(server));
+      local.add(Writer.start(plan, cell.client(), there));
+      NodeProbe look = new NodeProbe(server, cell.client(), commands, lanes);
+      looks.add(look);
+      beats.add(PeriodicTask.start("look-" + server.node(), BEAT, there, look));
+    }
+    this.vip = new VipProbe(topology);
+    beats.add(PeriodicTask.start("vip", BEAT, first, vip));
+    this.reader = new Reader(cell.servers(), cell.client());
+    beats.add(PeriodicTask.start("reader", BEAT, second, reader));
+    beats.add(PeriodicTask.start("standstill", StallDetector.BEAT, Thread::new, standstill));
+    List<NodeId> witnesses = witnesses(cell);
+    beats.add(PeriodicTask.start("witnesses", BEAT, Thread::new, () -> show(witnesses, commands)));
+  }
+
+  private static int port(LocalCluster cell) {
+    return cell.servers().getFirst().endpoint().port();
+  }
+
+  private static List<NodeId> witnesses(LocalCluster cell) {
+    return cell.nodes().stream()
+        .filter(node -> cell.servers().stream().noneMatch(server -> server.node().equals(node)))
+        .toList();
+  }
+
+  private void show(List<NodeId> witnesses, HostCommands commands) {
+    for (NodeId node : witnesses) {
+      NodeSight.Part part =
+          commands.isOff(node)
+              ? NodeSight.Part.OFF
+              : commands.isFrozen(node) ? NodeSight.Part.FROZEN : NodeSight.Part.WITNESS;
+      lanes.show(ProbeClock.now(), node.name(), new NodeSight(part, false, false));
+    }
+  }
+
+  /**
+   * Starts them, and returns when all clients and the primary's own writer write.
+   *
+   * @throws DrillFailed when they do not come to write
+   */
+  public static LabProbes start(
+      LocalCluster cell, Topology topology, HostCommands commands, Run run) {
+    LabProbes watch = new LabProbes(cell, topology, commands, run);
+    if (!Await.holds(START_LIMIT, watch::isSteady)) {
+      watch.close();
+      throw new DrillFailed(
+          "before the faults the VIP took %d rows, the hosts %d, the nodes' own writers %d"
+              .formatted(count(watch.byVip), count(watch.byHosts), watch.localCommits().size()));
+    }
+    return watch;
+  }
+
+  private boolean isSteady() {
+    int enough = 25;
+    return count(byVip) > enough && count(byHosts) > enough && localCommits().size() > enough;
+  }
+
+  private static int count(Writer writer) {
+    return writer.commits().acknowledged().size();
+  }
+
+  /** Of the writers on the data nodes, in order of time: what the simulator's clients are. */
+  public List<Commit> localCommits() {
+    return sorted(local.stream());
+  }
+
+  /** Of writers that know which node took their row. */
+  public List<Commit> placedCommits() {
+    return sorted(Stream.concat(Stream.of(byHosts), local.stream()));
+  }
+
+  /** Of all writers. */
+  public List<Commit> allCommits() {
+    return sorted(Stream.concat(Stream.of(byVip, byHosts), local.stream()));
+  }
+
+  public List<Commit> vipCommits() {
+    return byVip.commits().acknowledged();
+  }
+
+  public List<Commit> hostsCommits() {
+    return byHosts.commits().acknowledged();
+  }
+
+  public List<Change> changes(MonotonicTime start) {
+    return lanes.since(start);
+  }
+
+  /** The data nodes that had the VIP at the last look. */
+  public List<String> lastHolders() {
+    return lanes.holders();
+  }
+
+  public List<VipProbe.Holder> vipHolders() {
+    return vip.holders();
+  }
+
+  public Duration readOutage(MonotonicTime from, MonotonicTime to) {
+    return reader.outage(from, to);
+  }
+
+  /** How long this process got no processor at most. */
+  public Duration standstill() {
+    return standstill.longest();
+  }
+
+  private static List<Commit> sorted(Stream<Writer> writers) {
+    return writers
+        .flatMap(writer -> writer.commits().acknowledged().stream())
+        .sorted(Comparator.comparing(Commit::acknowledged))
+        .toList();
+  }
+
+  /** Returns when no further row can arrive. */
+  @Override
+  public void close() {
+    beats.forEach(PeriodicTask::close);
+    looks.forEach(NodeProbe::drop);
+    reader.drop();
+    byVip.close();
+    byHosts.close();
+    local.forEach(Writer::close);
+  }
+}

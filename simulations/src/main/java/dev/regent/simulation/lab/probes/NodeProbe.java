@@ -1,0 +1,108 @@
+package dev.regent.simulation.lab.probes;
+
+import dev.regent.protocol.MonotonicTime;
+import dev.regent.protocol.NodeId;
+import dev.regent.simulation.harness.faults.HostCommands;
+import dev.regent.simulation.harness.hosts.Topology;
+import dev.regent.simulation.harness.os.ProbeClock;
+import dev.regent.simulation.harness.postgres.Login;
+import dev.regent.simulation.harness.postgres.Server;
+import dev.regent.simulation.harness.postgres.Sql;
+import dev.regent.simulation.scenario.NodeSight;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Looks at one data node from inside it, as a client does: with a session that stays open.
+ *
+ * <p>A node counts as primary from the first answer that says so until the last one, so never for
+ * longer than it was. Runs on one thread, which must be on that node.
+ */
+final class NodeProbe implements Runnable {
+  private static final Sql.Patience PATIENCE =
+      new Sql.Patience(Duration.ofMillis(250), Duration.ofSeconds(2));
+  private static final String LOOK =
+      "SELECT pg_is_in_recovery()::text || '/' || current_setting('transaction_read_only')";
+  private static final String STANDBY = "true/on";
+  private static final String WRITABLE = "false/off";
+
+  private final Server server;
+  private final Login login;
+  private final HostCommands commands;
+  private final NodeTimelines lanes;
+  private Optional<Sql> session = Optional.empty();
+  private NodeSight.Part before = NodeSight.Part.DOWN;
+  private MonotonicTime answered = ProbeClock.now();
+
+  NodeProbe(Server server, Login login, HostCommands commands, NodeTimelines lanes) {
+    this.server = server;
+    this.login = login;
+    this.commands = commands;
+    this.lanes = lanes;
+  }
+
+  @Override
+  public void run() {
+    NodeId node = server.node();
+    NodeSight.Part part = part();
+    MonotonicTime now = ProbeClock.now();
+    boolean ceased = before == NodeSight.Part.PRIMARY && part != NodeSight.Part.PRIMARY;
+    boolean reachable = !commands.isOff(node) && !commands.isFrozen(node);
+    lanes.show(
+        ceased ? answered : now, node.name(), new NodeSight(part, reachable && hasVip(), false));
+    before = part;
+    answered = now;
+  }
+
+  private NodeSight.Part part() {
+    if (commands.isOff(server.node())) {
+      drop();
+      return NodeSight.Part.OFF;
+    }
+    try {
+      if (session.isEmpty()) {
+        session = Optional.of(Sql.open(server.endpoint(), login, PATIENCE));
+      }
+      String seen = session.get().value(LOOK);
+      return seen.equals(WRITABLE)
+          ? NodeSight.Part.PRIMARY
+          : seen.equals(STANDBY) ? NodeSight.Part.STANDBY : NodeSight.Part.CLOSED;
+    } catch (SQLException failed) {
+      drop();
+      return part(failed);
+    }
+  }
+
+  private static NodeSight.Part part(SQLException failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof SocketTimeoutException) {
+        return NodeSight.Part.FROZEN;
+      }
+    }
+    String state = Optional.ofNullable(failure.getSQLState()).orElse("");
+    boolean refused = state.startsWith("28") || state.startsWith("53");
+    return refused ? NodeSight.Part.CLOSED : NodeSight.Part.DOWN;
+  }
+
+  private static boolean hasVip() {
+    try {
+      NetworkInterface device = NetworkInterface.getByName(Topology.DEVICE);
+      return device != null
+          && device
+              .inetAddresses()
+              .anyMatch(address -> address.getHostAddress().equals(Topology.VIP));
+    } catch (SocketException unknown) {
+      return false;
+    }
+  }
+
+  /** Ends its session; called by its thread, or when that has ended. */
+  void drop() {
+    session.ifPresent(Sql::close);
+    session = Optional.empty();
+  }
+}

@@ -1,0 +1,119 @@
+package dev.regent.simulation.lab.trial;
+
+import dev.regent.agent.cli.Main;
+import dev.regent.config.settings.Profile;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.ProtectionMode;
+import dev.regent.simulation.harness.cluster.ClusterPlan;
+import dev.regent.simulation.harness.cluster.DaemonCommand;
+import dev.regent.simulation.harness.cluster.LocalCluster;
+import dev.regent.simulation.harness.control.Scene;
+import dev.regent.simulation.harness.hosts.ClusterShape;
+import dev.regent.simulation.harness.hosts.Lab;
+import dev.regent.simulation.harness.hosts.Topology;
+import dev.regent.simulation.harness.os.Await;
+import dev.regent.simulation.harness.os.DrillFailed;
+import dev.regent.simulation.harness.os.Screen;
+import dev.regent.simulation.harness.os.Shell;
+import dev.regent.simulation.harness.postgres.Server;
+import dev.regent.simulation.harness.postgres.Sql;
+import dev.regent.simulation.lab.trial.ChangeImpact.Effect;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Changes a running cell until none of its first machines is left, while clients write. */
+public final class ChangeTrial {
+  private final Lab lab;
+  private final LocalCluster cell;
+  private final Screen screen;
+  private final CommandsUnderLoad load;
+
+  private ChangeTrial(Lab lab, Screen screen, CommandsUnderLoad load) {
+    this.lab = lab;
+    this.cell = lab.cell();
+    this.screen = screen;
+    this.load = load;
+  }
+
+  /** Two machines and a witness, and two machines that take their place; standbys confirm none. */
+  public static ClusterShape shape(Profile profile) {
+    ClusterShape usual = ClusterShape.usual();
+    return new ClusterShape(
+        usual.dataNodes(),
+        usual.witnesses(),
+        List.of(new NodeId("c"), new NodeId("d")),
+        new ClusterPlan.Terms(profile, ProtectionMode.PERFORMANCE, 1, List.of()),
+        ClusterShape.Disk.SHARED);
+  }
+
+  /** Runs it; prints what clients noticed of each change; gives an exit code. */
+  public static int run(Lab lab, Screen screen) {
+    return CommandsUnderLoad.run(
+        lab, screen, load -> new ChangeTrial(lab, screen, load).changeAll());
+  }
+
+  private void changeAll() {
+    Scene before = Scene.of(cell);
+    NodeId last = before.primary().node();
+    List<NodeId> spares = lab.shape().spares();
+    for (MembershipChange change :
+        MembershipChange.all(last, before.standby().node(), spares.getFirst(), spares.getLast())) {
+      Effect effect = change.primary().equals(last) ? Effect.NONE : Effect.HANDS_OVER;
+      load.give(change.order(), effect, () -> carryOut(change));
+      last = change.primary();
+    }
+    checkSetting();
+  }
+
+  private void carryOut(MembershipChange change) {
+    screen.lines(order(change.order()));
+    Await.until(
+        CommandsUnderLoad.LIMIT,
+        "the cell is as ordered by " + change.order(),
+        () ->
+            cell.status()
+                .filter(status -> change.isDone(status, lab.shape().witnesses()))
+                .isPresent());
+  }
+
+  /** That the restarts brought it in. */
+  private void checkSetting() {
+    Scene scene = Scene.of(cell);
+    Stream.concat(Stream.of(scene.primary()), scene.standbys().stream())
+        .forEach(server -> {
+          String has = connections(scene, server);
+          if (!has.equals(Integer.toString(MembershipChange.CONNECTIONS))) {
+            throw new DrillFailed("max_connections is %s on %s".formatted(has, server.node()));
+          }
+        });
+  }
+
+  private static String connections(Scene scene, Server server) {
+    try (Sql sql = scene.superuser(server)) {
+      return sql.value("SHOW max_connections");
+    } catch (SQLException failed) {
+      throw new DrillFailed("cannot ask %s: %s".formatted(server.node(), failed), failed);
+    }
+  }
+
+  /** By the command line, on a client's host. */
+  private String order(String words) {
+    String nodes =
+        cell.plan().urls().stream().map(Object::toString).collect(Collectors.joining(","));
+    List<String> main =
+        Stream.of(
+                Stream.of(Main.class.getName()),
+                Topology.words(words).stream(),
+                Stream.of("--url", nodes))
+            .flatMap(part -> part)
+            .toList();
+    return Shell.run(
+        "regent " + words,
+        DaemonCommand.own(Optional.empty()).of(Optional.empty(), List.of(), main),
+        "",
+        CommandsUnderLoad.LIMIT);
+  }
+}

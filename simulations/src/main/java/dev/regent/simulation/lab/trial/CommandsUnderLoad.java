@@ -1,0 +1,133 @@
+package dev.regent.simulation.lab.trial;
+
+import dev.regent.agent.cli.ExitCodes;
+import dev.regent.protocol.MonotonicTime;
+import dev.regent.simulation.harness.cluster.LocalCluster;
+import dev.regent.simulation.harness.control.RedundancyWatch;
+import dev.regent.simulation.harness.faults.HostCommands;
+import dev.regent.simulation.harness.hosts.Lab;
+import dev.regent.simulation.harness.hosts.Topology;
+import dev.regent.simulation.harness.os.DrillFailed;
+import dev.regent.simulation.harness.os.ProbeClock;
+import dev.regent.simulation.harness.os.Screen;
+import dev.regent.simulation.harness.os.StallDetector;
+import dev.regent.simulation.harness.probes.Outage;
+import dev.regent.simulation.lab.probes.AcknowledgedWritesCheck;
+import dev.regent.simulation.lab.probes.AppendClients;
+import dev.regent.simulation.lab.probes.LabProbes;
+import dev.regent.simulation.scenario.Times;
+import dev.regent.simulation.world.base.SplitMix;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Orders that a cell is given, one after the other, while clients write. Every acknowledged write
+ * has to be there in the end, and clients may notice no more than the effect of each.
+ */
+final class CommandsUnderLoad {
+  static final Duration LIMIT = Duration.ofMinutes(5);
+  private static final Duration BEAT = Duration.ofMillis(60);
+
+  private final Lab lab;
+  private final LocalCluster cell;
+  private final Screen screen;
+  private final List<Span> spans = new ArrayList<>();
+
+  private CommandsUnderLoad(Lab lab, Screen screen) {
+    this.lab = lab;
+    this.cell = lab.cell();
+    this.screen = screen;
+  }
+
+  /** From the order to the redundant cell that was wanted. */
+  private record Span(
+      String order, ChangeImpact.Effect effect, MonotonicTime from, MonotonicTime to) {}
+
+  /** Has them given; prints what clients noticed of each; gives an exit code. */
+  static int run(Lab lab, Screen screen, Consumer<CommandsUnderLoad> orders) {
+    List<String> problems = new CommandsUnderLoad(lab, screen).run(orders);
+    problems.forEach(problem -> screen.print("NOT " + problem + "\n"));
+    if (!problems.isEmpty()) {
+      lab.keepFiles();
+      screen.say("the files are kept; logs: %s/*/log/".formatted(lab.cell().plan().root()));
+    }
+    return problems.isEmpty() ? ExitCodes.OK : ExitCodes.FAILED;
+  }
+
+  /**
+   * Has one carried out, and returns when the cell is redundant again.
+   *
+   * @param effect what it does to the servers
+   * @throws DrillFailed when that takes too long
+   */
+  void give(String order, ChangeImpact.Effect effect, Runnable carryOut) {
+    MonotonicTime start = ProbeClock.now();
+    screen.say(order);
+    carryOut.run();
+    RedundancyWatch.awaitCalm(cell, LIMIT);
+    spans.add(new Span(order, effect, start, ProbeClock.now()));
+  }
+
+  private List<String> run(Consumer<CommandsUnderLoad> orders) {
+    RedundancyWatch.awaitCalm(cell, LIMIT);
+    Topology topology = lab.network().topology();
+    HostCommands commands = new HostCommands(cell, lab.network(), screen::say);
+    LabProbes watch = LabProbes.start(cell, topology, commands, new LabProbes.Run(1, BEAT));
+    AppendClients lists = AppendClients.start(cell, topology, new SplitMix(1));
+    List<String> problems = new ArrayList<>();
+    try (watch;
+        lists) {
+      orders.accept(this);
+    } catch (DrillFailed failed) {
+      problems.add(failed.what());
+      settle().ifPresent(problems::add);
+    }
+    problems.addAll(
+        AcknowledgedWritesCheck.broken(cell, watch.placedCommits(), watch.vipCommits(), lists));
+    problems.addAll(noticed(watch));
+    screen.print(
+        "%n%d rows acknowledged; %s; %d problems%n"
+            .formatted(watch.allCommits().size(), lists.summary(), problems.size()));
+    return problems;
+  }
+
+  /** Who comes back now may have the rows that are looked for. */
+  private Optional<String> settle() {
+    try {
+      RedundancyWatch.awaitCalm(cell, LIMIT);
+      return Optional.empty();
+    } catch (DrillFailed never) {
+      return Optional.of(never.what());
+    }
+  }
+
+  /** Prints what writers noticed, and gives what they should not have. */
+  private List<String> noticed(LabProbes watch) {
+    List<ChangeImpact> all = spans.stream().map(span -> seen(span, watch)).toList();
+    screen.print(ChangeImpact.header());
+    all.forEach(each -> screen.print(each.line()));
+    List<String> troubles =
+        all.stream().flatMap(each -> each.trouble(cell.timings().watch()).stream()).toList();
+    if (watch.standstill().compareTo(StallDetector.LONG) < 0) {
+      return troubles;
+    }
+    screen.say(
+        "disturbed: this process got no processor for %s, so times prove nothing"
+            .formatted(Times.text(watch.standstill())));
+    troubles.forEach(screen::say);
+    return List.of();
+  }
+
+  private static ChangeImpact seen(Span span, LabProbes watch) {
+    return new ChangeImpact(
+        span.order(),
+        span.effect(),
+        span.to().since(span.from()),
+        Outage.longest(watch.vipCommits(), span.from(), span.to()),
+        Outage.longest(watch.hostsCommits(), span.from(), span.to()),
+        watch.readOutage(span.from(), span.to()));
+  }
+}

@@ -1,0 +1,141 @@
+package dev.regent.simulation.lab.trial;
+
+import dev.regent.protocol.NodeId;
+import dev.regent.simulation.harness.cluster.ClusterDirectory;
+import dev.regent.simulation.harness.cluster.ClusterPlan;
+import dev.regent.simulation.harness.cluster.LocalCluster;
+import dev.regent.simulation.harness.cluster.SecondSite;
+import dev.regent.simulation.harness.hosts.Cuts;
+import dev.regent.simulation.harness.hosts.Direction;
+import dev.regent.simulation.harness.hosts.LabHosts;
+import dev.regent.simulation.harness.hosts.Topology;
+import dev.regent.simulation.harness.hosts.Traffic;
+import dev.regent.simulation.harness.os.Await;
+import dev.regent.simulation.harness.os.CannotStart;
+import dev.regent.simulation.harness.os.DrillFailed;
+import dev.regent.simulation.harness.os.Screen;
+import dev.regent.simulation.harness.os.Shell;
+import dev.regent.simulation.harness.postgres.Server;
+import dev.regent.simulation.harness.postgres.Sql;
+import dev.regent.simulation.harness.probes.Probes;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
+
+/** Two cells and the link between them. Clients reach both, whatever happens to the link. */
+public record TwoSites(LabHosts stage, SiteCluster first, SiteCluster second) {
+  private static final String SECOND_VIP = "192.0.2.101/24";
+  private static final Duration BEAT = Duration.ofMillis(100);
+
+  public static Topology topology(String id) {
+    return Topology.of(
+        id,
+        Stream.of("a", "b", "c", "d").map(NodeId::new).toList(),
+        Stream.of("w", "v").map(NodeId::new).toList());
+  }
+
+  /** On a stage with that {@link #topology}; nothing runs yet. */
+  static TwoSites plan(LabHosts stage, Screen screen) {
+    Path root = stage.place().root();
+    return new TwoSites(
+        stage,
+        SiteCluster.plan(
+            stage, new ClusterDirectory(root, List.of("a", "b", "w")), Topology.vip(), screen),
+        SiteCluster.plan(
+            stage,
+            new ClusterDirectory(root.resolve("second"), List.of("c", "d", "v")),
+            SECOND_VIP,
+            screen));
+  }
+
+  /** Returns when the first serves and the second follows. */
+  void start() {
+    stage.endFirst(() -> both().forEach(site -> site.cell().close()));
+    mendLink();
+    try {
+      first.cell().start(true);
+      first.cell().awaitReady();
+      SecondSite.start(first.cell(), second.cell(), SiteCluster.LIMIT);
+    } catch (IOException failed) {
+      throw new CannotStart("a file of the lab: " + failed.getMessage(), failed);
+    }
+    second.awaitFollowing(first);
+  }
+
+  List<SiteCluster> both() {
+    return List.of(first, second);
+  }
+
+  SiteCluster other(SiteCluster site) {
+    return site.equals(first) ? second : first;
+  }
+
+  void cutLink() {
+    drop(Traffic.ALL);
+  }
+
+  /** The daemons' ports stay closed: the sites are to do without them. */
+  void mendLink() {
+    drop(Traffic.CONTROL);
+  }
+
+  private void drop(Traffic traffic) {
+    List<Direction> link = new ArrayList<>();
+    for (NodeId here : first.cell().nodes()) {
+      second
+          .cell()
+          .nodes()
+          .forEach(there -> link.addAll(Direction.both(here.name(), there.name())));
+    }
+    stage.network().apply(Cuts.NONE.cut(link, traffic));
+  }
+
+  /** A client that knows all servers of both, and a writer beside each of them. */
+  Probes probes(int number) {
+    List<Server> all = both().stream().flatMap(site -> site.cell().servers().stream()).toList();
+    return Probes.start(
+        new Probes.Places(all, first.cell().client(), stage.clientThreads(), stage::threads, BEAT),
+        number);
+  }
+
+  /** The second site's greatest replay lag in ten seconds of pgbench at the first. */
+  Duration lagUnderLoad() {
+    pgbench("--initialize");
+    second.awaitFollowing(first);
+    // A thread that begins here is on this host, unlike one of a pool.
+    var load = CompletableFuture.runAsync(() -> pgbench("--time=10"), Thread.ofPlatform()::start);
+    String query =
+        "SELECT ceil(1000 * extract(epoch FROM max(replay_lag))) FROM pg_stat_replication"
+            + " WHERE application_name IN ('c', 'd')";
+    List<String> seen = new ArrayList<>();
+    try (Sql sql = Sql.at(first.primary(), first.cell().superuser(), Sql.Patience.LONG)) {
+      while (!Await.holds(BEAT, load::isDone)) {
+        seen.add(sql.value(query));
+      }
+      load.join();
+    } catch (SQLException | CompletionException failed) {
+      throw new DrillFailed("under pgbench: " + failed.getMessage(), failed);
+    }
+    return seen.stream()
+        .filter(millis -> !millis.isEmpty())
+        .map(millis -> Duration.ofMillis(Long.parseLong(millis)))
+        .max(Duration::compareTo)
+        .orElseThrow(() -> new DrillFailed("the second site did not stream under pgbench"));
+  }
+
+  private void pgbench(String option) {
+    LocalCluster cell = first.cell();
+    String to =
+        "host=%s dbname=%s user=%s passfile='%s'"
+            .formatted(
+                Topology.VIP, ClusterPlan.DATABASE, cell.client().user(), cell.plan().pgpass());
+    String program = cell.programs().directory().resolve("pgbench").toString();
+    Shell.run("pgbench " + option, List.of(program, option, to), "", SiteCluster.LIMIT);
+  }
+}

@@ -1,0 +1,16 @@
+package dev.regent.simulation.mutants.scene.guard;
+
+import dev.regent.simulation.mutants.Directed;
+import dev.regent.simulation.mutants.scene.SceneKit;
+import dev.regent.simulation.script.Cluster;
+
+/** H3: guard and daemon are killed, and PostgreSQL goes on without them (trace 25). */
+public final class GuardAndDaemonDie implements Directed {
+  @Override
+  public void play() {
+    Cluster cluster = SceneKit.usual(18);
+    cluster.node(SceneKit.A).killGuard(false);
+    cluster.runFor(SceneKit.millis(1_200)).startDaemon(SceneKit.A);
+    cluster.runFor(SceneKit.seconds(1)).settle();
+  }
+}

@@ -1,0 +1,30 @@
+package dev.regent.simulation.mutants.scene.guard;
+
+import dev.regent.protocol.Command;
+import dev.regent.simulation.mutants.Directed;
+import dev.regent.simulation.mutants.scene.SceneKit;
+import dev.regent.simulation.script.Cluster;
+import dev.regent.simulation.world.base.Life;
+import dev.regent.simulation.world.postgres.Postgres;
+import java.util.Optional;
+
+/** V7: the deadline of a token that was released is nothing to the standby that came after it. */
+public final class QuietSwitchover implements Directed {
+  @Override
+  public void play() {
+    Cluster cluster = SceneKit.usual(20);
+    cluster.ask(new Command.Switchover(Optional.of(SceneKit.B), false, "test"));
+    cluster.expectPrimary(SceneKit.B, SceneKit.seconds(3));
+    Postgres old = cluster.world().server(SceneKit.A);
+    cluster.until(
+        "a follows",
+        SceneKit.seconds(3),
+        () -> old.isFollowing(cluster.world().server(SceneKit.B)));
+    Life standby = old.life().orElseThrow();
+
+    cluster.runFor(SceneKit.seconds(6));
+
+    SceneKit.require(old.life().filter(now -> now == standby).isPresent(), "nobody killed it");
+    cluster.settle();
+  }
+}

@@ -1,0 +1,22 @@
+package dev.regent.simulation.mutants.scene.holder;
+
+import dev.regent.protocol.message.Message;
+import dev.regent.simulation.mutants.Directed;
+import dev.regent.simulation.mutants.scene.SceneKit;
+import dev.regent.simulation.script.Cluster;
+
+/**
+ * L5: the leader has not heard of a new life of the primary and goes on instructing the former one.
+ */
+public final class OldLife implements Directed {
+  @Override
+  public void play() {
+    Cluster cluster = SceneKit.usual(41);
+    cluster.world().mail().keep(e -> SceneKit.is(e, Message.Report.class, SceneKit.A));
+
+    cluster.killGuard(SceneKit.A).runFor(SceneKit.millis(1_200)).startDaemon(SceneKit.A);
+
+    cluster.runFor(SceneKit.seconds(2)).world().mail().pass();
+    cluster.settle();
+  }
+}

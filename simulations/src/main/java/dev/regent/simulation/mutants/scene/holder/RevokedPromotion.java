@@ -1,0 +1,34 @@
+package dev.regent.simulation.mutants.scene.holder;
+
+import dev.regent.protocol.Command;
+import dev.regent.simulation.mutants.Directed;
+import dev.regent.simulation.mutants.scene.SceneKit;
+import dev.regent.simulation.script.Cluster;
+import java.util.Optional;
+
+/**
+ * V4: a grant is revoked while its promotion is on the way. What looks like a standby still is not
+ * released until that has ended.
+ */
+public final class RevokedPromotion implements Directed {
+  @Override
+  public void play() {
+    for (int millis = 0; millis < 60; millis += 5) {
+      revoked(millis);
+    }
+  }
+
+  private static void revoked(int millis) {
+    Cluster cluster = SceneKit.usual(43 + millis);
+    cluster.powerOff(SceneKit.A);
+    SceneKit.step(
+        cluster,
+        SceneKit.seconds(15),
+        () -> cluster.node(SceneKit.B).guard().orElseThrow().state().work().promoting());
+
+    cluster.runFor(SceneKit.millis(millis));
+    cluster.ask(new Command.Failover(Optional.empty(), true, "test"));
+
+    cluster.runFor(SceneKit.seconds(1));
+  }
+}

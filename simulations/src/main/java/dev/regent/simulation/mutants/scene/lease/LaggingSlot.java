@@ -1,0 +1,35 @@
+package dev.regent.simulation.mutants.scene.lease;
+
+import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.message.Envelope;
+import dev.regent.protocol.message.Message;
+import dev.regent.simulation.mutants.Directed;
+import dev.regent.simulation.mutants.scene.SceneKit;
+import dev.regent.simulation.script.Cluster;
+
+/**
+ * R2: a voter that has not heard of the revocation says that its slot is free, and nobody else
+ * does. Its state still names the old token, which may have the slot again after it was counted.
+ */
+public final class LaggingSlot implements Directed {
+
+  @Override
+  public void play() {
+    Cluster cluster = SceneKit.usual(13);
+    long grants = cluster.count(LedgerEvent.PrimaryGranted.class);
+    cluster.world().mail().keep(LaggingSlot::isForTheLaggardOrOfTheHolder);
+
+    cluster.killPostmaster(SceneKit.A, false).runFor(SceneKit.millis(800));
+
+    SceneKit.require(
+        cluster.count(LedgerEvent.PrimaryGranted.class) == grants, "the wait is not over");
+    cluster.world().mail().pass();
+    cluster.settle();
+  }
+
+  private static boolean isForTheLaggardOrOfTheHolder(Envelope envelope) {
+    boolean news = SceneKit.is(envelope, Message.Accept.class, SceneKit.W);
+    return (news && envelope.to().equals(SceneKit.B))
+        || SceneKit.is(envelope, Message.BeatReply.class, SceneKit.A);
+  }
+}

@@ -1,0 +1,37 @@
+package dev.regent.simulation.mutants.scene.lease;
+
+import dev.regent.protocol.message.Envelope;
+import dev.regent.protocol.message.Message;
+import dev.regent.simulation.mutants.Directed;
+import dev.regent.simulation.mutants.scene.SceneKit;
+import dev.regent.simulation.script.Cluster;
+
+/**
+ * V3: a voter renews, loses its journal and is replaced before its former life's word has run out.
+ * Then the next holder asks it for its slot (trace 20).
+ */
+public final class LearnersSlot implements Directed {
+  @Override
+  public void play() {
+    Cluster cluster = SceneKit.three(39);
+    cluster.runFor(SceneKit.seconds(6)).world().mail().keep(LearnersSlot::isOfTheOldHolder);
+    cluster.loseJournal(SceneKit.C).powerOn(SceneKit.C);
+    cluster.until(
+        "it votes",
+        SceneKit.seconds(9),
+        () -> cluster.node(SceneKit.C).disk().recovered().isVoter());
+
+    cluster.killPostmaster(SceneKit.A, false);
+
+    cluster.expectPrimary(SceneKit.B, SceneKit.seconds(12)).runFor(SceneKit.seconds(4));
+    cluster.world().mail().pass();
+    cluster.settle();
+  }
+
+  private static boolean isOfTheOldHolder(Envelope envelope) {
+    boolean lease =
+        envelope.message() instanceof Message.Release
+            || envelope.message() instanceof Message.LeaseRequest;
+    return lease && envelope.from().equals(SceneKit.A) && envelope.to().equals(SceneKit.C);
+  }
+}

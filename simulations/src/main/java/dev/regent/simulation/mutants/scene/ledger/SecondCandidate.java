@@ -1,0 +1,23 @@
+package dev.regent.simulation.mutants.scene.ledger;
+
+import dev.regent.protocol.Term;
+import dev.regent.protocol.message.Message;
+import dev.regent.simulation.mutants.Directed;
+import dev.regent.simulation.mutants.scene.SceneKit;
+import dev.regent.simulation.script.Cluster;
+
+/** L1: a second candidate of a promised term, and one of a lower term, ask a voter late. */
+public final class SecondCandidate implements Directed {
+
+  @Override
+  public void play() {
+    Cluster cluster = SceneKit.usual(2);
+    cluster.powerOff(SceneKit.W).runFor(SceneKit.seconds(4));
+    Term term = cluster.node(SceneKit.B).disk().recovered().promised();
+
+    SceneKit.arrives(cluster, SceneKit.W, SceneKit.B, new Message.Prepare(term, true));
+    SceneKit.arrives(cluster, SceneKit.W, SceneKit.B, new Message.Prepare(new Term(1), true));
+
+    cluster.runFor(SceneKit.seconds(1)).powerOn(SceneKit.W).settle();
+  }
+}

@@ -1,0 +1,30 @@
+package dev.regent.simulation.mutants.scene.roles;
+
+import dev.regent.protocol.state.Phase;
+import dev.regent.simulation.mutants.Directed;
+import dev.regent.simulation.mutants.scene.SceneKit;
+import dev.regent.simulation.script.Cluster;
+
+/**
+ * S2: b alone of two members confirmed the last rows, is granted, and fails before it has promoted.
+ * With its answer there are enough; that does not make the other one hold what b confirmed.
+ */
+public final class GranteeAlone implements Directed {
+  @Override
+  public void play() {
+    Cluster cluster = SceneKit.three(24);
+    cluster.world().sim().network().link(SceneKit.A, SceneKit.C).cutStreams(true);
+    cluster.runFor(SceneKit.millis(1_500)).powerOff(SceneKit.A);
+    SceneKit.step(cluster, SceneKit.seconds(12), () -> isGranted(cluster));
+
+    cluster.powerOff(SceneKit.B).runFor(SceneKit.seconds(8)).powerOn(SceneKit.B);
+
+    cluster.expectPrimary(SceneKit.B, SceneKit.seconds(30));
+    cluster.heal().powerOn(SceneKit.A).settle();
+  }
+
+  private static boolean isGranted(Cluster cluster) {
+    return cluster.state().phase() instanceof Phase.Granted granted
+        && granted.holder().node().equals(SceneKit.B);
+  }
+}

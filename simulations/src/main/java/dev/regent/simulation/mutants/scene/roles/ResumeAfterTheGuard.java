@@ -1,0 +1,23 @@
+package dev.regent.simulation.mutants.scene.roles;
+
+import dev.regent.protocol.Command;
+import dev.regent.protocol.state.Phase;
+import dev.regent.simulation.mutants.Directed;
+import dev.regent.simulation.mutants.scene.SceneKit;
+import dev.regent.simulation.script.Cluster;
+
+/** H6: the guard of the resuming holder dies in the middle (trace 30). */
+public final class ResumeAfterTheGuard implements Directed {
+  @Override
+  public void play() {
+    Cluster cluster = SceneKit.usual(21);
+    cluster.ask(new Command.Pause("test")).runFor(SceneKit.seconds(6));
+    cluster.ask(new Command.Resume("test"));
+    SceneKit.step(
+        cluster, SceneKit.seconds(2), () -> cluster.state().phase() instanceof Phase.Resuming);
+
+    cluster.killGuard(SceneKit.A).runFor(SceneKit.seconds(2)).startDaemon(SceneKit.A);
+
+    cluster.settle();
+  }
+}

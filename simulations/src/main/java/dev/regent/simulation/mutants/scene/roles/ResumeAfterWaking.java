@@ -1,0 +1,44 @@
+package dev.regent.simulation.mutants.scene.roles;
+
+import dev.regent.protocol.Command;
+import dev.regent.simulation.mutants.Directed;
+import dev.regent.simulation.mutants.scene.SceneKit;
+import dev.regent.simulation.script.Cluster;
+
+/** H6: the primary is down in a pause, and the one before it wakes just before the resume. */
+public final class ResumeAfterWaking implements Directed {
+  @Override
+  public void play() {
+    Cluster cluster = SceneKit.usual(47);
+    cluster
+        .freeze(SceneKit.A)
+        .expectPrimary(SceneKit.B, SceneKit.seconds(7))
+        .runFor(SceneKit.seconds(1));
+    cluster.ask(new Command.Pause("test")).runFor(SceneKit.seconds(1));
+    cluster.killPostmaster(SceneKit.B, false).runFor(SceneKit.seconds(1));
+
+    long before = lastReport(cluster);
+    SceneKit.step(
+        cluster.wake(SceneKit.A), SceneKit.seconds(2), () -> lastReport(cluster) != before);
+    cluster
+        .cut(SceneKit.A, SceneKit.W)
+        .ask(new Command.Resume("test"))
+        .runFor(SceneKit.millis(100))
+        .heal();
+
+    cluster.runFor(SceneKit.seconds(10));
+    cluster.ask(new Command.Resume("test")).settle().requireNothingLost();
+  }
+
+  /** The number of the last one that the leader has of the frozen node. */
+  private static long lastReport(Cluster cluster) {
+    return cluster
+        .node(SceneKit.W)
+        .voter()
+        .flatMap(voter -> voter.state())
+        .flatMap(state -> state.observations().report(SceneKit.A))
+        .orElseThrow()
+        .what()
+        .sequence();
+  }
+}

@@ -1,0 +1,19 @@
+package dev.regent.simulation.mutants.scene.roles;
+
+import dev.regent.simulation.mutants.Directed;
+import dev.regent.simulation.mutants.scene.SceneKit;
+import dev.regent.simulation.script.Cluster;
+
+/** S2: one member confirmed the last rows and is silent now, the other one answers at once. */
+public final class TheBetterOneIsSilent implements Directed {
+  @Override
+  public void play() {
+    Cluster cluster = SceneKit.three(23);
+    cluster.world().sim().network().link(SceneKit.A, SceneKit.C).cutStreams(true);
+    cluster.runFor(SceneKit.millis(1_500)).node(SceneKit.B).freezePostgres(true);
+
+    cluster.powerOff(SceneKit.A);
+
+    cluster.runFor(SceneKit.seconds(40)).heal().powerOn(SceneKit.A).settle();
+  }
+}

@@ -1,0 +1,20 @@
+package dev.regent.simulation.mutants.scene.roles;
+
+import dev.regent.simulation.mutants.Directed;
+import dev.regent.simulation.mutants.scene.SceneKit;
+import dev.regent.simulation.script.Cluster;
+
+/** S5: two promotions from one position, the first of which nobody heard of (trace 22). */
+public final class UncommittedTwice implements Directed {
+  @Override
+  public void play() {
+    Cluster cluster = SceneKit.usual(25);
+    cluster.powerOff(SceneKit.A);
+    SceneKit.step(
+        cluster, SceneKit.seconds(15), () -> cluster.world().server(SceneKit.B).isWritable());
+
+    cluster.powerOff(SceneKit.B).powerOn(SceneKit.A).runFor(SceneKit.seconds(20));
+
+    cluster.powerOn(SceneKit.B).settle();
+  }
+}

@@ -1,0 +1,22 @@
+package dev.regent.simulation.mutants.scene.sync;
+
+import dev.regent.simulation.mutants.Directed;
+import dev.regent.simulation.mutants.scene.SceneKit;
+import dev.regent.simulation.script.Cluster;
+
+/**
+ * S1, R1: the primary dies just when its standby has got over a short stall. What the last look
+ * showed of the stall must not grow old until k = 0 is committed for the dead one.
+ */
+public final class StallBeforeDeath implements Directed {
+  @Override
+  public void play() {
+    Cluster cluster = SceneKit.usual(29);
+    cluster.world().server(SceneKit.B).volume().stall();
+    cluster.runFor(SceneKit.millis(1_500));
+    cluster.world().server(SceneKit.B).volume().mend();
+    cluster.runFor(SceneKit.millis(10));
+    cluster.powerOff(SceneKit.A).expectPrimary(SceneKit.B, SceneKit.seconds(12));
+    cluster.powerOn(SceneKit.A).settle();
+  }
+}

@@ -1,0 +1,37 @@
+package dev.regent.simulation.mutants.scene.voters;
+
+import dev.regent.protocol.Command;
+import dev.regent.protocol.NodeId;
+import dev.regent.simulation.mutants.Directed;
+import dev.regent.simulation.mutants.scene.SceneKit;
+import dev.regent.simulation.script.Cluster;
+import dev.regent.simulation.world.WorldSettings;
+import java.util.List;
+
+/**
+ * M3: a node gives its vote back and is to have one again. Sets from before still count the life
+ * that voted, so it votes only with a journal begun anew.
+ */
+public final class FormerVoter implements Directed {
+  private static final String BY = "test";
+  private static final NodeId D = new NodeId("d");
+
+  @Override
+  public void play() {
+    WorldSettings settings = WorldSettings.usual(40).threeDataNodes().withSpares(List.of(D));
+    Cluster cluster = Cluster.settled(settings).runFor(SceneKit.seconds(5));
+    NodeId standby = cluster.standbys().getFirst();
+    cluster.ask(new Command.AddNode(D, true, BY));
+    cluster.until("the newcomer votes", SceneKit.seconds(60), () -> votes(cluster, D));
+
+    cluster.ask(new Command.SetVote(standby, false, BY));
+    cluster.until("it votes no more", SceneKit.seconds(20), () -> !votes(cluster, standby));
+    cluster.ask(new Command.SetVote(standby, true, BY));
+    cluster.until("it votes again", SceneKit.seconds(20), () -> votes(cluster, standby));
+    cluster.settle();
+  }
+
+  private static boolean votes(Cluster cluster, NodeId node) {
+    return cluster.node(node).disk().recovered().isVoter();
+  }
+}

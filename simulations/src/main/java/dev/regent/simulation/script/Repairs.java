@@ -1,0 +1,86 @@
+package dev.regent.simulation.script;
+
+import dev.regent.protocol.Command;
+import dev.regent.protocol.Member;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.state.Phase;
+import dev.regent.simulation.world.World;
+import dev.regent.simulation.world.base.Nanos;
+import dev.regent.simulation.world.node.Node;
+import dev.regent.simulation.world.postgres.ByHand;
+import dev.regent.simulation.world.postgres.Postgres;
+import java.util.List;
+import java.util.Optional;
+
+/** Puts right everything that a person can: after it nothing stands in the way any more. */
+public final class Repairs {
+  private static final String BY = "mending";
+
+  private Repairs() {}
+
+  /** Everything is on, awake, connected, and soon not paused. */
+  public static void mend(World world) {
+    world.sim().network().heal();
+    world.segment().heal();
+    for (Node node : world.nodes()) {
+      node.wake();
+      node.disk().volume().mend();
+      node.postgres().ifPresent(Repairs::mend);
+      if (node.isPowered()) {
+        node.startDaemon();
+      } else {
+        node.start();
+      }
+    }
+    insist(world);
+  }
+
+  /** A node that somebody keeps in maintenance. */
+  private static Optional<NodeId> resting(DatabaseState state) {
+    return state.members().stream()
+        .flatMap(List::stream)
+        .map(Member::node)
+        .filter(node -> state.tags(node).maintenance())
+        .findFirst();
+  }
+
+  private static void mend(Postgres server) {
+    server.volume().mend();
+    server.strain().end();
+    server.wake();
+    ByHand hand = new ByHand(server);
+    hand.crowd(false);
+    hand.holdReplay(false);
+  }
+
+  /**
+   * An operator who insists, and a service manager: a daemon may still die of its guard's death.
+   */
+  private static void insist(World world) {
+    world
+        .sim()
+        .agenda()
+        .after(
+            2 * Nanos.SECOND,
+            () -> {
+              world.nodes().forEach(Node::startDaemon);
+              boolean paused =
+                  world
+                      .database()
+                      .filter(state -> state.phase() instanceof Phase.Paused)
+                      .isPresent();
+              if (paused) {
+                world.leader().ifPresent(leader -> leader.ask(new Command.Resume(BY)));
+              }
+              world
+                  .database()
+                  .flatMap(Repairs::resting)
+                  .ifPresent(node ->
+                      world
+                          .leader()
+                          .ifPresent(leader -> leader.ask(Director.maintenance(node, false, BY))));
+              insist(world);
+            });
+  }
+}

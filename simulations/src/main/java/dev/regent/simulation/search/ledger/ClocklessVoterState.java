@@ -1,0 +1,124 @@
+package dev.regent.simulation.search.ledger;
+
+import dev.regent.controller.lease.LeaseSlot;
+import dev.regent.controller.ledger.Leadership;
+import dev.regent.controller.role.LeaderMemory;
+import dev.regent.controller.role.Observations;
+import dev.regent.controller.role.Upkeep;
+import dev.regent.controller.voter.VoterState;
+import dev.regent.controller.voter.Watch;
+import dev.regent.protocol.Format;
+import dev.regent.protocol.MonotonicTime;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.Revision;
+import dev.regent.protocol.Term;
+import dev.regent.protocol.Voter;
+import dev.regent.protocol.message.Message;
+import dev.regent.simulation.search.model.Participants;
+import dev.regent.simulation.search.model.VoterSteps;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * A voter's state without its clock: the search of the ledger tells each timer when to run out,
+ * which is every speed of every clock at once. Also without its lease slot, without whom it last
+ * heard, and with acks and promises in order and counted once, as the core counts them.
+ */
+final class ClocklessVoterState implements VoterSteps.Forgetting {
+  /** The moment at which everything happens. */
+  static final MonotonicTime NOW = MonotonicTime.ZERO.plus(Participants.LONG.multipliedBy(10));
+
+  /** Later than every timer. */
+  static final MonotonicTime LATE = NOW.plus(Participants.LONG.multipliedBy(2));
+
+  private static final MonotonicTime LONG_AGO = NOW.minus(Participants.LONG.multipliedBy(5));
+  private static final Comparator<Voter> ORDER =
+      Comparator.comparing(Voter::node).thenComparingLong(voter -> voter.incarnation().value());
+
+  @Override
+  public VoterState apply(VoterState state) {
+    return new VoterState(
+        state.setup(),
+        state.replica(),
+        state.highestTerm(),
+        leadership(state),
+        new LeaseSlot.Empty(),
+        new Watch(Optional.empty(), NOW, NOW, true),
+        observations(state.observations()),
+        state.asks(),
+        List.of(),
+        Optional.empty(),
+        leaderMemory(),
+        Optional.empty());
+  }
+
+  private static Leadership leadership(VoterState state) {
+    return switch (state.leadership()) {
+      case Leadership.Following following ->
+          new Leadership.Following(
+              Optional.empty(), Term.ZERO, NOW, NOW.plus(Participants.LONG), MonotonicTime.ZERO);
+      case Leadership.Asking asking ->
+          new Leadership.Asking(asking.term(), asking.willing(), NOW.plus(Participants.LONG));
+      case Leadership.Candidate candidate ->
+          new Leadership.Candidate(
+              candidate.term(),
+              candidate.promises().stream()
+                  .sorted(Comparator.comparing(Message.Promise::voter, ORDER))
+                  .toList(),
+              candidate.handOver(),
+              NOW.plus(Participants.LONG));
+      case Leadership.Leading leading -> leading(state, leading);
+    };
+  }
+
+  /** Its beat is always due, and its contacts suffice until it is told that they do not. */
+  private static Leadership leading(VoterState state, Leadership.Leading leading) {
+    List<Leadership.Contact> contacts =
+        leading.committed().state().voters().voters().stream()
+            .filter(voter -> !voter.node().equals(state.setup().self()))
+            .map(voter ->
+                new Leadership.Contact(voter, NOW, Revision.NONE, List.of(), Format.NEWEST))
+            .toList();
+    return new Leadership.Leading(
+        leading.term(),
+        leading.committed(),
+        leading.active(),
+        leading.pending().map(ClocklessVoterState::pending),
+        NOW.minus(Participants.ELECTION.beatInterval()),
+        contacts);
+  }
+
+  private static Leadership.Pending pending(Leadership.Pending pending) {
+    return new Leadership.Pending(
+        pending.entry(),
+        pending.electorate(),
+        pending.acks().stream().distinct().sorted(ORDER).toList(),
+        NOW);
+  }
+
+  /**
+   * What a leader was told of reports and slots is for role decisions, which are not searched; but
+   * a newcomer becomes a voter on its own word (M3).
+   */
+  private static Observations observations(Observations observations) {
+    SortedMap<NodeId, Observations.Heard<Observations.ToldSlot>> newcomer =
+        new TreeMap<>(observations.slots());
+    newcomer.keySet().retainAll(Set.of(Participants.C));
+    return new Observations(
+        Collections.emptySortedMap(),
+        newcomer,
+        observations.hellos(),
+        Collections.emptySortedMap(),
+        Upkeep.NONE);
+  }
+
+  /** L7's wait is over at any moment: it guards leases, not the ledger. */
+  private static LeaderMemory leaderMemory() {
+    return LeaderMemory.since(LONG_AGO);
+  }
+}

@@ -1,0 +1,7 @@
+package dev.regent.simulation.search.model;
+
+/** How far to search, and in which layer. */
+public sealed interface Bounds permits LedgerBounds, LeaseBounds {
+  /** The number of states after which the search gives up; a bound of memory and patience. */
+  long mostStates();
+}

@@ -1,0 +1,135 @@
+package dev.regent.simulation.search.model;
+
+import dev.regent.controller.ledger.Ballot;
+import dev.regent.controller.ledger.Genesis;
+import dev.regent.protocol.Lsn;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.ProtectionMode;
+import dev.regent.protocol.Session;
+import dev.regent.protocol.SyncSet;
+import dev.regent.protocol.SystemId;
+import dev.regent.protocol.Term;
+import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.Token;
+import dev.regent.protocol.event.GrantReason;
+import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.event.RevokeReason;
+import dev.regent.protocol.journal.Entry;
+import dev.regent.protocol.state.Phase;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Ledger entries one after the other, as a leader of one term would have them agreed on. */
+public final class EntrySequence {
+  public static final TimelineId TIMELINE = new TimelineId(1);
+  public static final SystemId SYSTEM = new SystemId("7000000000000000001");
+  private static final Term TERM = Term.ZERO.next();
+
+  private final List<Entry> entries = new ArrayList<>();
+
+  /** Begins with a grant to the node's first session. */
+  static EntrySequence grantedTo(NodeId node) {
+    EntrySequence line = new EntrySequence();
+    Entry genesis =
+        Genesis.of(
+            Participants.NODES.stream().map(each -> Participants.life(each, 0)).toList(),
+            Participants.SETTINGS,
+            ProtectionMode.AVAILABILITY,
+            LeaseBounds.TTL);
+    line.entries.add(next(genesis, grant(node)));
+    return line;
+  }
+
+  List<Entry> entries() {
+    return List.copyOf(entries);
+  }
+
+  Entry last() {
+    return entries.getLast();
+  }
+
+  EntrySequence granted(NodeId node) {
+    return then(grant(node));
+  }
+
+  EntrySequence promoted() {
+    Phase.Granted granted = (Phase.Granted) last().state().phase();
+    return then(
+        new LedgerEvent.Promoted(granted.token(), granted.timeline(), Lsn.ZERO, SyncSet.ALONE));
+  }
+
+  EntrySequence revoked() {
+    return then(
+        new LedgerEvent.PrimaryRevoked(token(), RevokeReason.SILENT, Optional.empty(), false));
+  }
+
+  /** V1: a named person or STONITH confirmed that the holder is off. */
+  EntrySequence fenced() {
+    Phase.Revoked revoked = (Phase.Revoked) last().state().phase();
+    return then(new LedgerEvent.PrimaryFenced(revoked.token(), "operator"));
+  }
+
+  EntrySequence paused() {
+    return then(new LedgerEvent.Paused("operator"));
+  }
+
+  EntrySequence resumedBy(NodeId node) {
+    return then(
+        new LedgerEvent.ResumeRequested(
+            Participants.session(node, 1),
+            last().state().highestTimeline(),
+            Lsn.ZERO,
+            last().state().ttl()));
+  }
+
+  EntrySequence resumed() {
+    return then(new LedgerEvent.Resumed(last().state().highestTimeline()));
+  }
+
+  /** The node's voter lost its journal and is back with a new one. */
+  EntrySequence replaced(NodeId node) {
+    return then(new LedgerEvent.VoterReplaced(Participants.life(node, 1)));
+  }
+
+  /** M8: from here on the ledger names the nodes. */
+  EntrySequence withMembers() {
+    return then(new LedgerEvent.MembersRecorded(Participants.members()));
+  }
+
+  /** M1: the node is to vote, or to vote no more. */
+  EntrySequence ordered(NodeId node, boolean votes) {
+    return then(new LedgerEvent.VoteOrdered(node, votes, "operator"));
+  }
+
+  /** The node is a voter from here on (M1). */
+  EntrySequence added(NodeId node) {
+    return then(new LedgerEvent.VoterAdded(Participants.life(node, 0)));
+  }
+
+  /** The newest voter votes (M2). */
+  EntrySequence settled() {
+    return then(new LedgerEvent.VotersSettled());
+  }
+
+  private Token token() {
+    return last().state().phase().leasable().orElseThrow();
+  }
+
+  private static LedgerEvent grant(NodeId node) {
+    Session holder = Participants.session(node, 1);
+    TimelineId timeline = new TimelineId(node.equals(Participants.A) ? 2 : 3);
+    return new LedgerEvent.PrimaryGranted(
+        holder, SYSTEM, timeline, GrantReason.BEST_CANDIDATE, List.of(), 0);
+  }
+
+  private EntrySequence then(LedgerEvent event) {
+    entries.add(next(last(), event));
+    return this;
+  }
+
+  private static Entry next(Entry before, LedgerEvent event) {
+    return Ballot.propose(before, TERM, event, Instant.EPOCH);
+  }
+}
