@@ -81,7 +81,7 @@ class HistoryTest {
         Arguments.of(
             new LedgerEvent.SwitchoverStarted(Samples.B, false, "ann"),
             "switchover-started b",
-            "a is to stop so that b takes over"),
+            "a is to stop so that b takes over, which empties any unlogged tables"),
         Arguments.of(
             new LedgerEvent.SwitchoverAborted("a did not stop in 5 s"),
             "switchover-aborted a",
