@@ -11,6 +11,7 @@ import dev.regent.agent.process.Commands;
 import dev.regent.agent.process.Libc;
 import dev.regent.agent.process.ProcessStat;
 import dev.regent.agent.process.Processes;
+import dev.regent.agent.sql.Quote;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,10 +40,10 @@ public final class ContainerReplacement {
 
   private static final Duration LIMIT = Duration.ofMinutes(10);
 
-  /** What the server has from anywhere but ALTER SYSTEM, as lines of postgresql.conf. */
+  /** What the server has from anywhere but ALTER SYSTEM. */
   private static final String SETTINGS =
       """
-      SELECT name || ' = ' || regexp_replace(quote_literal(setting), '^E', '') FROM (
+      SELECT name, setting FROM (
         SELECT seqno, name, setting FROM pg_file_settings
           WHERE sourcefile NOT LIKE '%/postgresql.auto.conf' AND name IS NOT NULL
         UNION ALL SELECT NULL, name, reset_val FROM pg_settings WHERE source = 'command line') s
@@ -139,9 +140,11 @@ public final class ContainerReplacement {
     PlainSql sql = sql();
     makeNext();
     String lines =
-        sql.rows(SETTINGS).stream().map(row -> row.getFirst() + "\n").collect(Collectors.joining());
+        sql.rows(SETTINGS).stream()
+            .map(row -> row.get(0) + " = " + Quote.setting(row.get(1)) + "\n")
+            .collect(Collectors.joining());
     for (String kind : List.of("hba", "ident")) {
-      String file = sql.rows("SHOW " + kind + "_file").getFirst().getFirst();
+      String file = sql.rows("SELECT current_setting(?)", kind + "_file").getFirst().getFirst();
       adoption.rewrite(
           "pg_" + kind + ".conf", run(old, "sh", "-c", "[ ! -e \"$0\" ] || cat \"$0\"", file));
     }

@@ -3,6 +3,7 @@ package dev.regent.agent.opengauss;
 import dev.regent.agent.postgres.JobFailed;
 import dev.regent.agent.process.Libc;
 import dev.regent.agent.sql.Quote;
+import dev.regent.agent.sql.Sql;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.SyncRule;
 import java.io.IOException;
@@ -87,11 +88,9 @@ record GaussConfig(GaussServer server, GaussLinks links, Gsql sql) {
   }
 
   private boolean has(Map<String, String> wanted) throws JobFailed, IOException {
-    return sql.row(
-            wanted.keySet().stream()
-                .map(name -> "current_setting('" + name + "')")
-                .collect(Collectors.joining(", ")))
-        .equals(List.copyOf(wanted.values()));
+    List<Sql> columns =
+        wanted.keySet().stream().map(name -> Sql.of("current_setting(?)", name)).toList();
+    return sql.row("?", Sql.join(", ", columns)).equals(List.copyOf(wanted.values()));
   }
 
   /** Closed lets in the server's own user at its socket; standbys need no rule. */
@@ -131,7 +130,7 @@ record GaussConfig(GaussServer server, GaussLinks links, Gsql sql) {
 
   /** A reload that finds the file's lock busy is dropped without a word (SIGHUP_handler). */
   void reload() throws JobFailed, IOException {
-    String loaded = "pg_conf_load_time()";
+    final String loaded = "pg_conf_load_time()";
     List<String> before = sql.row(loaded);
     server.processes().signalPostmaster(Libc.SIGHUP);
     if (!server

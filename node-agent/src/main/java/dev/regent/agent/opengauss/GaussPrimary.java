@@ -5,6 +5,7 @@ import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.guard.ServerKind;
 import dev.regent.agent.postgres.JobFailed;
 import dev.regent.agent.postgres.Waits;
+import dev.regent.agent.sql.Sql;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.report.NodeReport;
@@ -88,7 +89,7 @@ record GaussPrimary(GaussServer server, GaussConfig config, GaussRecovery recove
   }
 
   void checkpoint() throws JobFailed, IOException {
-    config.sql().run("CHECKPOINT", CHECKPOINT_LIMIT);
+    config.sql().run(Sql.of("CHECKPOINT"), CHECKPOINT_LIMIT);
   }
 
   /** Not {@code gs_ctl switchover}, which promotes the target before the ledger has agreed (R3). */

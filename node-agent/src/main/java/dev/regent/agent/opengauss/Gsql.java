@@ -1,7 +1,9 @@
 package dev.regent.agent.opengauss;
 
+import com.google.errorprone.annotations.CompileTimeConstant;
 import dev.regent.agent.postgres.DataProcesses;
 import dev.regent.agent.postgres.JobFailed;
+import dev.regent.agent.sql.Sql;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -42,25 +44,27 @@ final class Gsql implements AutoCloseable {
   }
 
   /** The rows of {@code SELECT} and this text; null is an empty text. */
-  List<List<String>> select(String what) throws JobFailed, IOException {
-    return run("SELECT '" + ROW + "', " + what, deadline).stream()
+  List<List<String>> select(@CompileTimeConstant String what, Object... values)
+      throws JobFailed, IOException {
+    return run(Sql.of("SELECT ?, ?", ROW, Sql.of(what, values)), deadline).stream()
         .filter(line -> line.startsWith(ROW + "|"))
         .map(line -> List.of(line.substring(ROW.length() + 1).split("\\|", -1)))
         .toList();
   }
 
-  List<String> row(String what) throws JobFailed, IOException {
-    return select(what).stream()
+  List<String> row(@CompileTimeConstant String what, Object... values)
+      throws JobFailed, IOException {
+    return select(what, values).stream()
         .findFirst()
         .orElseThrow(() -> JobFailed.retry("sql-failed", "no row for SELECT " + what));
   }
 
   /** Gives what it printed, notices included. */
-  List<String> run(String statement, Duration limit) throws JobFailed, IOException {
+  List<String> run(Sql statement, Duration limit) throws JobFailed, IOException {
     Held session = session();
     List<String> printed = new ArrayList<>();
     try {
-      send(session, statement + ";\n\\echo " + END);
+      send(session, statement.text() + ";\n\\echo " + END);
       while (true) {
         String line = session.lines().poll(limit.toMillis(), TimeUnit.MILLISECONDS);
         if (line == null || line.equals(GONE)) {
@@ -110,7 +114,9 @@ final class Gsql implements AutoCloseable {
     gsql.environment().put("PGAPPNAME", "regent_agent");
     Held session = new Held(life.get(), gsql.start(), new LinkedBlockingQueue<>());
     Thread.ofPlatform().daemon().name("gsql").start(() -> listen(session));
-    send(session, "SET session_timeout = 0; SET statement_timeout = 0;");
+    send(
+        session,
+        "SET search_path = pg_catalog; SET session_timeout = 0; SET statement_timeout = 0;");
     held = Optional.of(session);
     return session;
   }

@@ -1,6 +1,9 @@
 package dev.regent.agent.postgres;
 
+import com.google.errorprone.annotations.CompileTimeConstant;
 import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.sql.Quote;
+import dev.regent.agent.sql.Sql;
 import dev.regent.protocol.NodeId;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -48,7 +51,7 @@ public final class Adoption {
   /**
    * Statements that make Regent's roles, for a superuser on the primary; verifiers, no passwords.
    */
-  public List<String> roles() {
+  public List<Sql> roles() {
     return new Roles(settings.secrets()).ensured();
   }
 
@@ -68,7 +71,7 @@ public final class Adoption {
     String rules = Hba.own(addresses.all());
     write(own.hba(), MarkedLines.first(read(own.hba()), rules));
     if (writable) {
-      String dynamic = "include_if_exists = " + ConfigFiles.quote(layout.dynamic().toString());
+      String dynamic = "include_if_exists = " + Quote.setting(layout.dynamic().toString());
       write(own.config(), MarkedLines.last(read(own.config()), dynamic + "\n"));
     }
   }
@@ -79,7 +82,7 @@ public final class Adoption {
    */
   public void keepInFile(Path config, String name, String value) throws IOException {
     String text = MarkedLines.without(read(config));
-    String line = "%s = %s # was set by ALTER SYSTEM%n".formatted(name, ConfigFiles.quote(value));
+    String line = "%s = %s # was set by ALTER SYSTEM%n".formatted(name, Quote.setting(value));
     if (!text.endsWith(line)) {
       write(config, text + (text.endsWith("\n") ? "" : "\n") + line);
     }
@@ -153,7 +156,7 @@ public final class Adoption {
     return ask("SELECT pg_is_in_recovery()").equals("f");
   }
 
-  private String ask(String sql) throws IOException {
+  private String ask(@CompileTimeConstant String sql) throws IOException {
     try (Sessions sessions = new Sessions(settings)) {
       return sessions.working().value(sql);
     } catch (JobFailed failed) {
@@ -227,7 +230,7 @@ public final class Adoption {
   private void bringHere(ServerFiles own) throws IOException {
     Path config = layout.data().resolve("postgresql.conf");
     if (!isSame(own.config(), config)) {
-      String include = "include_if_exists = " + ConfigFiles.quote(own.config().toString()) + "\n";
+      String include = "include_if_exists = " + Quote.setting(own.config().toString()) + "\n";
       replace(config, "# The settings from before Regent, which go on:\n" + include);
     }
     if (!isSame(own.hba(), layout.userRules())) {

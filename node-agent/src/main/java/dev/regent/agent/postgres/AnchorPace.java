@@ -97,7 +97,7 @@ final class AnchorPace {
 
   /** The primary removes no catalog row that decoding from the anchor on needs. */
   private static boolean isKept(SqlSession own, SqlSession primary) throws JobFailed {
-    String oldest =
+    final String oldest =
         "SELECT catalog_xmin FROM pg_replication_slots WHERE slot_type = 'logical'"
             + " AND catalog_xmin IS NOT NULL AND coalesce(wal_status, '') <> 'lost'"
             + " ORDER BY age(catalog_xmin) DESC LIMIT 1";

@@ -44,7 +44,12 @@ record ArchivedSoFar(ServerContext server) {
    */
   List<String> unknown(SqlSession own, ArchiveStatus archive) throws JobFailed, IOException {
     List<String> unknown = new ArrayList<>();
-    Optional<String> last = server.files().read(server.layout().archivedNote()).map(String::strip);
+    Optional<String> last =
+        server
+            .files()
+            .read(server.layout().archivedNote())
+            .map(String::strip)
+            .filter(SEGMENT.asMatchPredicate());
     TimelineHistory history =
         new FlushPosition(server.layout()).history(FlushPosition.identify(own).timeline());
     if (last.isEmpty() || history.begin().isEmpty()) {

@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres;
 
+import dev.regent.agent.sql.Sql;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,7 +67,7 @@ record Bootstrap(ServerContext server) {
             .run(
                 "roles",
                 whole,
-                String.join("\n", new Roles(server.settings().secrets()).creation()) + "\n",
+                Sql.join("\n", new Roles(server.settings().secrets()).creation()).text() + "\n",
                 LIMIT);
     if (output.contains("ERROR:")) {
       throw JobFailed.retry("roles-failed", "roles were not created: " + output);

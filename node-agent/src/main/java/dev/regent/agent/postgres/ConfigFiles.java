@@ -2,6 +2,9 @@ package dev.regent.agent.postgres;
 
 import dev.regent.agent.engine.Job.Upstream;
 import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.sql.Quote;
+import dev.regent.config.postgres.FileSyntaxException;
+import dev.regent.config.postgres.PostgresConf;
 import dev.regent.config.settings.ServerParameters;
 import dev.regent.protocol.SyncRule;
 import java.io.IOException;
@@ -46,11 +49,11 @@ final class ConfigFiles {
 
     private String text() {
       return "primary_conninfo = "
-          + quote(conninfo)
+          + Quote.setting(conninfo)
           + "\nprimary_slot_name = "
-          + quote(slot)
+          + Quote.setting(slot)
           + "\nsynchronous_standby_names = "
-          + quote(syncNames)
+          + Quote.setting(syncNames)
           + "\n";
     }
   }
@@ -122,8 +125,8 @@ final class ConfigFiles {
 
   /** The database is for {@code sync_replication_slots} of 17 and later; a receiver needs none. */
   private String streaming(Upstream upstream) {
-    return "%s dbname=postgres options='%s'"
-        .formatted(conninfo(upstream), RegentSettings.ofWalSender(settings));
+    return "%s dbname=postgres options=%s"
+        .formatted(conninfo(upstream), Quote.conninfo(RegentSettings.ofWalSender(settings)));
   }
 
   /** A connection string for a peer; the password is in the passfile. */
@@ -134,9 +137,9 @@ final class ConfigFiles {
   }
 
   String conninfo(Upstream upstream, String role) {
-    String passfile = quoteForLibpq(layout.passfile().toString());
-    return "host=%s port=%d user=%s passfile=%s connect_timeout=2"
-            .formatted(upstream.endpoint().host(), upstream.endpoint().port(), role, passfile)
+    String passfile = Quote.conninfo(layout.passfile().toString());
+    return "%s user=%s passfile=%s connect_timeout=2"
+            .formatted(Quote.hostAndPort(upstream.endpoint()), role, passfile)
         + " keepalives_idle=2 keepalives_interval=1 keepalives_count=3 tcp_user_timeout="
         + settings.leaseTtl().toMillis()
         + new ServerTls(settings).conninfo();
@@ -147,14 +150,9 @@ final class ConfigFiles {
     RolePasswords secrets = settings.secrets();
     files.writeIfDifferent(
         layout.passfile(),
-        passLine(RolePasswords.SUPERUSER_ROLE, secrets.superuser())
-            + passLine(RolePasswords.REPLICATION_ROLE, secrets.replication())
-            + passLine(RolePasswords.REWIND_ROLE, secrets.rewind()));
-  }
-
-  static String passLine(String role, String password) {
-    String escaped = password.replace("\\", "\\\\").replace(":", "\\:");
-    return "*:*:*:" + role + ":" + escaped + "\n";
+        Quote.passfileLine(RolePasswords.SUPERUSER_ROLE, secrets.superuser())
+            + Quote.passfileLine(RolePasswords.REPLICATION_ROLE, secrets.replication())
+            + Quote.passfileLine(RolePasswords.REWIND_ROLE, secrets.rewind()));
   }
 
   /** {@link SettingsCheck} names those that are left out, or have no effect. */
@@ -198,19 +196,12 @@ final class ConfigFiles {
     return values;
   }
 
-  /** A value of a connection string. */
-  static String quoteForLibpq(String value) {
-    return "'" + value.replace("\\", "\\\\").replace("'", "\\'") + "'";
-  }
-
-  static String quote(String value) {
-    return "'" + value.replace("\\", "\\\\").replace("'", "''") + "'";
-  }
-
-  static String unquote(String value) {
-    if (value.length() < 2 || !value.startsWith("'")) {
+  /** Regent writes each value as one quoted string. */
+  private static String unquote(String value) {
+    try {
+      return PostgresConf.unquote(value).orElse(value);
+    } catch (FileSyntaxException notText) {
       return value;
     }
-    return value.substring(1, value.length() - 1).replace("''", "'").replace("\\\\", "\\");
   }
 }

@@ -57,9 +57,11 @@ final class DelayedReplay implements Checks.Check {
     return ordered.isEmpty()
         ? List.of()
         : session.rows(
-            ("SELECT name, current_setting(name), '%s' FROM pg_settings WHERE name = '%s'"
-                    + " AND (source = 'command line' OR current_setting('config_file') <> '%s')")
-                .formatted(valueOf(ordered.get()), SETTING, server.layout().config()));
+            "SELECT name, current_setting(name), ? FROM pg_settings WHERE name = ?"
+                + " AND (source = 'command line' OR current_setting('config_file') <> ?)",
+            valueOf(ordered.get()),
+            SETTING,
+            server.layout().config());
   }
 
   private static String valueOf(String text) {

@@ -94,8 +94,7 @@ record Floors(ServerContext server) {
     }
     for (Map.Entry<String, Integer> floor : ofWal().entrySet()) {
       String value =
-          session.value(
-              "SELECT setting FROM pg_settings WHERE name = '%s'".formatted(floor.getKey()));
+          session.value("SELECT setting FROM pg_settings WHERE name = ?", floor.getKey());
       if (Integer.parseInt(value) < floor.getValue()) {
         LOG.warn(
             "setting={} value={} the primary has {}: restart",

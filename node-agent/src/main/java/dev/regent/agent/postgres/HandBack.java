@@ -1,6 +1,7 @@
 package dev.regent.agent.postgres;
 
 import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.sql.Quote;
 import dev.regent.config.settings.ServerParameters;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -58,7 +59,7 @@ final class HandBack {
                     .replaceAll(ServerTls.IN_CONNINFO, "")
                     .replaceFirst("passfile='(\\\\.|[^'\\\\])*'", "")
                 + " password="
-                + ConfigFiles.quoteForLibpq(settings.secrets().replication()));
+                + Quote.conninfo(settings.secrets().replication()));
     return plain;
   }
 
@@ -72,7 +73,7 @@ final class HandBack {
             .collect(Collectors.joining());
     String added =
         values.entrySet().stream()
-            .map(value -> value.getKey() + " = " + ConfigFiles.quote(value.getValue()) + "\n")
+            .map(value -> value.getKey() + " = " + Quote.setting(value.getValue()) + "\n")
             .collect(Collectors.joining());
     files.write(auto, kept + added);
   }

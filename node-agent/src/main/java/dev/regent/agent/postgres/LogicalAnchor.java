@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres;
 
+import dev.regent.agent.sql.Sql;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.NodeId;
@@ -46,10 +47,10 @@ record LogicalAnchor(ServerContext server) {
   static Optional<Lsn> position(SqlSession session, NodeId node) throws JobFailed {
     return session
         .rows(
-            "SELECT confirmed_flush_lsn FROM pg_replication_slots WHERE slot_name = '"
-                + of(node)
-                + "' AND confirmed_flush_lsn IS NOT NULL"
-                + ALIVE)
+            "SELECT confirmed_flush_lsn FROM pg_replication_slots WHERE slot_name = ?"
+                + " AND confirmed_flush_lsn IS NOT NULL"
+                + ALIVE,
+            of(node))
         .stream()
         .map(row -> Lsn.parse(row.getFirst()))
         .findFirst();
@@ -65,13 +66,12 @@ record LogicalAnchor(ServerContext server) {
   private static void create(SqlSession primary, NodeId node) throws JobFailed {
     String name = of(node);
     primary.run(
-        "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE slot_name = '"
-            + name
-            + "'");
+        "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE slot_name = ?",
+        name);
     try {
       // It waits for the end of every transaction that runs.
       primary.runWithin(
-          CREATE_LIMIT, "SELECT pg_create_logical_replication_slot('" + name + "', 'pgoutput')");
+          CREATE_LIMIT, "SELECT pg_create_logical_replication_slot(?, 'pgoutput')", name);
     } catch (JobFailed.Sql failed) {
       // The primary itself may have made it in the meantime.
       if (position(primary, node).isEmpty()) {
@@ -94,21 +94,22 @@ record LogicalAnchor(ServerContext server) {
       // What it decodes by from its beginning on; a server makes such files as it decodes.
       copy(
           session,
-          "SELECT 'pg_logical/snapshots/' || file FROM pg_ls_dir('pg_logical/snapshots') file,"
-              + " pg_replication_slots WHERE slot_name = '"
-              + name
-              + "' AND file ~ '^[0-9A-F]+-[0-9A-F]+[.]snap$'"
-              + " AND replace(split_part(file, '.', 1), '-', '/')::pg_lsn >= restart_lsn");
+          Sql.of(
+              "SELECT 'pg_logical/snapshots/' || file FROM pg_ls_dir('pg_logical/snapshots') file,"
+                  + " pg_replication_slots WHERE slot_name = ?"
+                  + " AND file ~ '^[0-9A-F]+-[0-9A-F]+[.]snap$'"
+                  + " AND replace(split_part(file, '.', 1), '-', '/')::pg_lsn >= restart_lsn",
+              name));
       server.files().makeDirectory(directory());
-      copy(session, "SELECT 'pg_replslot/" + name + "/state'");
+      copy(session, Sql.of("SELECT ?", "pg_replslot/" + name + "/state"));
     }
   }
 
-  private void copy(SqlSession session, String files) throws JobFailed, IOException {
+  private void copy(SqlSession session, Sql files) throws JobFailed, IOException {
     for (List<String> file : session.rows(files)) {
-      String read = "SELECT encode(pg_read_binary_file('" + file.getFirst() + "'), 'hex')";
+      String hex = session.value("SELECT encode(pg_read_binary_file(?), 'hex')", file.getFirst());
       Path to = server.layout().data().resolve(file.getFirst());
-      server.files().write(to, HexFormat.of().parseHex(session.value(read)));
+      server.files().write(to, HexFormat.of().parseHex(hex));
     }
   }
 
@@ -133,18 +134,21 @@ record LogicalAnchor(ServerContext server) {
   static void dropUseless(SqlSession standby, NodeId self) throws JobFailed {
     standby.run(
         "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE NOT active"
-            + " AND starts_with(slot_name, '%s')".formatted(PREFIX)
-            + " AND (slot_name <> '%s' OR wal_status = 'lost')".formatted(of(self)));
+            + " AND starts_with(slot_name, ?) AND (slot_name <> ? OR wal_status = 'lost')",
+        PREFIX,
+        of(self));
   }
 
   /** Forward, never back; in recovery not past what is replayed. */
   static void advance(SqlSession session, NodeId node, Lsn to) throws JobFailed {
     session.runWithin(
         ADVANCE_LIMIT,
-        "SELECT pg_replication_slot_advance(slot_name, '%s') FROM pg_replication_slots"
-                .formatted(to)
-            + " WHERE slot_name = '%s' AND confirmed_flush_lsn < '%s'".formatted(of(node), to)
-            + ALIVE);
+        "SELECT pg_replication_slot_advance(slot_name, ?) FROM pg_replication_slots"
+            + " WHERE slot_name = ? AND confirmed_flush_lsn < ?"
+            + ALIVE,
+        to,
+        of(node),
+        to);
   }
 
   /** Makes a user's logical slot on a primary, where it lacks nothing that its consumer needs. */
@@ -161,13 +165,14 @@ record LogicalAnchor(ServerContext server) {
                   from.map(Lsn::toString).orElse("nowhere")));
     }
     inItsDatabase.run(
-        "SELECT pg_copy_logical_replication_slot('%s', '%s', false, '%s')"
-            .formatted(of(primary), slot.name(), slot.plugin().replace("'", "''")));
+        "SELECT pg_copy_logical_replication_slot(?, ?, false, ?)",
+        of(primary),
+        slot.name(),
+        slot.plugin());
     try {
       // So that a consumer which does not know its own position gets little twice.
       inItsDatabase.runWithin(
-          ADVANCE_LIMIT,
-          "SELECT pg_replication_slot_advance('%s', '%s')".formatted(slot.name(), slot.position()));
+          ADVANCE_LIMIT, "SELECT pg_replication_slot_advance(?, ?)", slot.name(), slot.position());
     } catch (JobFailed.Sql inUse) {
       LOG.info("slot={} not advanced reason={}", slot.name(), inUse.getMessage());
     }

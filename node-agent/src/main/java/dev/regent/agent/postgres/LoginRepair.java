@@ -26,14 +26,6 @@ final class LoginRepair {
   private static final Duration LIMIT = Duration.ofSeconds(5);
   private static final Duration STEP = Duration.ofMillis(50);
 
-  /**
-   * Begins each psql session. The owner of the database can change neither the session's role nor
-   * what a name refers to, and no password verifier is logged.
-   */
-  private static final String PREAMBLE =
-      "SET ROLE NONE;SET search_path = pg_catalog;"
-          + "SET log_statement = none;SET log_min_duration_statement = -1;";
-
   private final ServerContext server;
   private Optional<Thread> working = Optional.empty();
   private Optional<Long> tried = Optional.empty();
@@ -125,9 +117,7 @@ final class LoginRepair {
                 + " password files of both nodes");
       }
       Sql own = Sql.join(";", new Roles(server.settings().secrets()).ownLogin());
-      ask(
-          user,
-          Sql.of("SET synchronous_commit = local;SET default_transaction_read_only = off;?", own));
+      ask(user, own);
       return Optional.empty();
     } catch (JobFailed failed) {
       return Optional.of(
@@ -154,7 +144,9 @@ final class LoginRepair {
     long start = server.waits().now();
     while (true) {
       try {
-        return server.helpers().runBeside("login", command, PREAMBLE + sql.text() + ";\n", LIMIT);
+        return server
+            .helpers()
+            .runBeside("login", command, PlainSql.PREAMBLE + sql.text() + ";\n", LIMIT);
       } catch (JobFailed notYet) {
         if (server.waits().passed(start, PAUSE)) {
           throw notYet;

@@ -2,6 +2,7 @@ package dev.regent.agent.postgres;
 
 import dev.regent.agent.os.Volumes;
 import dev.regent.agent.process.KernelRelease;
+import dev.regent.agent.sql.Quote;
 import dev.regent.config.settings.ServerParameters;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -164,10 +165,10 @@ final class RegentSettings {
   }
 
   private static void line(StringBuilder text, String key, String value) {
-    text.append(key).append(" = ").append(ConfigFiles.quote(value)).append('\n');
+    text.append(key).append(" = ").append(Quote.setting(value)).append('\n');
   }
 
   private static String path(Path path) {
-    return ConfigFiles.quote(path.toString());
+    return Quote.setting(path.toString());
   }
 }

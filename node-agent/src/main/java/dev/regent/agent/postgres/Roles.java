@@ -52,10 +52,10 @@ record Roles(RolePasswords secrets) {
   }
 
   /** Creates the roles in a database cluster that has none of them. Each statement is one line. */
-  List<String> creation() {
+  List<Sql> creation() {
     List<Sql> statements = new ArrayList<>(all().stream().map(Role::create).toList());
     statements.addAll(grants());
-    return statements.stream().map(Sql::text).toList();
+    return statements;
   }
 
   /** Lets the agent log in again, whatever became of its role. */
@@ -64,11 +64,11 @@ record Roles(RolePasswords secrets) {
   }
 
   /** Creates or corrects all three roles. */
-  List<String> ensured() {
+  List<Sql> ensured() {
     List<Sql> statements = new ArrayList<>();
     all().forEach(role -> statements.addAll(ensured(role)));
     statements.addAll(grants());
-    return statements.stream().map(Sql::text).toList();
+    return statements;
   }
 
   private static List<Sql> ensured(Role role) {

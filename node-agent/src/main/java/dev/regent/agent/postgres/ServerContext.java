@@ -1,9 +1,11 @@
 package dev.regent.agent.postgres;
 
+import com.google.errorprone.annotations.CompileTimeConstant;
 import dev.regent.agent.engine.Warnings;
 import dev.regent.agent.guard.Guard;
 import dev.regent.agent.os.PostgresFiles;
 import dev.regent.agent.process.Libc;
+import dev.regent.agent.sql.Sql;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.WalPosition;
 import java.io.IOException;
@@ -35,6 +37,9 @@ record ServerContext(
     Warnings warnings,
     CopyProgress copying,
     StartValues startValues) {
+
+  /** Whether the session has read the configuration files since a point in time. */
+  static final String LOADED_SINCE = "SELECT pg_conf_load_time() >= ?::timestamptz";
 
   private static final Duration STEP = Duration.ofMillis(5);
   private static final Duration SHORT_STEP = Duration.ofMillis(1);
@@ -116,8 +121,8 @@ record ServerContext(
    */
   void reloadSeen() throws JobFailed, IOException {
     String before = sql().value("SELECT now() FROM pg_reload_conf()");
-    String loaded = "SELECT pg_conf_load_time() >= '" + before + "'::timestamptz";
-    if (!waits.until(() -> sql().isTrue(loaded), SHORT_STEP, RELOAD_LIMIT)) {
+
+    if (!waits.until(() -> sql().isTrue(LOADED_SINCE, before), SHORT_STEP, RELOAD_LIMIT)) {
       throw JobFailed.retry("reload-timeout", "the held session saw no reload since " + before);
     }
     config.markLoaded();
@@ -125,7 +130,7 @@ record ServerContext(
 
   private boolean isLoadedSince(String before) throws JobFailed {
     try (SqlSession fresh = sessions.fresh()) {
-      return fresh.isTrue("SELECT pg_conf_load_time() >= '" + before + "'::timestamptz");
+      return fresh.isTrue(LOADED_SINCE, before);
     }
   }
 
@@ -143,9 +148,8 @@ record ServerContext(
         .run(
             "SELECT pg_terminate_backend(pid) FROM pg_stat_activity"
                 + " WHERE backend_type = 'client backend' AND pid <> pg_backend_pid()"
-                + " AND usename IS DISTINCT FROM '"
-                + RolePasswords.SUPERUSER_ROLE
-                + "'");
+                + " AND usename IS DISTINCT FROM ?",
+            RolePasswords.SUPERUSER_ROLE);
   }
 
   boolean isInRecovery() throws JobFailed {
@@ -165,8 +169,8 @@ record ServerContext(
     }
   }
 
-  Lsn lsn(String function) throws JobFailed {
-    String text = sql().value("SELECT " + function);
+  Lsn lsn(@CompileTimeConstant String function) throws JobFailed {
+    String text = sql().value("SELECT ?", Sql.of(function));
     return text.isEmpty() ? Lsn.ZERO : Lsn.parse(text);
   }
 

@@ -1,6 +1,8 @@
 package dev.regent.agent.postgres;
 
 import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.sql.Quote;
+import dev.regent.agent.sql.Sql;
 import dev.regent.config.settings.PostgresTls;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -94,7 +96,7 @@ record ServerTls(PostgresSettings settings) {
           .forEach(name -> all.putIfAbsent(name, file("none")));
     }
     return all.entrySet().stream()
-        .map(one -> " " + one.getKey() + "=" + ConfigFiles.quoteForLibpq(one.getValue()))
+        .map(one -> " " + one.getKey() + "=" + Quote.conninfo(one.getValue()))
         .collect(Collectors.joining());
   }
 
@@ -131,9 +133,9 @@ record ServerTls(PostgresSettings settings) {
       throws JobFailed, IOException {
     boolean changed = server.config().writeSettings(Versions.of(Layout.of(settings))) || isFirst;
     for (var wanted : fixed().entrySet()) {
-      if (!session.value("SHOW " + wanted.getKey()).equals(wanted.getValue())) {
+      if (!session.value("SELECT current_setting(?)", wanted.getKey()).equals(wanted.getValue())) {
         LOG.warn("setting={} is Regent's under postgres-tls = verify-full", wanted.getKey());
-        session.run("ALTER SYSTEM RESET " + wanted.getKey());
+        session.run("ALTER SYSTEM RESET ?", Sql.identifier(wanted.getKey()));
         changed = true;
       }
     }

@@ -83,7 +83,7 @@ record SettingsJudge(ServerContext server, UserRules rules) {
   /** M15: every start is a recovery, which refuses less than there was. */
   private Optional<String> lowers(String name, long next) {
     try (SqlSession session = server.sessions().beside()) {
-      String now = session.value("SELECT setting FROM pg_settings WHERE name = '" + name + "'");
+      String now = session.value("SELECT setting FROM pg_settings WHERE name = ?", name);
       return next < Long.parseLong(now)
           ? Optional.of(
               "%s is %s and can only rise: a standby that has less than its primary had stops"

@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres;
 
+import dev.regent.agent.sql.Quote;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.ServerSettings;
 import java.io.IOException;
@@ -88,8 +89,10 @@ final class SharedSettings implements Checks.Check {
     if (needsReload) {
       String before = session.value("SELECT now() FROM pg_reload_conf()");
       needsReload = false;
-      String loaded = "SELECT pg_conf_load_time() >= '%s'".formatted(before);
-      if (server.waits().until(() -> session.isTrue(loaded), STEP, LIMIT)) {
+
+      if (server
+          .waits()
+          .until(() -> session.isTrue(ServerContext.LOADED_SINCE, before), STEP, LIMIT)) {
         new PendingRestart(server).run(session);
       }
     }
@@ -151,7 +154,7 @@ final class SharedSettings implements Checks.Check {
   static String text(ServerSettings settings) {
     return HEAD
         + settings.parameters().entrySet().stream()
-            .map(one -> one.getKey() + " = " + ConfigFiles.quote(one.getValue()) + "\n")
+            .map(one -> one.getKey() + " = " + Quote.setting(one.getValue()) + "\n")
             .collect(Collectors.joining());
   }
 }

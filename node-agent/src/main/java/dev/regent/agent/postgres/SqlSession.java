@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres;
 
+import com.google.errorprone.annotations.CompileTimeConstant;
 import dev.regent.agent.sql.Sql;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
@@ -54,13 +55,8 @@ final class SqlSession implements AutoCloseable {
   }
 
   /** The rows of a query, or of a replication command. */
-  List<List<String>> rows(String template, Object... values) throws JobFailed {
-    return rows(statement(template, values));
-  }
-
-  @SuppressWarnings("CompileTimeConstant")
-  private static Sql statement(String template, Object... values) {
-    return Sql.of(template, values);
+  List<List<String>> rows(@CompileTimeConstant String template, Object... values) throws JobFailed {
+    return rows(Sql.of(template, values));
   }
 
   List<List<String>> rows(Sql sql) throws JobFailed {
@@ -82,8 +78,8 @@ final class SqlSession implements AutoCloseable {
   }
 
   /** The only row of a query. */
-  List<String> row(String template, Object... values) throws JobFailed {
-    Sql sql = statement(template, values);
+  List<String> row(@CompileTimeConstant String template, Object... values) throws JobFailed {
+    Sql sql = Sql.of(template, values);
     List<List<String>> rows = rows(sql);
     if (rows.size() != 1) {
       throw new JobFailed.Sql("one row expected, got " + rows.size() + " from: " + sql, "02000");
@@ -103,16 +99,16 @@ final class SqlSession implements AutoCloseable {
   }
 
   /** The first column of the only row of a query. */
-  String value(String template, Object... values) throws JobFailed {
+  String value(@CompileTimeConstant String template, Object... values) throws JobFailed {
     return row(template, values).getFirst();
   }
 
-  boolean isTrue(String template, Object... values) throws JobFailed {
+  boolean isTrue(@CompileTimeConstant String template, Object... values) throws JobFailed {
     return value(template, values).startsWith("t");
   }
 
-  void run(String template, Object... values) throws JobFailed {
-    run(statement(template, values));
+  void run(@CompileTimeConstant String template, Object... values) throws JobFailed {
+    run(Sql.of(template, values));
   }
 
   void run(Sql sql) throws JobFailed {
@@ -124,7 +120,8 @@ final class SqlSession implements AutoCloseable {
   }
 
   /** Runs a statement that may take long. The usual deadline applies again afterwards. */
-  void runWithin(Duration limit, String template, Object... values) throws JobFailed {
+  void runWithin(Duration limit, @CompileTimeConstant String template, Object... values)
+      throws JobFailed {
     run("SET statement_timeout = ?", limit.toMillis());
     answerWithin(limit.plus(Sessions.ANSWER));
     try {

@@ -51,7 +51,7 @@ final class UserRules implements Checks.Check {
   /** The daemon before may have died between writing and reloading. */
   private boolean isLoaded(SqlSession session) throws JobFailed, IOException {
     Instant written = server.files().modified(server.layout().hba());
-    return loaded || session.isTrue("SELECT pg_conf_load_time() >= '" + written + "'::timestamptz");
+    return loaded || session.isTrue(ServerContext.LOADED_SINCE, written);
   }
 
   private void judge(SqlSession session, HbaRules now) throws JobFailed, IOException {

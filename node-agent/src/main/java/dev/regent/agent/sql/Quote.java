@@ -2,6 +2,7 @@ package dev.regent.agent.sql;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.regent.config.postgres.PostgresConf;
 import dev.regent.protocol.Endpoint;
 import java.net.URLEncoder;
 import java.util.regex.Pattern;
@@ -46,11 +47,10 @@ public final class Quote {
     return '"' + name.replace("\"", "\"\"") + '"';
   }
 
-  /** Returns a value for a line of {@code postgresql.conf}. */
+  /** Returns a value for a line of {@code postgresql.conf}, always in quotes. */
   public static String setting(String value) {
-    String escaped =
-        value.replace("\\", "\\\\").replace("'", "''").replace("\n", "\\n").replace("\r", "\\r");
-    return "'" + escaped + "'";
+    String literal = PostgresConf.literal(value);
+    return literal.startsWith("'") ? literal : "'" + literal + "'";
   }
 
   /** Returns a value for a libpq connection string. */

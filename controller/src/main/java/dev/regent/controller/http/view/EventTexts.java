@@ -146,7 +146,9 @@ final class EventTexts {
         "switchover-started",
         started.target(),
         "asked by " + started.by(),
-        "%s is to stop so that %s takes over, which empties any unlogged tables;".formatted(from, started.target()) + " if it does not stop in time: "
+        "%s is to stop so that %s takes over, which empties any unlogged tables;"
+                .formatted(from, started.target())
+            + " if it does not stop in time: "
             + (started.immediateOnBound() ? "stop it at once" : "abort"));
   }
 

@@ -4,9 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.regent.agent.os.RawText;
 import dev.regent.agent.sql.Quote;
 import dev.regent.agent.sql.Sql;
 import dev.regent.protocol.Endpoint;
+import dev.regent.protocol.Lsn;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -25,7 +28,7 @@ import org.junit.jupiter.api.TestInstance;
 @Tag("process")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init")
-class HostileTextTest {
+class HostileNamesTest {
   private static final long SEED = Long.getLong("regent.seed", 1);
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final List<String> PIECES =
@@ -70,6 +73,15 @@ class HostileTextTest {
     return sessions.in(node.endpoint, database).answerWithin(LIMIT);
   }
 
+  private PlainSql psql() throws IOException {
+    return new PlainSql(
+        Programs.chosen(),
+        PlainSql.as("postgres"),
+        node.settings.runDirectory().toString(),
+        node.endpoint.port(),
+        "postgres");
+  }
+
   private static String hex(String text) {
     return HexFormat.of().formatHex(text.getBytes(UTF_8));
   }
@@ -94,16 +106,54 @@ class HostileTextTest {
   }
 
   @Test
+  void psqlReadsAndReturnsAnyValue() throws Exception {
+    List<String> texts = texts(300);
+    PlainSql psql = psql();
+    try (SqlSession session = in("postgres")) {
+      session.run(
+          "CREATE FUNCTION public.concat(text, text) RETURNS text"
+              + " LANGUAGE sql AS 'SELECT user::text'");
+    }
+
+    assertThat(psql.rows("SELECT value, concat(value, '') FROM unnest(?) value", Sql.array(texts)))
+        .isEqualTo(texts.stream().map(text -> List.of(text, text)).toList());
+    assertThat(psql.rows("SELECT 1 WHERE false")).isEmpty();
+  }
+
+  @Test
+  void slotNotesHoldAnyName() {
+    SlotNotes notes =
+        new SlotNotes(
+            SlotNotes.Seen.STANDBY,
+            texts(500).stream().map(text -> new UserSlot("feed", text, new Lsn(1), text)).toList());
+
+    assertThat(SlotNotes.parse(notes.text())).isEqualTo(notes);
+  }
+
+  @Test
+  void unescapedSlotNotesLoadWithoutTheLinesThatANameAdded() {
+    String old =
+        "STANDBY\narchive\t\t0/2\t\nfeed\tpgoutput\t0/3\t100% a+b\n"
+            + "m');SELECT 1;--\t\t0/1\tx\nm\t/tmp/x\t0/1\tx\nm\t\tno position\tx\n";
+
+    assertThat(SlotNotes.parse(old).slots())
+        .containsExactly(
+            new UserSlot("archive", "", new Lsn(2), ""),
+            new UserSlot("feed", "pgoutput", new Lsn(3), "100% a+b"));
+  }
+
+  @Test
   void settingsFilesHoldAnyValue() throws Exception {
-    List<String> texts = texts(500);
+    String latin1 = RawText.decode(new byte[] {(byte) 0xE9});
+    List<String> texts = texts(500).stream().map(text -> text.replace("é", latin1)).toList();
     StringBuilder lines = new StringBuilder();
     texts.forEach(text -> lines.append("hostile.text = ").append(Quote.setting(text)).append('\n'));
     Path auto = node.settings.dataDirectory().resolve("postgresql.auto.conf");
     String before = Files.readString(auto);
-    Files.writeString(auto, lines);
-    try (SqlSession session = in("postgres")) {
+    Files.write(auto, RawText.encode(lines.toString()));
+    try {
       List<List<String>> read =
-          session.rows("SELECT setting FROM pg_file_settings WHERE sourcefile = ?", auto);
+          psql().rows("SELECT setting FROM pg_file_settings WHERE sourcefile = ?", auto);
       assertThat(read).map(List::getFirst).isEqualTo(texts);
     } finally {
       Files.writeString(auto, before);
