@@ -9,33 +9,33 @@ import dev.regent.protocol.state.Phase;
 import java.time.Duration;
 import java.util.Optional;
 
-/** When a voter gives, renews and takes back its lease slot: V1 to V4, V6. */
+/** Decides when a voter grants, renews and frees its lease slot (V1 to V4, V6). */
 public final class LeaseRules {
   private LeaseRules() {}
 
-  /** The answer to a lease request. */
+  /** A voter's answer to a lease request. */
   public sealed interface Verdict {
-    /** The slot is the requester's until {@code slot.until()}. */
+    /** The requester holds the slot until {@code slot.until()}. */
     record Given(LeaseSlot.Held slot) implements Verdict {}
 
-    /** Nothing changed. */
+    /** The request is refused, and the slot is unchanged. */
     record Refused(Refusal why) implements Verdict {}
   }
 
-  /** Why a lease request is refused. */
+  /** The reason why a lease request is refused. */
   public enum Refusal {
-    /** V6: not a voter, so it neither gives nor renews. */
+    /** The replica is not a voter, so it neither grants nor renews (V6). */
     NOT_A_VOTER,
-    /** V2: the accepted state does not name the token and session as granted. */
+    /** The accepted state does not name this token and session as granted (V2). */
     NOT_GRANTED,
-    /** V1: another token, or an unknown one, holds the slot. */
+    /** Another token, or an unknown one, holds the slot (V1). */
     SLOT_TAKEN
   }
 
   /**
-   * V1 and V2.
+   * Decides whether to grant or renew the slot (V1, V2).
    *
-   * @param state the voter's own accepted state, while it votes
+   * @param state the replica's accepted state, or empty if the replica is not a voter
    */
   public static Verdict request(
       LeaseSlot slot, Message.LeaseRequest request, Optional<DatabaseState> state, Clock clock) {
@@ -52,13 +52,16 @@ public final class LeaseRules {
         new LeaseSlot.Held(request.token(), request.session(), clock.now().plus(clock.ttl())));
   }
 
-  /** V2: granted and not revoked, to this very session. */
+  /** Returns whether the token is granted to exactly this session and is not revoked (V2). */
   public static boolean names(Phase phase, Token token, Session session) {
     return phase.leasable().equals(Optional.of(token))
         && phase.lastHolder().equals(Optional.of(session));
   }
 
-  /** V1's exception needs the fenced token in the state: a grant keeps it while it is pending. */
+  /**
+   * Returns whether the slot's occupant is recorded as fenced, which is the exception in V1. A
+   * grant keeps the fenced token in the state until the promotion.
+   */
   private static boolean isFenced(LeaseSlot slot, Phase phase) {
     return phase instanceof Phase.Granted granted
         && granted.fenced().isPresent()
@@ -66,8 +69,9 @@ public final class LeaseRules {
   }
 
   /**
-   * V4: gives the slot back. Only the holder's own node and this session or a later one of it can:
-   * a later session exists only after everything of the earlier one was killed (H3).
+   * Frees the slot if the release comes from its holder (V4). A later session on the holder's node
+   * may also release it, because such a session starts only after every process of the earlier one
+   * has been killed (H3).
    */
   public static LeaseSlot release(LeaseSlot slot, Message.Release release) {
     return switch (slot) {
@@ -83,6 +87,6 @@ public final class LeaseRules {
     };
   }
 
-  /** The voter's clock at a request, and the TTL it gives. */
+  /** The voter's time at the request, and the TTL that it grants. */
   public record Clock(MonotonicTime now, Duration ttl) {}
 }

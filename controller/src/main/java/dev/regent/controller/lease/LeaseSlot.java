@@ -7,26 +7,31 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A voter's lease slot: volatile, on the voter's own clock; no disk on the renewal path.
+ * Records the token to which a voter has granted the lease. The slot uses the voter's own clock and
+ * is never persisted, so a renewal does not touch the disk.
  *
- * <p>Two tokens never overlap here (V1), so two holders never have a majority at once.
+ * <p>Two tokens never overlap in one slot (V1), so two holders never have a majority at the same
+ * time.
  */
 public sealed interface LeaseSlot {
-  /** Nobody holds it: never given, or released by its holder. */
+  /** The slot has never been granted, or its holder has released it. */
   record Empty() implements LeaseSlot {}
 
-  /** After a restart: it may be given to a token that this life does not know (V3). */
+  /** The voter has restarted, and may have granted the slot to a token before that (V3). */
   record Unknown(MonotonicTime until) implements LeaseSlot {}
 
-  /** Given to a token until then; kept after it expired, so that a renewal is told from a start. */
+  /**
+   * The slot is granted to a token until the given time. It keeps this value after it expires, so
+   * that a renewal can be distinguished from a first request.
+   */
   record Held(Token token, Session session, MonotonicTime until) implements LeaseSlot {}
 
-  /** V3: the slot of a voter that just restarted, or just became a voter. */
+  /** Returns the slot of a voter that has just restarted or just become a voter (V3). */
   static LeaseSlot afterRestart(MonotonicTime now, Duration maximumTtl) {
     return new Unknown(now.plus(maximumTtl));
   }
 
-  /** Whether V1 would let any token in. */
+  /** Returns whether any token may take the slot (V1). */
   default boolean isFree(MonotonicTime now) {
     return switch (this) {
       case Empty() -> true;
@@ -35,13 +40,13 @@ public sealed interface LeaseSlot {
     };
   }
 
-  /** V1: whether this token may take or renew the slot. */
+  /** Returns whether this token may take or renew the slot (V1). */
   default boolean admits(Token token, MonotonicTime now) {
     boolean holdsIt = this instanceof Held held && held.token().equals(token);
     return holdsIt || isFree(now);
   }
 
-  /** When the slot runs out; absent when it is empty. */
+  /** Returns when the slot expires, or nothing if it is empty. */
   default Optional<MonotonicTime> end() {
     return switch (this) {
       case Empty() -> Optional.empty();
@@ -50,12 +55,12 @@ public sealed interface LeaseSlot {
     };
   }
 
-  /** Who holds the slot, live or not. */
+  /** Returns the token that holds the slot, even if the slot has expired. */
   default Optional<Token> occupant() {
     return this instanceof Held held ? Optional.of(held.token()) : Optional.empty();
   }
 
-  /** How long until it runs out; zero when free. */
+  /** Returns the time until the slot expires, or zero if it is free. */
   default Duration remaining(MonotonicTime now) {
     return end()
         .filter(until -> !now.isAtLeast(until))

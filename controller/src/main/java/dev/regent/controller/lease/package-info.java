@@ -1,4 +1,7 @@
-/** A voter's lease slot. PURE. V1 to V4 and V6 of docs/internals/safety.md. */
+/**
+ * A voter's lease slot, which records the token to which the voter has granted the lease. This
+ * package is pure. It implements the rules V1 to V4 and V6 of docs/internals/safety.md.
+ */
 @NullMarked
 package dev.regent.controller.lease;
 

@@ -11,29 +11,31 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a voter answers to a candidate and to a leader: L1, L2, and L6 for learners.
+ * Decides how a voter answers a candidate or a leader (L1, L2, and L6 for learners).
  *
- * <p>Source: Lamport, "Paxos Made Simple", section 2.2, with the whole state as the value.
+ * <p>This is the acceptor of Lamport's "Paxos Made Simple", section 2.2, with the whole state as
+ * the value.
  */
 public final class Acceptor {
   private Acceptor() {}
 
-  /** The answer to a Prepare. */
+  /** A voter's answer to a Prepare. */
   public sealed interface PrepareVerdict {
-    /** Persist these (none when the promise is repeated), then promise. */
+    /** The voter persists these events and then promises. A repeated promise has no events. */
     record Promise(List<JournalEvent> persist) implements PrepareVerdict {}
 
-    /** A higher or another promise stands, or L8 shields a living leader. */
+    /** The voter has made a conflicting promise, or it is shielding a live leader (L8). */
     record Refuse(boolean shielded) implements PrepareVerdict {}
 
-    /** A learner answers nothing (L6). */
+    /** The voter is a learner and does not answer (L6). */
     record Ignore() implements PrepareVerdict {}
   }
 
   /**
-   * L1 and L8.
+   * Decides whether to promise {@code term} to {@code candidate} (L1, L8).
    *
-   * @param shielded a leader was heard within the election timeout and asked for no hand-over
+   * @param shielded whether a leader was heard within the election timeout and has not asked for a
+   *     transfer of the leadership
    */
   public static PrepareVerdict prepare(
       Replica replica, Term term, NodeId candidate, boolean shielded) {
@@ -55,22 +57,22 @@ public final class Acceptor {
     return new PrepareVerdict.Promise(List.of(new JournalEvent.PromiseMade(term, candidate)));
   }
 
-  /** The answer to an Accept. */
+  /** A voter's answer to an Accept. */
   public sealed interface AcceptVerdict {
-    /** Persist these, then ack if the replica is a voter by then. */
+    /** The replica persists these events, and then acknowledges if it is a voter by then. */
     record Store(List<JournalEvent> persist) implements AcceptVerdict {}
 
-    /** Accepted already: ack again. */
+    /** The entry was accepted earlier, so the voter acknowledges it again. */
     record Again() implements AcceptVerdict {}
 
-    /** A higher promise or entry stands. */
+    /** The voter has made a higher promise or accepted a higher entry. */
     record Refuse() implements AcceptVerdict {}
 
-    /** Same revision, other content: a bug somewhere; stop and say so. */
+    /** The voter has different content at this revision. This is a bug, so the voter must stop. */
     record Conflict(Revision revision) implements AcceptVerdict {}
   }
 
-  /** L2. */
+  /** Decides whether to store {@code entry} (L2). */
   public static AcceptVerdict accept(Replica replica, Entry entry) {
     Revision accepted = replica.acceptedRevision();
     if (replica.isFormed() && entry.revision().equals(accepted)) {
@@ -90,7 +92,7 @@ public final class Acceptor {
     return new AcceptVerdict.Store(List.copyOf(persist));
   }
 
-  /** L6: whoever the genesis itself names votes from the start. */
+  /** Returns whether the genesis names this replica, which then votes from the start (L6). */
   private static boolean isFounder(Replica replica, VoterSet voters) {
     return replica.incarnation().isPresent()
         && voters.since().term().equals(Term.ZERO)
@@ -98,16 +100,16 @@ public final class Acceptor {
   }
 
   /**
-   * L6: whether the leader's word admits this learner: its own latest entry names the learner and
-   * lies within what the same leader has committed.
+   * Returns whether the leader's commit position admits this learner as a voter (L6). The learner's
+   * latest entry must name it, and the same leader must have committed that entry.
    */
   public static boolean isAdmittedBy(Replica replica, Revision committed) {
     return !replica.admitted() && replica.isNamed() && isCommitted(replica, committed);
   }
 
   /**
-   * M3: whether it gave its vote back and is to have one again. An older set may still count the
-   * life that voted, so its journal begins anew.
+   * Returns whether this replica gave up its vote and is now to vote again (M3). It must then start
+   * a new journal, because an older voter set may still count its previous incarnation.
    */
   public static boolean isToBeginAnew(Replica replica, Revision committed) {
     return replica.hasLeft()

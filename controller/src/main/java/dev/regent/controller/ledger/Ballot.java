@@ -14,24 +14,24 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** A candidate's count, and what a leader proposes: L3. */
+/** Counts a candidate's promises and builds a leader's proposals (L3). */
 public final class Ballot {
   private static final int TURNS_KEPT = 6;
 
   private Ballot() {}
 
-  /** The count so far; "not known yet" is not a boolean. */
+  /** The result of counting the promises received so far. */
   public sealed interface Count {
-    /** No majority yet. */
+    /** The candidate has no majority yet. */
     record Pending() implements Count {}
 
-    /** Won: this is the entry to go on from. */
+    /** The candidate has won, and must continue from the {@code adopted} entry. */
     record Won(Entry adopted) implements Count {}
   }
 
   /**
-   * L3: won once a majority promised, by the voter set of the highest entry among the promises; a
-   * promise counts only under an incarnation that this set names.
+   * Counts promises in the voter set of the highest entry among them (L3). A promise counts only if
+   * that set names the incarnation that made it.
    */
   public static Count count(List<Message.Promise> promises) {
     Optional<Entry> highest =
@@ -47,7 +47,7 @@ public final class Ballot {
         : new Count.Pending();
   }
 
-  /** The entry that carries {@code event} after {@code before}, in the leader's term. */
+  /** Builds the entry that follows {@code before} and carries {@code event}, in the given term. */
   public static Entry propose(Entry before, Term term, LedgerEvent event, Instant wall) {
     Revision revision = before.revision().nextIn(term);
     return new Entry(
@@ -60,7 +60,7 @@ public final class Ballot {
         before.receipts());
   }
 
-  /** A term begins: the newest few are enough for whoever was away. */
+  /** Records the start of a new term. A few recent ones are enough for a voter that was away. */
   private static Optional<List<Revision>> turning(Entry before) {
     List<Revision> turns = new ArrayList<>(before.turns().orElse(List.of()));
     turns.add(before.revision());
@@ -69,8 +69,8 @@ public final class Ballot {
   }
 
   /**
-   * The proposal as its leader tracks it. A change of voters is decided by the old set, in which
-   * the newcomer's own ack does not count (L6).
+   * Starts tracking the acknowledgments of a proposal. The old voter set decides a change of
+   * voters, so the new voter's own acknowledgment does not count (L6).
    */
   public static Leadership.Pending track(Entry before, Entry proposal, MonotonicTime now) {
     return new Leadership.Pending(proposal, before.state().voters(), List.of(), now);

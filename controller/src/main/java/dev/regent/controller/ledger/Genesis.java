@@ -22,14 +22,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** The first entry: a pure function of the confirmed vector and the settings hash (L6). */
+/** Builds the first ledger entry, as a pure function of the confirmed voters and settings (L6). */
 public final class Genesis {
-  /** Every genesis is at 0.1. */
+  /** The revision of every genesis entry, 0.1. */
   public static final Revision REVISION = new Revision(Term.ZERO, 1);
 
   private Genesis() {}
 
-  /** The same vector and settings give the same entry on every voter, its hash included. */
+  /** Builds the entry. Equal arguments give an equal entry, including its hash, on every voter. */
   public static Entry of(
       List<Voter> vector, String settingsHash, ProtectionMode mode, Duration ttl) {
     VoterSet voters = new VoterSet(REVISION, vector);

@@ -13,14 +13,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A replica's part in leading the ledger; volatile, since a term is never resumed (L1). */
+/**
+ * A replica's role in the leader election. It is not persisted, because a term is never resumed
+ * (L1).
+ */
 public sealed interface Leadership {
   /**
-   * Not leading.
+   * The replica is not leading.
    *
-   * @param leader the leader last heard, and when
-   * @param standFrom if it hears nobody until then, this replica asks to lead
-   * @param restsUntil not before then does it ask or stand, whatever it hears: it handed over (R7)
+   * @param leader the leader that was last heard, at {@code heardAt}
+   * @param standFrom when the replica starts an election, unless it hears a leader first
+   * @param restsUntil the earliest time at which it may start an election after transferring the
+   *     leadership (R7)
    */
   record Following(
       Optional<NodeId> leader,
@@ -30,31 +34,31 @@ public sealed interface Leadership {
       MonotonicTime restsUntil)
       implements Leadership {
 
-    /** When it asks to lead, if nothing comes before. */
+    /** Returns when the replica starts a pre-vote, unless it hears a leader first. */
     public MonotonicTime asksAt() {
       return standFrom.isBefore(restsUntil) ? restsUntil : standFrom;
     }
   }
 
-  /** Until when this replica leaves the lead to others, after it handed over (R7). */
+  /** Returns until when this replica avoids leading, after it transferred the leadership (R7). */
   default MonotonicTime restsUntil() {
     return this instanceof Following following ? following.restsUntil() : MonotonicTime.ZERO;
   }
 
-  /** Asks, persisting nothing, whether a majority would promise (L8). */
+  /** The replica asks whether a majority would promise, without persisting anything (L8). */
   record Asking(Term term, List<Voter> willing, MonotonicTime until) implements Leadership {}
 
-  /** Has persisted its own promise and asks for the others' (L1). */
+  /** The replica has persisted its own promise and is collecting those of the others (L1). */
   record Candidate(Term term, List<Message.Promise> promises, boolean handOver, MonotonicTime until)
       implements Leadership {}
 
   /**
-   * Won its term.
+   * The replica has won its term.
    *
-   * @param committed the newest committed entry; before the first commit the adopted one
+   * @param committed the newest committed entry, or the adopted entry before the first commit
    * @param active whether {@code LeaderElected} is committed, so that decisions may follow (L3)
-   * @param lastBeat when it last beat
-   * @param contacts by voter, the sending time of the newest beat that it answered
+   * @param lastBeat when the leader last sent a heartbeat
+   * @param contacts for each voter, the newest heartbeat that it answered
    */
   record Leading(
       Term term,
@@ -66,8 +70,8 @@ public sealed interface Leadership {
       implements Leadership {
 
     /**
-     * Up to where the ledger is known to be committed (L6): nothing before the first commit of this
-     * term, since an adopted entry may be one voter's alone.
+     * Returns the revision up to which the ledger is known to be committed (L6). Nothing is known
+     * before this term's first commit, because only one voter may have the adopted entry.
      */
     public Revision known() {
       return active ? committed.revision() : Revision.NONE;
@@ -108,10 +112,11 @@ public sealed interface Leadership {
   }
 
   /**
-   * A voter that answered the beat sent at {@code beatSentAt}, having accepted {@code accepted}.
+   * A voter that answered the heartbeat sent at {@code beatSentAt}, and had accepted the revision
+   * {@code accepted} by then.
    *
-   * @param warnings what a person should mend there
-   * @param format the newest that it reads (M17)
+   * @param warnings the problems that an operator should fix on that node
+   * @param format the newest ledger format that the voter can read (M17)
    */
   record Contact(
       Voter voter,
@@ -121,12 +126,12 @@ public sealed interface Leadership {
       int format) {}
 
   /**
-   * A proposal on its way.
+   * A proposal that is waiting for acknowledgments.
    *
-   * @param since when it was proposed: without a majority's acks for one election timeout its
-   *     leader stops (L8)
-   * @param electorate who decides it: for a change of voters, the old set (L6)
-   * @param acks who acked, each counted once
+   * @param since when it was proposed. The leader stops if a majority has not acknowledged it
+   *     within one election timeout (L8).
+   * @param electorate the voters that decide it. For a change of voters, this is the old set (L6).
+   * @param acks the voters that have acknowledged it. Each is counted once.
    */
   record Pending(Entry entry, VoterSet electorate, List<Voter> acks, MonotonicTime since) {
     public Pending acked(Voter voter) {

@@ -18,15 +18,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What one voter keeps on disk: the durable state of layer 1.
+ * The part of the ledger that one voter keeps on disk.
  *
- * @param incarnation this life of the journal; absent only before {@code Created}
- * @param promised the highest term promised, and to whom (L1)
- * @param accepted the highest entry accepted (L2)
- * @param confirmed the newest vector confirmed in a formation exchange (L6)
- * @param admitted false for a learner: it stores Accepts and does nothing else (L6); also once the
- *     ledger names another in its place, so that an old copy of it needs a new admission. One that
- *     left stays admitted: an older set may still count it (M5)
+ * @param incarnation identifies this journal. It is absent only before the {@code Created} event.
+ * @param promised the highest term that the voter has promised, to {@code promisedTo} (L1)
+ * @param accepted the highest entry that the voter has accepted (L2)
+ * @param confirmed the newest vector of voters that it confirmed during the formation (L6)
+ * @param admitted false for a learner, which only stores Accepts (L6). It also becomes false when
+ *     the ledger replaces this incarnation, so that an old copy of the journal needs a new
+ *     admission. A voter that was removed stays admitted, because an older voter set may still
+ *     count it (M5).
  */
 public record Replica(
     NodeId self,
@@ -37,10 +38,10 @@ public record Replica(
     Optional<Confirmation> confirmed,
     boolean admitted) {
 
-  /** A vector of incarnations confirmed in an exchange. */
+  /** A vector of incarnations that the voter confirmed in a formation exchange. */
   public record Confirmation(long exchange, List<Voter> vector) {}
 
-  /** A replica without a journal. */
+  /** Returns a replica that has no journal yet. */
   public static Replica blank(NodeId self) {
     return begun(self, Optional.empty());
   }
@@ -50,7 +51,10 @@ public record Replica(
         self, incarnation, Term.ZERO, Optional.empty(), Optional.empty(), Optional.empty(), false);
   }
 
-  /** The only change of a replica; total, so that every stored journal can be read back. */
+  /**
+   * Applies a journal event, which is the only way to change a replica. It accepts every event in
+   * every state, so that any stored journal can be replayed.
+   */
   public Replica apply(JournalEvent event) {
     return switch (event) {
       case JournalEvent.Created created -> begun(self, Optional.of(created.incarnation()));
@@ -108,7 +112,7 @@ public record Replica(
         admitted && (isNamedBy(entry) || entry.state().voters().hasLeft(signature())));
   }
 
-  /** This voter as it signs its votes. */
+  /** Returns the identity with which this voter signs its votes. */
   public Voter signature() {
     return new Voter(self, incarnation.orElseThrow(), "");
   }
@@ -117,17 +121,20 @@ public record Replica(
     return accepted.map(Entry::state);
   }
 
-  /** The mode in force; {@code configured} until there is a formation. */
+  /** Returns the mode in force, or {@code configured} before the formation. */
   public ProtectionMode mode(ProtectionMode configured) {
     return state().map(DatabaseState::mode).orElse(configured);
   }
 
-  /** How many standbys are to confirm each write; {@code configured} until it is ordered (M12). */
+  /**
+   * Returns how many standbys should confirm each write. This is {@code configured} until an
+   * operator sets the number (M12).
+   */
   public int confirmations(int configured) {
     return state().map(state -> state.wantedConfirmations(configured)).orElse(configured);
   }
 
-  /** The maximum TTL of the formation (V1, V3); {@code configured} where none is recorded. */
+  /** Returns the ledger's maximum TTL (V1, V3), or {@code configured} if it records none. */
   public Duration ttl(Duration configured) {
     return state().flatMap(DatabaseState::ttl).orElse(configured);
   }
@@ -140,23 +147,28 @@ public record Replica(
     return accepted.isPresent();
   }
 
-  /** L6: votes only while admitted and while the accepted state names this incarnation. */
+  /**
+   * Returns whether this replica votes: it is admitted, and its state names its incarnation (L6).
+   */
   public boolean isVoter() {
     return admitted && isNamed();
   }
 
-  /** M5: promises and acks, though only sets that name it count it. */
+  /**
+   * Returns whether this replica promises and acknowledges. A removed voter still does, but only
+   * voter sets that name it count it (M5).
+   */
   public boolean isElector() {
     return admitted && (isNamed() || hasLeft());
   }
 
-  /** Whether this life of the journal was a voter and is none any more. */
+  /** Returns whether this incarnation was a voter and has been removed. */
   public boolean hasLeft() {
     return incarnation.isPresent()
         && state().filter(state -> state.voters().hasLeft(signature())).isPresent();
   }
 
-  /** Whether the accepted state names this incarnation. */
+  /** Returns whether the accepted state names this incarnation as a voter. */
   public boolean isNamed() {
     return accepted.isPresent() && isNamedBy(accepted.get());
   }
@@ -165,12 +177,15 @@ public record Replica(
     return incarnation.isPresent() && entry.state().voters().names(signature());
   }
 
-  /** Whether the mark is of this life of the journal; one of another says nothing of it. */
+  /** Returns whether the mark belongs to this incarnation. Any other mark is irrelevant. */
   public boolean isOfLife(HighWaterMark mark) {
     return incarnation.filter(mark.incarnation()::equals).isPresent();
   }
 
-  /** L6: whether this journal went back: an older copy was restored, or its end was lost. */
+  /**
+   * Returns whether the journal is behind its mark, because an older copy was restored or its end
+   * was lost (L6).
+   */
   public boolean hasForgotten(HighWaterMark mark) {
     return mark.promised().isAbove(promised) || mark.accepted().isAbove(acceptedRevision());
   }

@@ -3,9 +3,12 @@ package dev.regent.controller.role;
 import dev.regent.protocol.report.NodeReport;
 import java.time.Duration;
 
-/** What a standby received and has not replayed yet: its promotion takes as long as that. */
+/**
+ * Assesses the WAL that a standby has received but not replayed. A promotion must replay all of it
+ * first.
+ */
 public final class Backlog {
-  /** Of two standbys with the same WAL, one with so much more to replay is the worse primary. */
+  /** Of two standbys with the same WAL, one whose backlog is this much larger is not promoted. */
   static final long MUCH_BYTES = 64L << 20;
 
   private static final long UNTOLD_BYTES = 16L << 20;
@@ -14,25 +17,25 @@ public final class Backlog {
   private Backlog() {}
 
   /**
-   * Whether it is replayed within {@code limit}. Little always is: a standby that had next to
-   * nothing to replay shows a pace that says nothing of what it can do.
+   * Returns whether the standby can replay its backlog within {@code limit}. A small backlog always
+   * qualifies, because the replay rate of a nearly idle standby says nothing about its capacity.
    */
   static boolean takesAtMost(Duration limit, NodeReport standby) {
     return !isLong(standby)
         || standby.replayTime().filter(time -> time.compareTo(limit) <= 0).isPresent();
   }
 
-  /** Whether somebody holds its replay up: a reader, or a person who paused it. */
+  /** Returns whether replay is blocked, for example by a query or by a pause. */
   static boolean standsStill(NodeReport standby) {
     return isLong(standby) && still(standby).compareTo(STILL) >= 0;
   }
 
-  /** Whether it is worth a word to a person. */
+  /** Returns whether the backlog is large enough to mention to the operator. */
   public static boolean isLong(NodeReport standby) {
     return standby.postgres().unreplayed() > UNTOLD_BYTES;
   }
 
-  /** As {@code 700 MB of WAL to replay, which takes about 25 s}. */
+  /** Describes the backlog, as in {@code 700 MB of WAL to replay, which takes about 25 s}. */
   public static String text(NodeReport standby) {
     Duration still = still(standby);
     String pace =

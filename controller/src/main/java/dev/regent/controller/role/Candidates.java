@@ -17,11 +17,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Who may become primary, and who is best: S2. */
+/** Determines which nodes may become the primary, and which of them is best (S2). */
 final class Candidates {
   private Candidates() {}
 
-  /** Runs in recovery, has replayed all it has, and its directory is whole. */
+  /** Returns whether the server is a consistent standby with an intact data directory. */
   static boolean isFit(NodeReport report) {
     return report.postgres().status() == PostgresStatus.STANDBY
         && report.postgres().consistent()
@@ -34,9 +34,10 @@ final class Candidates {
   }
 
   /**
-   * S2: the last promoted node is a candidate by itself, while it has its promotion and is not
-   * behind anybody's report of that timeline. It may be on a later one: of a promotion that was
-   * never committed, under which nothing was acknowledged (S4) and nobody followed.
+   * Returns whether the report comes from the last promoted node, which is a candidate without any
+   * other answer (S2). The node must still have its promotion, and must not be behind any report on
+   * that timeline. It may be on a later timeline, from a promotion that was never committed: no
+   * write was acknowledged under such a promotion (S4), and no standby followed it.
    */
   static boolean isLastPromoted(RoleView view, NodeReport report) {
     Optional<Promotion> last =
@@ -56,8 +57,8 @@ final class Candidates {
   }
 
   /**
-   * The best by (timeline, max(flushed, replayed)); of those with the same WAL one that does not
-   * have much more of it to replay than another; then by priority, then by name.
+   * Selects the candidate with the highest (timeline, max(flushed, replayed)). Among equals, it
+   * excludes those with a much larger replay backlog, and then decides by priority and by name.
    */
   static Optional<NodeReport> best(RoleView view, List<NodeReport> candidates) {
     Optional<WalPosition> furthest =
@@ -78,7 +79,10 @@ final class Candidates {
     return view.settings().dataNode(node).map(DataNodeSettings::priority).orElse(0);
   }
 
-  /** R5: whether somebody else looks able to take over right now. Decides speed, not safety. */
+  /**
+   * Returns whether another node appears able to take over now (R5). This affects the speed of a
+   * failover, not its safety.
+   */
   static boolean isAnybodyFit(RoleView view, NodeId holder) {
     SyncSet sync = view.state().sync();
     boolean asynchronous = view.state().mode() == ProtectionMode.PERFORMANCE;
@@ -103,14 +107,17 @@ final class Candidates {
   }
 
   /**
-   * R5: whether one of those who could take over would have replayed its WAL within {@code limit}.
-   * Decides speed, not safety.
+   * Returns whether a node that could take over would replay its WAL within {@code limit} (R5).
+   * This affects the speed of a failover, not its safety.
    */
   static boolean isAnybodyQuick(RoleView view, NodeId holder, Duration limit) {
     return fit(view, holder).stream().anyMatch(report -> Backlog.takesAtMost(limit, report));
   }
 
-  /** In performance: within the permitted lag, and having all that was promised before (M12). */
+  /**
+   * Returns whether a candidate is eligible in performance mode. It must be within the permitted
+   * lag, and have every write that was acknowledged under an earlier synchronous mode (M12).
+   */
   static boolean isNearEnough(RoleView view, NodeReport candidate) {
     Optional<WalPosition> reached = view.state().order().flatMap(ModeOrder::reached);
     return lag(view, candidate) <= view.settings().maxLagBytes()
@@ -118,8 +125,9 @@ final class Candidates {
   }
 
   /**
-   * Bytes by which a candidate is behind the last known position of the last promoted primary: 0
-   * before any promotion, {@link Long#MAX_VALUE} when nobody knows.
+   * Returns how many bytes a candidate is behind the last known position of the last promoted
+   * primary. The result is 0 before any promotion, and {@link Long#MAX_VALUE} if the lag is
+   * unknown.
    */
   static long lag(RoleView view, NodeReport candidate) {
     return view.state().lastPromoted().map(last -> lag(view, last, candidate)).orElse(0L);
@@ -134,7 +142,7 @@ final class Candidates {
     if (old.isEmpty() || rank.timeline().compareTo(last.timeline()) > 0) {
       return Long.MAX_VALUE;
     }
-    // On an older timeline only what lies before the fork is the primary's.
+    // A candidate on an older timeline shares only the WAL before the fork with the primary.
     boolean forked =
         rank.timeline().compareTo(last.timeline()) < 0
             && rank.lsn().isAtLeast(last.endOfRecovery());
@@ -142,7 +150,7 @@ final class Candidates {
     return Math.max(0, old.get().lsn().bytesSince(common));
   }
 
-  /** What the grant's event says of those who were considered. */
+  /** Describes the nodes that were considered, for the event that records the grant. */
   static List<LedgerEvent.Candidate> describe(List<NodeReport> all, List<NodeReport> eligible) {
     return all.stream()
         .map(report ->

@@ -6,17 +6,20 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * Standbys that stream from another standby. The primary does not hear what such a node has, so it
- * confirms nothing, and is no member of S (S1). Whether the other one is of use at a moment only
- * its agent can tell; until it is, it streams from the primary.
+ * Rules for standbys that stream from another standby. The primary gets no feedback from such a
+ * node, so it confirms no writes and is not a member of S (S1). Only the node's own agent can tell
+ * whether the upstream standby is usable at the moment, and it streams from the primary until it
+ * is.
  */
 public final class Cascade {
   private Cascade() {}
 
   /**
-   * Whom the node is to stream from in place of the primary: a member that stays, on which nobody
-   * works, and that is no primary itself. Not in a circle, which gets no WAL; nor while a promise
-   * names the node, or commits would wait for what the primary cannot hear.
+   * Returns the standby from which {@code node} should stream instead of the primary. That standby
+   * must be a member that is not leaving, not in maintenance and not the primary. The result is
+   * empty if the nodes would form a cycle, which would receive no WAL. It is also empty while the
+   * synchronous set still relies on {@code node}, because commits would wait for feedback that the
+   * primary cannot receive.
    */
   public static Optional<NodeId> through(DatabaseState state, NodeId primary, NodeId node) {
     return state
@@ -34,7 +37,7 @@ public final class Cascade {
         .isPresent();
   }
 
-  /** Whether the first streams from the last in the end, by what was ordered. */
+  /** Returns whether the configured chain of upstreams leads from {@code first} to {@code last}. */
   static boolean leadsTo(DatabaseState state, NodeId first, NodeId last) {
     TreeSet<NodeId> seen = new TreeSet<>();
     Optional<NodeId> next = Optional.of(first);
@@ -44,7 +47,7 @@ public final class Cascade {
     return seen.contains(last);
   }
 
-  /** What is wrong with an order to follow a node; empty when nothing is. */
+  /** Returns why {@code node} cannot follow {@code other}, or nothing if it can. */
   static Optional<String> wrong(DatabaseState state, NodeId node, NodeId other) {
     if (node.equals(other)) {
       return Optional.of(

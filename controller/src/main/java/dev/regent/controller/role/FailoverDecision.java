@@ -12,14 +12,16 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Start here: what a leader does next, by the phase of its database.
+ * Decides what the leader does next, according to the phase of the database. Start reading this
+ * package here.
  *
- * <p>Failover: suspect, revoke, wait for the old holder, ask the candidates, grant, promote, open.
+ * <p>The steps of a failover are: suspect the primary, revoke it, wait for its lease to end, ask
+ * the candidates, grant, promote, and admit clients.
  */
 public final class FailoverDecision {
   private FailoverDecision() {}
 
-  /** The one decision for this view. */
+  /** Returns the single next decision for this view. */
   public static RoleDecision decide(RoleView view) {
     return switch (view.state().phase()) {
       case Phase.Vacant vacant -> FirstGrant.decide(view);
@@ -66,10 +68,10 @@ public final class FailoverDecision {
   }
 
   /**
-   * Why this holder can no longer serve under this token, whatever PostgreSQL does.
+   * Returns why the holder can no longer serve under this token, regardless of PostgreSQL's state.
    *
-   * <p>R1: only a majority's silence counts, or the holder's own word. That the leader does not
-   * reach it is not enough.
+   * <p>Only silence at a majority of the voters, or the holder's own report, counts (R1). It is not
+   * enough that the leader cannot reach the holder.
    */
   static Optional<RevokeReason> lostHolder(RoleView view, Token token, Session holder) {
     Optional<NodeReport> report = view.fresh(holder.node());
@@ -89,11 +91,11 @@ public final class FailoverDecision {
     return view.isSilent(token) ? Optional.of(RevokeReason.SILENT) : Optional.empty();
   }
 
-  /** R1, R5: the primary's own agent says that PostgreSQL is not writable any more. */
+  /** Returns the reason if the primary's agent reports that PostgreSQL is not writable (R1, R5). */
   private static Optional<RevokeReason> notWritable(NodeReport report) {
     return switch (report.postgres().status()) {
-      // A postmaster that does not answer yet is no word that it is down; its holder's patience
-      // ends.
+      // A postmaster that does not answer yet is not known to be down. The holder has its own
+      // timeout for this case.
       case PRIMARY, STARTING -> Optional.empty();
       case STALLED -> Optional.of(RevokeReason.POSTGRES_STALLED);
       case UNRESPONSIVE -> Optional.of(RevokeReason.POSTGRES_UNRESPONSIVE);
@@ -101,7 +103,10 @@ public final class FailoverDecision {
     };
   }
 
-  /** R5: a restart in place that was preferred has had its time, and somebody is fit. */
+  /**
+   * Returns a reason to revoke if a preferred restart in place has used up its time and a standby
+   * can take over (R5).
+   */
   private static Optional<RevokeReason> firstRestartEnded(RoleView view, Phase.Granted granted) {
     Duration first = view.settings().timings().restartFirst();
     boolean over =
@@ -114,10 +119,12 @@ public final class FailoverDecision {
   }
 
   /**
-   * R5: fail over without waiting if somebody is fit, unless a setting prefers the restart of a
-   * PostgreSQL that died, or whoever is fit had to replay for longer than a restart may take;
-   * otherwise restart in place at once. One that waits for its disk is left to wait when nobody is
-   * fit: a restart would wait for the same disk, and end its sessions.
+   * Chooses between a failover and a restart in place (R5). The leader fails over immediately if a
+   * standby can take over. It restarts a crashed server instead if a setting prefers that, or if
+   * every eligible standby would need longer for its replay than a restart may take.
+   *
+   * <p>If no standby can take over, the server is restarted immediately, unless its disk has
+   * stalled. A restart would wait for the same disk, and would end the server's sessions.
    */
   private static RoleDecision replaceOrRestart(
       RoleView view, Phase.Primary primary, RevokeReason reason) {

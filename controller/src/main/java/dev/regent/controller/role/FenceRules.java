@@ -8,15 +8,16 @@ import dev.regent.protocol.event.RevokeReason;
 import dev.regent.protocol.state.Phase;
 
 /**
- * When a machine is turned off from outside (STONITH), and when the word that it is off counts
- * (V1).
+ * Decides when a machine is powered off from outside (STONITH), and when a confirmation that it is
+ * off counts (V1).
  */
 public final class FenceRules {
   private FenceRules() {}
 
   /**
-   * Whether the holder's machine is to be turned off: it is silent, its vote is not heard either,
-   * and another node can take over. Otherwise the database may need that very machine.
+   * Returns whether the holder's machine should be powered off. The holder and its voter must both
+   * be silent, and another node must be able to take over. Otherwise the database may still need
+   * that machine.
    */
   public static boolean isWanted(RoleView view, Phase.Revoked revoked) {
     NodeId holder = revoked.holder().node();
@@ -25,7 +26,7 @@ public final class FenceRules {
             || view.contacts().contains(holder)
             || view.observations()
                 .hasReported(holder, view.election().electionTimeout(), view.now());
-    // A new leader has heard only those who elected it.
+    // A new leader has so far heard only from the voters that elected it.
     boolean hasListened =
         view.now()
             .isAtLeast(
@@ -39,7 +40,10 @@ public final class FenceRules {
         && Candidates.isAnybodyFit(view, holder);
   }
 
-  /** It counts for its own token only: the machine may be back since, with another. */
+  /**
+   * Accepts a confirmation only for the token that it was requested for. The machine may have come
+   * back since then with another token.
+   */
   static Verdict done(RoleView view, Command.RecordFence fence) {
     boolean isAwaited =
         view.state().phase() instanceof Phase.Revoked revoked

@@ -12,7 +12,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** The first primary of a formation: reports of all data nodes, one system identifier (L6). */
+/**
+ * Chooses the first primary of a new cluster. This requires reports from all data nodes, and a
+ * single system identifier (L6).
+ */
 final class FirstGrant {
   private FirstGrant() {}
 
@@ -42,8 +45,9 @@ final class FirstGrant {
   }
 
   /**
-   * H6: a node that was paused before there was any formation runs a PostgreSQL that is to go on,
-   * and nobody may touch it before its guard is armed: so the formation begins as a pause over it.
+   * Begins the formation as a pause over an adopted primary (H6). A node that was paused before the
+   * formation runs a server that must keep running, and must not be touched until its guard is
+   * armed.
    */
   private static RoleDecision pauseOver(List<NodeReport> holding) {
     List<SystemId> systems =
@@ -65,7 +69,7 @@ final class FirstGrant {
             "adopt", Optional.of(new LedgerEvent.Running(node, systems.getFirst()))));
   }
 
-  /** The node that creates the database when all are empty: highest priority, then name. */
+  /** Returns the node that creates the database if all are empty, by priority and then by name. */
   private static NodeId firstInOrder(RoleView view) {
     return view.settings().dataNodes().stream()
         .max(

@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * From a revocation to the next grant: wait for the old holder, ask the candidates, choose (S2).
+ * Leads from a revocation to the next grant. It waits for the old holder, asks the candidates for
+ * reports, and chooses one of them (S2).
  */
 final class GrantDecision {
   private GrantDecision() {}
@@ -33,7 +34,10 @@ final class GrantDecision {
     return choose(view, revoked, answers);
   }
 
-  /** Only a report that answers this round is a promise: the receiver is cut since (S2). */
+  /**
+   * Returns the reports that answer this round. Only such a report promises that the node has
+   * disconnected its WAL receiver (S2).
+   */
   private static List<NodeReport> answers(RoleView view, LeaderMemory.ReportRound round) {
     return view.dataNodes().stream()
         .flatMap(node -> view.fresh(node).stream())
@@ -48,7 +52,7 @@ final class GrantDecision {
         .toList();
   }
 
-  /** Somebody who is known to live has not answered yet, and may be the better one. */
+  /** Returns whether a live node that might be a better candidate has yet to answer. */
   private static boolean isWorthWaiting(
       RoleView view, Phase.Revoked revoked, List<NodeReport> answers) {
     LeaderMemory.ReportRound round = view.leaderMemory().round().orElseThrow();
@@ -63,8 +67,8 @@ final class GrantDecision {
   }
 
   /**
-   * Whoever was chosen is waited for while it is in touch: to be where people want the primary they
-   * would have to change it once more.
+   * Returns how long to wait for a node's answer. The requested target gets more time while it is
+   * in contact, because otherwise the operator would have to change the primary a second time.
    */
   private static Duration patience(RoleView view, Phase.Revoked revoked, NodeId node) {
     boolean isChosen =
@@ -96,8 +100,9 @@ final class GrantDecision {
   }
 
   /**
-   * S2: members of S once enough of them answered, and always the last promoted. With fewer answers
-   * a member may lack what another confirmed, so it is none.
+   * Returns the candidates (S2). The last promoted node is always one. Members of S are candidates
+   * once enough of them have answered, because until then each might lack a write that another
+   * confirmed.
    */
   static List<NodeReport> candidates(
       RoleView view, Phase.Revoked revoked, List<NodeReport> answers) {
@@ -130,9 +135,10 @@ final class GrantDecision {
   }
 
   /**
-   * The first grant ended before its promotion was committed. Its holder was ahead of all then, and
-   * nothing was acknowledged since (S4), so it needs no other answer; the others are candidates
-   * once every directory has answered, as for the first grant itself (L6).
+   * Returns the candidates after a first grant that ended before its promotion was committed. The
+   * holder of that grant was ahead of all others, and no write has been acknowledged since (S4), so
+   * it needs no other answer. The other nodes are candidates once every node with data has
+   * answered, as for the first grant itself (L6).
    */
   private static List<NodeReport> neverPromoted(
       RoleView view, Phase.Revoked revoked, List<NodeReport> answers) {
@@ -150,7 +156,7 @@ final class GrantDecision {
     return report.postgres().status() == PostgresStatus.ABSENT || answers.contains(report);
   }
 
-  /** The preferred one if nobody is ahead of it; otherwise the best. */
+  /** Returns the requested target if no candidate is ahead of it, and otherwise the best one. */
   private static Optional<NodeReport> preferred(
       RoleView view, Phase.Revoked revoked, List<NodeReport> answers) {
     List<NodeReport> candidates = candidates(view, revoked, answers);
@@ -168,13 +174,13 @@ final class GrantDecision {
   }
 
   /**
-   * Who just failed to promote, or whose PostgreSQL just died, is taken only for want of another
-   * that surely has everything without it: as one of those who are candidates by themselves, or
-   * being no less far.
+   * Selects the best candidate, avoiding a node whose promotion or server has just failed. Another
+   * node is preferred only if it certainly has every write: either it is a candidate without the
+   * failed node's answer, or it is at least as far ahead as the failed node.
    *
-   * <p>Without that: 1 S = {b, c}, k = 1, and b alone confirmed the last row; 2 a dies, b is
-   * granted and cannot promote; 3 both answer, so both are candidates, by b's answer; 4 c lacks the
-   * row.
+   * <p>Without that condition, a write could be lost. Suppose that S = {b, c} and k = 1, and only b
+   * has confirmed the last row. Node a dies, and b is granted but cannot be promoted. Both standbys
+   * answer, so both are candidates, but c lacks the row.
    */
   private static Optional<NodeReport> avoidingFailed(
       RoleView view, Phase.Revoked revoked, List<NodeReport> answers) {
@@ -190,7 +196,10 @@ final class GrantDecision {
     return Candidates.best(view, hasFailed(view, revoked) && !safe.isEmpty() ? safe : candidates);
   }
 
-  /** Also whoever was granted and never promoted, whatever ended that: it may never be able to. */
+  /**
+   * Returns whether the revoked holder should be avoided. This includes any node that was granted
+   * but never promoted, whatever the reason, because it may be unable to promote.
+   */
   private static boolean hasFailed(RoleView view, Phase.Revoked revoked) {
     boolean promoted =
         view.state()

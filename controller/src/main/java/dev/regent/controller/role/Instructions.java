@@ -15,13 +15,13 @@ import dev.regent.protocol.state.Promotion;
 import java.util.Optional;
 
 /**
- * What the committed state asks of a node: the whole of it, from the state alone, so that equal
- * revisions ask the same (L5).
+ * Derives a node's whole desired state from the committed state alone, so that equal revisions give
+ * equal instructions (L5).
  */
 public final class Instructions {
   private Instructions() {}
 
-  /** The desired state of the session's node. */
+  /** Returns the desired state of the session's node. */
   public static Desired desired(DatabaseState state, Session session, Revision revision) {
     NodeId node = session.node();
     if (isRetired(state, node)) {
@@ -60,14 +60,17 @@ public final class Instructions {
     };
   }
 
-  /** M10: no member, or one that leaves and that nobody counts on any more. */
+  /** Returns whether the node is not a member, or is leaving and no longer relied on (M10). */
   private static boolean isRetired(DatabaseState state, NodeId node) {
     boolean isGone = state.members().isPresent() && state.member(node).isEmpty();
     boolean isFree = state.phase() instanceof Phase.Primary && !state.countsOn(node);
     return isGone || (state.isLeaving(node) && isFree);
   }
 
-  /** In maintenance, once no promise names it: until then a failover may need its word (S2). */
+  /**
+   * Returns whether the node is in maintenance and can be left alone. While the synchronous set
+   * still names it, a failover may need its report (S2).
+   */
   private static boolean isResting(DatabaseState state, NodeId node) {
     boolean isHolder =
         state.phase().lastHolder().filter(holder -> holder.node().equals(node)).isPresent();
@@ -78,8 +81,9 @@ public final class Instructions {
   }
 
   /**
-   * What the node is to do once now. A standby's PostgreSQL stops only when no commit waits for it;
-   * where protection needs it, since the others are too few or are to stop too, commits wait.
+   * Returns the one-time task that the node should run now. A standby's server is stopped only when
+   * no commit waits for it. The exception is a restart in protection mode when too few other
+   * standbys remain, in which case commits wait.
    */
   public static Optional<NodeTask> task(DatabaseState state, NodeId node) {
     long others =
@@ -100,7 +104,10 @@ public final class Instructions {
             });
   }
 
-  /** S4: while promoting, nothing may be acknowledged that S does not know of. */
+  /**
+   * Returns the synchronous rule during a promotion, which must not acknowledge writes that S does
+   * not cover (S4).
+   */
   private static SyncRule initial(DatabaseState state) {
     return state.mode() == ProtectionMode.PERFORMANCE ? SyncRule.NONE : SyncRule.BLOCK;
   }
@@ -115,7 +122,10 @@ public final class Instructions {
         promotion.endOfRecovery());
   }
 
-  /** The holder's node under another session is nobody's standby yet: it stands (H3). */
+  /**
+   * Tells a node to follow the holder. Another session on the holder's own node cannot follow it,
+   * so that session only stands by (H3).
+   */
   private static Desired follow(DatabaseState state, Session holder, NodeId node) {
     if (holder.node().equals(node)) {
       return new Desired.Stand();
@@ -129,10 +139,13 @@ public final class Instructions {
   }
 
   /**
-   * S2: a member of S keeps its directory, and leaves S before it is rewound. In {@code protection}
-   * a lost member stays, and one that diverged would never confirm again: 1 S = {b}, k = 1; b is
-   * promoted, and loses its lease before {@code Promoted} is committed; 2 a is granted as the last
-   * promoted and waits for b (R6), which is ahead on a timeline of its own.
+   * Returns how a diverged standby may be repaired. A member of S keeps its data directory, and
+   * must leave S before it is rewound (S2).
+   *
+   * <p>In {@code protection} mode a lost member stays in S, so a diverged member is allowed a new
+   * copy. Otherwise it would never confirm again. Suppose that S = {b} and k = 1, and b is promoted
+   * but loses its lease before {@code Promoted} is committed. Node a is then granted as the last
+   * promoted node, and waits (R6) for b, which is ahead on a timeline of its own.
    */
   private static Remedy remedy(DatabaseState state, NodeId node) {
     if (!state.sync().contains(node)) {

@@ -34,21 +34,21 @@ public record LeaderMemory(
     Optional<MonotonicTime> touchedAt,
     SettingsTransfers transfers) {
 
-  /** Not leading. */
+  /** The memory of a voter that is not leading. */
   public static final LeaderMemory NONE = since(MonotonicTime.ZERO);
 
   /**
    * A round of report requests.
    *
-   * @param number tells its answers from those of other rounds
-   * @param revision the revocation that it is for
+   * @param number distinguishes this round's answers from those of other rounds
+   * @param revision the revision of the revocation that led to the round
    */
   public record ReportRound(long number, Revision revision, MonotonicTime startedAt) {}
 
-  /** One look of a session at its server, by the number that its reports give it. */
+  /** Identifies one probe of a server, by the session and the number in its reports. */
   public record Look(Session session, long number) {}
 
-  /** A leader's memory at the start of its term. */
+  /** Returns a leader's memory at the start of its term. */
   public static LeaderMemory since(MonotonicTime now) {
     return new LeaderMemory(
         now,
@@ -61,7 +61,7 @@ public record LeaderMemory(
         SettingsTransfers.NONE);
   }
 
-  /** After a commit; a change of phase also ends the round of report requests. */
+  /** Records a commit, which also ends the current round of report requests. */
   public LeaderMemory committing(Entry entry, MonotonicTime now) {
     boolean phaseChanges =
         switch (entry.event()) {

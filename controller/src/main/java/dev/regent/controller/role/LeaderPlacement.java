@@ -10,14 +10,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Where the leader should be, and which voters it should have: R7, L6, L7. */
+/** Decides which voter should lead, and when a voter should be replaced (R7, L6, L7). */
 public final class LeaderPlacement {
   private LeaderPlacement() {}
 
   /**
-   * What the leader does about itself and the voters, when its database needs nothing.
+   * Returns the next change to the voters or the leadership. It is called when the database itself
+   * needs no action.
    *
-   * @param order the voters in the order in which they lead; witnesses first
+   * @param order the voters in order of preference as leader, with witnesses first
    */
   public static Optional<RoleDecision> decide(RoleView view, List<NodeId> order) {
     return replaceVoter(view)
@@ -26,7 +27,7 @@ public final class LeaderPlacement {
         .or(() -> preferWitness(view, order));
   }
 
-  /** L6, L7: a voter whose journal was lost votes again, if it is the same machine. */
+  /** Readmits a voter that has lost its journal, if it is still the same machine (L6, L7). */
   private static Optional<RoleDecision> replaceVoter(RoleView view) {
     if (!mayChangeVoters(view)) {
       return Optional.empty();
@@ -42,7 +43,10 @@ public final class LeaderPlacement {
     return Optional.empty();
   }
 
-  /** L7: one maximum TTL after the last change no lease counts in the voters of before it. */
+  /**
+   * Returns whether the voters may change. One maximum TTL after the last change, no lease is
+   * counted in an earlier voter set (L7).
+   */
   static boolean mayChangeVoters(RoleView view) {
     return !view.state().voters().isOpen() && isLongSince(view);
   }
@@ -52,8 +56,8 @@ public final class LeaderPlacement {
   }
 
   /**
-   * R7: without beats both ways with the primary's agent for the suspect time, while R1 does not
-   * hold, the lead goes to a voter that exchanges them.
+   * Transfers the leadership if the leader has had no two-way contact with the primary's agent for
+   * the suspect time, while R1 does not hold. The successor is a voter that has such contact (R7).
    */
   private static Optional<RoleDecision> outOfTouch(RoleView view) {
     Optional<NodeId> primary = holder(view);
@@ -78,9 +82,9 @@ public final class LeaderPlacement {
   }
 
   /**
-   * A voter that sees the primary's renewals; whether its own messages reach the primary is asked
-   * besides. One round may be missing. Where more are, the primary may be dead and R1 about to
-   * hold: to hand over now would cost that failover an election.
+   * Returns whether a voter is seeing the primary's renewals. The opposite direction is checked
+   * separately. One round may be missing. If more are missing, the primary may be dead and R1 about
+   * to hold, and a transfer now would delay that failover by an election.
    */
   private static boolean renewsAt(RoleView view, NodeId voter) {
     return view.observations()
@@ -91,7 +95,10 @@ public final class LeaderPlacement {
         .isPresent();
   }
 
-  /** The primary hears some voters' acks, and not this one's; one without a lease says nothing. */
+  /**
+   * Returns whether the primary receives acknowledgments from some voters but not from this one. A
+   * primary without a lease gives no such information.
+   */
   private static boolean isUnheard(RoleView view, NodeId primary, NodeId voter) {
     return view.fresh(primary)
         .flatMap(NodeReport::answered)
@@ -100,8 +107,9 @@ public final class LeaderPlacement {
   }
 
   /**
-   * Both ways: we hear its reports, and they say that it hears us, or did not long ago: a daemon
-   * that has just started has heard nobody yet.
+   * Returns whether the leader receives the primary's reports, and they show that the primary heard
+   * the leader recently. Earlier reports count too, because a daemon that has just started has not
+   * heard any leader yet.
    */
   private static boolean isInTouch(RoleView view, NodeId primary) {
     return view.leaderMemory()
@@ -121,8 +129,8 @@ public final class LeaderPlacement {
   }
 
   /**
-   * When the primary's agent last heard this leader, if this report, which came just now, tells;
-   * its clock and the network make that too late rather than too early by one delay.
+   * Returns when the primary's agent last heard this leader, according to a report that has just
+   * arrived. The estimate is late by up to one network delay, and never early.
    */
   public static Optional<MonotonicTime> touched(RoleView view, NodeReport report) {
     return holder(view)
@@ -143,8 +151,9 @@ public final class LeaderPlacement {
   }
 
   /**
-   * Losing the primary's machine should not also lose the leader. A witness that handed over rests
-   * for three election timeouts by its own clock (R7), so one more has to pass here.
+   * Transfers the leadership to a witness, so that losing the primary's machine does not also lose
+   * the leader. A witness that has given up the leadership rests for three election timeouts on its
+   * own clock (R7), so this leader waits for four.
    */
   private static Optional<RoleDecision> preferWitness(RoleView view, List<NodeId> order) {
     NodeId first = order.getFirst();

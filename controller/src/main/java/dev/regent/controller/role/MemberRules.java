@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** What becomes of an order to add or remove a node, or to give or take a vote: M1, M8, M9. */
+/** Checks the commands that add, remove or configure a node, or change its vote (M1, M8, M9). */
 final class MemberRules {
   static final int FEWEST_VOTERS = 3;
   static final int MOST_VOTERS = 7;
@@ -24,7 +24,8 @@ final class MemberRules {
   private MemberRules() {}
 
   static Verdict decide(RoleView view, Command.OfMembers order) {
-    // Whoever was set aside may be the only one left when the primary is gone.
+    // SetNode is allowed without a primary, because a standby that was excluded may be the only
+    // node left.
     if (!(view.state().phase() instanceof Phase.Primary) && !(order instanceof Command.SetNode)) {
       return CommandRules.conflict(view, "members change under a serving primary only");
     }
@@ -187,7 +188,7 @@ final class MemberRules {
         : Optional.empty();
   }
 
-  /** With two voters any loss ends all service. */
+  /** Refuses to go below three voters. With two, the loss of either one would stop all service. */
   private static Optional<Verdict> lastVoters(RoleView view, NodeId node) {
     List<NodeId> voting = voting(view);
     return voting.contains(node) && voting.size() <= FEWEST_VOTERS
@@ -199,7 +200,7 @@ final class MemberRules {
         : Optional.empty();
   }
 
-  /** Who votes once everything is as it was ordered. */
+  /** Returns the nodes that will vote once all requested changes are complete. */
   static List<NodeId> voting(RoleView view) {
     return view.state()
         .members()

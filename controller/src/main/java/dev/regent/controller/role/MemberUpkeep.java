@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Brings voters and data nodes to what was ordered, one change at a time, while the database needs
- * nothing else: M1 to M4, M9.
+ * Carries out requested changes to the voters and data nodes, one at a time, while the database
+ * needs no other action (M1 to M4, M9).
  */
 final class MemberUpkeep {
   private MemberUpkeep() {}
@@ -46,7 +46,10 @@ final class MemberUpkeep {
         .map(member -> new LedgerEvent.TaskEnded(member.node()));
   }
 
-  /** M2: it votes, and its slot is what any other's is: nothing hangs on the former voters. */
+  /**
+   * Closes an open change once the new voter is voting and its lease slot is no longer unknown. The
+   * former voter set is then no longer needed (M2).
+   */
   private static Optional<LedgerEvent> settle(RoleView view) {
     List<Voter> former = view.state().voters().former().orElse(List.of());
     return view.state().voters().voters().stream()
@@ -57,7 +60,7 @@ final class MemberUpkeep {
         .map(votes -> new LedgerEvent.VotersSettled());
   }
 
-  /** M2: the newcomer lost its journal before it voted, and would be waited for in vain. */
+  /** Removes a new voter that lost its journal before it voted, and so can never arrive (M2). */
   private static Optional<LedgerEvent> takeBack(RoleView view) {
     return view.state().voters().voters().stream()
         .filter(voter -> view.state().voters().isOpen() && LeaderPlacement.isLongSince(view))
@@ -67,7 +70,7 @@ final class MemberUpkeep {
         .map(voter -> new LedgerEvent.VoterRemoved(voter.node()));
   }
 
-  /** M3: who stored the newest entry, in the life that its hello names. */
+  /** Adds a voter whose announced incarnation has stored the newest entry (M3). */
   private static Optional<LedgerEvent> addVoter(RoleView view, List<Member> members) {
     if (!LeaderPlacement.mayChangeVoters(view)) {
       return Optional.empty();
@@ -86,7 +89,7 @@ final class MemberUpkeep {
         .map((Message.Hello said) -> new Voter(node, said.incarnation(), said.machine()));
   }
 
-  /** What this life of its journal said lately, having stored the newest entry. */
+  /** Returns this incarnation's recent slot report, if it has stored the newest entry. */
   private static Optional<Observations.ToldSlot> told(RoleView view, Voter voter) {
     return view.observations()
         .slot(voter.node())
@@ -95,7 +98,9 @@ final class MemberUpkeep {
         .filter(told -> told.voter().isSame(voter) && told.accepted().equals(view.revision()));
   }
 
-  /** A newcomer that never came may go while its own change is open. */
+  /**
+   * Removes a voter. A new voter that never arrived may be removed while its own change is open.
+   */
   private static Optional<LedgerEvent> removeVoter(RoleView view, List<Member> members) {
     if (!LeaderPlacement.isLongSince(view)
         || view.state().voters().voters().size() <= MemberRules.FEWEST_VOTERS) {
@@ -107,7 +112,10 @@ final class MemberUpkeep {
         .map(member -> new LedgerEvent.VoterRemoved(member.node()));
   }
 
-  /** M9: the primary's own PostgreSQL counts on it no more, and its own agent has let go. */
+  /**
+   * Removes a leaving node once the primary's PostgreSQL no longer relies on it and its own server
+   * has stopped (M9).
+   */
   private static Optional<LedgerEvent> removeNode(
       RoleView view, Phase.Primary primary, List<Member> members) {
     boolean obeyed =
@@ -125,7 +133,10 @@ final class MemberUpkeep {
         .map(LedgerEvent.NodeRemoved::new);
   }
 
-  /** A node that is silent is told when it is heard again (M10). */
+  /**
+   * Returns whether the node's server has stopped. A silent node counts as stopped, and is retired
+   * when it is next heard from (M10).
+   */
   private static boolean hasLetGo(RoleView view, NodeId node) {
     return view.fresh(node)
         .map(report -> report.postgres().status())

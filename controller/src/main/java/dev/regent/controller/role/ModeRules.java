@@ -9,7 +9,7 @@ import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;
 import java.util.Optional;
 
-/** What becomes of an order for another mode, or another number of confirmations: M12. */
+/** Checks a command that changes the mode or the number of confirmations (M12). */
 final class ModeRules {
   private ModeRules() {}
 

@@ -16,13 +16,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a voter was last told by others, with its own time of hearing it. Volatile.
+ * The latest information that a voter has received from other nodes, with the local time of
+ * arrival. None of it is persisted.
  *
- * @param reports by data node
- * @param slots by voter: the lease slots, told to the leader, each with what the voter accepted
- * @param hellos by node: who does not vote yet
- * @param positions by data node: the last position it knew, since a server that is down knows none
- * @param upkeep what decides nothing
+ * @param reports the latest report of each data node
+ * @param slots the lease slot that each voter reported to the leader, with its accepted revision
+ * @param hellos the latest hello of each node that does not vote yet
+ * @param positions the last known WAL position of each data node. It is kept separately, because a
+ *     stopped server reports no position.
+ * @param upkeep information on which no decision depends
  */
 public record Observations(
     SortedMap<NodeId, Heard<NodeReport>> reports,
@@ -31,7 +33,7 @@ public record Observations(
     SortedMap<NodeId, WalPosition> positions,
     Upkeep upkeep) {
 
-  /** Nothing heard yet. */
+  /** The observations of a voter that has received nothing yet. */
   public static final Observations EMPTY =
       new Observations(
           Collections.emptySortedMap(),
@@ -40,7 +42,7 @@ public record Observations(
           Collections.emptySortedMap(),
           Upkeep.NONE);
 
-  /** Something heard, and when. */
+  /** A received value and the time at which it arrived. */
   public record Heard<T>(T what, MonotonicTime at) {
     public boolean isWithin(Duration limit, MonotonicTime now) {
       return now.since(at).compareTo(limit) <= 0;
@@ -48,19 +50,19 @@ public record Observations(
   }
 
   /**
-   * A voter's word on its slot, and the voter as it was when it gave it: free at an older entry may
-   * be given to the old token again (V2).
+   * A voter's report of its lease slot. The voter's revision matters, because a slot that is free
+   * at an older entry can still be granted to the old token again (V2).
    *
-   * @param accepted what the voter had accepted then
+   * @param accepted the revision that the voter had accepted when it reported
    */
   public record ToldSlot(Voter voter, Revision accepted, SlotReport slot) {}
 
-  /** Whether the agent of that node was heard within that time. */
+  /** Returns whether the node's agent has reported within the given time. */
   public boolean hasReported(NodeId node, Duration within, MonotonicTime now) {
     return report(node).filter(heard -> heard.isWithin(within, now)).isPresent();
   }
 
-  /** Whether it is later than the one known of its node: a later session always wins. */
+  /** Returns whether the report is newer than the node's last one. A later session always wins. */
   public boolean isNews(NodeReport report) {
     Heard<NodeReport> known = reports.get(report.session().node());
     if (known == null) {
@@ -70,7 +72,7 @@ public record Observations(
     return order > 0 || (order == 0 && report.sequence() > known.what().sequence());
   }
 
-  /** Takes a report that is news. */
+  /** Records the report if it is newer than the node's last one. */
   public Observations with(NodeReport report, MonotonicTime now) {
     if (!isNews(report)) {
       return this;
@@ -101,7 +103,10 @@ public record Observations(
     return new Observations(reports, slots, hellos, positions, next);
   }
 
-  /** A new leader decides on nothing that was told to an older one (R2). */
+  /**
+   * Discards the slot reports, because a new leader must not rely on those sent to an earlier one
+   * (R2).
+   */
   public Observations withoutSlots() {
     return new Observations(reports, Collections.emptySortedMap(), hellos, positions, upkeep);
   }

@@ -9,13 +9,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Pause and resume: H6. */
+/** Decides how a pause ends (H6). */
 final class PauseDecision {
   private PauseDecision() {}
 
   /**
-   * The grant that ends a pause: to the node with the only writable PostgreSQL, else to the last
-   * promoted one.
+   * Returns the grant that ends a pause. It goes to the node with the only writable server, or
+   * otherwise to the last promoted node.
    */
   static Optional<LedgerEvent.ResumeRequested> request(RoleView view) {
     List<NodeReport> writable =
@@ -36,10 +36,12 @@ final class PauseDecision {
   }
 
   /**
-   * Writable on a timeline before the last promotion's, so it lacks what was acknowledged since.
+   * Returns whether a node is writable on a timeline older than the last promotion, and so lacks
+   * the writes that were acknowledged since.
    *
-   * <p>Without that: 1 a's machine freezes, b is promoted and acknowledges; 2 a pause, in which b's
-   * PostgreSQL ends; 3 a wakes and reports before it is fenced; 4 a resume grants a.
+   * <p>Without this check, those writes could be lost. Suppose that a's machine freezes, and b is
+   * promoted and acknowledges writes. During a pause, b's server stops. Node a wakes up and reports
+   * before it is fenced, and a resume grants a.
    */
   private static boolean isDeposed(RoleView view, NodeReport writable) {
     return view.state()
@@ -50,8 +52,8 @@ final class PauseDecision {
   }
 
   /**
-   * V3: another maximum TTL comes into force where no lease can be left that the old one gave: a
-   * majority gave none since the pause, and what it gave before has ended.
+   * Returns whether a different maximum TTL may take effect (V3). No lease under the old TTL may be
+   * left: a majority has granted none since the pause, and the earlier ones must have expired.
    */
   static boolean mayTakeTtl(RoleView view) {
     return view.lease().ttl().equals(view.ttl())
@@ -71,7 +73,10 @@ final class PauseDecision {
         : reported;
   }
 
-  /** Resumed once the holder has lease and armed guard; asked again of a new session (trace 30). */
+  /**
+   * Completes the resume once the holder has its lease and an armed guard. If the holder's session
+   * or token has ended, the resume is requested again (trace T30).
+   */
   static RoleDecision whileResuming(RoleView view, Phase.Resuming resuming) {
     Optional<NodeReport> report = view.fresh(resuming.holder().node());
     boolean replaced =

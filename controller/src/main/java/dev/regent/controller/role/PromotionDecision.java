@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** From a grant to {@code Promoted}: S4, S5. */
+/** Leads from a grant to the {@code Promoted} event (S4, S5). */
 final class PromotionDecision {
   private PromotionDecision() {}
 
@@ -27,7 +27,8 @@ final class PromotionDecision {
     if (promoted.isPresent()) {
       return accept(view, granted, promoted.get());
     }
-    // A gate may refuse every standby in turn; the last promoted node has none.
+    // A pre-promote hook may refuse every standby in turn. It does not run on the last promoted
+    // node.
     Optional<NodeId> instead =
         report
             .flatMap(NodeReport::problem)
@@ -51,9 +52,10 @@ final class PromotionDecision {
   }
 
   /**
-   * The last promoted node is back with all its WAL and nothing left to replay, while the one that
-   * was granted replays for longer than another grant takes. Who replays is harmless, so the old
-   * grant ends at once, and its server goes on replaying.
+   * Returns whether the last promoted node would serve sooner than the granted one. It must be back
+   * with all its WAL and little to replay, while the granted node's replay takes longer than
+   * another grant would. A replaying server is not writable, so its grant ends immediately and it
+   * keeps replaying.
    */
   private static boolean isOvertaken(RoleView view, Phase.Granted granted) {
     Duration another = view.lease().suspectTime().multipliedBy(2);
@@ -68,7 +70,7 @@ final class PromotionDecision {
             .isPresent();
   }
 
-  /** Its report, if it is another node and a candidate. */
+  /** Returns the last promoted node's report, if that is another node and a candidate. */
   private static Optional<NodeReport> lastPromoted(RoleView view, Phase.Granted granted) {
     return view.state()
         .lastPromoted()
@@ -82,7 +84,10 @@ final class PromotionDecision {
     return report.postgres().rank();
   }
 
-  /** In place the same token promotes again: the promotion before this one does not count. */
+  /**
+   * Returns whether the report shows a new promotion. A restart in place keeps its token, so the
+   * previous promotion under that token must not count.
+   */
   private static boolean isNew(RoleView view, NodeReport.Promoted done) {
     return view.state()
         .lastPromoted()
@@ -90,7 +95,7 @@ final class PromotionDecision {
         .isEmpty();
   }
 
-  /** S5: a promotion onto another timeline than the granted one is refused. */
+  /** Commits the promotion, or revokes it if it is not on the granted timeline (S5). */
   private static RoleDecision accept(
       RoleView view, Phase.Granted granted, NodeReport.Promoted promoted) {
     if (!promoted.timeline().equals(granted.timeline())) {
@@ -105,8 +110,9 @@ final class PromotionDecision {
   }
 
   /**
-   * S4: the old S without the new primary and k - 1 (unchanged if it was not in S), or k = 0 where
-   * too few of them are there to confirm and the mode lets the primary go on alone.
+   * Returns the synchronous set after a promotion (S4). It is the old S without the new primary and
+   * with k - 1, or unchanged if the new primary was not in S. If too few members are available and
+   * the mode lets the primary continue alone, k is 0.
    */
   static SyncSet syncAfter(RoleView view, NodeId primary) {
     SyncSet next = view.state().sync().without(List.of(primary));

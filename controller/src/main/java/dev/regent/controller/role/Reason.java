@@ -1,33 +1,36 @@
 package dev.regent.controller.role;
 
-/** Why a leader does nothing at the moment; shown in status. One reason, one branch, one test. */
+/**
+ * The reason why a leader is taking no action, as shown in the status. Each reason corresponds to
+ * one branch of a decision and has its own test.
+ */
 public enum Reason {
-  /** All is well. */
+  /** No action is needed. */
   STEADY,
-  /** First grant: some data node has not reported yet (L6). */
+  /** The first grant is waiting for a data node's report (L6). */
   WAITING_FOR_ALL_DATA_NODES,
-  /** First grant: the data nodes hold different databases (D2). */
+  /** The first grant is blocked because the data nodes hold different databases (D2). */
   SYSTEM_IDS_DIFFER,
-  /** First grant: a data directory is not at a consistent position yet. */
+  /** The first grant is waiting for a data directory to reach a consistent state. */
   WAITING_FOR_RECOVERY,
-  /** A PostgreSQL that runs is to be taken over, and not exactly one is writable (H6). */
+  /** A running server is being adopted, but not exactly one server is writable (H6). */
   WAITING_FOR_RUNNING_PRIMARY,
-  /** The bootstrapping node has not finished. */
+  /** A node is still creating the database. */
   BOOTSTRAPPING,
-  /** The grantee has not reported its promotion yet. */
+  /** The granted node has not reported its promotion yet. */
   PROMOTING,
-  /** The old holder may still be writable: its slots have not run out (V1). */
+  /** The old holder may still be writable, because its lease slots have not expired (V1). */
   WAITING_FOR_SLOTS,
-  /** Not enough members of S answered to be sure of every acknowledged write (S2). */
+  /** Too few members of S have answered to account for every acknowledged write (S2). */
   WAITING_FOR_CANDIDATES,
-  /** Performance mode: every candidate lacks more than the permitted lag. */
+  /** In performance mode, every candidate exceeds the permitted lag. */
   CANDIDATES_LAG,
   /** The old primary has not stopped yet, or the target lacks its last WAL (R3). */
   SWITCHING_OVER,
-  /** It is this site's turn, and no node has the end of the other one's WAL (X2). */
+  /** This site should take over, but no node has the end of the other site's WAL (X2). */
   WAITING_FOR_LAST_WAL,
-  /** A committed pause: no role change (H6). */
+  /** The database is paused, so no role changes (H6). */
   PAUSED,
-  /** The holder has not reported lease and armed guard yet (H6). */
+  /** The resuming holder has not yet reported a lease and an armed guard (H6). */
   RESUMING
 }

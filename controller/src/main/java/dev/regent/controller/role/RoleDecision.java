@@ -3,17 +3,17 @@ package dev.regent.controller.role;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.event.LedgerEvent;
 
-/** What a leader does next for its database; one thing at a time (R4). */
+/** The leader's next action for its database. There is only one at a time (R4). */
 public sealed interface RoleDecision {
-  /** Have a majority agree on this event, and only then carry it out (L5). */
+  /** Propose this event, and act on it only after it is committed (L5). */
   record Propose(LedgerEvent event) implements RoleDecision {}
 
-  /** Ask all candidates for the promise of S2; the wait for the old holder has ended. */
+  /** Ask all candidates for the report of S2, now that the old holder's lease has ended. */
   record AskReports() implements RoleDecision {}
 
-  /** Let another voter lead (R7). */
+  /** Transfer the leadership to another voter (R7). */
   record HandOver(NodeId to) implements RoleDecision {}
 
-  /** Nothing now. */
+  /** Take no action for now. */
   record Hold(Reason reason) implements RoleDecision {}
 }

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Everything that a role decision may look at; all of it values, and one {@code now}. */
+/** An immutable snapshot of everything that a role decision may use, including the current time. */
 public record RoleView(
     NodeId self,
     DatabaseSettings settings,
@@ -36,12 +36,12 @@ public record RoleView(
     return entry.state();
   }
 
-  /** The maximum TTL that is in force, which may not be this node's own (V3). */
+  /** Returns the maximum TTL in force, which may differ from this node's configuration (V3). */
   public Duration ttl() {
     return state().ttl().orElse(lease.ttl());
   }
 
-  /** How many standbys are to confirm each write (M12). */
+  /** Returns how many standbys should confirm each write (M12). */
   public int wantedConfirmations() {
     return state().wantedConfirmations(settings.confirmations());
   }
@@ -58,7 +58,7 @@ public record RoleView(
     return List.copyOf(nodes);
   }
 
-  /** The node's report, if it is young enough to act on. */
+  /** Returns the node's report if it is recent enough to act on. */
   public Optional<NodeReport> fresh(NodeId node) {
     return observations
         .report(node)
@@ -66,22 +66,24 @@ public record RoleView(
         .map(Observations.Heard::what);
   }
 
-  /** The node's last report, however old. */
+  /** Returns the node's last report, regardless of its age. */
   public Optional<NodeReport> last(NodeId node) {
     return observations.report(node).map(Observations.Heard::what);
   }
 
-  /** The fresh report of exactly this session. */
+  /** Returns the node's recent report if it comes from exactly this session. */
   public Optional<NodeReport> fresh(Session session) {
     return fresh(session.node()).filter(report -> report.session().equals(session));
   }
 
   /**
-   * R1: a majority of voters with an opinion saw no renewal of the token for the suspect time.
+   * Returns whether a majority of the voters, each with an opinion, has seen no renewal of the
+   * token for the suspect time (R1).
    *
-   * <p>Their words have to follow this entry. While a resumed holder waits for the slots that its
-   * former token still has, every voter counts silence for its new one; a word of that time, read
-   * after {@code Resumed}, would revoke a holder that has just got its lease.
+   * <p>Only voters that have accepted the current entry count. While a resuming holder waits for
+   * the slots of its former token to expire, every voter counts silence for its new token. If a
+   * report from that period were used after {@code Resumed}, it would revoke a holder that has just
+   * acquired its lease.
    */
   public boolean isSilent(Token token) {
     long suspect = lease.suspectTime().toMillis();
@@ -94,13 +96,16 @@ public record RoleView(
   }
 
   /**
-   * The wait for the old holder: a majority said, since this entry and having accepted it, that its
-   * slot is free. Such a slot stays closed to the old token.
+   * Returns whether the wait for the old holder is over. A majority must have reported a free slot
+   * since the current entry was committed, after accepting that entry. Such a slot can no longer be
+   * granted to the old token.
    *
-   * <p>Without the acceptance: 1 a voter that lags frees its slot on the holder's Release and says
-   * so; 2 a delayed request of the holder comes; 3 the lagging state still names it (V2), so the
-   * slot is the old token's again, after it was counted. And a voter whose journal was lost does
-   * not know what its former life gave: only those count whom the state names (V3, L6).
+   * <p>The acceptance is necessary. A lagging voter could otherwise free its slot on the holder's
+   * Release, report that, and then grant the slot again on a delayed request, because its state
+   * still names the token (V2).
+   *
+   * <p>Only voters that the state names count, because a voter that has lost its journal does not
+   * know what its previous incarnation granted (V3, L6).
    */
   public boolean areSlotsFree() {
     return isMajority(slot ->
@@ -110,7 +115,10 @@ public record RoleView(
             && state().voters().names(slot.what().voter()));
   }
 
-  /** One leader a term, so its later entries continue this one; of other terms nobody knows. */
+  /**
+   * Returns whether a voter at {@code accepted} has the current entry. A term has one leader, so
+   * later entries of the same term continue this one. Entries of other terms may not.
+   */
   private boolean knowsThisEntry(Revision accepted) {
     return accepted.term().equals(revision().term()) && accepted.compareTo(revision()) >= 0;
   }
@@ -121,7 +129,7 @@ public record RoleView(
         .isMajority((Voter voter) -> observations.slot(voter.node()).filter(condition).isPresent());
   }
 
-  /** S5: a timeline above all that were reserved or reported. */
+  /** Returns a timeline above all that have been reserved or reported (S5). */
   public TimelineId nextTimeline() {
     TimelineId highest = state().highestTimeline();
     for (NodeId node : dataNodes()) {
@@ -132,7 +140,7 @@ public record RoleView(
       }
     }
     TimelineId next = highest.next();
-    // X4: the other site may promote at the same time.
+    // Each site uses its own timeline numbers, because both may promote at the same time (X4).
     return state().site().filter(site -> !site.owns(next.number())).isPresent()
         ? next.next()
         : next;

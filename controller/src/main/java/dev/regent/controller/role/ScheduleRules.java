@@ -14,14 +14,14 @@ import dev.regent.protocol.state.Scheduled;
 import java.util.List;
 import java.util.Optional;
 
-/** What may be scheduled or cancelled, and whether it is still wanted at its time. */
+/** Decides which commands may be scheduled or canceled, and whether a due command should run. */
 public final class ScheduleRules {
-  /** Every entry carries them all. */
+  /** The limit on scheduled commands. It is low because every ledger entry contains all of them. */
   private static final int MOST = 8;
 
   private ScheduleRules() {}
 
-  /** No change of the primary is under way, which another entry would hold up. */
+  /** Returns whether no change of primary is under way, which an additional entry would delay. */
   public static boolean isSettled(RoleView view) {
     return view.state().phase() instanceof Phase.Primary
         || view.state().phase() instanceof Phase.Paused;
@@ -33,7 +33,7 @@ public final class ScheduleRules {
         : CommandRules.conflict(view, "wait until a primary serves");
   }
 
-  /** Only what waiting does not mend is refused now. */
+  /** Schedules a command. Only errors that cannot go away with time are refused now. */
   static Verdict schedule(RoleView view, LedgerEvent.CommandScheduled wanted) {
     if (!canWait(wanted.command())) {
       return CommandRules.refuse(
@@ -80,7 +80,10 @@ public final class ScheduleRules {
                 .formatted(cancel.operation(), waiting));
   }
 
-  /** The verdict on a command whose time has come. A new primary was not meant by it. */
+  /**
+   * Checks a command that is due. It is refused if it would stop a node that has become the primary
+   * since it was scheduled.
+   */
   public static Verdict due(RoleView view, Scheduled scheduled) {
     Optional<NodeId> primary = view.state().lastPromoted().map(Promotion::node);
     boolean stopsPrimary =

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What a leader decides about a second site: X1 to X3. */
+/** The leader's decisions about a second site (X1 to X3). */
 final class SiteRules {
   private SiteRules() {}
 
@@ -55,11 +55,14 @@ final class SiteRules {
         .orElseGet(() -> CommandRules.refuse(Kind.UNKNOWN, "that is no news"));
   }
 
-  /** X1: a cell that is formed cannot know whether the other site serves, so it is a standby. */
+  /**
+   * Records the site in the ledger for the first time. A newly formed cluster cannot know whether
+   * the other site is serving, so it starts as the standby (X1).
+   */
   private static Verdict begin(RoleView view) {
     boolean isNew = view.state().phase() instanceof Phase.Vacant;
     if (!isNew && view.settings().site().filter(site -> site.number() != 1).isPresent()) {
-      // X3: with epoch 2 a cell that was restored from a backup would depose the real one.
+      // With epoch 2, a cluster that was restored from a backup would depose the real one (X3).
       return CommandRules.refuse(
           Kind.UNFIT,
           "a cell that serves can only be site 1; form site 2 anew, with empty directories");
@@ -94,7 +97,10 @@ final class SiteRules {
             Kind.UNFIT, "cannot switch over to %s: %s".formatted(target, unfit.get()));
   }
 
-  /** The primary would give the move up, and that ends its token. */
+  /**
+   * Returns why the target is too far behind. The primary would abandon such a move, which would
+   * end its token.
+   */
   private static Optional<String> behind(Optional<NodeReport> primary, NodeId target) {
     Optional<Lsn> received =
         primary.stream()
@@ -112,7 +118,9 @@ final class SiteRules {
         .map(lag -> "it is %d bytes behind; at most %d".formatted(lag, most));
   }
 
-  /** X2: only once the primary has stopped, so that nothing follows this end. */
+  /**
+   * Hands the epoch to the other site. The primary has stopped, so no WAL follows {@code end} (X2).
+   */
   static RoleDecision handOver(RoleView view, WalPosition end) {
     return new RoleDecision.Propose(
         new LedgerEvent.SiteChanged(
@@ -121,7 +129,7 @@ final class SiteRules {
             "the primary stopped in order"));
   }
 
-  /** X3. */
+  /** Checks an operator's command to force this standby site to take over (X3). */
   static Verdict force(RoleView view, Command.Failover order) {
     Optional<NodeReport> best = best(view, fit(view));
     if (best.isEmpty()) {
@@ -147,7 +155,10 @@ final class SiteRules {
                 + " with --accept-data-loss");
   }
 
-  /** Once it is this site's turn, and its nodes follow nobody any more. */
+  /**
+   * Grants a primary once this site owns the epoch and its nodes have stopped following the other
+   * site.
+   */
   static RoleDecision whileStandby(RoleView view) {
     if (!view.state().site().orElseThrow().isActive()) {
       return new RoleDecision.Hold(Reason.STEADY);
@@ -159,7 +170,7 @@ final class SiteRules {
         .orElseGet(() -> new RoleDecision.Hold(Reason.WAITING_FOR_LAST_WAL));
   }
 
-  /** X2: whether it has everything that the other site handed over. */
+  /** Returns whether the node has all the WAL that the other site handed over (X2). */
   static boolean hasAll(RoleView view, NodeReport report) {
     WalPosition rank = report.postgres().rank();
     return view.state().site().flatMap(SiteState::handOver).stream()
@@ -168,13 +179,19 @@ final class SiteRules {
                 && (rank.timeline().equals(end.timeline()) || wasGranted(view, report)));
   }
 
-  /** A promotion that was never committed began from that end. */
+  /**
+   * Returns whether this node held the revoked grant. Its uncommitted promotion started from the
+   * end of the handed-over WAL.
+   */
   private static boolean wasGranted(RoleView view, NodeReport report) {
     return view.state().phase() instanceof Phase.Revoked revoked
         && revoked.holder().node().equals(report.session().node());
   }
 
-  /** An abandoned timeline may have the highest number. Who was set aside is better than nobody. */
+  /**
+   * Selects the best node. An abandoned timeline may have the highest number, so nodes on one come
+   * last. A node that an operator has excluded is chosen only if no other qualifies.
+   */
   private static Optional<NodeReport> best(RoleView view, List<NodeReport> fit) {
     List<NodeReport> current = fit.stream().filter(one -> !isAbandoned(view, one)).toList();
     List<NodeReport> willing =
@@ -199,7 +216,10 @@ final class SiteRules {
         .toList();
   }
 
-  /** What this site alone has is kept aside whole (D1). */
+  /**
+   * Returns a node's desired state at the standby site. A diverged directory is replaced by a copy
+   * and not rewound, so that this site's own writes are kept in full (D1).
+   */
   static Desired desired(DatabaseState state, Phase.Standby standby, NodeId node) {
     SiteState site = state.site().orElseThrow();
     return site.upstream()

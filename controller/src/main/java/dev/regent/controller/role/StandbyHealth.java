@@ -8,15 +8,15 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * How a standby keeps up, from the primary's walsenders: decided by progress, not by {@code state},
- * which is known to say "streaming" of a standby that is not.
+ * Tracks how well a standby keeps up, based on the primary's WAL senders. It relies on progress,
+ * because {@code state} can say "streaming" for a standby that has stopped.
  *
- * @param missingSince since when the primary has no walsender for it
- * @param stuckSince since when its flush position stands still behind the primary's; its walsender
- *     giving up on it is no reason to begin anew
- * @param flushed its last known flush position
- * @param target what the primary had flushed when the standby last stood still
- * @param lookedAt when the primary was last looked at
+ * @param missingSince since when the primary has had no WAL sender for the standby
+ * @param stuckSince since when the standby's flush position has stayed behind the primary's without
+ *     advancing. It is not reset when the WAL sender times out.
+ * @param flushed the standby's last known flush position
+ * @param target the primary's flush position when the standby last kept up
+ * @param lookedAt when the primary was last probed
  */
 public record StandbyHealth(
     Optional<MonotonicTime> missingSince,
@@ -25,16 +25,16 @@ public record StandbyHealth(
     Lsn target,
     MonotonicTime lookedAt) {
 
-  /** Nothing known yet: counts as missing from now. */
+  /** Returns the health of a standby that has not been seen yet. It counts as missing from now. */
   public static StandbyHealth unknown(MonotonicTime now) {
     return new StandbyHealth(Optional.of(now), Optional.empty(), Lsn.ZERO, Lsn.ZERO, now);
   }
 
   /**
-   * The health after a look at the primary. A position that is what it was at the look before has
-   * stood still since then, but not since before this primary's time.
+   * Returns the health after another probe of the primary. An unchanged position counts as stuck
+   * since the previous probe, but not since before this node became the primary.
    *
-   * @param primarySince when it became primary, by the leader's clock
+   * @param primarySince when the node became the primary, on the leader's clock
    */
   public StandbyHealth seen(
       PostgresView primary, NodeId standby, MonotonicTime primarySince, MonotonicTime now) {
@@ -55,15 +55,17 @@ public record StandbyHealth(
         now);
   }
 
-  /** Whether it can confirm commits: it streams and its flush position moves. */
+  /** Returns whether the standby can confirm commits: it is streaming and it keeps up. */
   public boolean isConfirming() {
     return missingSince.isEmpty() && stuckSince.isEmpty();
   }
 
   /**
-   * Lost: without a walsender for {@code grace}, by two looks at least, or seen to be stuck for
-   * {@code stall}. A primary that died shows no look any more: what its last one showed must not
-   * grow old by the leader's clock, or k = 0 is committed for the dead one, and nobody can follow.
+   * Returns whether the standby is lost. It is lost if at least two probes over {@code grace} found
+   * no WAL sender, or if probes have shown it stuck for {@code stall}.
+   *
+   * <p>A dead primary sends no more probes, and its last one must not age on the leader's clock.
+   * Otherwise k = 0 would be committed for a dead primary, and no standby could take over.
    */
   public boolean isLost(Duration grace, Duration stall, MonotonicTime now) {
     return missingSince

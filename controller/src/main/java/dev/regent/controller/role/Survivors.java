@@ -5,14 +5,14 @@ import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.state.Phase;
 import java.util.List;
 
-/** Who could serve after a lost primary, but only if somebody accepts a loss by name (S3). */
+/** Finds the standbys that could take over only if an operator accepts data loss (S3). */
 public final class Survivors {
   private Survivors() {}
 
   /**
-   * The standbys that run while a failover waits for others, since they may lack acknowledged
-   * writes (S2). Empty when one of them may be promoted as it is. A look at reports for people:
-   * nothing is decided by it.
+   * Returns the running standbys that a waiting failover cannot promote, because they may lack
+   * acknowledged writes (S2). The list is empty if one of them can be promoted safely. The result
+   * is only for display, and no decision depends on it.
    */
   public static List<NodeId> mayLackWrites(RoleView view) {
     if (!(view.state().phase() instanceof Phase.Revoked revoked)) {

@@ -8,7 +8,9 @@ import dev.regent.protocol.state.Phase;
 import java.time.Duration;
 import java.util.Optional;
 
-/** From {@code SwitchoverStarted} to the revocation of the old primary, or to the abort: R3. */
+/**
+ * Leads from {@code SwitchoverStarted} to the revocation of the old primary or to an abort (R3).
+ */
 final class SwitchoverDecision {
   private SwitchoverDecision() {}
 
@@ -31,7 +33,7 @@ final class SwitchoverDecision {
         : new RoleDecision.Hold(Reason.SWITCHING_OVER);
   }
 
-  /** The target's own word that it has the shutdown checkpoint's record flushed. */
+  /** Returns whether the target itself reports that it has flushed the shutdown checkpoint. */
   private static boolean hasAll(
       RoleView view, Phase.SwitchingOver switching, NodeReport.Stopped stopped) {
     return view.fresh(switching.target())
@@ -41,7 +43,10 @@ final class SwitchoverDecision {
         .isPresent();
   }
 
-  /** A checkpoint before the stop may take long, and harms nobody: the primary serves meanwhile. */
+  /**
+   * Returns how long the primary has not been writable. The checkpoint before the shutdown does not
+   * count, because the primary keeps serving during it.
+   */
   private static Duration outage(RoleView view, Optional<NodeReport> primary) {
     if (primary.filter(NodeReport::isWritable).isPresent()) {
       return Duration.ZERO;
@@ -54,7 +59,10 @@ final class SwitchoverDecision {
         .orElse(phase);
   }
 
-  /** A target that died meanwhile is not waited for until the bound: nobody serves. */
+  /**
+   * Returns why the switchover must be aborted. A target that has died causes an abort before the
+   * time limit, because no node is serving in the meantime.
+   */
   private static Optional<String> failure(
       RoleView view, Phase.SwitchingOver switching, Optional<NodeReport> primary) {
     Optional<String> problem =

@@ -15,8 +15,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * What becomes of an order to restart, copy or reload the PostgreSQL of a data node. The primary is
- * neither copied nor, while somebody could take over, restarted.
+ * Checks a command to restart, reinitialize or reload PostgreSQL on a data node. The primary is
+ * never reinitialized, and it is not restarted while a standby could take over.
  */
 final class TaskRules {
   private TaskRules() {}
@@ -68,7 +68,7 @@ final class TaskRules {
     };
   }
 
-  /** Whoever is copied from has to be whole, and another one. */
+  /** Refuses a source for a copy unless it is another node with a running, intact server. */
   private static Optional<Verdict> source(RoleView view, List<NodeId> nodes, NodeId source) {
     if (nodes.contains(source)) {
       return refuse(Kind.INVALID, source + " cannot be copied from itself");
@@ -119,7 +119,7 @@ final class TaskRules {
         + " set-mode";
   }
 
-  /** Whether too few standbys would be left to confirm what protection asks for. */
+  /** Returns whether protection mode would have too few standbys without this node. */
   static boolean wouldStall(RoleView view, NodeId without) {
     DatabaseState state = view.state();
     long left =

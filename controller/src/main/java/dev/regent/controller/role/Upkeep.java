@@ -20,7 +20,7 @@ public record Upkeep(
     List<Warning> warnings,
     List<VoterHealth> voters,
     Optional<Integer> leaderFormat) {
-  /** Nothing is known, and nothing to mend. */
+  /** The initial value, with no known commit and no warnings. */
   public static final Upkeep NONE =
       new Upkeep(Revision.NONE, List.of(), List.of(), Optional.empty());
 
@@ -36,7 +36,7 @@ public record Upkeep(
     return new Upkeep(committed, warnings, voters, format);
   }
 
-  /** The check of {@code code} found this, or nothing any more. */
+  /** Sets the warning for {@code code}, or clears it if {@code message} is empty. */
   public Upkeep warning(String code, Optional<String> message) {
     return new Upkeep(
         committed,

@@ -9,7 +9,7 @@ import dev.regent.protocol.message.Message;
 import java.time.Duration;
 import java.util.Optional;
 
-/** What time alone brings about, and when the voter next wants to be woken. */
+/** Handles a voter's timeouts, and computes when it must next be woken. */
 final class Clockwork {
   private Clockwork() {}
 
@@ -30,7 +30,7 @@ final class Clockwork {
     }
   }
 
-  /** The earliest of all the times at which {@link #wake} would do something. */
+  /** Returns the earliest time at which {@link #wake} has something to do. */
   static MonotonicTime nextWake(VoterState state) {
     MonotonicTime next =
         switch (state.leadership()) {
@@ -50,7 +50,7 @@ final class Clockwork {
     return next;
   }
 
-  /** A slot that ran out is empty; whoever leads may be waiting for just that. */
+  /** Empties an expired slot and tells the leader, which may be waiting for that. */
   private static void expireSlot(Turn turn) {
     boolean ranOut = turn.slot().end().filter(until -> turn.now().isAtLeast(until)).isPresent();
     if (ranOut) {
@@ -65,7 +65,7 @@ final class Clockwork {
     return suspect.isBefore(watch.opinionFrom()) ? watch.opinionFrom() : suspect;
   }
 
-  /** Tells the leader at once when the holder's silence passes the suspect time (R1). */
+  /** Tells the leader immediately when the holder has been silent for the suspect time (R1). */
   private static void tellSilence(Turn turn) {
     VoterState state = turn.state();
     boolean tellable =
@@ -78,7 +78,7 @@ final class Clockwork {
     }
   }
 
-  /** Sends this voter's slot to the leader outside the beat, so that it need not wait for one. */
+  /** Sends this voter's slot to the leader without waiting for the next heartbeat. */
   static void tellLeader(Turn turn) {
     if (turn.leadership() instanceof Leadership.Following following
         && following.leader().isPresent()

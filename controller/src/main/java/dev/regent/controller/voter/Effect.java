@@ -6,28 +6,28 @@ import dev.regent.protocol.Revision;
 import dev.regent.protocol.message.CommandResult;
 import dev.regent.protocol.message.Message;
 
-/** What a voter's step asks of its shell, after everything it persists is durable. */
+/** An action that the voter's actor performs after the step's events have been persisted. */
 public sealed interface Effect {
   /**
-   * Send to the node's voter or agent ({@link Message#isForAgent}); to oneself too. Delivery may
-   * fail, delay, repeat or reorder.
+   * Sends a message to a node's voter or agent ({@link Message#isForAgent}), possibly on this node.
+   * The message may be lost, delayed, duplicated or reordered.
    */
   record Send(NodeId to, Message message) implements Effect {}
 
-  /** The answer to a command that a person gave to this node. */
+  /** Answers a command that an operator gave to this node. */
   record Answer(long id, CommandResult result) implements Effect {}
 
-  /** Evidence for the log: a reason and its key-value pairs. */
+  /** Writes a line to the log. */
   record Note(Level level, String text) implements Effect {}
 
   /**
-   * Evidence of how long a change of the primary takes.
+   * Records that a change of primary has reached a milestone, so that its steps can be timed.
    *
-   * @param about the entry that it belongs to
+   * @param about the revision of the entry that the milestone belongs to
    */
   record Reached(Milestone milestone, Revision about) implements Effect {}
 
-  /** How loud a note is. */
+  /** The log level of a note. */
   enum Level {
     INFO,
     WARN,

@@ -18,11 +18,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** How a leader of the ledger is found: L1, L3, L4, L8, and R7's hand-over. */
+/** Elects the leader of the ledger (L1, L3, L4, L8), and handles a transfer of leadership (R7). */
 final class Elections {
   private Elections() {}
 
-  /** L8: whether a leader is alive as far as this voter knows. */
+  /** Returns whether this voter knows of a live leader, and so refuses other candidates (L8). */
   static boolean isShielded(Turn turn) {
     var timeout = turn.setup().election().electionTimeout();
     return switch (turn.leadership()) {
@@ -36,7 +36,7 @@ final class Elections {
     };
   }
 
-  /** Asks a majority first, persisting nothing, so that a cut-off voter raises no term. */
+  /** Starts a pre-vote. It persists nothing, so an isolated voter does not raise the term. */
   static void ask(Turn turn) {
     if (!turn.replica().isVoter()) {
       return;
@@ -81,7 +81,7 @@ final class Elections {
     }
   }
 
-  /** L1: the candidacy's term is durable at home before the first Prepare leaves. */
+  /** Starts a candidacy. The term is persisted locally before the first Prepare is sent (L1). */
   static void stand(Turn turn, Term term, boolean handOver) {
     turn.persist(new JournalEvent.PromiseMade(term, turn.setup().self()));
     MonotonicTime until = turn.now().plus(turn.setup().election().electionTimeout());
@@ -169,8 +169,9 @@ final class Elections {
   }
 
   /**
-   * R7: the leader asks this voter to stand in its place. Not one that handed over lately: two that
-   * are both out of touch with the primary would pass the lead to and fro (trace 27).
+   * Starts a candidacy at the leader's request (R7). A voter that recently transferred the
+   * leadership declines, because two voters that both lack contact with the primary would pass it
+   * back and forth (trace T27).
    */
   static void handOver(Turn turn, Message.HandOver handOver) {
     boolean fromItsLeader =

@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** What a voter does on a leader's word: L2, L4, L6. */
+/** Handles the messages that a voter receives from a leader (L2, L4, L6). */
 final class Follower {
   private Follower() {}
 
@@ -96,7 +96,7 @@ final class Follower {
     }
   }
 
-  /** V3: a learner that becomes a voter does not know what its former life gave. */
+  /** Turns a learner into a voter. It does not know what its previous incarnation granted (V3). */
   private static void admit(Turn turn) {
     turn.persist(new JournalEvent.Admitted());
     var lease = turn.setup().lease();
@@ -111,10 +111,10 @@ final class Follower {
     turn.note(Effect.Level.INFO, "admitted as a voter at " + turn.replica().acceptedRevision());
   }
 
-  /** A living leader: whoever leads a lower term stops, whoever stands gives way. */
+  /** Follows a leader that was just heard, which ends this voter's own candidacy or lower term. */
   private static void heard(Turn turn, NodeId leader, Term term) {
     turn.seen(term);
-    // An Accept acked again may be of a leader that a promise has ended since (L4).
+    // A repeated Accept may come from a leader that a later promise has already superseded (L4).
     boolean ended = turn.replica().promised().isAbove(term);
     if (ended || leader.equals(turn.setup().self())) {
       return;

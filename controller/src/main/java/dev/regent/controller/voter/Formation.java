@@ -14,23 +14,26 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How voters become a formation, and how one with a new journal is recognised: L6.
+ * Forms a new ledger, and announces a voter that has a new journal (L6).
  *
- * <p>The voter that stands first collects incarnations, asks every voter to confirm the vector
- * durably in one numbered exchange, and only then sends the genesis. Hellos are hints; nothing but
- * the confirmations of this exchange counts.
+ * <p>The first voter in the election order collects the incarnations of all voters. It asks each
+ * voter to durably confirm that vector in one numbered exchange, and only then sends the genesis.
+ * Hellos are only hints; only the confirmations of the current exchange count.
  */
 final class Formation {
   private Formation() {}
 
-  /** Says hello to everybody while this replica does not vote. */
+  /** Sends a hello to all other voters while this replica does not vote. */
   static void announce(Turn turn) {
     if (!turn.replica().isVoter()) {
       turn.sendOthers(helloOf(turn));
     }
   }
 
-  /** A learner that hears a leader never stands, so each beat is its time to say hello (L6). */
+  /**
+   * Sends a learner's hello in reply to a heartbeat. While a learner hears a leader, its own timer
+   * for hellos never fires (L6).
+   */
   static void announceTo(Turn turn, NodeId leader) {
     if (!turn.replica().isVoter() && turn.replica().incarnation().isPresent()) {
       turn.send(leader, helloOf(turn));
@@ -65,8 +68,8 @@ final class Formation {
   }
 
   /**
-   * M8: files differ once nodes come and go; the ledger is what holds. So do those of a node that
-   * is to be added, which names itself.
+   * Returns whether the sender's configuration may differ from ours. That is so once the ledger
+   * names the members, and for a node that is about to be added (M8).
    */
   private static boolean isNewcomer(Turn turn, NodeId from) {
     return turn.replica()
@@ -75,12 +78,12 @@ final class Formation {
         .isPresent();
   }
 
-  /** A formed voter answers with what it accepted, if that is still the genesis. */
+  /** Returns the accepted entry if it is still the genesis, so that it can be sent as an answer. */
   private static Optional<Entry> genesisOf(Turn turn) {
     return turn.replica().accepted().filter(entry -> entry.revision().equals(Genesis.REVISION));
   }
 
-  /** The first in order starts an exchange once it heard everybody lately. */
+  /** Starts an exchange if this voter is first in order and has recently heard from all others. */
   static void coordinate(Turn turn) {
     VoterState state = turn.state();
     if (turn.setup().rank() != 0 || turn.replica().isFormed()) {
@@ -136,9 +139,11 @@ final class Formation {
   }
 
   /**
-   * Counts a confirmation of exactly the running exchange's vector. By number alone: 1 exchange 1
-   * asks for (w, a, b); 2 w crashes before its own confirmation, b loses its journal, late hellos
-   * give exchange 1 again, for (w, a, b'); 3 the late confirmation of a for (w, a, b) would count.
+   * Counts a confirmation if it matches both the number and the vector of the running exchange.
+   *
+   * <p>The number alone is not enough. Suppose that exchange 1 asks for (w, a, b). Then w crashes
+   * before its own confirmation, b loses its journal, and delayed hellos lead to another exchange
+   * 1, for (w, a, b'). A delayed confirmation of (w, a, b) from a must not count.
    */
   static void confirmed(Turn turn, Message.VectorConfirmed done) {
     Optional<VoterState.Exchange> running =
@@ -171,8 +176,8 @@ final class Formation {
   }
 
   /**
-   * Accepts a genesis if this voter's newest confirmation is of exactly its vector; a voter that
-   * has one refuses another by keeping its own.
+   * Accepts a genesis if it matches the vector that this voter last confirmed. A voter that already
+   * has a genesis keeps it.
    */
   static void form(Turn turn, Message.Form form) {
     Replica replica = turn.replica();

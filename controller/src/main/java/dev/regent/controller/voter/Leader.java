@@ -23,13 +23,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** What a leader does with its term: one event at a time, re-sent until all acked (L3 to L6). */
+/**
+ * The leader's part of the protocol. It proposes one event at a time, and resends it until all
+ * voters have acknowledged it (L3 to L6).
+ */
 final class Leader {
   private static final int WORDS_A_SUSPECT_TIME = 4;
 
   private Leader() {}
 
-  /** L3: the adopted state is first re-proposed under the own term. */
+  /** Starts a term by proposing the adopted state again under that term (L3). */
   static void begin(Turn turn, Term term, Entry adopted) {
     List<Leadership.Contact> contacts = new ArrayList<>();
     if (turn.leadership() instanceof Leadership.Candidate candidate) {
@@ -79,7 +82,7 @@ final class Leader {
     }
   }
 
-  /** M6: a leader that votes no more has counted itself for that, tells it, and leads no more. */
+  /** Announces the commit that removed this leader as a voter, and then stops leading (M6). */
   private static void leave(Turn turn, Entry entry) {
     Leadership.Leading leading = (Leadership.Leading) turn.leadership();
     Message.Beat last =
@@ -121,7 +124,10 @@ final class Leader {
     };
   }
 
-  /** A report is answered with the Instruction where its node has not heard it, or not lately. */
+  /**
+   * Records a report. It is answered with an Instruction if the node has not obeyed the latest one,
+   * or has not heard from the leader recently.
+   */
   static void reported(Turn turn, NodeReport report) {
     Observations observations = turn.observations();
     turn.become(observations.with(report, turn.now()));
@@ -140,7 +146,10 @@ final class Leader {
     }
   }
 
-  /** R7: an agent hears its leader by Instructions, several times within the suspect time. */
+  /**
+   * Returns whether the agent is due another Instruction. Instructions also serve as the leader's
+   * heartbeat, which the agent must hear several times per suspect time (R7).
+   */
   private static boolean misses(Turn turn, Leadership.Leading leading, NodeReport report) {
     Duration often = turn.setup().lease().suspectTime().dividedBy(WORDS_A_SUSPECT_TIME);
     return report
@@ -150,7 +159,7 @@ final class Leader {
         .isEmpty();
   }
 
-  /** L5: tells data nodes their whole desired state at the committed revision. */
+  /** Sends the selected data nodes their whole desired state at the committed revision (L5). */
   private static void instruct(Turn turn, Predicate<NodeReport> whom) {
     if (turn.leadership() instanceof Leadership.Leading leading && leading.active()) {
       for (DataNodeSettings data : turn.setup().database().dataNodes()) {
@@ -182,7 +191,8 @@ final class Leader {
   }
 
   /**
-   * Beats, re-sends the last Accept to whoever lacks it, and stops when no majority answers (L8).
+   * Sends heartbeats, and resends the last Accept to voters that lack it. The leader stops if no
+   * majority answers (L8).
    */
   static void beat(Turn turn, Leadership.Leading leading) {
     Duration interval = turn.setup().election().beatInterval();
@@ -211,7 +221,10 @@ final class Leader {
     instruct(turn, report -> !report.obeyed().equals(leading.committed().revision()));
   }
 
-  /** L6: stored but not acked is not enough while it is pending, since an ack may get lost. */
+  /**
+   * Returns whether a node needs the entry again (L6). A pending entry is resent even to a node
+   * that has stored it, because the acknowledgment may have been lost.
+   */
   private static boolean lacks(Leadership.Leading leading, NodeId node, Entry latest) {
     boolean stored =
         leading
@@ -245,7 +258,7 @@ final class Leader {
     }
   }
 
-  /** L8: whether a majority answered beats that were sent within the election timeout. */
+  /** Returns whether a majority has answered heartbeats sent within the election timeout (L8). */
   static boolean hasMajorityContact(Turn turn, Leadership.Leading leading) {
     MonotonicTime oldest = turn.now().minus(turn.setup().election().electionTimeout());
     List<Voter> heard = new ArrayList<>();
@@ -259,9 +272,9 @@ final class Leader {
   }
 
   /**
-   * L8: whether its proposal has waited for a majority's acks for an election timeout. Answers to
-   * beats are not enough: where Accepts get lost or followers cannot persist, nothing can be
-   * decided any more, and its beats would shield it for ever (trace 28).
+   * Returns whether the pending proposal has lacked a majority for an election timeout (L8).
+   * Answered heartbeats are not enough. If Accepts are lost or the followers cannot persist,
+   * nothing can be committed, and the heartbeats would shield this leader forever (trace T28).
    */
   static boolean isStuck(Turn turn, Leadership.Leading leading) {
     Duration timeout = turn.setup().election().electionTimeout();
@@ -271,7 +284,7 @@ final class Leader {
         .isPresent();
   }
 
-  /** Everybody else may stand first: first in order, it would win and get stuck again. */
+  /** Stops leading and lets the other voters stand first, so that it does not get stuck again. */
   private static void stopStuck(Turn turn, Leadership.Leading leading) {
     Duration timeout = turn.setup().election().electionTimeout();
     String revision = leading.pending().orElseThrow().entry().revision().toString();
@@ -279,14 +292,14 @@ final class Leader {
     turn.follow(Optional.empty(), turn.electionDue().plus(timeout));
   }
 
-  /** L8: a leader blocked in its own persist for an election timeout leads no more. */
+  /** Stops leading if this leader's own persist was blocked for an election timeout (L8). */
   static void persistTook(Turn turn, Duration took) {
     if (turn.isLeading() && took.compareTo(turn.setup().election().electionTimeout()) >= 0) {
       stop(turn, "blocked in its own persist for " + took);
     }
   }
 
-  /** L4: a higher term ends this one at once. */
+  /** Stops leading immediately if {@code promised} is a higher term (L4). */
   static void meets(Turn turn, Term promised) {
     turn.seen(promised);
     boolean overtaken =
@@ -305,7 +318,7 @@ final class Leader {
     turn.note(Effect.Level.WARN, "stopped leading: " + why);
   }
 
-  /** After every input: if nothing is on its way, decide what comes next (R4). */
+  /** Decides the next action unless a proposal is pending (R4). It runs after every input. */
   static void act(Turn turn) {
     if (turn.leadership() instanceof Leadership.Leading leading
         && leading.active()

@@ -4,7 +4,7 @@ import dev.regent.controller.lease.LeaseRules;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.message.Message;
 
-/** Gives, renews and takes back this voter's lease slot. Persists nothing (V1 to V4, V6). */
+/** Grants, renews and frees this voter's lease slot, without persisting anything (V1 to V4, V6). */
 final class LeaseControl {
   private LeaseControl() {}
 

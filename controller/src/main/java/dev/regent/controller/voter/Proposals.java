@@ -11,18 +11,21 @@ import dev.regent.protocol.message.Message;
 import java.util.Optional;
 
 /**
- * How an event gets on its way to a majority (L3). Below all that decide what comes next, so that
- * none of them needs another.
+ * Sends a proposed event to the voters (L3). The classes that make decisions all use this one, so
+ * that they do not depend on each other.
  */
 final class Proposals {
   private Proposals() {}
 
-  /** Persists at home and sends to all others at the same time; commits on a majority of acks. */
+  /**
+   * Persists the event locally while sending it to all others. A majority of acknowledgments
+   * commits it.
+   */
   static void propose(Turn turn, LedgerEvent event) {
     propose(turn, event, Optional.empty());
   }
 
-  /** The same, with a receipt for the key of the command that it comes from. */
+  /** Proposes the event together with a receipt for the idempotency key of its command. */
   static void propose(Turn turn, LedgerEvent event, Optional<IdempotencyKey> key) {
     Leadership.Leading leading = (Leadership.Leading) turn.leadership();
     Entry plain = Ballot.propose(leading.committed(), leading.term(), event, turn.wall());

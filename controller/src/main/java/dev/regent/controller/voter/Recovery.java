@@ -9,14 +9,17 @@ import dev.regent.protocol.journal.JournalEvent;
 import dev.regent.protocol.message.Message;
 import java.util.Optional;
 
-/** How a life of a voter begins: with its journal, unless that went back (L6). */
+/** Starts a voter from its journal, and detects a journal that has been rolled back (L6). */
 final class Recovery {
   private Recovery() {}
 
   /**
-   * A journal that has forgotten a promise or an entry begins anew, as one that was lost: 1 w acks
-   * that k = 0; 2 an older copy of its journal is restored; 3 the primary dies; 4 w and b, which
-   * was away, would promote b, without what the primary acknowledged alone.
+   * Starts the voter. If its journal has forgotten a promise or an entry, it starts a new one, as
+   * if the journal were lost.
+   *
+   * <p>Otherwise writes could be lost. Suppose that w acknowledges k = 0, an older copy of its
+   * journal is restored, and the primary dies. Together with b, which was offline, w would promote
+   * b without the writes that the primary acknowledged alone.
    */
   static void begin(Turn turn, VoterInput.Recovered recovered) {
     Replica replica = turn.replica();
@@ -30,7 +33,7 @@ final class Recovery {
     Formation.announce(turn);
   }
 
-  /** What this voter knows to be committed has to be in every later entry's past (I4). */
+  /** Warns if a new entry's history omits an entry that this voter knows to be committed (I4). */
   static void compare(Turn turn, Entry entry) {
     Revision committed = turn.upkeep().committed();
     if (entry.omits(committed)) {
@@ -44,9 +47,9 @@ final class Recovery {
   }
 
   /**
-   * A voter whose whole state directory went back does not see it itself. Its leader does: what
-   * answers a beat that was sent after it had told of an entry has to have that entry. It has the
-   * newest one again at once, so it goes on voting.
+   * Warns if a voter's whole state directory has been rolled back, which that voter cannot detect
+   * itself. If a heartbeat was sent after the voter reported an entry, the answer must include that
+   * entry. The voter keeps voting, because it receives the newest entry again immediately.
    */
   static void compare(Turn turn, Message.BeatReply reply) {
     turn.observations()

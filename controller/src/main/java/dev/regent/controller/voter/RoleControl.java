@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Builds the view for the role decisions of a leader, and carries their outcome out. */
+/** Builds the view for a leader's role decisions, and carries out the result. */
 final class RoleControl {
   private RoleControl() {}
 
@@ -72,7 +72,7 @@ final class RoleControl {
         turn.now());
   }
 
-  /** S2: the wait is over, so the candidates are asked, all at once. */
+  /** Asks all candidates for their reports, now that the old holder's lease has ended (S2). */
   private static void askReports(Turn turn, RoleView view) {
     var round = new LeaderMemory.ReportRound(turn.now().nanos(), view.revision(), turn.now());
     turn.become(turn.leaderMemory().asking(round));
@@ -96,7 +96,7 @@ final class RoleControl {
     turn.send(session.node(), new Message.ReportRequest(session, revision, number));
   }
 
-  /** Messages get lost: with each beat, whoever has not answered is asked again. */
+  /** Repeats the unanswered report requests with each heartbeat, because messages can be lost. */
   private static void repeatRequests(Turn turn, RoleView view) {
     boolean beatJustNow =
         turn.leadership() instanceof Leadership.Leading leading
@@ -106,7 +106,10 @@ final class RoleControl {
     }
   }
 
-  /** R7: stops leading first, and does not stand for three election timeouts. */
+  /**
+   * Transfers the leadership. This voter stops leading first, and does not stand for three election
+   * timeouts (R7).
+   */
   private static void handOver(Turn turn, NodeId to) {
     Leadership.Leading leading = (Leadership.Leading) turn.leadership();
     turn.note(Effect.Level.INFO, "hand over the lead to=" + to);
@@ -114,7 +117,7 @@ final class RoleControl {
     turn.send(to, new Message.HandOver(leading.term()));
   }
 
-  /** Takes notice of what a report says beside the node's state: of standbys, and of touch. */
+  /** Takes from a report the health of the standbys, and when the agent last heard this leader. */
   static void reported(Turn turn, Leadership.Leading leading, NodeReport report) {
     switch (leading.committed().state().phase()) {
       case Phase.Primary primary when report.session().equals(primary.holder()) ->
@@ -132,7 +135,7 @@ final class RoleControl {
         && report.stopped().filter(stop -> stop.token().equals(switching.token())).isPresent();
   }
 
-  /** R3: once the old primary has stopped nobody serves, so its target is to look at once. */
+  /** Asks the switchover target to report immediately, because no node is serving now (R3). */
   private static void hurryTarget(Turn turn, Phase.SwitchingOver switching, Revision revision) {
     turn.observations()
         .report(switching.target())
@@ -141,8 +144,8 @@ final class RoleControl {
   }
 
   /**
-   * From the primary's newest report, unless it repeats a look that they were judged by: a standby
-   * that was behind then would seem to stand still since (S1).
+   * Updates the standbys' health from the primary's report. A report that repeats an earlier probe
+   * is ignored, because a standby that was behind then would appear to be stuck (S1).
    */
   private static void watchStandbys(Turn turn, NodeReport report) {
     LeaderMemory.Look look = look(report);
@@ -163,14 +166,14 @@ final class RoleControl {
     turn.become(leaderMemory);
   }
 
-  /** Of a release that does not number its looks, each report counts as one. */
+  /** Identifies the report's probe. If its release does not number probes, each report is one. */
   private static LeaderMemory.Look look(NodeReport report) {
     return new LeaderMemory.Look(report.session(), report.look().orElse(report.sequence()));
   }
 
   /**
-   * A server that did not answer says nothing of its standbys: taken for lost, they could not take
-   * over from it.
+   * Returns whether the primary answered the probe. If it did not, the report says nothing about
+   * the standbys, and treating them as lost would keep them from taking over.
    */
   private static boolean answered(NodeReport report) {
     return report.postgres().status() == PostgresStatus.PRIMARY && report.postgres().consistent();

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Which voters a majority cannot count on, and what to mend at them. A leader finds out from what
- * answers its beats, and tells the others with the next one. Decides nothing.
+ * Reports which voters are unavailable or have warnings. The leader derives this from the answers
+ * to its heartbeats, and sends it to the others with the next heartbeat. No decision depends on it.
  */
 public final class Roll {
   private final VoterState leader;
@@ -28,7 +28,7 @@ public final class Roll {
     this.now = now;
   }
 
-  /** Those of whom there is something to say, as {@code voter} knows them. */
+  /** Returns the voters that have something to report, as far as {@code voter} knows. */
   public static List<VoterHealth> of(VoterState voter, MonotonicTime now) {
     if (voter.leadership() instanceof Leadership.Leading leading) {
       Roll roll = new Roll(voter, leading, now);

@@ -15,18 +15,19 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Gives scheduled commands at their time: the one thing that a leader does by its wall clock.
+ * Runs scheduled commands when they are due. This is the leader's only use of its wall clock for a
+ * decision.
  *
- * <p><b>Guarantees.</b> A command is given at most once, whoever leads, and is judged as if a
- * person gave it at that moment. Every role decision comes first.
+ * <p><b>Guarantees.</b> A command runs at most once, even if the leader changes, and it is checked
+ * as if an operator had just given it. Role decisions always take precedence.
  */
 final class ScheduleControl {
-  /** Later than this, whoever chose the time may not want it any more. */
+  /** A command that is later than this is dropped, because the operator may no longer want it. */
   static final Duration LATEST = Duration.ofMinutes(5);
 
   private ScheduleControl() {}
 
-  /** The refusal of a time that is over. */
+  /** Returns a refusal if the command is scheduled for a time in the past. */
   static Optional<CommandRules.Verdict> past(Turn turn, Command command) {
     Command wanted = command instanceof Command.Try tried ? tried.command() : command;
     if (!(wanted instanceof Command.Schedule(var _, var at)) || at.isAfter(turn.wall())) {
@@ -62,7 +63,10 @@ final class ScheduleControl {
     }
   }
 
-  /** A new leader would refuse what it has not heard enough of yet. */
+  /**
+   * Returns whether the leader has led long enough to have reports. Until then it might refuse a
+   * valid command.
+   */
   private static boolean knowsEnough(RoleView view) {
     return view.now()
         .isAtLeast(view.leaderMemory().leadingSince().plus(view.lease().suspectTime()));

@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One step while it is worked out. Lives within one call of {@code Voter.decide}; what leaves is
- * the immutable {@link VoterStep}.
+ * The mutable working state of one step. It exists only during one call of {@link
+ * VoterRules#decide}, which returns the immutable {@link VoterStep}.
  */
 final class Turn {
   private final MonotonicTime now;
@@ -61,7 +61,7 @@ final class Turn {
     this.proposer = state.proposer();
   }
 
-  /** What the voter is if the step ends here. */
+  /** Returns the voter's state as of this point in the step. */
   VoterState state() {
     return new VoterState(
         setup,
@@ -86,7 +86,7 @@ final class Turn {
     return replica;
   }
 
-  /** This voter as others write it into a vector. */
+  /** Returns this voter's identity as it appears in a vector of voters. */
   Voter signature() {
     return new Voter(setup().self(), replica().incarnation().orElseThrow(), setup().machine());
   }
@@ -175,17 +175,20 @@ final class Turn {
     proposer = Optional.of(ask);
   }
 
-  /** What was proposed for somebody is committed, or nobody knows. */
+  /** Forgets the proposing command, because its event is committed or its outcome is unknown. */
   void proposedFor() {
     proposer = Optional.empty();
   }
 
-  /** A candidacy uses a term above this one (L1). */
+  /** Records a term, so that a later candidacy uses a higher one (L1). */
   void seen(Term term) {
     highestTerm = term.isAbove(highestTerm) ? term : highestTerm;
   }
 
-  /** Persists, and goes on as if it were durable: the shell sends nothing before it is. */
+  /**
+   * Adds an event to persist, and continues as if it were durable. The actor sends nothing until it
+   * is.
+   */
   void persist(JournalEvent event) {
     persist.add(event);
     replica = replica.apply(event);
@@ -201,7 +204,10 @@ final class Turn {
     effects.add(new Effect.Send(to, message));
   }
 
-  /** Sends without waiting for what this step persists: only for what no crash can unsay. */
+  /**
+   * Sends a message without waiting for this step's events to be persisted. Use it only for
+   * messages that stay valid after a crash.
+   */
   void sendEarly(NodeId to, Message message) {
     early.add(new Effect.Send(to, message));
   }
@@ -230,18 +236,18 @@ final class Turn {
     observations = observations.with(next);
   }
 
-  /** Tells people, in the log and in every node's status. */
+  /** Reports a warning in the log and in every node's status. */
   void warn(String code, String message) {
     note(Effect.Level.ERROR, message);
     keep(upkeep().warning(code, Optional.of(message)));
   }
 
-  /** Stops leading or standing; asks for leadership again only from {@code standFrom} on. */
+  /** Stops leading or standing. The voter starts no election before {@code standFrom}. */
   void follow(Optional<NodeId> leader, MonotonicTime standFrom) {
     follow(leader, standFrom, leadership.restsUntil());
   }
 
-  /** R7: the same for whoever hands over; no Prepare and no beat of others ends this rest. */
+  /** Stops leading after a transfer. No Prepare or heartbeat shortens this rest (R7). */
   void rest(MonotonicTime until) {
     follow(Optional.empty(), until, until);
   }
@@ -252,8 +258,8 @@ final class Turn {
   }
 
   /**
-   * L4: who leads no more forgets its commands; a later term's first commit would otherwise be told
-   * to a person as the success of the command that was under way.
+   * Drops the commands of a leader that is stepping down (L4). Otherwise the first commit of a
+   * later term would be reported as the success of the pending command.
    */
   void dropCommands() {
     if (isLeading()) {
@@ -261,7 +267,7 @@ final class Turn {
     }
   }
 
-  /** The time from which this voter stands if it hears no leader (L8). */
+  /** Returns when this voter starts an election if it hears no leader (L8). */
   MonotonicTime electionDue() {
     return now.plus(setup().election().electionTimeout())
         .plus(setup().election().stagger().multipliedBy(setup().rank()));

@@ -9,35 +9,39 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Everything that can happen to a voter. */
+/** An event to which a voter reacts. */
 public sealed interface VoterInput {
   /**
-   * The journal was read. First input of each life.
+   * The journal has been read. This is the first input after each start.
    *
-   * @param fresh the incarnation to use if the journal begins anew; drawn at random by the shell
-   * @param mark what the second place says (L6); none yet where an older release ran
+   * @param fresh the random incarnation to use if the voter starts a new journal
+   * @param mark the high-water mark that is stored outside the journal (L6). It is absent if an
+   *     older release ran last.
    */
   record Recovered(Incarnation fresh, Optional<HighWaterMark> mark) implements VoterInput {}
 
-  /** A message arrived. */
+  /** A message has arrived. */
   record Received(Envelope envelope) implements VoterInput {}
 
-  /** The time of {@link VoterRules#nextWake} has come, or passed. */
+  /** The time returned by {@link VoterRules#nextWake} has been reached. */
   record Wake() implements VoterInput {}
 
-  /** A person's command, given to this node; answered by {@link Effect.Answer}. */
+  /** An operator gave this node a command. It is answered with {@link Effect.Answer}. */
   record Asked(long id, Command command) implements VoterInput {}
 
-  /** Akka's opinion of who is reachable: only a hint for who should stand for leader. */
+  /** Akka's view of the reachable nodes. It is only a hint about which voter should lead. */
   record Reachable(List<NodeId> nodes) implements VoterInput {}
 
   /**
-   * A check of this node's own found something to mend, or nothing any more.
+   * A local check has found a problem, or no longer finds it.
    *
-   * @param code of the check, as {@link dev.regent.protocol.report.NodeReport.Warning} has it
+   * @param code the code of the {@link dev.regent.protocol.report.NodeReport.Warning}
    */
   record Found(String code, Optional<String> message) implements VoterInput {}
 
-  /** The last persist took this long; a leader blocked for an election timeout stops (L8). */
+  /**
+   * Reports how long the last persist took. A leader that was blocked for an election timeout stops
+   * leading (L8).
+   */
   record PersistTook(Duration duration) implements VoterInput {}
 }

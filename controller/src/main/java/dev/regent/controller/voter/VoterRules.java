@@ -16,15 +16,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One voter of one database: the whole decision core behind one function.
+ * The entry point to the decision core of one voter for one database.
  *
- * <p>The daemon's actor and the simulator call exactly {@link #initial}, {@link #decide} and {@link
- * #nextWake}; everything a voter does is in the {@link VoterStep} that comes back.
+ * <p>The daemon's actor and the simulator call only {@link #initial}, {@link #decide} and {@link
+ * #nextWake}. Everything that the voter does is described by the returned {@link VoterStep}.
  */
 public final class VoterRules {
   private VoterRules() {}
 
-  /** A voter at the start of a life, before its first input {@link VoterInput.Recovered}. */
+  /** Returns a voter's state at startup, before its first input, {@link VoterInput.Recovered}. */
   public static VoterState initial(VoterSetup file, Replica recovered, MonotonicTime now) {
     VoterSetup setup = recovered.state().map(file::by).orElse(file);
     Duration ttl = recovered.ttl(setup.lease().ttl());
@@ -54,7 +54,7 @@ public final class VoterRules {
         Optional.empty());
   }
 
-  /** One input's outcome. Total: every input has an answer in every state. */
+  /** Processes one input. Every input has a defined result in every state. */
   public static VoterStep decide(
       VoterState state, VoterInput input, MonotonicTime now, Instant wall) {
     Turn turn = new Turn(state, now, wall);
@@ -74,7 +74,7 @@ public final class VoterRules {
     return turn.done();
   }
 
-  /** When the voter next wants {@link VoterInput.Wake}, if nothing comes before. */
+  /** Returns when the voter next needs a {@link VoterInput.Wake}, if no other input comes first. */
   public static MonotonicTime nextWake(VoterState state) {
     return Clockwork.nextWake(state);
   }
@@ -140,7 +140,9 @@ public final class VoterRules {
         && !envelope.formation().get().equals(state.replica().state().get().formation());
   }
 
-  /** The revision up to which this voter knows the ledger as committed; NONE unless it leads. */
+  /**
+   * Returns the highest revision that this voter has committed as leader, or NONE for a follower.
+   */
   public static Revision committed(VoterState state) {
     return state.leadership() instanceof Leadership.Leading leading
         ? leading.known()

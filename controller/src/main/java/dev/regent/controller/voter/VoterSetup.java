@@ -14,13 +14,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What a voter knows before anything happens.
+ * The configuration of a voter.
  *
- * @param order all voters in the order in which they stand for leader: witnesses first, then by
+ * @param order all voters in the order in which they stand for election: witnesses first, then by
  *     name
- * @param settingsHash of the shared settings (L6)
- * @param machine tells this machine from another (L6)
- * @param members all nodes of the database, as this node's file has them or as the ledger does
+ * @param settingsHash the hash of the shared settings (L6)
+ * @param machine identifies this machine (L6)
+ * @param members all nodes of the database, from this node's file or from the ledger
  */
 public record VoterSetup(
     NodeId self,
@@ -32,7 +32,9 @@ public record VoterSetup(
     String machine,
     List<Member> members) {
 
-  /** The same by a ledger that names the nodes itself: then the files only began it (M8). */
+  /**
+   * Returns this setup with the ledger's members. Once it names them, it overrides the file (M8).
+   */
   VoterSetup by(DatabaseState state) {
     return state.members().map(named -> by(state, named)).orElse(this);
   }
@@ -47,7 +49,7 @@ public record VoterSetup(
         self, now, lease, election, now.votersInOrder(), settingsHash, machine, named);
   }
 
-  /** This voter's place in the order of standing; 0 stands first, who does not vote is last. */
+  /** Returns this voter's place in the election order. 0 is first, and a non-voter is last. */
   public int rank() {
     int place = order.indexOf(self);
     return place < 0 ? order.size() : place;
@@ -59,7 +61,7 @@ public record VoterSetup(
     return List.copyOf(others);
   }
 
-  /** All others that have the ledger: voters, and whoever only listens. */
+  /** Returns all other nodes that receive the ledger, whether or not they vote. */
   public List<NodeId> audience() {
     List<NodeId> audience = new ArrayList<>(others());
     Stream.concat(
@@ -70,17 +72,17 @@ public record VoterSetup(
     return List.copyOf(audience);
   }
 
-  /** All that have the ledger, this node among them. */
+  /** Returns all nodes that receive the ledger, including this one. */
   public List<NodeId> everybody() {
     return Stream.concat(Stream.of(self), audience().stream()).toList();
   }
 
-  /** What this node's file says of itself, for whoever adds it (M8). */
+  /** Returns this node's own description, which the leader needs in order to add it (M8). */
   Optional<Member> member() {
     return members.stream().filter(member -> member.node().equals(self)).findFirst();
   }
 
-  /** Whether the node runs no PostgreSQL of this database. */
+  /** Returns whether the node runs no PostgreSQL server for this database. */
   public boolean isWitness(NodeId node) {
     return database.dataNodes().stream().noneMatch(data -> data.node().equals(node));
   }

@@ -21,15 +21,15 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * Everything a voter is at one moment. Only {@code replica} is durable.
+ * The complete state of a voter. Only {@code replica} is durable.
  *
- * @param highestTerm the highest term promised or seen; a candidacy uses one above it (L1)
- * @param watch whose renewals this voter watches (R1)
- * @param asks commands that wait for the proposal under way
- * @param reachable Akka's opinion, a hint
- * @param formation the exchange that this voter coordinates, while unformed (L6)
- * @param leaderMemory what a leader remembers while it leads
- * @param proposer whose command the proposal under way carries out
+ * @param highestTerm the highest term promised or seen. A candidacy uses the next one (L1).
+ * @param watch tracks the renewals of the current token (R1)
+ * @param asks the commands that are waiting for the pending proposal to finish
+ * @param reachable the nodes that Akka considers reachable, as a hint
+ * @param formation the exchange that this voter is running before the formation (L6)
+ * @param leaderMemory what the voter remembers while it leads
+ * @param proposer the command that the pending proposal carries out
  */
 public record VoterState(
     VoterSetup setup,
@@ -46,9 +46,9 @@ public record VoterState(
     Optional<Ask> proposer) {
 
   /**
-   * A command and who waits for its answer.
+   * A command, and the node that is waiting for its answer.
    *
-   * @param trial the settings that it brings, while data nodes look at them (M14)
+   * @param trial the validation of the command's settings, while it is in progress (M14)
    */
   public record Ask(
       NodeId from, long id, Command command, Optional<IdempotencyKey> key, Optional<Trial> trial) {
@@ -68,11 +68,11 @@ public record VoterState(
   }
 
   /**
-   * Settings that data nodes were asked about.
+   * A validation of settings by the data nodes.
    *
-   * @param number tells its answers from those of others
-   * @param asked who was asked
-   * @param answers by node: what it found wrong
+   * @param number distinguishes its answers from those of other validations
+   * @param asked the nodes that were asked
+   * @param answers the problems that each node found
    */
   public record Trial(
       long number,
@@ -81,11 +81,11 @@ public record VoterState(
       List<NodeId> asked,
       SortedMap<NodeId, List<String>> answers) {}
 
-  /** A formation exchange under way: who confirmed the vector so far. */
+  /** A running formation exchange, with the voters that have confirmed the vector so far. */
   public record Exchange(
       long number, List<Voter> vector, List<Voter> confirmed, MonotonicTime startedAt) {}
 
-  /** Who leads, as far as this voter knows. */
+  /** Returns the leader, as far as this voter knows. */
   public Optional<NodeId> leader() {
     return switch (leadership) {
       case Leadership.Following following -> following.leader();
@@ -99,7 +99,7 @@ public record VoterState(
     return leadership instanceof Leadership.Leading;
   }
 
-  /** What the second place is to remember, once there is a journal (L6). */
+  /** Returns the high-water mark to store outside the journal, once a journal exists (L6). */
   public Optional<HighWaterMark> mark() {
     return replica
         .incarnation()
@@ -112,12 +112,13 @@ public record VoterState(
   }
 
   /**
-   * This voter's lease slot and its opinion of the holder's silence (R1, V3).
+   * Returns this voter's lease slot, and how long the holder has been silent (R1, V3).
    *
-   * <p>Only a voter's slot is free. A learner's is empty, since it gives none, and it does not know
-   * what its former life gave: 1 the journal is lost, and {@code VoterReplaced} is committed, so
-   * that the state names the successor; 2 a revocation follows before the learner hears that it was
-   * admitted; 3 its word would end the wait while a majority still holds the token.
+   * <p>Only a voter reports its slot as free. A learner's slot is empty, but the learner does not
+   * know what its previous incarnation granted. Suppose that a journal is lost, {@code
+   * VoterReplaced} is committed, and a revocation follows before the learner hears of its
+   * admission. A report of a free slot would then end the wait while a majority still holds the
+   * token.
    */
   public SlotReport slotReport(MonotonicTime now) {
     return new SlotReport(
@@ -129,13 +130,13 @@ public record VoterState(
         now.isAtLeast(watch.opinionFrom()) && replica.isVoter());
   }
 
-  /** The same, as this voter's own observations keep it. */
+  /** Returns this voter's own slot report, in the form in which observations store it. */
   public Observations.ToldSlot toldSlot(MonotonicTime now) {
     return new Observations.ToldSlot(
         replica.signature(), replica.acceptedRevision(), slotReport(now));
   }
 
-  /** What this leader sees, for who looks on; its contacts are all voters that it heard lately. */
+  /** Returns this leader's view for display. Its contacts are all voters that answered recently. */
   public RoleView roleView(Leadership.Leading leading, MonotonicTime now) {
     MonotonicTime oldest = now.minus(setup.election().electionTimeout());
     List<NodeId> contacts =

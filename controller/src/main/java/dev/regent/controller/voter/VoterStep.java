@@ -4,13 +4,14 @@ import dev.regent.protocol.journal.JournalEvent;
 import java.util.List;
 
 /**
- * The outcome of one input: carry out {@code early} at once, {@code persist} durably and in order,
- * then become {@code next}, then carry out {@code effects} in order.
+ * The result of one input. The caller performs {@code early} immediately, writes {@code persist}
+ * durably and in order, switches to the state {@code next}, and then performs {@code effects} in
+ * order.
  *
- * <p>If persisting fails, only {@code early} happened and the voter starts over from its journal.
+ * <p>If persisting fails, only {@code early} has happened, and the voter restarts from its journal.
  *
- * @param early a leader's Accepts to others: they need not wait for its own disk, since its term is
- *     never resumed (L1), so that one fsync and not two lie between decision and commit
+ * @param early the leader's Accepts to other voters. They need not wait for the leader's own disk,
+ *     because a term is never resumed (L1). A commit therefore waits for one fsync instead of two.
  */
 public record VoterStep(
     VoterState next, List<JournalEvent> persist, List<Effect> early, List<Effect> effects) {}

@@ -5,15 +5,16 @@ import dev.regent.protocol.Token;
 import java.util.Optional;
 
 /**
- * Whose renewals a voter watches, so that it can say for how long there was none (R1).
+ * Tracks the renewals of the current token, so that a voter can report how long the holder has been
+ * silent (R1).
  *
- * @param since the last renewal, or the moment from which silence counts
- * @param opinionFrom before then the voter has no opinion (V3)
- * @param told the leader was told that the silence passed the suspect time
+ * @param since the time of the last renewal, or from which silence is counted
+ * @param opinionFrom the time before which the voter has no opinion about silence (V3)
+ * @param told whether the leader has been told that the silence exceeded the suspect time
  */
 public record Watch(
     Optional<Token> token, MonotonicTime since, MonotonicTime opinionFrom, boolean told) {
-  /** The state names another token: silence counts from now. */
+  /** Watches the given token. If it differs from the current one, silence is counted from now. */
   Watch on(Optional<Token> next, MonotonicTime now) {
     return token.equals(next) ? this : new Watch(next, now, opinionFrom, false);
   }
