@@ -16,22 +16,22 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The agent of one data node: the whole decision core behind one function.
+ * The entry point to the decision core of one data node's agent.
  *
- * <p>The daemon's actor and the simulator call exactly {@link #initial}, {@link #decide} and {@link
+ * <p>The daemon's actor and the simulator call only {@link #initial}, {@link #decide} and {@link
  * #nextWake}.
  */
 public final class Agent {
   private Agent() {}
 
   /**
-   * What a new daemon takes over from the guard (H3): the session goes on.
+   * The session that a new daemon takes over from the guard (H3).
    *
-   * @param armed while it is there, the former daemon may have signalled a promotion that has not
-   *     shown yet, so that a server in recovery is not harmless until it was stopped (V4), and may
-   *     have added the VIP (P1)
-   * @param fired the guard killed since it was armed
-   * @param last what the former daemon kept as its last Instruction, if anything
+   * @param armed the token with which the guard is armed. If there is one, the previous daemon may
+   *     have added the VIP (P1), and may have signaled a promotion that is not visible yet. A
+   *     server in recovery is then not harmless until it has been stopped (V4).
+   * @param fired whether the guard has killed the server since it was armed
+   * @param last the last Instruction that the previous daemon saved, if any
    */
   public record TakeOver(
       Session session,
@@ -41,20 +41,22 @@ public final class Agent {
       Optional<Token> armed,
       boolean fired,
       Optional<Instruction> last) {
-    /** From a guard that is not armed. */
+    /** Creates a takeover from a guard that is not armed. */
     public TakeOver(Session session, Revision obeyed, boolean paused, List<Token> dead) {
       this(session, obeyed, paused, dead, Optional.empty(), false, Optional.empty());
     }
 
-    /** V7: a fired guard's token is dead, whether or not the last daemon lived to see it. */
+    /**
+     * Returns the dead tokens. A fired guard's token is dead even if no daemon saw it fire (V7).
+     */
     List<Token> ended() {
       return Stream.concat(dead.stream(), armed.filter(token -> fired).stream()).toList();
     }
 
     /**
-     * L5, H1: the committed Instruction that this very session obeyed last, by the guard's word.
-     * The former daemon would go on with it without hearing its leader again, and so does this one:
-     * its lease runs while it starts.
+     * Returns the saved Instruction if the guard confirms that this session obeyed it last (L5,
+     * H1). The previous daemon would have kept following it without hearing from the leader. The
+     * new one does the same, because the lease is running out while it starts.
      */
     Optional<Instruction> order() {
       return last.filter(
@@ -62,7 +64,7 @@ public final class Agent {
     }
   }
 
-  /** An agent at the start of its daemon's life. */
+  /** Returns an agent's state when its daemon starts. */
   public static AgentState initial(AgentSetup file, TakeOver from, MonotonicTime now) {
     AgentSetup setup = from.order().map(file::by).orElse(file);
     return new AgentState(
@@ -83,7 +85,7 @@ public final class Agent {
         Optional.empty());
   }
 
-  /** One input's outcome. Total: every input has an answer in every state. */
+  /** Processes one input. Every input has a defined result in every state. */
   public static AgentStep decide(
       AgentState state, AgentInput input, MonotonicTime now, Instant wall) {
     AgentTurn turn = new AgentTurn(state, now);
@@ -103,7 +105,9 @@ public final class Agent {
     return turn.done();
   }
 
-  /** When the agent next wants {@link AgentInput.Wake}, if nothing comes before. */
+  /**
+   * Returns when the agent next needs an {@link AgentInput.Wake}, if no other input comes first.
+   */
   public static MonotonicTime nextWake(AgentState state) {
     MonotonicTime next = state.reporting().sentAt().plus(state.setup().lease().renewInterval());
     Lease lease = state.lease();

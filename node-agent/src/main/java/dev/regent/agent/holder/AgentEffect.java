@@ -10,54 +10,60 @@ import dev.regent.protocol.message.Message;
 import dev.regent.protocol.report.NodeReport;
 import java.time.Duration;
 
-/** What an agent's step asks of its shell; carried out in order. */
+/** An action that the agent's actor performs after a step. Effects are performed in order. */
 public sealed interface AgentEffect {
-  /** Send to a node's voter. */
+  /** Sends a message to a node's voter. */
   record Send(NodeId to, Message message) implements AgentEffect {}
 
-  /** Send to every voter. */
+  /** Sends a report to every voter. */
   record Broadcast(NodeReport report) implements AgentEffect {}
 
-  /** Feed the guard; the answer comes back as {@link AgentInput.Armed}. */
+  /** Feeds the guard a new deadline. The answer arrives as {@link AgentInput.Armed}. */
   record Arm(Token token, MonotonicTime deadline) implements AgentEffect {}
 
-  /** The guard never arms this token again (V7). */
+  /** Tells the guard never to arm this token again (V7). */
   record MarkDead(Token token) implements AgentEffect {}
 
-  /** The guard stores its revision before its first effect (L5); the next daemon may want it. */
+  /**
+   * Stores the Instruction's revision in the guard before its first effect (L5), and saves the
+   * Instruction for the next daemon.
+   */
   record Obey(Instruction instruction) implements AgentEffect {}
 
-  /** Disarm the guard for a committed pause, or end the pause; durable (H6). */
+  /** Durably disarms the guard for a committed pause, or ends the pause (H6). */
   record Pause(boolean paused) implements AgentEffect {}
 
-  /** Start a job; its end comes back as {@link AgentInput.JobEnded}. One at a time. */
+  /** Starts a job. Only one runs at a time, and its end arrives as {@link AgentInput.JobEnded}. */
   record Run(long number, Job job) implements AgentEffect {}
 
-  /** End the running job as soon as that is safe; its {@code JobEnded} still comes. */
+  /** Cancels the running job as soon as that is safe. Its {@code JobEnded} still arrives. */
   record Cancel(long number) implements AgentEffect {}
 
-  /** Drop the VIP and kill PostgreSQL at once (H2); comes back as {@link AgentInput.Fenced}. */
+  /**
+   * Removes the VIP and kills PostgreSQL immediately (H2). The result arrives as {@link
+   * AgentInput.Fenced}.
+   */
   record Fence() implements AgentEffect {}
 
-  /** Have PostgreSQL judge settings, and tell the leader that asked what it found (M14). */
+  /** Has PostgreSQL validate the settings, and sends the result to the leader that asked (M14). */
   record TrySettings(NodeId leader, Message.TrySettings request) implements AgentEffect {}
 
-  /** Look at PostgreSQL now; comes back as {@link AgentInput.Observed}. */
+  /** Probes PostgreSQL now. The result arrives as {@link AgentInput.Observed}. */
   record Look() implements AgentEffect {}
 
-  /** Add the VIP or refresh its lifetime under the token (P1). */
+  /** Adds the VIP, or refreshes its lifetime, under the token (P1). */
   record HoldVip(Token token, Duration lifetime) implements AgentEffect {}
 
-  /** Remove the VIP (P1). */
+  /** Removes the VIP (P1). */
   record DropVip() implements AgentEffect {}
 
   /**
-   * Evidence of how long a change of the primary takes.
+   * Records that a change of primary has reached a milestone, so that its steps can be timed.
    *
-   * @param about the token under which it was done
+   * @param about the token under which the milestone was reached
    */
   record Reached(Milestone milestone, Token about) implements AgentEffect {}
 
-  /** Evidence for the log. */
+  /** Writes a line to the log. */
   record Note(boolean warning, String text) implements AgentEffect {}
 }

@@ -7,26 +7,26 @@ import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.message.Message;
 
-/** Everything that can happen to an agent. */
+/** An event to which an agent reacts. */
 public sealed interface AgentInput {
-  /** A message for the agent ({@link Message#isForAgent}) arrived. */
+  /** A message for the agent ({@link Message#isForAgent}) has arrived. */
   record Received(NodeId from, Message message) implements AgentInput {}
 
-  /** The time of {@link Agent#nextWake} has come, or passed. */
+  /** The time returned by {@link Agent#nextWake} has been reached. */
   record Wake() implements AgentInput {}
 
-  /** A look at PostgreSQL that began at {@code begun}. */
+  /** The result of a probe of PostgreSQL that started at {@code begun}. */
   record Observed(Observation observation, MonotonicTime begun) implements AgentInput {}
 
-  /** The job with this number ended. */
+  /** The job with this number has ended. */
   record JobEnded(long number, JobResult result) implements AgentInput {}
 
-  /** The guard acknowledged, or refused, the feed of a renewal (H3). */
+  /** The guard has accepted or refused the deadline of a renewal (H3). */
   record Armed(Token token, MonotonicTime deadline, boolean accepted) implements AgentInput {}
 
-  /** A fence ended: no process of the data directory is left, or it could not be confirmed. */
+  /** Fencing has ended. It is confirmed if no process of the data directory is left. */
   record Fenced(boolean confirmed) implements AgentInput {}
 
-  /** The guard fired at its deadline: its token is dead (V7). */
+  /** The guard has fired at its deadline, so its token is dead (V7). */
   record GuardFired() implements AgentInput {}
 }

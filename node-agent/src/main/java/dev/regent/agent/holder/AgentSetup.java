@@ -8,14 +8,15 @@ import dev.regent.protocol.NodeId;
 import dev.regent.protocol.message.Instruction;
 
 /**
- * What an agent knows before anything happens.
+ * The configuration of an agent.
  *
- * @param database with the nodes of this node's file, until an Instruction names them (M8)
+ * @param database the database's settings. Its nodes come from this node's file until an
+ *     Instruction names them (M8).
  */
 public record AgentSetup(
     NodeId self, DatabaseSettings database, LeaseTimings lease, ElectionTimings election) {
 
-  /** The same with the nodes that the ledger names, if this Instruction does. */
+  /** Returns this setup with the members that the Instruction names, if it names any. */
   AgentSetup by(Instruction instruction) {
     return instruction
         .members()

@@ -13,15 +13,17 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Everything an agent is at one moment. Volatile: what must outlive the daemon is the guard's.
+ * The complete state of an agent. It is not persisted; the guard holds whatever must outlive the
+ * daemon.
  *
- * @param obeyed the last obeyed revision, which lives with the session (L5)
- * @param order the Instruction in force; absent until the first of this daemon's life
- * @param request the report request that waits for the cut and a fresh look (S2)
- * @param clock the last difference of wall clock and boot clock (V5)
- * @param vip where the VIP is
- * @param checkpointed the token under which the checkpoint after promotion was made
- * @param taskDone the order of the last task that was done
+ * @param obeyed the last obeyed revision, which belongs to the session (L5)
+ * @param order the Instruction in force. It is absent until this daemon has one.
+ * @param request the report request that is waiting for the WAL receiver to be disconnected and for
+ *     a new probe (S2)
+ * @param clock the last known offset between the wall clock and the boot clock (V5)
+ * @param vip whether this node has the VIP
+ * @param checkpointed the token under which the checkpoint after the promotion was made
+ * @param taskDone the revision that requested the last completed task
  */
 public record AgentState(
     AgentSetup setup,
@@ -40,33 +42,34 @@ public record AgentState(
     Optional<Token> checkpointed,
     Optional<Revision> taskDone) {
 
-  /** A report request that is not answered yet, and when it came: only a later look answers it. */
+  /** An unanswered report request and its time of arrival. Only a later probe can answer it. */
   public record Asked(Message.ReportRequest request, MonotonicTime at) {}
 
   /** Whether this node has the VIP, as far as this daemon knows (P1). */
   public enum VipSeat {
-    /** Not here. */
+    /** This node does not have the VIP. */
     AWAY,
     /**
-     * A former daemon of this session may have added it: it has to go before a release (V4, P1).
+     * An earlier daemon of this session may have added the VIP, so it must be removed before a
+     * release (V4, P1).
      */
     UNKNOWN,
-    /** Added by this daemon, refreshed with each renewal. */
+    /** This daemon has added the VIP, and refreshes it with each renewal. */
     HELD
   }
 
-  /** Which leader was heard last, and when (R7). */
+  /** The leader that was last heard, and when (R7). */
   public record Contact(Optional<NodeId> leader, Term term, MonotonicTime heardAt) {}
 
   /**
-   * The job under way, and when the next may start.
+   * The running job, and when the next one may start.
    *
-   * @param cancelled the running job was told to end
-   * @param notBefore after a failure that a retry may mend
-   * @param failures in a row, for the pause between retries
+   * @param cancelled whether the running job has been told to end
+   * @param notBefore the earliest time for a retry after a failure
+   * @param failures the number of consecutive failures, which determines the delay between retries
    * @param last the job that ended last
-   * @param promoting a promotion was begun and has neither succeeded nor been ended by a stop: a
-   *     server in recovery may leave it at any moment, so it is not harmless (V4)
+   * @param promoting whether a promotion was started and has neither succeeded nor been ended by a
+   *     stop. The server may then leave recovery at any moment, so it is not harmless (V4).
    */
   public record Work(
       long counter,
@@ -101,7 +104,7 @@ public record AgentState(
       return new Work(counter, running, cancels, next, notBefore, failures, last, promoting);
     }
 
-    /** The running job ended well, or was told to end. */
+    /** Records that the running job has succeeded or was canceled. */
     Work ended(MonotonicTime now) {
       Optional<Ended> done = running.map(job -> new Ended(job.job(), now));
       return new Work(counter, Optional.empty(), false, fencing, now, 0, done, promoting);
@@ -113,23 +116,26 @@ public record AgentState(
           counter, Optional.empty(), false, fencing, retryAt, failures + 1, done, promoting);
     }
 
-    /** Earlier failures say nothing about a new desired state. */
+    /** Forgets earlier failures, which say nothing about a new desired state. */
     Work afresh(MonotonicTime now) {
       return new Work(counter, running, cancelled, fencing, now, 0, last, promoting);
     }
 
-    /** A signal to promote may be on its way, given before this daemon's life. */
+    /** Records that the previous daemon may have signaled a promotion. */
     Work maybePromoting() {
       return new Work(counter, running, cancelled, fencing, notBefore, failures, last, true);
     }
 
-    /** No signal to promote is on its way any more. */
+    /** Records that no signal to promote is outstanding. */
     Work settled() {
       return new Work(counter, running, cancelled, fencing, notBefore, failures, last, false);
     }
   }
 
-  /** Not paused, idle, and a look began since the last job ended: time alone starts the next. */
+  /**
+   * Returns whether only time stands between now and the next job. The agent must be idle and not
+   * paused, and a probe must have started since the last job ended.
+   */
   boolean mayStartNext() {
     return !paused
         && work.running().isEmpty()
@@ -137,12 +143,12 @@ public record AgentState(
         && work.last().filter(last -> facts.observedAt().isBefore(last.at())).isEmpty();
   }
 
-  /** The job that ended last: nothing is planned before a look has seen what it did. */
+  /** The job that ended last. Nothing new is planned until a probe has seen its result. */
   public record Ended(Job job, MonotonicTime at) {}
 
-  /** A job that the engine carries out. */
+  /** A job that the engine is running. */
   public record Running(long number, Job job, Revision revision, MonotonicTime since) {}
 
-  /** When the last report was sent, and its number; {@code due} asks for one at once. */
+  /** The sequence number and time of the last report. {@code due} requests another one now. */
   public record Reporting(long sequence, MonotonicTime sentAt, boolean due) {}
 }

@@ -2,5 +2,7 @@ package dev.regent.agent.holder;
 
 import java.util.List;
 
-/** The outcome of one input: become {@code next}, carry out {@code effects} in order. */
+/**
+ * The result of one input. The caller switches to {@code next} and performs the effects in order.
+ */
 public record AgentStep(AgentState next, List<AgentEffect> effects) {}

@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** One step of an agent while it is worked out; what leaves is the immutable {@link AgentStep}. */
+/** The mutable working state of one step, which results in an immutable {@link AgentStep}. */
 final class AgentTurn {
   private final MonotonicTime now;
   private final List<AgentEffect> effects = new ArrayList<>();
@@ -56,7 +56,7 @@ final class AgentTurn {
     this.taskDone = state.taskDone();
   }
 
-  /** What the agent is if the step ends here. */
+  /** Returns the agent's state as of this point in the step. */
   AgentState state() {
     return new AgentState(
         setup,
@@ -175,7 +175,7 @@ final class AgentTurn {
     paused = next;
   }
 
-  /** The difference of wall clock and boot clock (V5). */
+  /** Records the offset between the wall clock and the boot clock (V5). */
   void differing(Duration next) {
     clock = next;
   }
@@ -204,7 +204,9 @@ final class AgentTurn {
     effects.add(new AgentEffect.Note(true, text));
   }
 
-  /** Sends to every voter of the newest set this agent knows: that of its Instruction (H1). */
+  /**
+   * Sends a message to every voter of the newest known set, which is that of the Instruction (H1).
+   */
   void sendVoters(Message message) {
     order
         .orElseThrow()
@@ -213,7 +215,7 @@ final class AgentTurn {
         .forEach(node -> effects.add(new AgentEffect.Send(node, message)));
   }
 
-  /** A report leaves at the end of this step. */
+  /** Requests a report at the end of this step. */
   void reportSoon() {
     reporting = new AgentState.Reporting(reporting.sequence(), reporting.sentAt(), true);
   }
@@ -222,7 +224,7 @@ final class AgentTurn {
     return order.map(Instruction::desired);
   }
 
-  /** What the last look saw; STARTING-like caution before the first look. */
+  /** Returns the status from the last probe. Before the first probe it is STARTING, to be safe. */
   PostgresStatus status() {
     return facts
         .observed()

@@ -9,14 +9,13 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * How late a node applies WAL. Its order holds through changes of the primary, which are what a
- * delayed standby is there to outlast, and ends for whoever is to be the primary: that one applies
- * all that it has first.
+ * Determines how long a node delays the replay of WAL. The delay persists through changes of the
+ * primary. It ends on a node that is to become the primary, which first applies all of its WAL.
  */
 public final class ApplyDelay {
   private ApplyDelay() {}
 
-  /** Zero for at once. */
+  /** Returns the node's delay, or zero if it applies WAL immediately. */
   public static Duration of(Instruction instruction, NodeId self) {
     return instruction.members().stream()
         .flatMap(List::stream)

@@ -10,15 +10,16 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What the agent knows of its PostgreSQL and of what its jobs achieved.
+ * What the agent knows about its PostgreSQL server and the results of its jobs.
  *
- * @param observed the last look, and when it began
- * @param look its number: rises with every look of a session, whichever daemon looks
- * @param hungSince since when PostgreSQL does not answer, or no WAL reaches its disk though
- *     somebody waits for that, without a break
- * @param notWritableSince since when a serving primary has not been writable
- * @param progress how its recovery gets on
- * @param followed the follow job that was completed, until PostgreSQL leaves it
+ * @param observed the last probe, which started at {@code observedAt}
+ * @param look the number of that probe. It increases with every probe of a session, even across
+ *     daemons.
+ * @param hungSince since when, without a break, the server has not answered, or has flushed no WAL
+ *     although a process is waiting for that
+ * @param notWritableSince since when the server has not been writable
+ * @param progress the progress of the server's recovery
+ * @param followed the completed follow job, for as long as the server keeps following
  */
 public record Facts(
     Optional<Observation> observed,
@@ -50,10 +51,10 @@ public record Facts(
           Optional.empty());
 
   /**
-   * What the next look adds.
+   * Returns the facts after another probe.
    *
-   * @param patience how long a primary's WAL may take to its disk before it counts as stalled: a
-   *     slow sync is none (I12)
+   * @param patience how long a primary may take to flush WAL before it counts as stalled. A slow
+   *     sync is not a stall (I12).
    */
   Facts seen(Observation latest, MonotonicTime begun, MonotonicTime now, Duration patience) {
     boolean stands = standsStill(latest);
@@ -86,19 +87,22 @@ public record Facts(
         problem);
   }
 
-  /** For how long PostgreSQL has not been writable. */
+  /** Returns how long PostgreSQL has not been writable. */
   Duration notWritable(MonotonicTime now) {
     return notWritableSince.map(now::since).orElse(Duration.ZERO);
   }
 
-  /** For how long it has not been writable, nor got on with its recovery. */
+  /** Returns how long the server has neither been writable nor made progress in recovery. */
   Duration withoutProgress(MonotonicTime now) {
     return notWritableSince
         .map(since -> now.since(MonotonicTime.max(since, progress.advancedAt())))
         .orElse(Duration.ZERO);
   }
 
-  /** A process waits for the disk as at the last look, and nothing was flushed since. */
+  /**
+   * Returns whether this probe and the last both found a process waiting for the disk, with no WAL
+   * flushed in between.
+   */
   private boolean standsStill(Observation latest) {
     return latest.awaitsDisk()
         && observed
@@ -219,14 +223,16 @@ public record Facts(
         next);
   }
 
-  /** What failed is wanted still, and fails at this revision as well. */
+  /** Moves the current problem to a new revision, at which the failed action is still wanted. */
   Facts withProblemAt(Revision revision) {
     return withProblem(
         problem.map(known ->
             new NodeReport.Problem(revision, known.code(), known.message(), known.retry())));
   }
 
-  /** Not writable counts from now: PostgreSQL is given time to become so. */
+  /**
+   * Restarts the time for which the server has not been writable, so that it gets a full period.
+   */
   Facts awaitingWritable(MonotonicTime now) {
     return new Facts(
         observed,
@@ -243,7 +249,7 @@ public record Facts(
         problem);
   }
 
-  /** Facts about a promise of S2 end when a newer Instruction ends the promise. */
+  /** Forgets the promise of S2, because a newer Instruction has ended it. */
   Facts withoutCut() {
     return new Facts(
         observed,

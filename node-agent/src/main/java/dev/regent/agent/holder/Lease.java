@@ -12,16 +12,17 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The holder's side of a lease: V5 and V7.
+ * The holder's side of a lease (V5, V7).
  *
- * @param token the token that is asked for or held; absent when none is
- * @param validUntil H2's moment: fenced by then unless renewed; ZERO while not held
- * @param armedUntil the guard's deadline, as the guard acknowledged it; ZERO while not armed
- * @param round the current round of requests; only its acks count
- * @param acks who acked the current round
- * @param lately who acked the round before it
+ * @param token the token that is being requested or is held, if any
+ * @param validUntil when the holder must fence itself unless it is renewed (H2), or ZERO if the
+ *     lease is not held
+ * @param armedUntil the deadline that the guard has acknowledged, or ZERO if it is not armed
+ * @param round the current round of requests. Only its acknowledgments count.
+ * @param acks the voters that have acknowledged the current round
+ * @param lately the voters that acknowledged the previous round
  * @param nextRound when the next round is sent
- * @param dead tokens of this session that are never asked for again
+ * @param dead the tokens of this session that must never be requested again
  */
 public record Lease(
     Optional<Token> token,
@@ -33,7 +34,7 @@ public record Lease(
     MonotonicTime nextRound,
     List<Token> dead) {
 
-  /** No lease, and none asked for. */
+  /** Returns the state in which no lease is held or requested. */
   public static Lease none(List<Token> dead) {
     return new Lease(
         Optional.empty(),
@@ -46,7 +47,7 @@ public record Lease(
         List.copyOf(dead));
   }
 
-  /** Starts to ask for a token, at once. */
+  /** Starts requesting a token immediately. */
   Lease seeking(Token wanted, MonotonicTime now) {
     return new Lease(
         Optional.of(wanted),
@@ -76,7 +77,7 @@ public record Lease(
     return new Lease(token, valid, deadline, round, acks, lately, nextRound, dead);
   }
 
-  /** V7: the token served its one unbroken right. */
+  /** Marks a token as dead, because its right to write has been interrupted (V7). */
   Lease killing(Token ended) {
     List<Token> all = new ArrayList<>(dead);
     if (!all.contains(ended)) {
@@ -85,7 +86,7 @@ public record Lease(
     return none(all);
   }
 
-  /** The voters that hear this node and that it hears, as of the last two rounds (R7). */
+  /** Returns the voters that had two-way contact with this node in the last two rounds (R7). */
   List<NodeId> answered() {
     SortedSet<NodeId> nodes = new TreeSet<>();
     acks.forEach(voter -> nodes.add(voter.node()));
@@ -102,7 +103,7 @@ public record Lease(
     return false;
   }
 
-  /** Held and fed to the guard: the right to be writable, now. */
+  /** Returns whether the server may be writable now: the lease is held and the guard is armed. */
   public boolean isLive(MonotonicTime now) {
     return token.isPresent() && now.isBefore(validUntil) && now.isBefore(armedUntil);
   }
@@ -111,7 +112,7 @@ public record Lease(
     return token.equals(Optional.of(asked)) && isLive(now);
   }
 
-  /** The newest dead token, which a report tells the leader. */
+  /** Returns the newest dead token, which the agent reports to the leader. */
   public Optional<Token> newestDead() {
     return dead.stream().max(Token::compareTo);
   }

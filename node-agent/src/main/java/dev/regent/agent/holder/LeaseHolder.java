@@ -16,11 +16,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Asks for the lease, counts acks, feeds the guard, and fences in time: V5, V7, H2. */
+/** Requests the lease, counts acknowledgments, feeds the guard, and fences in time (V5, V7, H2). */
 final class LeaseHolder {
   private LeaseHolder() {}
 
-  /** V5: a jump of the wall clock against the boot clock beyond the margin counts as expiry. */
+  /**
+   * Gives up the lease if the wall clock has jumped against the boot clock by more than the margin
+   * (V5).
+   */
   static void checkClocks(AgentTurn turn, Instant wall) {
     Duration offset =
         Duration.ofSeconds(wall.getEpochSecond(), wall.getNano()).minusNanos(turn.now().nanos());
@@ -37,7 +40,10 @@ final class LeaseHolder {
     }
   }
 
-  /** Whatever the input was: fence in time, and send the next round when it is due. */
+  /**
+   * Fences if the lease has run out, and sends the next round if it is due. It runs after every
+   * input.
+   */
   static void act(AgentTurn turn) {
     wantedToken(turn).ifPresentOrElse(token -> seek(turn, token), () -> letGo(turn));
     Lease lease = turn.lease();
@@ -51,7 +57,7 @@ final class LeaseHolder {
     }
   }
 
-  /** H1: a lease is asked for on a committed Instruction only. */
+  /** Returns the token to request. Only a committed Instruction can name one (H1). */
   private static Optional<Token> wantedToken(AgentTurn turn) {
     Optional<Token> named =
         turn.desired()
@@ -77,14 +83,15 @@ final class LeaseHolder {
     }
   }
 
-  /** No Instruction names the token any more: no further round is sent. */
+  /** Stops renewing, because the Instruction no longer names the token. */
   private static void letGo(AgentTurn turn) {
     turn.lease().token().ifPresent(token -> turn.become(Lease.none(turn.lease().dead())));
   }
 
   /**
-   * R5: the holder does not renew for ever over a PostgreSQL that is not writable. One that is to
-   * be promoted has time as long as its recovery gets on: killed, it would begin anew.
+   * Returns whether the server has been unwritable for too long to keep renewing (R5). A server
+   * that is to be promoted has time for as long as its recovery advances, because killing it would
+   * only restart the recovery.
    */
   private static boolean isPastItsTime(AgentTurn turn) {
     Facts facts = turn.facts();
@@ -117,7 +124,10 @@ final class LeaseHolder {
     turn.sendVoters(new Message.LeaseRequest(token, turn.session(), round));
   }
 
-  /** V5: only acks of the current round, token and session count, in the newest voter set. */
+  /**
+   * Counts an acknowledgment in the newest voter set, if it matches the current round, token and
+   * session (V5).
+   */
   static void acked(AgentTurn turn, Message.LeaseAck ack) {
     Lease lease = turn.lease();
     boolean current =
@@ -129,8 +139,9 @@ final class LeaseHolder {
     if (!current || voters.isEmpty()) {
       return;
     }
-    // L7: 1 b's replacement by b' commits at a and w; 2 a's agent does not hear of it; 3 a and the
-    // old b would still be a majority here while w and b' are one of the voters that decide.
+    // Ignore voters that know a newer voter set (L7). Suppose that the replacement of b by b'
+    // commits at a and w, and a's agent does not hear of it. Then a and the old b would still be a
+    // majority here, while w and b' are a majority of the voters that decide.
     if (ack.votersSince().isAbove(voters.get().since())) {
       return;
     }
@@ -145,7 +156,7 @@ final class LeaseHolder {
     }
   }
 
-  /** H3: a renewal counts from the moment when the guard acked its feed. */
+  /** Completes a renewal, which counts only once the guard has acknowledged the deadline (H3). */
   static void armed(AgentTurn turn, AgentInput.Armed armed) {
     Lease lease = turn.lease();
     if (!lease.token().equals(Optional.of(armed.token())) || lease.isDead(armed.token())) {
@@ -160,7 +171,7 @@ final class LeaseHolder {
     Duration earlier = timings.guardAfter().minus(timings.fenceAfter());
     turn.become(lease.armed(armed.deadline().minus(earlier), armed.deadline()));
     if (turn.paused()) {
-      // H6: the guard ended its pause on disk before it counted this arming.
+      // The guard has durably ended its pause before it accepted this deadline (H6).
       turn.pausing(false);
     }
     refreshVip(turn);
@@ -188,8 +199,9 @@ final class LeaseHolder {
   }
 
   /**
-   * H2, V7: the token is dead in the guard before anything else; then VIP off and kill. A server in
-   * recovery that was never told to promote is harmless (V4), and goes on with its replay.
+   * Gives up the lease (H2, V7). The token is first marked dead in the guard, and then the node is
+   * fenced. A server in recovery that was never told to promote is harmless (V4), and keeps
+   * replaying.
    */
   static void lose(AgentTurn turn, String why) {
     Token token = turn.lease().token().orElseThrow();
@@ -204,7 +216,7 @@ final class LeaseHolder {
     turn.reportSoon();
   }
 
-  /** The VIP off, and then every process of PostgreSQL killed. */
+  /** Removes the VIP and then kills every PostgreSQL process. */
   static void fence(AgentTurn turn) {
     turn.become(AgentState.VipSeat.AWAY);
     AgentState.Work work = turn.work();
@@ -224,7 +236,7 @@ final class LeaseHolder {
     turn.effect(new AgentEffect.Look());
   }
 
-  /** V7: the guard killed; its token serves no more. */
+  /** Marks the token as dead after the guard has killed the server (V7). */
   static void guardFired(AgentTurn turn) {
     turn.lease()
         .token()

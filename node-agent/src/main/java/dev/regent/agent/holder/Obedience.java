@@ -6,7 +6,10 @@ import dev.regent.protocol.message.Instruction;
 import dev.regent.protocol.message.Message;
 import java.util.Optional;
 
-/** Which Instructions are obeyed: those for this session that are not older than the last (L5). */
+/**
+ * Decides which Instructions to obey: those for this session that are not older than the last one
+ * obeyed (L5).
+ */
 final class Obedience {
   private Obedience() {}
 
@@ -30,7 +33,9 @@ final class Obedience {
     }
   }
 
-  /** Stored with the session before the first effect; a paused guard is told first (H6). */
+  /**
+   * Stores the Instruction with the session before its first effect, and applies any pause (H6).
+   */
   private static void obey(AgentTurn turn, Instruction instruction) {
     boolean changes =
         !turn.order().map(Instruction::desired).equals(Optional.of(instruction.desired()));
@@ -41,16 +46,16 @@ final class Obedience {
       turn.note("obey revision=%s %s".formatted(instruction.revision(), instruction.desired()));
       startOver(turn, instruction.desired());
     } else {
-      // A new leader looks for failures at its own revision only.
+      // A new leader considers only failures that are reported at its own revision.
       turn.become(turn.facts().withProblemAt(instruction.revision()));
     }
     turn.reportSoon();
   }
 
   /**
-   * H6: a resume ends the guard's pause by arming it, not before: unpaused and unarmed, the guard
-   * would kill the very PostgreSQL that is to go on. So it would before the first word on a node
-   * that was paused to be taken over.
+   * Starts or ends the guard's pause (H6). A resume ends the pause only by arming the guard,
+   * because a guard that is neither paused nor armed would kill the server that should keep
+   * running. For the same reason, Observe does not end the pause of a node that is being adopted.
    */
   private static void pauseAsTold(AgentTurn turn, Desired desired) {
     if (desired instanceof Desired.Resume || desired instanceof Desired.Observe) {
@@ -63,7 +68,10 @@ final class Obedience {
     }
   }
 
-  /** A new desired state: earlier failures say nothing about it, and a promise of S2 may end. */
+  /**
+   * Resets the state for a new desired state. Earlier failures no longer apply, and a promise of S2
+   * may end.
+   */
   private static void startOver(AgentTurn turn, Desired desired) {
     turn.become(turn.work().afresh(turn.now()));
     turn.become(turn.facts().withProblem(Optional.empty()));
@@ -84,8 +92,9 @@ final class Obedience {
   }
 
   /**
-   * S2: a request names the revision that this session obeys; anything else is old. R3: who follows
-   * is the target of a switchover, and looks: that its upstream is gone is news for a report.
+   * Handles a report request, which must name the revision that this session obeys (S2). A
+   * following standby that is asked is the target of a switchover, and probes its server so that it
+   * can report that the upstream has stopped (R3).
    */
   static void asked(AgentTurn turn, Message.ReportRequest request) {
     boolean ours =
@@ -112,7 +121,7 @@ final class Obedience {
     }
   }
 
-  /** The leader repeats itself; the look that answers is one since it asked first. */
+  /** Returns whether this request repeats a pending one, which keeps its first time of arrival. */
   private static boolean isWaiting(AgentTurn turn, Message.ReportRequest request) {
     return turn.request().filter(asked -> asked.request().equals(request)).isPresent();
   }

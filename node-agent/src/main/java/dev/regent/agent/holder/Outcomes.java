@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** What looks and ended jobs tell the agent. */
+/** Updates the agent's state with the results of probes and jobs. */
 final class Outcomes {
   private static final Duration FIRST_RETRY = Duration.ofMillis(250);
   private static final int MAX_DOUBLINGS = 5;
@@ -42,7 +42,7 @@ final class Outcomes {
     answerRequest(turn, observed);
   }
 
-  /** V4: a promotion that may be on its way ends with a stop, or by having come. */
+  /** Clears a possibly outstanding promotion once the server is stopped or promoted (V4). */
   private static void settle(AgentTurn turn, AgentInput.Observed observed) {
     boolean over =
         switch (observed.observation().postgres().status()) {
@@ -56,7 +56,7 @@ final class Outcomes {
     }
   }
 
-  /** What makes a report urgent; positions alone wait for the beat. */
+  /** The parts of a probe whose change triggers an immediate report. Positions alone do not. */
   private record News(
       PostgresStatus status,
       boolean consistent,
@@ -80,7 +80,10 @@ final class Outcomes {
             .toList());
   }
 
-  /** S2: the answer is a look that began after the request, at a consistent standby that is cut. */
+  /**
+   * Answers a report request with a probe that started after it, and that found a consistent
+   * standby with a disconnected WAL receiver (S2).
+   */
   private static void answerRequest(AgentTurn turn, AgentInput.Observed observed) {
     Optional<Message.ReportRequest> request =
         turn.request()
@@ -144,7 +147,7 @@ final class Outcomes {
     }
   }
 
-  /** The next look would see the same: the leader must not take this node for a standby still. */
+  /** Records the promotion as if a probe had seen it, so that no report still shows a standby. */
   private static void promoted(AgentTurn turn, JobResult.Promoted promoted) {
     turn.reached(Milestone.LEFT_RECOVERY, promoted.token());
     Observation before = turn.facts().observed().orElseThrow();
@@ -182,8 +185,9 @@ final class Outcomes {
   }
 
   /**
-   * The pause between retries doubles; what a retry cannot mend waits for a new Instruction. A job
-   * that was not told to end is one of what is wanted now, at the newest revision.
+   * Records a failure and schedules the retry. The delay doubles with each failure, and a failure
+   * that a retry cannot fix waits much longer, or for a new Instruction. The problem is reported at
+   * the newest revision, because a job that was not canceled is still wanted.
    */
   private static void failed(
       AgentTurn turn, AgentState.Running running, JobResult.Failed failed, AgentState.Work work) {

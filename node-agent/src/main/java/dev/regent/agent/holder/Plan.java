@@ -15,11 +15,14 @@ import dev.regent.protocol.state.Promotion;
 import java.util.Optional;
 
 /**
- * The next job towards the desired state, from what was last seen; none under a dead token but
- * recovery (V7).
+ * Chooses the next job toward the desired state, based on the last probe. Under a dead token, the
+ * only goal is a server in recovery (V7).
  */
 final class Plan {
-  /** More than a moment's work: done before a promotion begins, which only a kill would end. */
+  /**
+   * A backlog above this size is replayed before the promotion starts, because only a kill can
+   * interrupt a promotion.
+   */
   static final long MUCH_TO_REPLAY_BYTES = 64L << 20;
 
   private Plan() {}
@@ -49,12 +52,12 @@ final class Plan {
     };
   }
 
-  /** A person works on it: only that it is no second primary is still seen to. */
+  /** In maintenance mode, the agent only makes sure that the server is not a second primary. */
   private static Optional<Job> rest(AgentTurn turn) {
     return turn.status().isOutOfRecovery() ? Optional.of(new Job.Kill()) : Optional.empty();
   }
 
-  /** What is to be done once, and was not by this daemon. */
+  /** Returns the Instruction's one-time task, unless this daemon has already completed it. */
   private static Optional<NodeTask> task(AgentTurn turn) {
     return turn.order()
         .flatMap(Instruction::task)
@@ -85,8 +88,8 @@ final class Plan {
   }
 
   /**
-   * No Instruction in this daemon's life yet: what runs is left to its guard; what is down is
-   * brought up in recovery, which harms nobody (H1) and makes the node's position known.
+   * Plans without an Instruction. A running server is left to its guard. A stopped one is started
+   * in recovery, which is harmless (H1) and reveals the node's position.
    */
   private static Optional<Job> withoutOrder(AgentTurn turn) {
     return turn.status() == PostgresStatus.STOPPED
@@ -94,7 +97,7 @@ final class Plan {
         : Optional.empty();
   }
 
-  /** M10: nobody follows, reads or keeps anything here for the others. */
+  /** Stops the server of a node that is no longer a member (M10). */
   private static Optional<Job> retire(AgentTurn turn) {
     return switch (turn.status()) {
       case ABSENT, STOPPED -> Optional.empty();
@@ -102,7 +105,7 @@ final class Plan {
     };
   }
 
-  /** Another standby of the same upstream. */
+  /** Returns the standby to copy from, if the task names one. */
   private static Optional<Job.Upstream> source(AgentTurn turn, NodeTask task, Job.Follow follow) {
     return task.source().flatMap(node -> standby(turn, node, follow.upstream()));
   }
@@ -120,13 +123,13 @@ final class Plan {
                 primary.promotedAt()));
   }
 
-  /** Not writable: runs in recovery, or nothing runs; whatever else there is, is killed (H1). */
+  /** Keeps the server unwritable. It may run in recovery, and is killed in any other state (H1). */
   private static Optional<Job> inRecovery(AgentTurn turn) {
     return switch (turn.status()) {
       case STOPPED -> Optional.of(new Job.Start());
       case DYING, PRIMARY, STALLED -> Optional.of(new Job.Kill());
       case UNRESPONSIVE -> Planner.isHung(turn) ? Optional.of(new Job.Kill()) : Optional.empty();
-      // A promotion that was begun and not confirmed may still come: only a stop ends it (V4).
+      // An unconfirmed promotion may still take effect, and only a stop prevents that (V4).
       case STANDBY -> turn.work().promoting() ? Optional.of(new Job.Kill()) : Optional.empty();
       case ABSENT, STARTING -> Optional.empty();
     };
@@ -183,9 +186,10 @@ final class Plan {
   }
 
   /**
-   * S1: while the ledger is to follow PostgreSQL, x has to be read under the revision that says so,
-   * though the rule itself may be in force since an older one. Where nobody is waited for, the
-   * ledger may be about to give its promise up (M12).
+   * Returns whether the synchronous rule is known to be in force. While the ledger is waiting to
+   * follow PostgreSQL, x must be read under the current revision, even if the rule is older (S1).
+   * The same applies when the rule waits for no standby, because the ledger may be about to end its
+   * guarantee (M12).
    */
   private static boolean isInForce(AgentTurn turn, Desired.Serve serve) {
     boolean planned =
@@ -197,7 +201,7 @@ final class Plan {
         .isPresent();
   }
 
-  /** R6: clients come in when k = 0, or k members of S flushed past the end of recovery. */
+  /** Admits clients once k = 0, or k members of S have flushed past the end of recovery (R6). */
   private static Optional<Job> open(AgentTurn turn, Desired.Serve serve) {
     Observation seen = turn.facts().observed().orElseThrow();
     if (seen.acceptsClients()) {
@@ -218,7 +222,10 @@ final class Plan {
         : Optional.empty();
   }
 
-  /** Peers rewind from a control file that shows the new timeline only after a checkpoint. */
+  /**
+   * Runs one checkpoint after a promotion. Other nodes rewind by the control file, which shows the
+   * new timeline only after a checkpoint.
+   */
   private static Optional<Job> checkpointOnce(AgentTurn turn, Token token) {
     boolean pending =
         turn.facts().promoted().filter(done -> done.token().equals(token)).isPresent()
@@ -236,7 +243,8 @@ final class Plan {
             .isPresent();
     return switch (turn.status()) {
       case DYING -> Optional.of(new Job.Kill());
-      // It stopped, and the daemon died before it could say where: the control file knows.
+      // If the daemon died after the stop, the job runs again and reads the position from the
+      // control file.
       case PRIMARY, STOPPED ->
           stopped || failed ? Optional.empty() : Optional.of(stop(turn, handOff));
       case ABSENT, STANDBY, STARTING, STALLED, UNRESPONSIVE -> Optional.empty();
@@ -251,15 +259,18 @@ final class Plan {
   }
 
   /**
-   * S2: in recovery, and with the receiver cut for good. The cut need not wait until a report is
-   * asked for: nobody follows a revoked primary any more.
+   * Keeps the server in recovery with its WAL receiver durably disconnected (S2). This need not
+   * wait for a report request, because no standby should follow a revoked primary.
    */
   private static Optional<Job> stand(AgentTurn turn) {
     boolean mayCut = turn.status() == PostgresStatus.STANDBY && !turn.work().promoting();
     return mayCut && !isCut(turn) ? Optional.of(new Job.Cut(turn.obeyed())) : inRecovery(turn);
   }
 
-  /** A cut of an older revision stands until a report is asked for, which names its own. */
+  /**
+   * Returns whether the receiver is disconnected. A disconnection at an older revision is enough
+   * until a report request names a newer one.
+   */
   private static boolean isCut(AgentTurn turn) {
     Optional<Revision> cut = turn.facts().observed().orElseThrow().cut();
     return turn.request()
@@ -308,7 +319,10 @@ final class Plan {
     return turn.facts().observed().filter(Observation::appliesFirst).isPresent();
   }
 
-  /** Only this node's file says where the other site's nodes are. */
+  /**
+   * Returns whether this node knows the primary's address. The addresses of the other site come
+   * only from this node's file.
+   */
   static boolean isKnown(AgentTurn turn, Desired.Follow follow) {
     return turn.setup().database().server(follow.primary().node()).isPresent();
   }

@@ -9,7 +9,9 @@ import dev.regent.protocol.message.Message;
 import dev.regent.protocol.report.PostgresStatus;
 import java.util.Optional;
 
-/** What to do next so that PostgreSQL becomes what the Instruction asks for. */
+/**
+ * Starts and cancels the jobs that bring PostgreSQL into the state that the Instruction requests.
+ */
 final class Planner {
   private Planner() {}
 
@@ -32,9 +34,10 @@ final class Planner {
   }
 
   /**
-   * H6: clients that went on through a pause go on through its end. R3: a primary serves until it
-   * is ready to stop, and a stopped one still refuses its clients; without the VIP their packets
-   * would be lost, and repeated only after 1, 3 and 7 s, however soon the next primary is there.
+   * Returns whether the VIP may stay. Clients that kept working through a pause keep working
+   * through the resume (H6). In a switchover, the primary serves until it stops, and afterward its
+   * machine should refuse connections (R3). Without the VIP, clients' packets would be lost and
+   * retransmitted only after 1, 3 and 7 s, however soon the next primary is ready.
    */
   private static boolean mayHaveVip(Desired desired) {
     return desired instanceof Desired.Serve
@@ -42,7 +45,7 @@ final class Planner {
         || desired instanceof Desired.Resume;
   }
 
-  /** What a job changed is not known before a look that began after it ended. */
+  /** Returns whether a probe has started since the last job ended, so that its result is known. */
   private static boolean hasLookedSince(AgentTurn turn) {
     return turn.work()
         .last()
@@ -54,7 +57,7 @@ final class Planner {
   private static void start(AgentTurn turn, Job job) {
     AgentState.Work work = turn.work();
     if (job instanceof Job.ApplySync) {
-      // From its first step on, the rule before it is no longer surely in force.
+      // Once the job starts, the previous rule is no longer certain to be in force.
       turn.become(turn.facts().withoutSync());
     }
     long number = work.counter() + 1;
@@ -75,7 +78,7 @@ final class Planner {
     }
   }
 
-  /** Jobs that end soon by themselves, or harm nobody, are let be. */
+  /** Returns whether a job may continue. Short or harmless jobs are never canceled. */
   private static boolean isStillWanted(AgentTurn turn, Job job) {
     Optional<Desired> desired = turn.desired();
     return switch (job) {
@@ -114,8 +117,9 @@ final class Planner {
   }
 
   /**
-   * V4, V7: the revoked holder marks the token dead first, and gives the slots back only when it is
-   * certainly not writable. Repeated with every beat until the Instruction changes.
+   * Releases a revoked token (V4, V7). The token is marked dead first, and the slots are released
+   * only when the server is certainly not writable. The Release is repeated at each heartbeat
+   * interval until the Instruction changes.
    */
   private static void release(AgentTurn turn) {
     if (!(turn.desired().orElse(new Desired.Observe()) instanceof Desired.Yield yield)) {
@@ -135,7 +139,9 @@ final class Planner {
     }
   }
 
-  /** Whether the server has not answered for the suspect time, and not recovered either. */
+  /**
+   * Returns whether the server has neither answered nor advanced its recovery for the suspect time.
+   */
   static boolean isHung(AgentTurn turn) {
     MonotonicTime advanced = turn.facts().progress().advancedAt();
     return turn.status() == PostgresStatus.UNRESPONSIVE

@@ -7,21 +7,21 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * How the recovery of this node's PostgreSQL gets on. It advances when a look shows another number
- * of {@link Observation#recovery} than the look before, however small the step. A server that died
- * has not advanced: else one that dies again and again in its recovery would have time for ever.
+ * Tracks the progress of the server's recovery. Any change of {@link Observation#recovery} between
+ * two probes counts as progress. A server that has died loses its progress, because one that keeps
+ * crashing during recovery would otherwise get unlimited time.
  *
- * @param advancedAt when a look last showed that; {@link MonotonicTime#ZERO} when none did
- * @param bytesPerSecond of WAL that it replays while some is left, as seen lately; 0 when unknown
+ * @param advancedAt when a probe last showed progress, or {@link MonotonicTime#ZERO} if none has
+ * @param bytesPerSecond the recent replay rate while there was a backlog, or 0 if it is unknown
  */
 public record Progress(MonotonicTime advancedAt, long bytesPerSecond) {
-  /** Nothing seen yet. */
+  /** The progress before the first probe. */
   public static final Progress NONE = new Progress(MonotonicTime.ZERO, 0);
 
-  /** What was seen longer ago than this counts less than half. */
+  /** The smoothing period of the replay rate. Older samples have less than half of the weight. */
   private static final Duration MEMORY = Duration.ofSeconds(5);
 
-  /** After another look, which began at {@code begun}. */
+  /** Returns the progress after a probe that started at {@code begun}. */
   Progress seen(Facts before, Observation latest, MonotonicTime begun) {
     MonotonicTime advanced =
         switch (latest.postgres().status()) {
@@ -38,7 +38,7 @@ public record Progress(MonotonicTime advancedAt, long bytesPerSecond) {
     return facts.observed().flatMap(Observation::recovery);
   }
 
-  /** Only a time with something to replay at both ends tells how quick replay is. */
+  /** Updates the replay rate. Only an interval with a backlog at both ends is a valid sample. */
   private long pace(Facts before, Observation latest, MonotonicTime begun) {
     long millis = begun.since(before.observedAt()).toMillis();
     long replayed = before.observed().map(last -> replayedSince(last, latest)).orElse(0L);

@@ -9,7 +9,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Tells every voter of this node: at once on a change, and with each renewal interval. */
+/**
+ * Reports this node's state to every voter, immediately after a change and once per renewal
+ * interval.
+ */
 final class Reporter {
   private Reporter() {}
 
@@ -29,7 +32,7 @@ final class Reporter {
     turn.effect(new AgentEffect.Broadcast(report(turn.state(), turn.now())));
   }
 
-  /** The node as the agent knows it now. */
+  /** Builds a report from the agent's current state. */
   static NodeReport report(AgentState state, MonotonicTime now) {
     Facts facts = state.facts();
     Observation observation = facts.observed().orElseThrow();
@@ -68,7 +71,7 @@ final class Reporter {
         facts.progress().bytesPerSecond(), facts.withoutProgress(now).toMillis());
   }
 
-  /** A server that does not answer is called unresponsive only after the suspect time (I12). */
+  /** Hides an unresponsive server's status until the suspect time has passed (I12). */
   private static PostgresView patient(AgentState state, PostgresView view, MonotonicTime now) {
     boolean early =
         view.status() == PostgresStatus.UNRESPONSIVE

@@ -5,13 +5,13 @@ import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.message.Desired;
 import java.time.Duration;
 
-/** The VIP follows lease and open PostgreSQL: P1. */
+/** Keeps the VIP on a node that has the lease and admits clients (P1). */
 final class VipRules {
   private static final Duration MARGIN = Duration.ofMillis(1500);
 
   private VipRules() {}
 
-  /** Adds the VIP or refreshes its lifetime, if the database has one and it may be held. */
+  /** Adds the VIP or refreshes its lifetime, if one is configured and this node may hold it. */
   static void hold(AgentTurn turn) {
     boolean wanted =
         turn.setup().database().vip().isPresent()
@@ -27,9 +27,9 @@ final class VipRules {
   }
 
   /**
-   * The kernel's own lifetime as a backstop: floor(lease left - 1.5 s); zero means none, where what
-   * is left would not outlast two renewals: one that is late would take the VIP from a primary that
-   * serves.
+   * Returns the address lifetime that the kernel enforces as a backstop: floor(remaining lease -
+   * 1.5 s). Zero means no lifetime. It is used if the result would not outlast two renewals,
+   * because one late renewal would then remove the VIP from a healthy primary.
    */
   private static Duration lifetime(AgentTurn turn) {
     LeaseTimings timings = turn.setup().lease();
@@ -44,10 +44,12 @@ final class VipRules {
   }
 
   /**
-   * The Instruction is to serve no more. A new daemon does not know whether the former one added
-   * the VIP, which outlives it until the guard's deadline: 1 the daemon dies, the token is revoked;
-   * 2 the next one kills PostgreSQL and releases at once; 3 the new primary adds the VIP a second
-   * time. Before the first Instruction it leaves the VIP alone: the former right may go on.
+   * Removes the VIP, because this node should no longer serve.
+   *
+   * <p>A new daemon must assume that the previous one added the VIP, which stays until the guard's
+   * deadline. Otherwise it could kill PostgreSQL and release the lease while the address remains,
+   * and the next primary would add it a second time. Before its first Instruction it leaves the VIP
+   * alone, because the previous lease may continue.
    */
   static void drop(AgentTurn turn) {
     boolean mayBeHere =

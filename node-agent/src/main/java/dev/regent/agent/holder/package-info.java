@@ -1,6 +1,7 @@
 /**
- * The agent's decisions: lease holder, self-fencing, obeying by revision, and what to ask of the
- * engine next. PURE. V5, V7, H1 to H6 and L5 of docs/internals/safety.md.
+ * The agent's decisions: holding the lease, fencing its own node, obeying Instructions in revision
+ * order, and choosing the engine's next job. This package is pure. It implements the rules V5, V7,
+ * H1 to H6 and L5 of docs/internals/safety.md. Its entry point is {@code Agent}.
  */
 @NullMarked
 package dev.regent.agent.holder;

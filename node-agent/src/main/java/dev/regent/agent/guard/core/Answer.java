@@ -2,9 +2,9 @@ package dev.regent.agent.guard.core;
 
 /** The guard's answer to a command. */
 public sealed interface Answer {
-  /** Acknowledged: it is so. */
+  /** The command has been carried out. */
   record Done() implements Answer {}
 
-  /** Nothing was done. */
+  /** The command was refused, and nothing was done. */
   record Refused(String reason) implements Answer {}
 }

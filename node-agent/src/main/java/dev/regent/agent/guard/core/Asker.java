@@ -1,4 +1,4 @@
 package dev.regent.agent.guard.core;
 
-/** Who waits for an answer: a connection, and the number it gave its request. */
+/** Identifies a request that is waiting for an answer, by its connection and its number. */
 public record Asker(long connection, long request) {}

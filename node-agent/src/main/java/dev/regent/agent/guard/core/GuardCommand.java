@@ -4,32 +4,32 @@ import dev.regent.protocol.Revision;
 import dev.regent.protocol.Token;
 import java.time.Duration;
 
-/** What the daemon can ask of its guard; see the port {@code Guard} for each one's promise. */
+/** A command from the daemon to its guard. The interface {@code Guard} documents each guarantee. */
 public sealed interface GuardCommand {
-  /** Feeds a renewal. */
+  /** Feeds the guard the deadline of a renewal. */
   record Arm(Armed armed) implements GuardCommand {}
 
-  /** V7: never armed again. */
+  /** Marks a token as dead, so that it is never armed again (V7). */
   record MarkDead(Token token) implements GuardCommand {}
 
-  /** L5: before the first effect of an Instruction. */
+  /** Records an Instruction's revision before its first effect (L5). */
   record Obey(Revision revision) implements GuardCommand {}
 
-  /** H1: starts a server in recovery. */
+  /** Starts a server in recovery (H1). */
   record Start(Launch launch) implements GuardCommand {}
 
-  /** H3: promotes, checked again at that moment. */
+  /** Promotes the server, after checking the token again at that moment (H3). */
   record Promote(Token token) implements GuardCommand {}
 
-  /** V4: kills everything in the data directory and makes certain of it. */
+  /** Kills every process of the data directory, and verifies that none is left (V4). */
   record Kill(Manner manner) implements GuardCommand {}
 
-  /** P1: adds the VIP or refreshes its lifetime; zero is a VIP without a lifetime of its own. */
+  /** Adds the VIP or refreshes its lifetime (P1). A lifetime of zero means no limit. */
   record AddVip(Token token, Duration lifetime) implements GuardCommand {}
 
-  /** P1: removes it. */
+  /** Removes the VIP (P1). */
   record DropVip() implements GuardCommand {}
 
-  /** H6: disarms for a committed pause, or ends the pause. */
+  /** Disarms the guard for a committed pause, or ends the pause (H6). */
   record Pause(boolean paused) implements GuardCommand {}
 }

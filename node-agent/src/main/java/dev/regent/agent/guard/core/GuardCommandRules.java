@@ -6,7 +6,7 @@ import dev.regent.protocol.Token;
 import java.time.Duration;
 import java.util.Optional;
 
-/** What the served daemon's commands lead to. */
+/** Handles the commands of the daemon that the guard is serving. */
 final class GuardCommandRules {
   private GuardCommandRules() {}
 
@@ -37,7 +37,8 @@ final class GuardCommandRules {
     return GuardStep.to(same, new GuardEffect.Reply(asker, new Answer.Refused(reason)));
   }
 
-  // V7. While paused this is a resume (H6): the pause ends on disk before the first arming counts.
+  // Arms the guard, unless the token is dead (V7). During a pause this is a resume, and the end of
+  // the pause is stored on disk before the arming counts (H6).
   private static GuardStep arm(GuardState state, Asker asker, Armed offered, MonotonicTime now) {
     Optional<String> objection = state.rights().objection(offered, now);
     if (objection.isPresent()) {
@@ -49,8 +50,8 @@ final class GuardCommandRules {
     return done(state.arm(offered), asker);
   }
 
-  // P1: the VIP goes at once, also one of which the daemon knows nothing: an earlier guard's, left
-  // while it was paused.
+  // Marks a token as dead. If it is the armed token, the VIP is removed immediately (P1), even one
+  // that an earlier guard left behind during a pause and that the daemon does not know about.
   private static GuardStep markDead(GuardState state, Asker asker, Token token, MonotonicTime now) {
     GuardState marked = state.withRights(state.rights().markDead(token));
     GuardState watched = marked.withWork(marked.work().scanFrom(now));
@@ -100,7 +101,8 @@ final class GuardCommandRules {
     };
   }
 
-  // It counts as writable before the signal is sent: what becomes of the signal may stay unknown.
+  // Signals the promotion. The server counts as writable from before the signal is sent, because
+  // the signal's outcome may remain unknown.
   private static GuardStep signal(GuardState state, Asker asker, Token token, long pid) {
     return GuardStep.to(
         state
@@ -109,7 +111,7 @@ final class GuardCommandRules {
         new GuardEffect.SignalPromote(asker, token, pid));
   }
 
-  // H6: whoever asks, a pause leaves PostgreSQL alone.
+  // Kills the server, except during a pause, when the guard leaves PostgreSQL alone (H6).
   private static GuardStep kill(GuardState state, Asker asker, Manner manner) {
     if (state.paused()) {
       return refused(state, asker, "paused: nothing is killed; resume first");
@@ -119,7 +121,7 @@ final class GuardCommandRules {
         new GuardEffect.KillAll(manner, Optional.empty(), Optional.of(asker)));
   }
 
-  // P1. The kernel takes the address away by itself no later than the guard's own deadline.
+  // Adds the VIP. A lifetime is capped at the guard's deadline, when the kernel removes it (P1).
   private static GuardStep addVip(
       GuardState state, Asker asker, GuardCommand.AddVip vip, MonotonicTime now) {
     Optional<Armed> armed =

@@ -5,71 +5,75 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What the shell is to do, in order. All but the first four take time: they are begun in order,
- * must not hold up the next decision, and end in an input.
+ * An action for the guard process to perform. Effects are started in order. All but the first four
+ * take time; they must not delay the next decision, and each reports its end as an input.
  */
 public sealed interface GuardEffect {
-  /** Answers a command; dropped when its connection is gone. */
+  /** Answers a command. The answer is dropped if its connection has closed. */
   record Reply(Asker asker, Answer answer) implements GuardEffect {}
 
-  /** Tells a new daemon what the guard holds: {@link GuardState} after the step. */
+  /** Sends a new daemon the {@link GuardState} as of the end of the step. */
   record Welcome(long connection) implements GuardEffect {}
 
   /** Closes the pipe of an older daemon. */
   record ClosePipe(long connection) implements GuardEffect {}
 
-  /** Tells the daemon that its PostgreSQL ended. */
+  /** Tells the daemon that its PostgreSQL server has exited. */
   record ReportGone(long connection) implements GuardEffect {}
 
   /**
    * Kills every process of the data directory.
    *
-   * @param spare a postmaster that is left alive with its children: ours, in recovery (trace 29)
+   * @param spare a postmaster to leave running with its children, because this guard started it and
+   *     it is in recovery (trace T29)
    */
   record KillAll(Manner manner, Optional<Long> spare, Optional<Asker> asker)
       implements GuardEffect {}
 
-  /** Starts a server if {@code standby.signal} is there and no process of the directory is left. */
+  /** Starts a server, if {@code standby.signal} exists and the directory has no process left. */
   record StartPostgres(Asker asker, Launch launch) implements GuardEffect {}
 
   /**
-   * Promotes, if {@link GuardRules#mayPromote} still says so at the moment of the signal (trace 7).
+   * Promotes the server, if {@link GuardRules#mayPromote} still allows it at the moment of the
+   * signal (trace T7).
    */
   record SignalPromote(Asker asker, Token token, long pid) implements GuardEffect {}
 
-  /** Makes the paused flag durable, then arms if a resume asked for it. */
+  /** Stores the paused flag durably, and then arms the guard if a resume requested that. */
   record Store(Asker asker, boolean paused, Optional<Armed> arm) implements GuardEffect {}
 
-  /** Looks who works in the data directory, and for {@code standby.signal}. */
+  /** Finds the processes of the data directory, and checks for {@code standby.signal}. */
   record Scan(long epoch) implements GuardEffect {}
 
-  /** A change of the VIP. */
+  /** A change to the VIP. */
   sealed interface VipChange extends GuardEffect {}
 
   /**
-   * Adds or refreshes, if {@link GuardRules#mayAct} says so before and after.
+   * Adds or refreshes the VIP, if {@link GuardRules#mayAct} allows it both before and after.
    *
-   * @param lifetime whole seconds; zero is none
+   * @param lifetime in whole seconds, or zero for no limit
    */
   record AddVip(Asker asker, Token token, Duration lifetime) implements VipChange {}
 
-  /** Removes. */
+  /** Removes the VIP. */
   record DropVip(Optional<Asker> asker) implements VipChange {}
 
-  /** Paused: the VIP, if it is there, stays without a lifetime, since nobody refreshes it (H6). */
+  /**
+   * Removes the lifetime from an existing VIP, because nothing refreshes it during a pause (H6).
+   */
   record KeepVip() implements VipChange {}
 
-  /** Something done to the kernel watchdog (H4); ends in a {@link GuardInput.WatchdogEnd}. */
+  /** An operation on the kernel watchdog (H4). It ends with a {@link GuardInput.WatchdogEnd}. */
   sealed interface WatchdogChange extends GuardEffect {}
 
   /**
-   * Feeds it if {@link GuardRules#mayFeed} still says so; opens it and sets its timeout before that
-   * where it is not open.
+   * Feeds the watchdog, if {@link GuardRules#mayFeed} still allows it. If the device is not open,
+   * it is opened and its timeout is set first.
    *
-   * @param token the one armed when this was decided
+   * @param token the token that was armed when this was decided
    */
   record FeedWatchdog(Token token) implements WatchdogChange {}
 
-  /** Stops it and closes it. */
+  /** Stops the watchdog and closes its device. */
   record RestWatchdog() implements WatchdogChange {}
 }

@@ -5,33 +5,36 @@ import dev.regent.protocol.Token;
 import java.util.List;
 import java.util.Optional;
 
-/** Everything that can happen to a guard. Each is answered in every state. */
+/** An event to which a guard reacts. Every input has a defined result in every state. */
 public sealed interface GuardInput {
-  /** A daemon said hello on a new connection: the newest is served (H3). */
+  /** A daemon has connected. The guard serves only the newest daemon (H3). */
   record TakeOver(long connection) implements GuardInput {}
 
-  /** A pipe closed: no more renewals from it, and no reason to kill (H3). */
+  /**
+   * A pipe has closed. This ends the renewals from it, but is no reason to kill the server (H3).
+   */
   record ConnectionClosed(long connection) implements GuardInput {}
 
-  /** A daemon asks. */
+  /** A daemon has sent a command. */
   record Asked(Asker asker, GuardCommand command) implements GuardInput {}
 
-  /** {@link GuardEffect.StartPostgres} worked. */
+  /** {@link GuardEffect.StartPostgres} succeeded. */
   record PostgresStarted(Asker asker, long pid) implements GuardInput {}
 
-  /** {@link GuardEffect.StartPostgres} did not, and nothing runs of it. */
+  /** {@link GuardEffect.StartPostgres} failed, and left no process running. */
   record StartFailed(Asker asker, String reason) implements GuardInput {}
 
-  /** The child ended and was reaped. */
+  /** The postmaster has exited and has been reaped. */
   record PostgresExited(long pid) implements GuardInput {}
 
-  /** {@link GuardEffect.SignalPromote} ended; a refusal says why nothing was signalled. */
+  /** {@link GuardEffect.SignalPromote} has ended. A refusal says why no signal was sent. */
   record PromoteEnded(Asker asker, Optional<String> refusal) implements GuardInput {}
 
   /**
-   * {@link GuardEffect.KillAll} ended.
+   * {@link GuardEffect.KillAll} has ended.
    *
-   * @param proof nothing was spared, so that an empty {@code left} proves that nothing runs
+   * @param proof whether no process was spared, so that an empty {@code left} proves that nothing
+   *     is running
    */
   record Killed(Optional<Asker> asker, boolean proof, List<Long> left) implements GuardInput {
     public Killed {
@@ -39,19 +42,19 @@ public sealed interface GuardInput {
     }
   }
 
-  /** {@link GuardEffect.Store} ended: {@code paused} is on disk unless there is a problem. */
+  /** {@link GuardEffect.Store} has ended. The paused flag is on disk unless there is a problem. */
   record Stored(GuardEffect.Store store, Optional<String> problem) implements GuardInput {}
 
-  /** A change of the VIP ended. */
+  /** A change to the VIP has ended. */
   record VipEnded(GuardEffect.VipChange change, Optional<String> problem) implements GuardInput {}
 
   /**
-   * {@link GuardEffect.Scan} ended.
+   * {@link GuardEffect.Scan} has ended.
    *
-   * @param roots the processes of the data directory whose parent is none of them
-   * @param recovery whether our server is still in recovery: {@code standby.signal} is there, or
-   *     could not be looked for, and the control file did not change to "in production" since the
-   *     start
+   * @param roots the processes of the data directory whose parent is not such a process
+   * @param recovery whether the guard's server is still in recovery. It is if {@code
+   *     standby.signal} exists or could not be checked, and the control file has not changed to "in
+   *     production" since the start.
    */
   record Scanned(long epoch, List<Long> roots, boolean recovery) implements GuardInput {
     public Scanned {
@@ -59,25 +62,26 @@ public sealed interface GuardInput {
     }
   }
 
-  /** A change of the kernel watchdog ended (H4). */
+  /** An operation on the kernel watchdog has ended (H4). */
   sealed interface WatchdogEnd extends GuardInput {}
 
   /**
-   * It was fed.
+   * The watchdog was fed.
    *
-   * @param at read before the device was touched and after {@link GuardRules#mayFeed} agreed
+   * @param at the time, read after {@link GuardRules#mayFeed} agreed and before the device was
+   *     written
    */
   record WatchdogFed(Token token, MonotonicTime at) implements WatchdogEnd {}
 
-  /** It is stopped. */
+  /** The watchdog has been stopped. */
   record WatchdogRested() implements WatchdogEnd {}
 
-  /** {@link GuardRules#mayFeed} did not agree any more: it was not touched. */
+  /** The watchdog was not touched, because {@link GuardRules#mayFeed} no longer allowed it. */
   record WatchdogSkipped() implements WatchdogEnd {}
 
-  /** It could not be fed or stopped: one that was not counting is not, one that was still is. */
+  /** The watchdog could not be fed or stopped. Whether it is counting has not changed. */
   record WatchdogFailed(String reason) implements WatchdogEnd {}
 
-  /** Time went by. */
+  /** Time has passed. */
   record Tick() implements GuardInput {}
 }

@@ -6,42 +6,42 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The guard's decisions (H3). Total: every input has an answer in every state.
+ * The entry point to the guard's decisions (H3). Every input has a defined result in every state.
  *
- * <p><b>Order.</b> The deadline comes before the input, whatever the input is: a guard that was
- * frozen past its deadline first fires and then looks at what it was asked (trace 7).
+ * <p><b>Order.</b> The deadline is always checked before the input. A guard that was frozen past
+ * its deadline therefore fires before it handles any command (trace T7).
  */
 public final class GuardRules {
-  /** How often an unarmed guard looks for what it did not start. */
+  /** How often an unarmed guard scans for processes that it did not start. */
   public static final Duration SCAN_INTERVAL = Duration.ofMillis(500);
 
   private GuardRules() {}
 
-  /** One step. {@code now} is read after the input was. */
+  /** Processes one input. The caller must read {@code now} after it has read the input. */
   public static GuardStep decide(GuardState state, GuardInput input, MonotonicTime now) {
     GuardStep expired = expire(state, now);
     return WatchdogRules.tend(expired.then(handle(expired.next(), input, now)), now);
   }
 
   /**
-   * Whether something may still be done under {@code token}: asked again, by whoever does it, right
-   * before the effect.
+   * Returns whether an action is still allowed under {@code token}. The code that performs an
+   * effect calls this again immediately before it acts.
    */
   public static boolean mayAct(GuardState state, Token token, MonotonicTime now) {
     return state.rights().isLive(token, now);
   }
 
-  /** Whether a promotion may be signalled under {@code token}: asked like {@link #mayAct} (H4). */
+  /** Returns whether a promotion may be signaled (H4). It is called like {@link #mayAct}. */
   public static boolean mayPromote(GuardState state, Token token, MonotonicTime now) {
     return mayAct(state, token, now) && WatchdogRules.objection(state, now).isEmpty();
   }
 
-  /** Whether the watchdog may be fed: asked again right before it is (H4). */
+  /** Returns whether the watchdog may be fed. It is called again right before the feed (H4). */
   public static boolean mayFeed(GuardState state, MonotonicTime now) {
     return WatchdogRules.mayFeed(state, now);
   }
 
-  /** Whether the VIP may still be here under {@code token}: asked before and after adding it. */
+  /** Returns whether this node may have the VIP. It is called before and after the VIP is added. */
   public static boolean mayHoldVip(GuardState state, Token token, MonotonicTime now) {
     return mayAct(state, token, now) && state.vip() == VipState.WANTED;
   }
@@ -64,7 +64,8 @@ public final class GuardRules {
     };
   }
 
-  // H3: the token is dead before the killing starts (V7); the VIP goes first (P1).
+  // Fires if the deadline has passed (H3). The token is dead before the kill starts (V7), and the
+  // VIP is removed first (P1).
   private static GuardStep expire(GuardState state, MonotonicTime now) {
     if (!state.rights().isExpired(now)) {
       return GuardStep.to(state);
@@ -83,7 +84,7 @@ public final class GuardRules {
     return vip == VipState.ABSENT ? VipState.ABSENT : VipState.UNWANTED;
   }
 
-  // H3: the newest daemon is served.
+  // Serves the newest daemon, and closes the pipe of the previous one (H3).
   private static GuardStep takeOver(GuardState state, long connection) {
     GuardState served = state.withDaemon(Optional.of(connection));
     GuardStep welcome = GuardStep.to(served, new GuardEffect.Welcome(connection));
@@ -94,7 +95,7 @@ public final class GuardRules {
         .orElse(welcome);
   }
 
-  // H3: a closed pipe means no more renewals, not "kill now".
+  // Forgets a closed connection. This means no more renewals, not "kill now" (H3).
   private static GuardStep closed(GuardState state, long connection) {
     return GuardStep.to(state.withDaemon(state.daemon().filter(served -> served != connection)));
   }

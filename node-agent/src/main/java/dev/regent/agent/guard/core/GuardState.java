@@ -7,14 +7,15 @@ import dev.regent.protocol.Session;
 import java.util.Optional;
 
 /**
- * All that a guard holds. In memory, but for {@code paused} and the session's counter: what a
- * session promised ends with the session, because the next one begins with everything killed (H3).
+ * The complete state of a guard. Only {@code paused} and the session's counter are persisted. A
+ * session's promises can end with it, because the next session starts by killing every process
+ * (H3).
  *
- * @param daemon the connection that is served
+ * @param daemon the connection of the daemon that is being served
  * @param obeyed the revision of the last Instruction obeyed in this session (L5)
- * @param paused a committed pause: nothing is armed and nothing is killed (H6)
- * @param vip where the VIP stands
- * @param watchdog where the kernel watchdog stands (H4)
+ * @param paused whether a pause is committed, during which nothing is armed or killed (H6)
+ * @param vip the state of the VIP
+ * @param watchdog the state of the kernel watchdog (H4)
  */
 public record GuardState(
     Session session,
@@ -31,10 +32,10 @@ public record GuardState(
   }
 
   /**
-   * Of a new session.
+   * Returns the state of a new session.
    *
-   * @param paused as stored on disk
-   * @param vip UNWANTED where a VIP is configured: an earlier guard may have left it
+   * @param paused the flag as stored on disk
+   * @param vip UNWANTED if a VIP is configured, because an earlier guard may have left it behind
    */
   public static GuardState begin(Session session, boolean paused, VipState vip, Watchdog watchdog) {
     return new GuardState(
@@ -49,7 +50,7 @@ public record GuardState(
         watchdog);
   }
 
-  /** When the guard must look again at the latest. */
+  /** Returns the latest time at which the guard must be woken. */
   public Optional<MonotonicTime> wakeAt() {
     boolean looks = isWatching() && !work.scanning() && work.kills() == 0;
     Optional<MonotonicTime> deadline = rights.armed().map(Armed::deadline);
@@ -64,7 +65,7 @@ public record GuardState(
         : one.or(() -> other);
   }
 
-  /** Nothing may be writable, and it is for the guard to see to that. */
+  /** Returns whether the guard must make sure that no server is writable. */
   boolean isWatching() {
     return !paused && (rights.armed().isEmpty() || rights.isCondemned());
   }
@@ -77,7 +78,7 @@ public record GuardState(
     return new GuardState(session, daemon, revision, rights, server, work, paused, vip, watchdog);
   }
 
-  /** With a token that was let pass: from now on something may be writable. */
+  /** Arms the guard with an accepted token. From now on, a server may be writable. */
   GuardState arm(Armed offered) {
     return withRights(rights.arm(offered)).withWatchdog(watchdog.withHarmless(false));
   }

@@ -3,7 +3,7 @@ package dev.regent.agent.guard.core;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One step of a guard: its state after it, and what the shell is to do, in order. */
+/** The result of one input: the guard's next state, and the effects to perform in order. */
 public record GuardStep(GuardState next, List<GuardEffect> effects) {
   public GuardStep {
     effects = List.copyOf(effects);
@@ -13,7 +13,7 @@ public record GuardStep(GuardState next, List<GuardEffect> effects) {
     return new GuardStep(next, List.of(effects));
   }
 
-  /** This step's effects before those of a step that began where this one ended. */
+  /** Combines this step with a later one that started from this step's state. */
   GuardStep then(GuardStep later) {
     if (effects.isEmpty()) {
       return later;

@@ -2,7 +2,7 @@ package dev.regent.agent.guard.core;
 
 import java.util.List;
 
-/** A server to start in recovery (H1): what to run, with what, where, and where its output goes. */
+/** Describes how to start a server in recovery (H1), and where its output goes. */
 public record Launch(
     List<String> command, List<String> environment, String dataDirectory, String logFile) {
   public Launch {

@@ -1,9 +1,9 @@
 package dev.regent.agent.guard.core;
 
-/** How a killing begins (docs/internals/postgres.md, stop order). */
+/** How the server is killed. See the stop order in docs/internals/postgres.md. */
 public enum Manner {
-  /** SIGQUIT and 200 ms, then as at once. */
+  /** Sends SIGQUIT, waits up to 200 ms, and then continues like {@link #AT_ONCE}. */
   ORDERLY,
-  /** SIGSTOP to the postmaster and SIGKILL to all. */
+  /** Sends SIGSTOP to the postmaster, and SIGKILL to all processes. */
   AT_ONCE
 }

@@ -4,7 +4,7 @@ import dev.regent.protocol.MonotonicTime;
 import java.util.List;
 import java.util.Optional;
 
-/** What the ends of earlier effects lead to. */
+/** Handles the results of earlier effects. */
 final class OutcomeRules {
   private OutcomeRules() {}
 
@@ -21,7 +21,7 @@ final class OutcomeRules {
     return GuardCommandRules.refused(idle, it.asker(), it.reason());
   }
 
-  // Backends may outlive their postmaster: look at once.
+  // Handles the postmaster's exit. Backends can outlive it, so a scan follows immediately.
   static GuardStep exited(GuardState state, GuardInput.PostgresExited it, MonotonicTime now) {
     if (state.server().postmaster().filter(pid -> pid == it.pid()).isEmpty()) {
       return GuardStep.to(state);
@@ -29,7 +29,8 @@ final class OutcomeRules {
     return gone(state.withWork(state.work().scanFrom(now)));
   }
 
-  // A refusal leaves it counted as promoted: an earlier signal may have been seen.
+  // Ends a promotion attempt. After a refusal the server still counts as promoted, because an
+  // earlier signal may have reached it.
   static GuardStep promoteEnded(GuardState state, GuardInput.PromoteEnded it) {
     GuardState idle = state.withWork(state.work().withPromoting(false));
     return it.refusal()
@@ -47,7 +48,7 @@ final class OutcomeRules {
         .orElse(step);
   }
 
-  // H6: only what is on disk counts.
+  // Applies a pause or a resume, which counts only once it is on disk (H6).
   static GuardStep stored(GuardState state, GuardInput.Stored it, MonotonicTime now) {
     GuardEffect.Store store = it.store();
     if (it.problem().isPresent()) {
@@ -71,8 +72,8 @@ final class OutcomeRules {
     };
   }
 
-  // The token goes with the pause, so that a late renewal of it does not end the pause. H4: what is
-  // left alone is not guarded either.
+  // Enters a pause. The token ends here, so that a late renewal cannot end the pause. The watchdog
+  // is stopped too, because the server is now the operator's responsibility (H4).
   private static GuardStep paused(GuardState state, Asker asker) {
     GuardState disarmed =
         state
@@ -85,8 +86,9 @@ final class OutcomeRules {
         : done;
   }
 
-  // Too late to arm: still paused here, so that nothing is killed; the next renewal tries again.
-  // Whether our server was promoted by hand meanwhile is unknown, so it counts as promoted.
+  // Ends a pause by arming the guard. If the deadline has already passed, the guard stays paused,
+  // so that it kills nothing, and the next renewal tries again. The server counts as promoted,
+  // because an operator may have promoted it during the pause.
   private static GuardStep resumed(
       GuardState state, Asker asker, Armed offered, MonotonicTime now) {
     return state

@@ -7,20 +7,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The tokens a guard knows.
+ * The tokens that a guard knows.
  *
- * <p><b>Invariants.</b> (1) A dead token never becomes live again (V7). (2) A token lower than the
- * highest ever armed is as good as dead, so {@code dead} lists none of those. (3) An armed token
- * that is dead is <i>condemned</i>: nothing more is done under it, and its deadline still kills
- * unless nothing writable is proven to be left before that.
+ * <p><b>Invariants.</b> (1) A dead token never becomes live again (V7). (2) Any token below the
+ * highest one ever armed is effectively dead, so {@code dead} does not list it. (3) A token that is
+ * both armed and dead is <i>condemned</i>. Nothing more is done under it, and the guard still fires
+ * at its deadline unless it has been proven by then that nothing is writable.
  *
- * @param armed the token armed last, until its deadline or until it is settled
- * @param highest the highest token ever armed
- * @param fired the guard killed at the deadline of the token armed last
+ * @param armed the token that was armed last, until its deadline or until it is settled
+ * @param highest the highest token that was ever armed
+ * @param fired whether the guard killed the server at the deadline of the last armed token
  */
 public record Rights(
     Optional<Armed> armed, Optional<Token> highest, List<Token> dead, boolean fired) {
-  /** Of a guard that was never armed. */
+  /** The rights of a guard that has never been armed. */
   public static final Rights NONE =
       new Rights(Optional.empty(), Optional.empty(), List.of(), false);
 
@@ -28,13 +28,13 @@ public record Rights(
     dead = List.copyOf(dead);
   }
 
-  /** Whether something may be done under {@code token} at this moment (H3). */
+  /** Returns whether an action is allowed under {@code token} at this moment (H3). */
   public boolean isLive(Token token, MonotonicTime now) {
     return !isDead(token)
         && armed.filter(it -> it.token().equals(token) && now.isBefore(it.deadline())).isPresent();
   }
 
-  /** Armed with a token that was marked dead, its deadline still to come. */
+  /** Returns whether the armed token has been marked dead before its deadline. */
   boolean isCondemned() {
     return armed.filter(it -> isDead(it.token())).isPresent();
   }
@@ -43,7 +43,7 @@ public record Rights(
     return armed.filter(it -> now.isAtLeast(it.deadline())).isPresent();
   }
 
-  /** Why {@code offered} cannot be armed; empty when it can. */
+  /** Returns why {@code offered} cannot be armed, or nothing if it can. */
   Optional<String> objection(Armed offered, MonotonicTime now) {
     Token token = offered.token();
     if (isDead(token)) {
@@ -57,7 +57,7 @@ public record Rights(
         : Optional.of("the deadline of token " + token + " has passed");
   }
 
-  /** With a token that {@link #objection} let pass. Of two deadlines of one token the later. */
+  /** Arms a token that {@link #objection} accepted. Of two deadlines for it, the later one wins. */
   Rights arm(Armed offered) {
     Armed later =
         armed
@@ -77,7 +77,7 @@ public record Rights(
     return new Rights(armed, highest, more, fired);
   }
 
-  /** Nothing is armed any more, and what was is dead. */
+  /** Disarms the guard, and marks the armed token as dead. */
   Rights disarm(boolean byFiring) {
     Rights marked = armed.map(it -> markDead(it.token())).orElse(this);
     return new Rights(Optional.empty(), highest, marked.dead, byFiring);

@@ -2,18 +2,18 @@ package dev.regent.agent.guard.core;
 
 import java.util.Optional;
 
-/** The PostgreSQL that the guard started, as far as the guard knows. */
+/** The state of the PostgreSQL server that the guard started, as far as the guard knows. */
 public sealed interface ServerProcess {
-  /** None of ours. One that was there before us may run: a scan finds it. */
+  /** This guard has no server. A scan finds any server that was running before the guard. */
   record None() implements ServerProcess {}
 
-  /** Started by us in recovery and not promoted by us: not writable (H1). */
+  /** This guard started the server in recovery and has not promoted it. It is not writable (H1). */
   record Recovering(long pid) implements ServerProcess {}
 
-  /** We sent, or may have sent, the promote signal: counts as writable from then on. */
+  /** This guard may have sent the signal to promote, so the server counts as writable. */
   record Promoted(long pid) implements ServerProcess {}
 
-  /** The postmaster's process id, if there is one. */
+  /** Returns the postmaster's process ID, if there is a server. */
   default Optional<Long> postmaster() {
     return switch (this) {
       case None() -> Optional.empty();

@@ -1,11 +1,11 @@
 package dev.regent.agent.guard.core;
 
-/** Where the VIP stands on this node (P1). */
+/** The state of the VIP on this node (P1). */
 public enum VipState {
-  /** Certainly not here. */
+  /** The VIP is certainly not on this node. */
   ABSENT,
-  /** Asked for under the armed token, or kept through a pause. */
+  /** The VIP was requested under the armed token, or is being kept through a pause. */
   WANTED,
-  /** May be here, and is to go. */
+  /** The VIP may be on this node, and must be removed. */
   UNWANTED
 }

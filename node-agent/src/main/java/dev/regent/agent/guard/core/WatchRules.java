@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What an unarmed guard does by itself: whatever works in the data directory that it did not start
- * in recovery is killed (H3), and what it did start in recovery is left alone (trace 29).
+ * What an unarmed guard does on its own. It kills every process of the data directory that it did
+ * not start in recovery (H3), and leaves alone the server that it did start (trace T29).
  */
 final class WatchRules {
   private WatchRules() {}
@@ -22,7 +22,7 @@ final class WatchRules {
     return scan.then(dropVip(scanning));
   }
 
-  // A finding from before a start, a promotion or an arming says nothing any more.
+  // Acts on a scan, unless a start, a promotion or an arming has made its result obsolete.
   static GuardStep scanned(GuardState state, GuardInput.Scanned it) {
     Work work = state.work();
     boolean valid = it.epoch() == work.epoch() && work.kills() == 0 && !work.starting();
@@ -39,9 +39,9 @@ final class WatchRules {
   }
 
   /**
-   * V4: nothing of the directory runs, or it runs in recovery. A condemned token is over before its
-   * deadline then; otherwise its deadline would kill the standby that came after it. H4: and the
-   * watchdog may rest.
+   * Records that the directory has no process, or only a server in recovery (V4). A condemned token
+   * is disarmed now, because its deadline would otherwise kill the standby that was started after
+   * it. The watchdog may be stopped (H4).
    */
   static GuardStep settle(GuardStep step) {
     GuardState state = step.next();
@@ -55,7 +55,8 @@ final class WatchRules {
         : step.then(GuardStep.to(settled));
   }
 
-  // It left recovery without our promote: promoted by hand, under no lease (H1).
+  // Checks the guard's own server. If it has left recovery, it was promoted manually without a
+  // lease, and is killed (H1).
   private static GuardStep recovering(GuardState state, long pid, GuardInput.Scanned it) {
     if (!it.recovery()) {
       return kill(state);
@@ -68,7 +69,8 @@ final class WatchRules {
     return kill(state, Optional.empty());
   }
 
-  // Condemned: the daemon is stopping it in order; the deadline is still there if it does not.
+  // Kills the processes, unless the token is condemned. In that case the daemon is already stopping
+  // the server, and the deadline covers a failure to do so.
   private static GuardStep kill(GuardState state, Optional<Long> spare) {
     if (state.rights().isCondemned()) {
       return GuardStep.to(state);

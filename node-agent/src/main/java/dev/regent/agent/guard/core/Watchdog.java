@@ -5,13 +5,14 @@ import dev.regent.protocol.MonotonicTime;
 import java.util.Optional;
 
 /**
- * The kernel watchdog as the guard knows it (H4).
+ * The guard's view of the kernel watchdog (H4).
  *
- * @param terms empty: none is configured, and nothing below ever changes
- * @param harmless since the last arming it was proven that nothing is writable, or a pause leaves
- *     that to the operator: the watchdog is to rest. True for a guard that was never armed.
- * @param busy the device is being fed or stopped
- * @param nextTry not before then is it fed again, or tried again
+ * @param terms the configuration. If it is empty, the other components never change.
+ * @param harmless whether the watchdog should be stopped. That is so if it has been proven since
+ *     the last arming that nothing is writable, during a pause, and for a guard that was never
+ *     armed.
+ * @param busy whether the device is being fed or stopped
+ * @param nextTry the earliest time for the next feed or retry
  */
 public record Watchdog(
     Optional<WatchdogTerms> terms,
@@ -19,7 +20,7 @@ public record Watchdog(
     boolean harmless,
     boolean busy,
     MonotonicTime nextTry) {
-  /** None is configured. */
+  /** The state when no watchdog is configured. */
   public static final Watchdog NONE = resting(Optional.empty());
 
   public Watchdog {
@@ -28,7 +29,7 @@ public record Watchdog(
         "a watchdog that is not configured is left alone (H4)");
   }
 
-  /** One to be used on those terms; its device stays closed until a token is armed. */
+  /** Returns a configured watchdog. Its device stays closed until a token is armed. */
   public static Watchdog of(WatchdogTerms terms) {
     return resting(Optional.of(terms));
   }
@@ -37,18 +38,18 @@ public record Watchdog(
     return new Watchdog(terms, new WatchdogStand.Resting(), true, false, MonotonicTime.ZERO);
   }
 
-  /** The last moment at which a feed lets the machine be reset no later than the lease ends. */
+  /** Returns the last moment at which a feed still resets the machine by the end of the lease. */
   Optional<MonotonicTime> lastFeed(Armed armed) {
     return terms.map(it -> armed.deadline().plus(it.guardBudget()).minus(it.timeout()));
   }
 
-  /** When the guard will have killed: at its deadline, with half of its budget for the killing. */
+  /** Returns when the guard will have killed the server: its deadline plus half of its budget. */
   Optional<MonotonicTime> killedBy(Optional<Armed> armed) {
     return terms.flatMap(
         it -> armed.map(live -> live.deadline().plus(it.guardBudget().dividedBy(2))));
   }
 
-  /** When it is to be fed again, if it still can be then. */
+  /** Returns when the next feed is due, if a feed is still allowed at that time. */
   Optional<MonotonicTime> wakeAt(Armed armed) {
     return lastFeed(armed).filter(last -> !busy && last.isAtLeast(nextTry)).map(last -> nextTry);
   }

@@ -6,27 +6,27 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * When the kernel watchdog is fed and when it rests (H4), looked at after every step.
+ * Decides after every step whether to feed or stop the kernel watchdog (H4).
  *
- * <p><b>Guarantees.</b> (1) It is fed only while a token is armed, and never so late that a machine
- * that freezes then is reset after the lease's end. (2) A guard that lives causes no reset: it
- * rests the watchdog once nothing writable is proven to be left, or when the watchdog would be
- * ahead of the guard's own deadline. So the machine is reset when guard or machine stood still, or
- * what the guard killed at the deadline did not die before the lease's end.
+ * <p><b>Guarantees.</b> (1) The watchdog is fed only while a token is armed, and never so late that
+ * a frozen machine would be reset after the lease has ended. (2) A working guard causes no reset.
+ * It stops the watchdog once it has proven that nothing is writable, or when the watchdog would
+ * expire before the guard's own deadline. The machine is therefore reset only if the guard or the
+ * machine has frozen, or if a killed process survives until the end of the lease.
  *
- * <p><b>Source.</b> Linux: Documentation/watchdog/watchdog-api.rst.
+ * <p>See Documentation/watchdog/watchdog-api.rst in the Linux sources.
  */
 final class WatchdogRules {
-  /** How often it is fed. */
+  /** The normal interval between feeds. */
   static final Duration FEED_INTERVAL = Duration.ofMillis(200);
 
-  /** More often towards the last moment, so that the last feed is close to it; never above this. */
+  /** The shortest interval. Feeds speed up toward the last allowed moment, to end close to it. */
   static final Duration SHORTEST_INTERVAL = Duration.ofMillis(20);
 
-  /** So long before it would reset the machine too early it is stopped. */
+  /** How long before a premature reset the watchdog is stopped. */
   static final Duration REST_AHEAD = Duration.ofMillis(300);
 
-  /** How often one is tried again that could not be opened. */
+  /** The interval between attempts to open a watchdog that could not be opened. */
   static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
   private WatchdogRules() {}
@@ -40,7 +40,9 @@ final class WatchdogRules {
         .isPresent();
   }
 
-  /** Why nothing may be promoted; empty where a watchdog is not required, or is fed. */
+  /**
+   * Returns why a promotion is not allowed, or nothing if the watchdog is optional or being fed.
+   */
   static Optional<String> objection(GuardState state, MonotonicTime now) {
     Watchdog watchdog = state.watchdog();
     if (watchdog.terms().filter(WatchdogTerms::required).isEmpty()) {
@@ -117,10 +119,10 @@ final class WatchdogRules {
         .isPresent();
   }
 
-  // 1 fed under a lease until 10.0, so that it resets at 10.0; 2 a renewal until 10.5 is so slow
-  // that a feed would outlast it; 3 the guard waits for 10.2 to kill, and loses the machine at
-  // 10.0.
-  // Half of its budget is what the guard needs to kill.
+  // Returns whether the watchdog would reset the machine before the guard can kill the server.
+  // Suppose that it was fed under a lease that ends at 10.0, and that a renewal until 10.5 arrives
+  // too late for another feed. The guard would wait until 10.2 to kill, but the machine would be
+  // reset at 10.0. The guard needs half of its budget for the kill.
   private static boolean isTooEarly(GuardState state, MonotonicTime reset, MonotonicTime now) {
     boolean notFed = !mayFeed(state, now) || !isFed(state.watchdog());
     return notFed
@@ -148,7 +150,8 @@ final class WatchdogRules {
         new GuardEffect.FeedWatchdog(armed.token()));
   }
 
-  // Half of what is left until the last moment: a guard that is late once still comes close to it.
+  // Returns half of the time left until the last allowed feed, within limits. A guard that is late
+  // once then still feeds close to that moment.
   private static Duration interval(Watchdog watchdog, Armed armed, MonotonicTime now) {
     return watchdog
         .lastFeed(armed)

@@ -4,26 +4,26 @@ import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.Token;
 import java.util.Optional;
 
-/** Where the kernel watchdog stands (H4), by what was last done to its device. */
+/** The state of the kernel watchdog, according to the last operation on its device (H4). */
 public sealed interface WatchdogStand {
-  /** Not counting: never opened, or stopped. */
+  /** The watchdog is not counting, because it was never opened or has been stopped. */
   record Resting() implements WatchdogStand {}
 
   /**
-   * Fed while that token was armed.
+   * The watchdog was fed while this token was armed.
    *
    * @param expiry when the kernel resets the machine
    */
   record Fed(Token token, MonotonicTime expiry) implements WatchdogStand {}
 
   /**
-   * It could not be fed or stopped.
+   * The watchdog could not be fed or stopped.
    *
-   * @param expiry when the kernel resets the machine nevertheless, because of an earlier feed
+   * @param expiry when the kernel resets the machine anyway, because of an earlier feed
    */
   record Unavailable(String reason, Optional<MonotonicTime> expiry) implements WatchdogStand {}
 
-  /** When the kernel resets the machine; empty while it is not counting. */
+  /** Returns when the kernel resets the machine, or nothing if the watchdog is not counting. */
   default Optional<MonotonicTime> resetsAt() {
     return switch (this) {
       case Resting() -> Optional.empty();
@@ -32,7 +32,7 @@ public sealed interface WatchdogStand {
     };
   }
 
-  /** For the log; the same for one feed and the next. */
+  /** Returns a description for the log, which does not change from one feed to the next. */
   default String text() {
     return switch (this) {
       case Resting() -> "resting";

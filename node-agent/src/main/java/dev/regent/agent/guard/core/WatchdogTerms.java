@@ -4,11 +4,11 @@ import dev.regent.protocol.Invariants;
 import java.time.Duration;
 
 /**
- * How the kernel watchdog is used (H4).
+ * The configuration of the kernel watchdog (H4).
  *
- * @param required no promotion unless it is fed; otherwise it is used where it can be
+ * @param required whether a promotion requires the watchdog. Otherwise it is used if available.
  * @param timeout how long after a feed the kernel resets the machine
- * @param guardBudget what is left of a lease at the armed deadline: their sum is the lease's end
+ * @param guardBudget the time between the armed deadline and the end of the lease
  */
 public record WatchdogTerms(boolean required, Duration timeout, Duration guardBudget) {
   public WatchdogTerms {

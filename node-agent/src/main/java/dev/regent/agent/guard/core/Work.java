@@ -3,14 +3,14 @@ package dev.regent.agent.guard.core;
 import dev.regent.protocol.MonotonicTime;
 
 /**
- * What the shell is busy with, so that one thing does not undo another.
+ * The operations that the guard process is running, so that one does not undo another.
  *
- * @param starting a server is being started: a scan cannot tell it from a stranger yet
- * @param promoting a promote signal is on its way
- * @param kills killings under way: nothing is started meanwhile
- * @param scanning a scan is under way
- * @param nextScan when to scan again, while unarmed
- * @param epoch changes with everything that makes an earlier scan's finding void
+ * @param starting whether a server is being started, which a scan could mistake for a foreign one
+ * @param promoting whether a signal to promote is being sent
+ * @param kills the number of kills in progress, during which nothing is started
+ * @param scanning whether a scan is in progress
+ * @param nextScan when an unarmed guard scans next
+ * @param epoch a counter that changes whenever an earlier scan's result becomes obsolete
  */
 public record Work(
     boolean starting,
@@ -37,7 +37,7 @@ public record Work(
     return new Work(starting, promoting, kills, is, next, epoch);
   }
 
-  /** Something happened: look now, or as soon as a look is possible. */
+  /** Requests a scan now, or as soon as one is possible. */
   Work scanFrom(MonotonicTime now) {
     return new Work(starting, promoting, kills, scanning, now, epoch);
   }

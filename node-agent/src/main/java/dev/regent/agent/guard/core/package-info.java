@@ -1,6 +1,6 @@
 /**
- * PURE. What the guard decides: arming, promoting, firing at the deadline, pausing (H3, V7, H6).
- * The guard process and the simulator run exactly {@link
+ * The guard's decisions: arming, promoting, firing at the deadline and pausing (H3, V7, H6). This
+ * package is pure. The guard process and the simulator both call {@link
  * dev.regent.agent.guard.core.GuardRules#decide}.
  */
 @NullMarked
