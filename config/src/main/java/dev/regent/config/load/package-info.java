@@ -1,7 +1,8 @@
 /**
- * Reads a node's configuration file into settings, or says everything that is wrong with it.
+ * Reads a node's configuration file into settings records, or reports every error in it.
  *
- * <p>The only package that knows HOCON. Start at {@link dev.regent.config.load.ConfigLoader}.
+ * <p>This is the only package that uses HOCON. Start at {@link
+ * dev.regent.config.load.ConfigLoader}.
  */
 @NullMarked
 package dev.regent.config.load;

@@ -1,4 +1,7 @@
-/** Settings as records, one per concern; constructors reject bad relations. Pure values. */
+/**
+ * The settings, as one immutable record per subject. The constructors reject values that contradict
+ * each other.
+ */
 @NullMarked
 package dev.regent.config.settings;
 

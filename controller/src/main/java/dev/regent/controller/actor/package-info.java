@@ -1,4 +1,7 @@
-/** The shells around the core: actors, the cell's ActorSystems, and the way between nodes. */
+/**
+ * The actors that run the decision core, the cluster's actor systems, and the transport between
+ * nodes.
+ */
 @NullMarked
 package dev.regent.controller.actor;
 

@@ -1,8 +1,8 @@
 /**
- * What operators, load balancers and monitoring ask of a node over HTTP.
+ * The HTTP interface for operators, load balancers and monitoring.
  *
- * <p>Shell: routes and JSON. What is answered is worked out by functions of a {@code VoterState},
- * in {@code view} (Regent's own API) and {@code patroni} (the health paths of Patroni).
+ * <p>This package has the routes and the JSON encoding. The responses are computed from a {@code
+ * VoterState} in {@code view} (Regent's own API) and {@code patroni} (the Patroni-compatible API).
  */
 @NullMarked
 package dev.regent.controller.http;

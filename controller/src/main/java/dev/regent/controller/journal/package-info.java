@@ -1,4 +1,6 @@
-/** Where a voter's promises are kept: the JDBC journal, its tables, and reading it as history. */
+/**
+ * Stores a voter's promises and entries in the JDBC journal, and reads them back as the history.
+ */
 @NullMarked
 package dev.regent.controller.journal;
 

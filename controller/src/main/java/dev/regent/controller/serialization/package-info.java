@@ -1,4 +1,6 @@
-/** How messages, journal events and snapshots become bytes: CBOR with explicit names of shapes. */
+/**
+ * Serializes messages, journal events and snapshots as CBOR, with an explicit name for each type.
+ */
 @NullMarked
 package dev.regent.controller.serialization;
 

@@ -1,7 +1,7 @@
 /**
- * TLS between the machines of a secured cell: each has a key of its own, and knows the others by
- * theirs. No authority signs them and no date ends them, so no clock and no forgotten renewal ever
- * parts a cell.
+ * TLS between the nodes of a secured cluster. Each node has its own key and knows the keys of the
+ * others. These keys need no certificate authority and never expire, so a wrong clock or a missed
+ * renewal cannot split a cluster. See docs/internals/security.md.
  */
 @NullMarked
 package dev.regent.controller.tls;

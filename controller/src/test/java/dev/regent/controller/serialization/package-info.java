@@ -1,4 +1,4 @@
-/** Tests of the package beside it. */
+/** Tests of the production package with the same name. */
 @NullMarked
 package dev.regent.controller.serialization;
 

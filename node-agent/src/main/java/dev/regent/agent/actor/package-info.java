@@ -1,4 +1,7 @@
-/** The shell around the agent's decisions: clock, guard, engine and network. */
+/**
+ * The actor that connects the agent's decisions to the clock, the guard, the engine and the
+ * network.
+ */
 @NullMarked
 package dev.regent.agent.actor;
 

@@ -1,4 +1,6 @@
-/** Addresses of this machine that come and go, and what its neighbours are told of them. */
+/**
+ * Adds and removes this machine's virtual IP addresses, and announces them to the local network.
+ */
 @NullMarked
 package dev.regent.agent.address;
 

@@ -1,5 +1,6 @@
 /**
- * Taking over a PostgreSQL that runs, and handing it back: {@code regent adopt} and its way back.
+ * Adopts a running PostgreSQL server ({@code regent adopt}), and hands it back ({@code regent
+ * release}).
  */
 @NullMarked
 package dev.regent.agent.adopt;

@@ -1,8 +1,8 @@
 /**
  * The command line.
  *
- * <p>Starts fast, because people wait for it: it asks nodes over plain HTTP, reads JSON with a
- * streaming parser, and touches nothing of Akka unless a node is to be run.
+ * <p>It must start quickly, because an operator is waiting. It therefore uses a plain HTTP client
+ * and a streaming JSON parser, and loads Akka only to run a node.
  */
 @NullMarked
 package dev.regent.agent.cli;

@@ -1,4 +1,4 @@
-/** The node's clock for leases and timeouts (V5). */
+/** The monotonic clock that a node uses for leases and timeouts (V5). */
 @NullMarked
 package dev.regent.agent.clock;
 

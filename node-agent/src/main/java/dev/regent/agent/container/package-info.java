@@ -1,4 +1,4 @@
-/** A container of Docker or Podman that has the server's programs, seen from its machine. */
+/** Runs PostgreSQL's binaries in a Docker or Podman container, from a daemon on the host. */
 @NullMarked
 package dev.regent.agent.container;
 

@@ -1,4 +1,7 @@
-/** The daemon: one process per node that runs the voters and, on a data node, the agents. */
+/**
+ * The daemon, which is the one process per node that runs the voters and, on a data node, the
+ * agents.
+ */
 @NullMarked
 package dev.regent.agent.daemon;
 

@@ -1,4 +1,7 @@
-/** What {@code regent doctor} looks at before a node starts, and when it does not. */
+/**
+ * The checks of {@code regent doctor}, which examine a machine before its node starts or when it
+ * fails to start.
+ */
 @NullMarked
 package dev.regent.agent.doctor;
 

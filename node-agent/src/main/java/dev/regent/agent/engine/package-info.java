@@ -1,4 +1,7 @@
-/** The port between the agent's decisions and a database server; {@code postgres} implements it. */
+/**
+ * The interface between the agent's decisions and a database server. The packages {@code postgres}
+ * and {@code opengauss} implement it; see docs/internals/engines.md.
+ */
 @NullMarked
 package dev.regent.agent.engine;
 

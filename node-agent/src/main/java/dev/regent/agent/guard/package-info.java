@@ -1,6 +1,7 @@
 /**
- * The guard: a separate small process that holds session, token and deadline, starts and promotes
- * PostgreSQL, and kills it at the deadline whatever became of the daemon (H3).
+ * The guard, a small process that runs separately from the daemon. It holds the session, the token
+ * and the deadline, and it starts and promotes PostgreSQL. At the deadline it kills the server,
+ * whatever has happened to the daemon (H3).
  */
 @NullMarked
 package dev.regent.agent.guard;

@@ -1,4 +1,4 @@
-/** Programs of the operator's: at a change of roles, before a promotion, and to fence a machine. */
+/** Runs the operator's hooks: after a role change, before a promotion, and to fence a machine. */
 @NullMarked
 package dev.regent.agent.hook;
 

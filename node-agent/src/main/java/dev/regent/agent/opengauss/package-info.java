@@ -1,13 +1,14 @@
 /**
- * The engine for openGauss: a primary and standbys by {@code replconninfo}, without its cluster
- * manager.
+ * The engine for openGauss. It manages a primary and its standbys through {@code replconninfo},
+ * without the openGauss cluster manager.
  *
- * <p>It was run against a stand-in, never against openGauss. Its facts are from the source of
- * openGauss-server 7.0.0-RC2 (7e1fc94a); the class that builds on one names the function.
+ * <p>It has been tested only against a stand-in, never against openGauss itself. It is based on the
+ * source of openGauss-server 7.0.0-RC2 (7e1fc94a), and each class names the functions that it
+ * relies on.
  *
- * <p>openGauss stays on its timeline when it is promoted. It stamps a <i>term</i> into every WAL
- * record instead, which the caller of a promotion chooses: that is what the ledger calls the
- * timeline (S5).
+ * <p>openGauss keeps its timeline when it is promoted. It instead writes a <i>term</i>, chosen by
+ * the caller of the promotion, into every WAL record. The ledger uses that term as the timeline
+ * (S5).
  */
 @NullMarked
 package dev.regent.agent.opengauss;

@@ -1,10 +1,9 @@
 /**
- * The PostgreSQL engine (13 to 18): every rule of docs/internals/postgres.md has its class here.
+ * The engine for PostgreSQL 13 to 18. It implements the rules of docs/internals/postgres.md.
  *
- * <p>Start with {@link dev.regent.agent.postgres.PostgresEngine}: one line a job. {@code
- * ServerContext} holds what they share. A job that cannot be done throws {@code JobFailed}, which
- * the engine turns into a {@link dev.regent.agent.engine.JobResult.Failed}; nothing else catches
- * it.
+ * <p>Start at {@link dev.regent.agent.postgres.PostgresEngine}, which dispatches each job. {@code
+ * ServerContext} holds what the jobs share. A job that fails throws {@code JobFailed}, which the
+ * engine turns into a {@link dev.regent.agent.engine.JobResult.Failed}.
  */
 @NullMarked
 package dev.regent.agent.postgres;

@@ -1,6 +1,6 @@
 /**
- * What Regent needs of the operating system about processes: who works in a data directory, whether
- * a process is still the same one, and killing all of them (V4).
+ * Finds the processes that belong to a data directory, detects reused process IDs, and kills all
+ * processes of a server (V4).
  */
 @NullMarked
 package dev.regent.agent.process;

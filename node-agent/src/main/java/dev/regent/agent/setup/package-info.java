@@ -1,6 +1,6 @@
 /**
- * Setting up a secured cell: the first machine gathers the others, each proves by a token that it
- * is meant, and all get their configuration at once, or none.
+ * Creates a secured cluster. The first machine waits for the others, and each of them authenticates
+ * with a join token. Either all machines receive their configuration, or none does.
  */
 @NullMarked
 package dev.regent.agent.setup;

@@ -1,4 +1,4 @@
-/** Role transitions: each is a persisted event, agreed by a majority before it is carried out. */
+/** The events of the ledger. Each is committed by a majority before it takes effect. */
 @NullMarked
 package dev.regent.protocol.event;
 

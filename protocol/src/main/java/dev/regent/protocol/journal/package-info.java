@@ -1,4 +1,4 @@
-/** What a voter keeps on disk (layer 1 of docs/internals/safety.md). */
+/** The records that a voter keeps on disk. See layer 1 in docs/internals/safety.md. */
 @NullMarked
 package dev.regent.protocol.journal;
 

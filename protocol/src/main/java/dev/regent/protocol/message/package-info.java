@@ -1,4 +1,7 @@
-/** What nodes send each other. Pure values; addressed by node name, never by actor reference. */
+/**
+ * The messages between nodes. They are immutable values, and are addressed by node name and never
+ * by actor reference.
+ */
 @NullMarked
 package dev.regent.protocol.message;
 

@@ -1,4 +1,4 @@
-/** What agents tell of their node. */
+/** The reports in which an agent describes the state of its node. */
 @NullMarked
 package dev.regent.protocol.report;
 

@@ -1,4 +1,4 @@
-/** The replicated state of a database: what the ledger holds at one revision. */
+/** The replicated state of a database, as the ledger holds it at one revision. */
 @NullMarked
 package dev.regent.protocol.state;
 

@@ -1,4 +1,6 @@
-/** Patroni's health paths, so that what was set up for Patroni works with Regent. */
+/**
+ * The Patroni-compatible endpoints, which let tools that were set up for Patroni work with Regent.
+ */
 @NullMarked
 package dev.regent.controller.http.patroni;
 

@@ -1,4 +1,4 @@
-/** The live page that every node serves: its files, and what a browser may do with them. */
+/** Serves the files of the live page, with the security headers for browsers. */
 @NullMarked
 package dev.regent.controller.http.ui;
 

@@ -1,4 +1,7 @@
-/** The bodies of Regent's own API, and the functions that derive them from a voter's state. */
+/**
+ * The response bodies of Regent's own API, and the functions that compute them from a voter's
+ * state.
+ */
 @NullMarked
 package dev.regent.controller.http.view;
 

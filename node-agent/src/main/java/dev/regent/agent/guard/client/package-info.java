@@ -1,4 +1,6 @@
-/** The daemon's side of the guard: finding it, starting it, talking to it (H3). */
+/**
+ * The daemon's client for the guard, which finds or starts the guard and sends it commands (H3).
+ */
 @NullMarked
 package dev.regent.agent.guard.client;
 

@@ -1,6 +1,6 @@
 /**
- * The guard's process: the shell around {@link dev.regent.agent.guard.core}. It runs without the
- * daemon, in few classes and few threads, and carries out what the core decides.
+ * The guard's process, which carries out the decisions of {@link dev.regent.agent.guard.core}. It
+ * runs independently of the daemon, and uses few classes and threads.
  */
 @NullMarked
 package dev.regent.agent.guard.process;

@@ -1,4 +1,6 @@
-/** What daemon and guard say to each other over the pipe: frames of a length and a body. */
+/**
+ * The protocol on the pipe between the daemon and the guard. Each frame has a length and a body.
+ */
 @NullMarked
 package dev.regent.agent.guard.wire;
 
