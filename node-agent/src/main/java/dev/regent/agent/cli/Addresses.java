@@ -1,6 +1,7 @@
 package dev.regent.agent.cli;
 
 import com.typesafe.config.ConfigException;
+import dev.regent.agent.process.Failure;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.HttpAddresses;
 import dev.regent.config.load.LoadResult;
@@ -19,7 +20,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocketFactory;
 
-/** Which nodes a command asks. */
+/** Determines which nodes a command contacts. */
 final class Addresses {
   /** Where a running demo writes the addresses of its nodes, one a line. */
   static final Path DEMO = Path.of(".regent", "demo", "urls");
@@ -29,12 +30,12 @@ final class Addresses {
 
   private Addresses() {}
 
-  /** Where to ask, or why that is not known. */
+  /** The addresses to contact, or the reason why they are unknown. */
   sealed interface Found {
-    /** In the order in which they are asked; at least one. */
+    /** At least one node, in the order in which they are tried. */
     record Good(List<URI> nodes, Http http) implements Found {}
 
-    /** One sentence. */
+    /** The options or the configuration are invalid. */
     record Bad(String message) implements Found {}
   }
 
@@ -43,13 +44,13 @@ final class Addresses {
     Optional<String> config = arguments.value(Shared.CONFIG.name());
     String environment = terminal.environment().getOrDefault(ENVIRONMENT, "");
     if (!urls.isEmpty() && config.isPresent()) {
-      return new Found.Bad("give --url or --config, not both");
+      return new Found.Bad("--url and --config cannot be used together");
     }
-    Optional<String> cell = arguments.value(Shared.CELL.name());
+    Optional<String> cell = arguments.value(Shared.CLUSTER.name());
     if (cell.isPresent()) {
       return urls.isEmpty() && config.isEmpty()
           ? named(cell.get(), terminal)
-          : new Found.Bad("give --cell without --url and --config");
+          : new Found.Bad("--cluster cannot be used together with --url or --config");
     }
     if (!urls.isEmpty()) {
       return parse("--url", urls);
@@ -60,9 +61,9 @@ final class Addresses {
     return environment.isBlank() ? here(terminal) : parse(ENVIRONMENT, List.of(environment));
   }
 
-  /** Those of one of a person's cells. */
+  /** Returns the nodes of a cluster that the user has defined. */
   static Found of(String name, Contexts.Context cell, Terminal terminal) {
-    String source = "cell " + name;
+    String source = "cluster " + name;
     Terminal with =
         cell.tokenFile()
             .map(file -> terminal.with(Pass.ENVIRONMENT, file.toString()))
@@ -78,7 +79,9 @@ final class Addresses {
       return Optional.ofNullable(cells.get(name))
           .map(cell -> of(name, cell, terminal))
           .orElseGet(() ->
-              new Found.Bad("there is no cell %s; there are %s".formatted(name, cells.keySet())));
+              new Found.Bad(
+                  "unknown cluster %s; the defined clusters are: %s"
+                      .formatted(name, String.join(", ", cells.keySet()))));
     } catch (ConfigException wrong) {
       return new Found.Bad(String.valueOf(wrong.getMessage()));
     }
@@ -116,7 +119,7 @@ final class Addresses {
         nodes.stream().map(node -> URI.create("http://" + node)).toList(), Http.open());
   }
 
-  /** What is wrong with it, in all its words, or how its nodes are asked. */
+  /** Loads the whole configuration, which is slower but reports every problem in it. */
   private static Found whole(String source, Path file, Terminal terminal) {
     return switch (ConfigLoader.load(file)) {
       case LoadResult.Invalid invalid ->
@@ -135,7 +138,7 @@ final class Addresses {
       return new Found.Good(List.copyOf(ways.keySet()), Http.secured(ways, pass.token()));
     } catch (IOException nothing) {
       return new Found.Bad(
-          "cannot ask the nodes of %s: %s".formatted(source, Failure.describe(nothing)));
+          "cannot contact the nodes of %s: %s".formatted(source, Failure.describe(nothing)));
     }
   }
 
@@ -158,12 +161,12 @@ final class Addresses {
       Optional<URI> node = node(word);
       if (node.isEmpty()) {
         return new Found.Bad(
-            "%s is to name nodes as http://HOST:PORT, got: %s".formatted(source, word));
+            "%s must list nodes as http://HOST:PORT, got: %s".formatted(source, word));
       }
       nodes.add(node.get());
     }
     return nodes.isEmpty()
-        ? new Found.Bad("%s names no node; expected http://HOST:PORT".formatted(source))
+        ? new Found.Bad("%s lists no node; expected http://HOST:PORT".formatted(source))
         : new Found.Good(List.copyOf(nodes), Http.open());
   }
 

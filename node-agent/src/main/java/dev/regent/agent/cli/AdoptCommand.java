@@ -5,6 +5,7 @@ import dev.regent.agent.adopt.Finding;
 import dev.regent.agent.adopt.Takeover;
 import dev.regent.agent.daemon.LocalServer;
 import dev.regent.agent.daemon.Refused;
+import dev.regent.agent.process.Failure;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -13,24 +14,36 @@ import java.util.Optional;
 /** {@code regent adopt}: takes over this machine's PostgreSQL as it runs. */
 final class AdoptCommand extends ParsedCommand {
   private static final Option DRY_RUN =
-      Option.flag("--dry-run", "says what is there and what would change, and changes nothing");
+      Option.flag(
+          "--dry-run",
+          "Report the current state, the planned changes and any obstacles, and change nothing.");
   private static final Option ROLE =
       Option.value(
-          "--role", "NAME", "a superuser of the database; default: the one that runs PostgreSQL");
+          "--role",
+          "NAME",
+          "Connect as this superuser. The default is the name of PostgreSQL's operating system"
+              + " user.");
   private static final Option REPLACE =
       Option.flag(
           "--replace-container",
-          "before that, standbys first: restarts it in a container for Regent");
+          "Restart a containerized PostgreSQL in a container that Regent can manage. Do this before"
+              + " adopting, on the standbys first.");
   private static final Syntax SYNTAX =
       new Syntax(
-          "adopt",
-          "Readies this machine's PostgreSQL for Regent as it runs, without a restart. Run it on\n"
-              + "the primary's machine first, then on the standbys'; start all daemons; then give\n"
-              + "regent resume. Until then everything goes on as before.",
-          List.of(DRY_RUN, ROLE, REPLACE, Shared.DATABASE, Shared.CONFIG));
+              "adopt",
+              """
+              Prepare this machine's running PostgreSQL for Regent, without a restart. Run the
+              command on the primary first and then on each standby. Then start all daemons and
+              run regent resume. Until then, the servers keep working as before.
+
+              The command connects as a superuser through the Unix socket. It exits with 1 if it
+              finds an obstacle or a step fails.
+              """,
+              List.of(DRY_RUN, ROLE, REPLACE, Shared.DATABASE, NodeCommand.CONFIG))
+          .withExamples("regent adopt --dry-run");
 
   AdoptCommand() {
-    super(SYNTAX, "takes over a PostgreSQL that runs");
+    super(SYNTAX, "Take over a running PostgreSQL server");
   }
 
   @Override
@@ -65,7 +78,11 @@ final class AdoptCommand extends ParsedCommand {
     }
     if (!arguments.has(DRY_RUN.name())) {
       container.replace();
-      terminal.out().println("replaced; when all data nodes' are: regent adopt, the primary first");
+      terminal
+          .out()
+          .println(
+              "The container was replaced. When all data nodes are done, run regent adopt, on the"
+                  + " primary first.");
     }
     return ExitCodes.OK;
   }
@@ -75,7 +92,9 @@ final class AdoptCommand extends ParsedCommand {
     findings.forEach(finding -> print(finding, terminal));
     boolean barred = findings.stream().anyMatch(finding -> finding.kind() == Finding.Kind.OBSTACLE);
     if (barred) {
-      terminal.err().println("regent adopt: nothing was changed; see obstacle above");
+      terminal
+          .err()
+          .println("regent adopt: nothing was changed; resolve the obstacles listed above");
     }
     return barred;
   }
@@ -84,14 +103,16 @@ final class AdoptCommand extends ParsedCommand {
     adopter.adopt();
     Optional<String> refusal = adopter.refusal();
     if (refusal.isPresent()) {
-      terminal.err().println("regent adopt: Regent is not let in yet: " + refusal.get());
+      terminal
+          .err()
+          .println("regent adopt: PostgreSQL does not accept Regent's login yet: " + refusal.get());
       return ExitCodes.FAILED;
     }
     terminal
         .out()
         .println(
-            "ready; when all data nodes are, start the daemons (systemctl enable --now regent), and"
-                + " when regent status says paused: regent resume");
+            "This node is ready. When all data nodes are ready, start the daemons with systemctl"
+                + " enable --now regent. When regent status reports the pause, run regent resume.");
     return ExitCodes.OK;
   }
 

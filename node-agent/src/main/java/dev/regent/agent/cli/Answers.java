@@ -32,7 +32,8 @@ record Answers(BufferedReader in) {
     try {
       return ask(question, terminal);
     } catch (Missing nobody) {
-      throw new Missing("give %s; nobody is here to ask".formatted(option.form()));
+      throw new Missing(
+          "%s is required when there is no input to prompt from".formatted(option.form()));
     }
   }
 
@@ -53,9 +54,9 @@ record Answers(BufferedReader in) {
       return Optional.ofNullable(in.readLine())
           .map(String::strip)
           .filter(line -> !line.isEmpty())
-          .orElseThrow(() -> new Missing("there is no answer to: " + question));
+          .orElseThrow(() -> new Missing("no answer was given to the prompt: " + question));
     } catch (IOException closed) {
-      throw new Missing("there is no answer to: " + question);
+      throw new Missing("no answer was given to the prompt: " + question);
     }
   }
 }

@@ -22,7 +22,7 @@ abstract class Asking extends ParsedCommand {
   /** Several databases, and none named: most commands refuse to guess. */
   int runOnSeveral(Request request, Choice.Made.Several several) {
     return usageError(
-        "there are several databases, name one with --database: "
+        "there are several database clusters; select one with --database: "
             + String.join(", ", several.names()),
         request.terminal());
   }

@@ -57,7 +57,8 @@ final class CellPause implements Securing.Pause {
     while (!areAllPaused(nodes.readAll(path(database)))) {
       if (terminal.nanoTime().getAsLong() > end || !Wait.pause()) {
         throw new SetupRefused(
-            "%s stays paused: a node does not answer; regent doctor there, then regent resume"
+            ("%s remains paused because a node does not answer; run"
+                    + " regent doctor on that node, then regent resume")
                 .formatted(database));
       }
     }

@@ -6,19 +6,24 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** {@code regent cells}: all are asked at once, so a dead one holds up no other. */
+/** {@code regent clusters}. It contacts all clusters at once, so a dead one delays no other. */
 final class CellsCommand extends ParsedCommand {
   CellsCommand() {
     super(
         new Syntax(
-            "cells",
-            "Shows each database of the cells in ~/.config/regent/%s.".formatted(Contexts.FILE),
-            List.of()),
-        "all databases of all your cells, a line each");
+                "clusters",
+                """
+                Show one line for each database of the clusters that are defined in
+                ~/.config/regent/clusters.conf. The command exits with 3 if a cluster does not
+                answer or has no quorum.
+                """,
+                List.of())
+            .withExamples("regent clusters"),
+        "Show the state of all your clusters");
   }
 
-  /** What a cell said, or why it said nothing. */
-  private record Seen(String cell, Optional<Nodes.Read> list, List<String> failures) {}
+  /** A cluster's response, or the reasons why there is none. */
+  private record Seen(String cluster, Optional<Nodes.Read> list, List<String> failures) {}
 
   @Override
   int run(Arguments arguments, Terminal terminal) {
@@ -51,19 +56,19 @@ final class CellsCommand extends ParsedCommand {
   }
 
   private static int show(List<Seen> cells, Terminal terminal) {
-    Table table = Table.withHeader("CELL", "DATABASE", "PHASE", "PRIMARY", "REDUNDANT");
+    Table table = Table.withHeader("CLUSTER", "DATABASE", "PHASE", "PRIMARY", "REDUNDANT");
     for (Seen seen : cells) {
       if (seen.list().isEmpty()) {
-        table.row(seen.cell(), "-", "no answer", "-", "-");
-        seen.failures().forEach(why -> terminal.err().println(seen.cell() + ": " + why));
+        table.row(seen.cluster(), "-", "no answer", "-", "-");
+        seen.failures().forEach(why -> terminal.err().println(seen.cluster() + ": " + why));
         continue;
       }
       for (Json one : seen.list().get().json().objects("databases")) {
         boolean known = one.is("quorum");
         table.row(
-            seen.cell(),
+            seen.cluster(),
             one.shown("name"),
-            known ? one.shown("phase") : "no majority",
+            known ? one.shown("phase") : "no quorum",
             known ? one.shown("primary") : "-",
             one.is("redundant") ? "yes" : "no");
       }

@@ -6,28 +6,46 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A command that changes something.
+ * The definition of a command that sends one request to the cluster.
  *
- * @param name also the last part of its path in the API
+ * @param name the name of the command, which is also the last segment of its API path
  */
-record Change(String name, String summary, String description, Goal goal, List<Field> fields) {
-  static final Option WAIT = Option.flag("--wait", "waits until it is finished: the default");
-  static final Option NO_WAIT = Option.flag("--no-wait", "returns when it is accepted");
+record Change(
+    String name,
+    String summary,
+    String description,
+    String example,
+    Goal goal,
+    List<Field> fields) {
+  static final Option WAIT =
+      Option.flag("--wait", "Wait until the change is complete. This is the default.");
+  static final Option NO_WAIT =
+      Option.flag("--no-wait", "Return as soon as the cluster has accepted the command.");
   static final Option TIMEOUT =
-      Option.value("--timeout", "TIME", "how long to wait, as 30s, 500ms or 2m; default: 60s");
+      Option.value(
+          "--timeout",
+          "TIME",
+          "Stop waiting after this time, such as 30s, 5min or 1h. The change itself continues. The"
+              + " default is 60s.");
 
   static final Option DRY_RUN =
-      Option.flag("--dry-run", "says what it would do, or why not, and changes nothing");
+      Option.flag(
+          "--dry-run",
+          "Report what the command would do, or why it would be refused, and change nothing.");
 
   static final Option AT =
       Option.value(
-          "--at", "TIME", "not now, but at 02:00, 2027-01-31T02:00 or 2027-01-31T02:00+01:00");
-  static final Option YES = Option.flag("--yes", "does not ask first; a script is never asked");
+          "--at",
+          "TIME",
+          "Schedule the command for a time such as 02:00, 2027-01-31T02:00 or"
+              + " 2027-01-31T02:00+01:00.");
+  static final Option YES =
+      Option.flag("--yes", "Do not ask for confirmation. A script is never asked.");
 
-  /** Stands for a value that is a number in the body, too. */
+  /** Marks an option whose value is sent as a JSON number. */
   static final String NUMBER = "NUMBER";
 
-  /** Stands for a value that is true or false in the body. */
+  /** Marks an option whose value is sent as a JSON boolean. */
   static final String YES_NO = "yes|no";
 
   /** An option that becomes a field of the body. */
@@ -42,10 +60,11 @@ record Change(String name, String summary, String description, Goal goal, List<F
       own.add(AT);
     }
     own.addAll(List.of(DRY_RUN, WAIT, NO_WAIT, TIMEOUT));
-    return new Syntax(name, description, Shared.with(own.toArray(Option[]::new)));
+    return new Syntax(name, description, Shared.with(own.toArray(Option[]::new)))
+        .withExamples(example);
   }
 
-  /** Every client loses its session by it. */
+  /** Returns whether the command asks for confirmation because it disconnects every client. */
   boolean asksFirst() {
     return goal == Goal.OTHER_PRIMARY;
   }
@@ -75,10 +94,10 @@ record Change(String name, String summary, String description, Goal goal, List<F
     return json.text("by", by).end();
   }
 
-  /** What is wrong with the options, beyond their form; empty when nothing is. */
+  /** Validates the values of the options and returns the first problem. */
   Optional<String> problem(Arguments arguments) {
     if (arguments.has(WAIT.name()) && arguments.has(NO_WAIT.name())) {
-      return Optional.of("give --wait or --no-wait, not both");
+      return Optional.of("--wait and --no-wait cannot be used together");
     }
     Optional<String> odd =
         timeoutProblem(arguments)
@@ -90,7 +109,7 @@ record Change(String name, String summary, String description, Goal goal, List<F
     }
     return fields.stream()
         .filter(field -> field.required() && !arguments.has(field.option().name()))
-        .map(field -> field.option().form() + " is missing")
+        .map(field -> field.option().form() + " is required")
         .findFirst();
   }
 
@@ -110,7 +129,7 @@ record Change(String name, String summary, String description, Goal goal, List<F
         .filter(name -> arguments.value(name).filter(value -> !value.matches(allowed)).isPresent())
         .findFirst()
         .map(name ->
-            "%s is %s, got: %s"
+            "%s must be %s, got: %s"
                 .formatted(
                     name,
                     kind.equals(NUMBER) ? "a number" : "yes or no",

@@ -29,7 +29,7 @@ final class ChangeCommand extends Asking {
     boolean dryRun = request.arguments().has(Change.DRY_RUN.name());
     if (!dryRun && isDeclined(request, database)) {
       return new Outcome(change.name(), database.name(), request)
-          .end(End.REFUSED, "the answer was not yes, and nothing was changed");
+          .end(End.REFUSED, "the command was not confirmed, so nothing was changed");
     }
     Json before =
         request
@@ -64,8 +64,8 @@ final class ChangeCommand extends Asking {
             instanceof NodeReply.Answered answer
         ? Json.parse(answer.body())
             .flatMap(json -> json.text("details"))
-            .orElseGet(() -> "a dry run is refused: " + answer.message())
-        : "no node answers a dry run";
+            .orElseGet(() -> "the dry run was refused: " + answer.message())
+        : "no node answered the dry run";
   }
 
   private int accepted(

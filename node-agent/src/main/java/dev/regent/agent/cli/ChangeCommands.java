@@ -2,240 +2,300 @@ package dev.regent.agent.cli;
 
 import dev.regent.agent.cli.Change.Field;
 import java.util.List;
-import java.util.stream.Stream;
 
-/** All commands that change something. */
+/** The commands that send one request to the cluster and wait for its effect. */
 final class ChangeCommands {
   private static final Field TARGET =
-      new Field(
-          Option.value("--target", "NODE", "the new primary; default: the best standby"),
+      optional(
+          "--target",
+          "NODE",
           "target",
-          false);
+          "Promote this node. By default, Regent chooses the best standby.");
   private static final Field IMMEDIATE =
-      new Field(
-          Option.flag(
-              "--immediate",
-              "if the primary does not stop in time, stop it hard instead of giving up"),
+      flag(
+          "--immediate",
           "immediate",
-          false);
+          "If the primary does not shut down in time, stop it in immediate mode instead of aborting"
+              + " the switchover.");
   private static final Field ACCEPT_DATA_LOSS =
-      new Field(
-          Option.flag(
-              "--accept-data-loss",
-              "fail over even if acknowledged writes are lost; the history names you"),
+      flag(
+          "--accept-data-loss",
           "acceptDataLoss",
-          false);
-  private static final Field REVOKED =
-      new Field(
-          Option.value("--node", "NODE", "the revoked primary's node, which is off"), "node", true);
-  private static final Field VOTER =
-      new Field(
-          Option.value("--node", "NODE", "the node whose old journal is gone for good"),
-          "node",
-          true);
-
+          "Fail over even if acknowledged commits may be lost. The history records your name.");
   private static final Field MODE =
-      new Field(
-          Option.value(
-              "--mode", "MODE", "performance, availability or protection; default: as it is"),
-          "mode",
-          false);
+      optional("--mode", "MODE", "mode", "Use this mode: availability, protection or performance.");
   private static final Field CONFIRMATIONS =
-      new Field(
-          Option.value(
-              "--confirmations",
-              Change.NUMBER,
-              "how many standbys confirm each write; default: as it is"),
+      optional(
+          "--confirmations",
+          Change.NUMBER,
           "confirmations",
-          false);
-
+          "Require this number of synchronous standbys for each commit.");
   private static final Field OPERATION =
-      new Field(Option.value("--operation", "ID", "as status names it"), "operation", true);
-  private static final Field NEW_NODE = node("the new node, whose daemon runs");
-  private static final Field OLD_NODE = node("the standby or witness that goes");
-  private static final Field SOME_NODE = node("the node");
+      new Field(
+          Option.value("--operation", "ID", "Cancel the command with this operation ID. Required."),
+          "operation",
+          true);
   private static final Field VOTE =
-      new Field(Option.flag("--vote", "it votes, too; a witness always does"), "vote", false);
-
+      flag("--vote", "vote", "Make the new standby a voter. A witness always votes.");
   private static final Field PRIORITY =
-      new Field(
-          Option.value(
-              "--priority", Change.NUMBER, "of nodes that are equally far the highest takes over"),
+      optional(
+          "--priority",
+          Change.NUMBER,
           "priority",
-          false);
+          "Set the failover priority. At equal LSN, the highest priority wins.");
   private static final Field NEVER_PRIMARY =
-      tag("--never-primary", "neverPrimary", "it does not take over, and confirms no writes");
+      optional(
+          "--never-primary",
+          Change.YES_NO,
+          "neverPrimary",
+          "Never promote the node, and never make it a synchronous standby.");
   private static final Field NEVER_SYNCHRONOUS =
-      tag("--never-synchronous", "neverSynchronous", "no write waits for it");
+      optional(
+          "--never-synchronous",
+          Change.YES_NO,
+          "neverSynchronous",
+          "Never make the node a synchronous standby.");
   private static final Field NO_READERS =
-      tag("--no-readers", "noReaders", "load balancers send no readers there");
+      optional(
+          "--no-readers",
+          Change.YES_NO,
+          "noReaders",
+          "Keep load balancers from sending reads to the node.");
   private static final Field MAINTENANCE =
-      tag("--maintenance", "maintenance", "a person works on it: Regent leaves it alone");
-
+      optional(
+          "--maintenance",
+          Change.YES_NO,
+          "maintenance",
+          "Leave the node's PostgreSQL alone, so that you can work on it.");
   private static final Field FOLLOWS =
-      new Field(
-          Option.value(
-              "--follows",
-              "NODE",
-              "the standby that it streams from; primary: from whoever that is"),
+      optional(
+          "--follows",
+          "NODE",
           "follows",
-          false);
+          "Stream from this standby. The value primary means the current primary.");
   private static final Field DELAY =
-      new Field(
-          Option.value(
-              "--delay", "TIME", "how late it applies what it receives, as 30m or 1h; 0: at once"),
+      optional(
+          "--delay",
+          "TIME",
           "delay",
-          false);
+          "Delay the replay of WAL, for example by 30min or 1h. The value 0 removes the delay.");
+  private static final Field FROM =
+      optional("--from", "NODE", "from", "Copy from this node. The default is the primary.");
+  private static final Field ONE_NODE =
+      optional("--node", "NODE", "node", "Reload only this node. The default is all data nodes.");
+
+  static final Change SWITCHOVER =
+      new Change(
+          "switchover",
+          "Move the primary role to a standby, without data loss",
+          """
+          Shut the primary down cleanly and promote a standby that has all of its WAL.
+          Sessions on the old primary are disconnected, and it becomes a standby.
+
+          Typed at a shell prompt, the command shows its plan and asks for confirmation. It
+          does not ask in a script, or with --yes or --json.
+          """,
+          "regent switchover --target b",
+          Goal.OTHER_PRIMARY,
+          List.of(TARGET, IMMEDIATE));
+
+  static final Change FAILOVER =
+      new Change(
+          "failover",
+          "Force a failover",
+          """
+          Revoke the current primary and promote the best standby. Regent refuses unless a
+          standby is certain to have every acknowledged commit, or you accept the loss. To
+          move a healthy primary, use regent switchover.
+          """,
+          "regent failover --target b --dry-run",
+          Goal.NEW_PRIMARY,
+          List.of(TARGET, ACCEPT_DATA_LOSS));
+
+  static final Change PAUSE =
+      new Change(
+          "pause",
+          "Pause automatic failover",
+          """
+          Stop all automatic role changes, so that you can work on the primary by hand.
+          PostgreSQL keeps running. A primary that fails during a pause is not replaced.
+          """,
+          "regent pause",
+          Goal.PAUSED,
+          List.of());
+
+  static final Change RESUME =
+      new Change(
+          "resume",
+          "Resume automatic failover",
+          """
+          End a pause. Regent takes control of the running servers again.
+          """,
+          "regent resume",
+          Goal.PRIMARY,
+          List.of());
+
+  static final Change CANCEL =
+      new Change(
+          "cancel",
+          "Cancel a scheduled command",
+          """
+          Cancel a command that was scheduled with --at. The output of regent status lists
+          the scheduled commands with their operation IDs.
+          """,
+          "regent cancel --operation 3.18",
+          Goal.NONE,
+          List.of(OPERATION));
+
+  static final Change SET_MODE =
+      new Change(
+          "set-mode",
+          "Set the replication mode",
+          """
+          Set the replication mode or the number of synchronous standbys, without an outage.
+          A value that you omit stays unchanged. The result is stored in the ledger and
+          overrides the nodes' configuration files.
+          """,
+          "regent set-mode --mode protection --confirmations 2",
+          Goal.MODE,
+          List.of(MODE, CONFIRMATIONS));
+
+  static final Change ADD_NODE =
+      new Change(
+          "add-node",
+          "Add a standby or witness whose daemon is running",
+          """
+          Add a standby or a witness. First start the new node's daemon with a configuration
+          that lists the existing nodes and the new one. A new standby is copied from the
+          primary. From then on, the ledger defines the membership and overrides the nodes'
+          configuration files.
+
+          In a secured cluster, regent invite performs all of these steps.
+          """,
+          "regent add-node --node c",
+          Goal.MEMBER,
+          List.of(node("Add this node."), VOTE));
+
+  static final Change REMOVE_NODE =
+      new Change(
+          "remove-node",
+          "Remove a standby or witness permanently",
+          """
+          Remove a standby or a witness. Regent first stops relying on the node and then
+          stops its PostgreSQL. The data directory is kept.
+          """,
+          "regent remove-node --node c",
+          Goal.GONE,
+          List.of(node("Remove this node.")));
+
+  static final Change GIVE_VOTE =
+      new Change(
+          "give-vote",
+          "Make a standby a voter",
+          """
+          Make a standby a voter. From then on, the node counts towards every majority.
+          """,
+          "regent give-vote --node c",
+          Goal.NONE,
+          List.of(node("Give this node a vote.")));
+
+  static final Change TAKE_VOTE =
+      new Change(
+          "take-vote",
+          "Remove a standby's vote",
+          """
+          Remove a standby's vote. The node remains a standby and can still be promoted.
+          """,
+          "regent take-vote --node c",
+          Goal.NONE,
+          List.of(node("Remove the vote of this node.")));
+
+  static final Change SET_NODE =
+      new Change(
+          "set-node",
+          "Set a data node's priority and options",
+          """
+          Set the options of a data node. An option that you omit stays unchanged. In
+          maintenance mode, Regent neither manages the PostgreSQL of the node nor relies on
+          it.
+          """,
+          "regent set-node --node b --maintenance yes",
+          Goal.NONE,
+          List.of(
+              node("Change this node."),
+              PRIORITY,
+              NEVER_PRIMARY,
+              NEVER_SYNCHRONOUS,
+              NO_READERS,
+              MAINTENANCE,
+              FOLLOWS,
+              DELAY));
+
+  static final Change REINIT =
+      new Change(
+          "reinit",
+          "Reinitialize a standby from a new base backup",
+          """
+          Replace a standby's data with a new copy. The old data directory is kept beside
+          the new one until the standby is streaming again.
+          """,
+          "regent reinit --node b",
+          Goal.TASK,
+          List.of(node("Reinitialize this standby."), FROM));
+
+  static final Change RELOAD =
+      new Change(
+          "reload",
+          "Reload PostgreSQL's configuration files",
+          """
+          Make PostgreSQL reload its configuration files. Changes made with regent settings
+          or regent hba, and changes to pg_hba.conf, take effect without this command.
+          """,
+          "regent reload --node b",
+          Goal.NONE,
+          List.of(ONE_NODE));
+
+  static final Change CONFIRM_FENCED =
+      new Change(
+          "confirm-fenced",
+          "Confirm that the old primary's machine is off",
+          """
+          Confirm that the machine of a revoked primary, or of a primary that should resume
+          after a pause, is powered off. The failover then continues without waiting for its
+          lease to expire.
+
+          Warning: if the machine is still running, two nodes may accept writes.
+          """,
+          "regent confirm-fenced --node a",
+          Goal.PRIMARY,
+          List.of(node("Confirm that this node is powered off.")));
+
+  static final Change CONFIRM_VOTER_GONE =
+      new Change(
+          "confirm-voter-gone",
+          "Confirm that a voter's old journal is lost",
+          """
+          Confirm that the old journal of a voter is permanently lost, so that the node can
+          vote again with a new journal.
+
+          Warning: if a daemon is still running with the old journal, two majorities and
+          therefore two primaries are possible.
+          """,
+          "regent confirm-voter-gone --node w",
+          Goal.NONE,
+          List.of(node("Confirm that the old journal of this node is lost.")));
 
   private ChangeCommands() {}
 
   private static Field node(String help) {
-    return new Field(Option.value("--node", "NODE", help), "node", true);
+    return new Field(Option.value("--node", "NODE", help + " Required."), "node", true);
   }
 
-  static List<SubCommand> all(Consent consent) {
-    return Stream.of(primary(), protection(), members(), nodes(), confirmations())
-        .flatMap(changes -> changes)
-        .<SubCommand>map(change -> new ChangeCommand(change, consent))
-        .toList();
+  private static Field optional(String option, String value, String field, String help) {
+    return new Field(Option.value(option, value, help), field, false);
   }
 
-  private static Stream<Change> primary() {
-    return Stream.of(
-        new Change(
-            "switchover",
-            "hands the primary over, losing nothing",
-            "Stops the primary in order and promotes a standby that has all of its WAL.",
-            Goal.OTHER_PRIMARY,
-            List.of(TARGET, IMMEDIATE)),
-        new Change(
-            "failover",
-            "gives the present primary up now",
-            "Revokes the primary and promotes the best standby. Refused when no standby surely\n"
-                + "holds every acknowledged write, unless the loss is accepted.",
-            Goal.NEW_PRIMARY,
-            List.of(TARGET, ACCEPT_DATA_LOSS)),
-        new Change(
-            "pause",
-            "no automatic role change from now on",
-            "For maintenance by hand. PostgreSQL goes on, and nobody watches over it.",
-            Goal.PAUSED,
-            List.of()),
-        new Change(
-            "resume",
-            "ends a pause",
-            "Regent takes the running PostgreSQL over again.",
-            Goal.PRIMARY,
-            List.of()),
-        new Change(
-            "cancel",
-            "takes back a command that was given with --at",
-            "regent status lists the commands that wait for their time.",
-            Goal.NONE,
-            List.of(OPERATION)));
-  }
-
-  private static Stream<Change> protection() {
-    return Stream.of(
-        new Change(
-            "set-mode",
-            "changes what an acknowledged write is worth",
-            "Changes mode and confirmations of the running database, without an outage. From then\n"
-                + "on they stand in the ledger, whatever the nodes' files say.",
-            Goal.MODE,
-            List.of(MODE, CONFIRMATIONS)));
-  }
-
-  private static Stream<Change> members() {
-    return Stream.of(
-        new Change(
-            "add-node",
-            "adds a standby or a witness to the running database",
-            "The new node's daemon runs, with a file that names this cell's nodes and itself. A\n"
-                + "standby is copied from the primary. From then on the ledger says who belongs"
-                + " to\n"
-                + "the database, whatever the nodes' files say.",
-            Goal.MEMBER,
-            List.of(NEW_NODE, VOTE)),
-        new Change(
-            "remove-node",
-            "removes a standby or a witness for good",
-            "First nobody counts on it any more, then its PostgreSQL stops. Its data stay there.",
-            Goal.GONE,
-            List.of(OLD_NODE)),
-        new Change(
-            "give-vote",
-            "lets a standby vote",
-            "The node counts for every majority from then on.",
-            Goal.NONE,
-            List.of(SOME_NODE)),
-        new Change(
-            "take-vote",
-            "lets a standby vote no more",
-            "The node stays a standby that can take over.",
-            Goal.NONE,
-            List.of(SOME_NODE)));
-  }
-
-  private static Stream<Change> nodes() {
-    return Stream.of(
-        new Change(
-            "set-node",
-            "says what a data node may do",
-            "What is not named stays as it is. In maintenance nothing is done to the node's\n"
-                + "PostgreSQL, and nobody counts on it.",
-            Goal.NONE,
-            List.of(
-                SOME_NODE,
-                PRIORITY,
-                NEVER_PRIMARY,
-                NEVER_SYNCHRONOUS,
-                NO_READERS,
-                MAINTENANCE,
-                FOLLOWS,
-                DELAY)),
-        new Change(
-            "reinit",
-            "copies a standby anew",
-            "Its present data directory stays beside the new one until that streams.",
-            Goal.TASK,
-            List.of(
-                node("the standby"),
-                new Field(
-                    Option.value("--from", "NODE", "whom to copy; default: the primary"),
-                    "from",
-                    false))),
-        new Change(
-            "reload",
-            "has PostgreSQL read its configuration files",
-            "Regent's own settings and pg_hba.conf need no such command.",
-            Goal.NONE,
-            List.of(
-                new Field(
-                    Option.value("--node", "NODE", "only there; default: all data nodes"),
-                    "node",
-                    false))));
-  }
-
-  private static Field tag(String option, String name, String help) {
-    return new Field(Option.value(option, Change.YES_NO, help), name, false);
-  }
-
-  private static Stream<Change> confirmations() {
-    return Stream.of(
-        new Change(
-            "confirm-fenced",
-            "confirms that a revoked primary's machine is off",
-            "Lets a failover go on without waiting for the lease of a machine that you know to be"
-                + " off.\nIf it is not off, two nodes may be writable.",
-            Goal.PRIMARY,
-            List.of(REVOKED)),
-        new Change(
-            "confirm-voter-gone",
-            "confirms that a voter's old journal is gone",
-            "Lets a node vote again with a new journal. If the old one still runs somewhere,\n"
-                + "two majorities are possible.",
-            Goal.NONE,
-            List.of(VOTER)));
+  private static Field flag(String option, String field, String help) {
+    return new Field(Option.flag(option, help), field, false);
   }
 }

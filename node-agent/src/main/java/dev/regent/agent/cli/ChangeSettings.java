@@ -39,7 +39,7 @@ final class ChangeSettings extends Asking {
         .give(revision ->
             outcome.end(
                 Outcome.End.DONE,
-                "agreed on at revision %s; what needs a restart is in: regent settings diff"
+                "stored at revision %s; regent settings diff lists changes that need a restart"
                     .formatted(revision)));
   }
 }

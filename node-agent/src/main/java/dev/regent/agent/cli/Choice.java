@@ -44,7 +44,7 @@ final class Choice {
       return names.contains(wanted.get())
           ? new Made.One(wanted.get())
           : new Made.Unknown(
-              "there is no database %s%s; known: %s"
+              "unknown database cluster %s%s; available: %s"
                   .formatted(
                       wanted.get(),
                       Similar.suggestion(wanted.get(), names),

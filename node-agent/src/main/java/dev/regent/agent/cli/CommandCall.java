@@ -20,7 +20,8 @@ record CommandCall(Outcome outcome, String path, String body) {
       case NodeReply.Silent(var node, var why) ->
           outcome.end(
               End.UNKNOWN,
-              "%s was asked but did not answer (%s): it may have been done; see regent history"
+              ("%s did not answer (%s); the command may have been"
+                      + " carried out, so check regent history")
                   .formatted(node, why));
       case NodeReply.Answered answered when answered.code() == 202 -> {
         ShownRevision revision = ShownRevision.of(json(answered));
@@ -30,7 +31,8 @@ record CommandCall(Outcome outcome, String path, String body) {
       case NodeReply.Answered answered when answered.code() == 200 ->
           outcome.end(
               End.POSSIBLE,
-              "nothing was changed; it would be done: " + json(answered).shown("details"));
+              "dry run, nothing was changed; the command would succeed: "
+                  + json(answered).shown("details"));
       case NodeReply.Answered answered -> refused(answered);
     };
   }

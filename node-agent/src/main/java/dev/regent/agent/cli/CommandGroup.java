@@ -4,25 +4,22 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Commands about one thing, told apart by a word of their own: {@code regent settings show}. */
+/** A command with subcommands, such as {@code regent settings show}. */
 record CommandGroup(String name, String summary, List<Asking> parts) implements SubCommand {
   @Override
   public String usage() {
-    Table table = Table.withoutHeader();
-    parts.stream()
-        .flatMap(part -> part.syntax().options().stream())
-        .distinct()
-        .forEach(option -> table.row("  " + option.form(), option.help()));
-    return parts.stream().map(Asking::syntax).map(CommandGroup::form).collect(Collectors.joining())
-        + "\n"
-        + table.text(false).stripTrailing();
+    List<Syntax> all = parts.stream().map(Asking::syntax).toList();
+    List<Option> options =
+        all.stream().flatMap(part -> part.options().stream()).distinct().toList();
+    List<String> examples = all.stream().flatMap(part -> part.examples().stream()).toList();
+    return ("Usage:\n"
+            + all.stream().map(CommandGroup::form).collect(Collectors.joining("\n"))
+            + HelpText.optionsAndExamples(options, examples))
+        .stripTrailing();
   }
 
   private static String form(Syntax part) {
-    return "regent %s%n%s%n"
-        .formatted(
-            (part.command() + " " + part.operands()).strip(),
-            part.description().indent(4).stripTrailing());
+    return "  " + part.synopsis() + "\n" + HelpText.description(part.description(), 6);
   }
 
   @Override
@@ -31,17 +28,9 @@ record CommandGroup(String name, String summary, List<Asking> parts) implements 
     String word = arguments.isEmpty() ? "" : arguments.getFirst();
     Optional<Asking> part = parts.stream().filter(one -> word(one).equals(word)).findFirst();
     if (part.isEmpty()) {
-      terminal
-          .escaping()
-          .err()
-          .println(
-              "regent %s: one of %s comes first%s; see regent help %s"
-                  .formatted(
-                      name,
-                      String.join(", ", words),
-                      word.isEmpty() ? "" : ", got: " + word + Similar.suggestion(word, words),
-                      name));
-      return ExitCodes.USAGE;
+      String got = word.isEmpty() ? "" : ", got: " + word + Similar.suggestion(word, words);
+      return Shared.usageError(
+          name, "expected one of " + String.join(", ", words) + got, terminal.escaping());
     }
     return part.get().run(arguments.subList(1, arguments.size()), terminal);
   }

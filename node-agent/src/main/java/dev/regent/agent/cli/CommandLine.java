@@ -4,10 +4,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Finds the command that is meant and runs it. */
+/** Selects the command that the first argument names and runs it, or prints help. */
 final class CommandLine {
   static final String EXIT_CODES =
-      "Exit codes: 0 done, 1 refused or failed, 2 wrong command line, 3 no answer or no majority.";
+      "Exit codes: 0 success; 1 refused or failed; 2 invalid command line; 3 no node answered, or"
+          + " there is no quorum.";
 
   private static final String HELP = "help";
 
@@ -52,13 +53,20 @@ final class CommandLine {
   }
 
   private String overview() {
-    Table table = Table.withoutHeader();
-    commands.list().forEach(command -> table.row("  " + command.name(), command.summary()));
-    table.row("  help [COMMAND]", "what a command does, and its options");
-    return "Regent keeps a PostgreSQL database writable.\n\nregent COMMAND [OPTION...]\n\n"
-        + table.text(false)
-        + "\n"
-        + EXIT_CODES;
+    StringBuilder text =
+        new StringBuilder(
+            "Regent provides high availability for PostgreSQL.\n\n"
+                + "Usage: regent COMMAND [OPTION...]\n");
+    for (SubCommands.Section section : commands.sections()) {
+      text.append(
+          HelpText.section(
+              section.title(),
+              section.commands().stream()
+                  .map(command -> HelpText.entry(command.name(), command.summary()))));
+    }
+    return text
+        + "\nRun regent help COMMAND for a command's options and examples.\n"
+        + HelpText.description(EXIT_CODES, 0).stripTrailing();
   }
 
   private int unknown(String name, Terminal terminal) {
@@ -68,7 +76,7 @@ final class CommandLine {
         .escaping()
         .err()
         .println(
-            "regent: there is no command %s%s; see regent help"
+            "regent: unknown command %s%s; regent help lists the commands"
                 .formatted(name, Similar.suggestion(name, known)));
     return ExitCodes.USAGE;
   }

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
+import dev.regent.agent.process.Failure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,24 +12,34 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
-/** The cells that a person looks after, by the names that {@code --cell} takes. */
+/** The user's definitions of clusters, by the names that {@code --cluster} accepts. */
 final class Contexts {
-  static final String FILE = "cells.conf";
+  static final String FILE = "clusters.conf";
+
+  /** The name of the file in earlier releases. It is read if the current one does not exist. */
+  private static final String FORMER_FILE = "cells.conf";
+
   private static final List<String> KEYS = List.of("url", "config", "token-file");
 
   private Contexts() {}
 
-  /** How one cell is reached: by {@code url} or by {@code config}. */
+  /** How one cluster is reached: by {@code url} or by {@code config}. */
   record Context(Optional<String> url, Optional<Path> config, Optional<Path> tokenFile) {}
 
   /**
-   * All of them; at least one.
+   * Reads all definitions. There is at least one.
    *
    * @throws ConfigException with file, line and what was expected
    */
   static SortedMap<String, Context> read(Terminal terminal) {
-    Path file = terminal.personal(FILE);
+    Path file =
+        Stream.of(FILE, FORMER_FILE)
+            .map(terminal::personal)
+            .filter(Files::exists)
+            .findFirst()
+            .orElseGet(() -> terminal.personal(FILE));
     requireSmall(file);
     Config all = ConfigFactory.parseFile(file.toFile()).resolve();
     SortedMap<String, Context> cells = new TreeMap<>();
@@ -37,7 +48,9 @@ final class Contexts {
     }
     if (cells.isEmpty()) {
       throw new ConfigException.Generic(
-          file + " names no cell; write one as: shop { url = \"10.0.0.1:7480,10.0.0.2:7480\" }");
+          file
+              + " defines no cluster; add a line such as: shop { url ="
+              + " \"10.0.0.1:7480,10.0.0.2:7480\" }");
     }
     return cells;
   }
@@ -57,7 +70,8 @@ final class Contexts {
       throw new ConfigException.BadValue(
           cell.origin(),
           name,
-          "expected url, or config and perhaps token-file; got " + cell.root().keySet());
+          "expected either url, or config with an optional token-file; got: "
+              + String.join(", ", cell.root().keySet()));
     }
     return new Context(
         text(cell, "url"),

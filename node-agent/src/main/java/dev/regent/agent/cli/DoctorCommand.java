@@ -13,17 +13,21 @@ import java.util.Optional;
 final class DoctorCommand extends ParsedCommand {
   private static final Syntax SYNTAX =
       new Syntax(
-          "doctor",
-          """
-          Examines this machine for the node that is to run on it: PostgreSQL, rights, disks, ports,
-          kernel, clock, watchdog, VIP, the other nodes. Changes nothing, and a node that runs goes
-          on. Each line that is not "ok" says what to do.
-          Exit code 1 when one is "BAD": the node cannot start, or not do its part.\
-          """,
-          List.of(NodeCommand.CONFIG, Shared.JSON, Shared.YAML));
+              "doctor",
+              """
+              Check PostgreSQL, permissions, disks, ports, the kernel, the clock, the watchdog,
+              the VIP, the machine ID and the connections to the other nodes. The command
+              changes nothing and is safe to run beside the daemon. Each line that is not "ok"
+              says what to do.
+
+              The command exits with 1 if a line is "BAD", which means that the node cannot
+              start or cannot do its job.
+              """,
+              List.of(NodeCommand.CONFIG, Shared.JSON, Shared.YAML))
+          .withExamples("regent doctor");
 
   DoctorCommand() {
-    super(SYNTAX, "what this machine lacks for its node, and how to mend it");
+    super(SYNTAX, "Check that this machine can run its node");
   }
 
   @Override

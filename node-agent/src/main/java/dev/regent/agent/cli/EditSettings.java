@@ -2,25 +2,18 @@ package dev.regent.agent.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.regent.agent.process.Failure;
 import dev.regent.config.postgres.FileSyntaxException;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Optional;
 
-/**
- * Opens the ledger's settings in the person's editor. What was typed stays in a file if refused.
- */
+/** Opens settings or rules in the user's editor. If they are refused, the edited file is kept. */
 final class EditSettings extends Asking {
   private final SettingsPart part;
 
-  EditSettings(String name, SettingsPart part) {
-    super(
-        new Syntax(
-            name,
-            "Opens them in VISUAL or EDITOR (default: vi); what was saved is judged and comes into"
-                + " force.",
-            Shared.with(Change.DRY_RUN)),
-        "");
+  EditSettings(Syntax syntax, SettingsPart part) {
+    super(syntax, "");
     this.part = part;
   }
 
@@ -63,7 +56,7 @@ final class EditSettings extends Asking {
   }
 
   private static int unchanged(Request request) {
-    request.terminal().out().println("nothing was changed");
+    request.terminal().out().println("Nothing was changed.");
     return ExitCodes.OK;
   }
 

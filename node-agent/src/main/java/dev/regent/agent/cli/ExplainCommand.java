@@ -6,28 +6,33 @@ import java.util.stream.Stream;
 
 /** {@code regent explain [CODE]}; for a code no node is asked. */
 final class ExplainCommand extends ParsedCommand {
-  private static final Option CODES = Option.flag("--codes", "lists all codes");
+  private static final Option CODES = Option.flag("--codes", "List all codes.");
   private static final Option DOCUMENT =
-      Option.flag("--document", "prints all of them as docs/codes.md has them");
+      Option.flag("--document", "Print the explanations of all codes as Markdown.");
   private static final Syntax SYNTAX =
       new Syntax(
-          "explain",
-          """
-          Says why the database is as it is, what a failover waits for, and who could take over.
-          With a code of --json, a metric or a log: what that means, and what to do.\
-          """,
-          Stream.concat(Stream.of(CODES, DOCUMENT), Shared.REACHING.stream()).toList(),
-          "[CODE]");
+              "explain",
+              """
+              Explain the current state of the database cluster: what a failover is waiting for,
+              which problems exist, and which standbys could take over. Checking the standbys
+              requires the operator role.
+
+              With a code from JSON output, a metric or a log, explain what the code means and
+              what to do. This contacts no node.
+              """,
+              Stream.concat(Stream.of(CODES, DOCUMENT), Shared.REACHING.stream()).toList(),
+              "[CODE]")
+          .withExamples("regent explain", "regent explain waiting-for-slots");
 
   ExplainCommand() {
-    super(SYNTAX, "why things are as they are, or what a code means, and what to do");
+    super(SYNTAX, "Explain the current state, or a status code");
   }
 
   @Override
   int run(Arguments arguments, Terminal terminal) {
     List<String> codes = arguments.all(Syntax.OPERANDS);
     if (codes.size() > 1) {
-      return usageError("one code at a time, got: " + String.join(" ", codes), terminal);
+      return usageError("expected one code, got: " + String.join(" ", codes), terminal);
     }
     if (!codes.isEmpty()) {
       return explain(codes.getFirst(), terminal);
@@ -44,7 +49,7 @@ final class ExplainCommand extends ParsedCommand {
     if (meanings.isEmpty()) {
       List<String> known = Explanations.all().stream().map(Explanation::code).toList();
       return usageError(
-          "there is no code %s%s".formatted(code, Similar.suggestion(code, known)), terminal);
+          "unknown code %s%s".formatted(code, Similar.suggestion(code, known)), terminal);
     }
     meanings.forEach(meaning -> terminal.print(meaning.text()));
     return ExitCodes.OK;

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * {@code regent explain} without a code: why things are as they are. Who could take over is the
- * leader's own verdict, by a dry run, so no rule stands here a second time.
+ * {@code regent explain} without a code. It asks the coordinator for a dry run of a switchover to
+ * each standby, so that the rules for promotion are not repeated here.
  */
 final class ExplainStatus extends Asking {
   ExplainStatus(Syntax syntax) {
@@ -40,8 +40,8 @@ final class ExplainStatus extends Asking {
       case NodeReply.Answered answer when answer.code() == 200 -> "yes";
       case NodeReply.Answered answer when answer.error().equals("unfit") ->
           "no, " + answer.message();
-      case NodeReply.Answered answer -> "not known, " + answer.message();
-      case NodeReply.Silent _, NodeReply.Unreachable _ -> "not known, no node answers";
+      case NodeReply.Answered answer -> "unknown, " + answer.message();
+      case NodeReply.Silent _, NodeReply.Unreachable _ -> "unknown, no node answered";
     };
   }
 

@@ -46,14 +46,14 @@ enum Goal {
       case NONE -> new Progress.Reached("accepted");
       case PAUSED ->
           now.is("paused")
-              ? new Progress.Reached("paused: nothing is decided automatically until resume")
+              ? new Progress.Reached("automatic failover is paused until you run regent resume")
               : new Progress.Going();
       case MODE -> mode(now);
       case MEMBER -> member(target.orElse(""), now);
       case TASK -> task(target.orElse(""), now);
       case GONE ->
           node(target.orElse(""), now).isEmpty()
-              ? new Progress.Reached("%s is no member any more".formatted(target.orElse("")))
+              ? new Progress.Reached("%s was removed from the cluster".formatted(target.orElse("")))
               : new Progress.Going();
       case PRIMARY -> serves(now) ? primary(target, now) : new Progress.Going();
       case NEW_PRIMARY ->
@@ -74,7 +74,8 @@ enum Goal {
     return node(name, now)
         .filter(node -> node.shown("role").equals("witness") || node.is("streaming"))
         .<Progress>map(node ->
-            new Progress.Reached("%s is a %s of the database".formatted(name, node.shown("role"))))
+            new Progress.Reached(
+                "%s has joined the cluster as a %s".formatted(name, node.shown("role"))))
         .orElseGet(Progress.Going::new);
   }
 
@@ -82,7 +83,7 @@ enum Goal {
     return node(name, now)
         .filter(node -> node.text("task").isEmpty() && node.is("reportFresh"))
         .filter(node -> node.is("streaming") || node.is("writable"))
-        .<Progress>map(_ -> new Progress.Reached("%s is back".formatted(name)))
+        .<Progress>map(_ -> new Progress.Reached("%s is running again".formatted(name)))
         .orElseGet(Progress.Going::new);
   }
 
@@ -90,7 +91,7 @@ enum Goal {
     boolean going = now.object("sync").flatMap(sync -> sync.text("orderedMode")).isPresent();
     return going
         ? new Progress.Going()
-        : new Progress.Reached("mode %s is in force".formatted(now.shown("mode")));
+        : new Progress.Reached("replication mode %s is in effect".formatted(now.shown("mode")));
   }
 
   private static Progress switched(Json before, Optional<String> target, Json now) {
@@ -102,7 +103,7 @@ enum Goal {
     }
     return now.text("primary").equals(before.text("primary"))
         ? new Progress.Missed(
-            "the switchover was given up and %s is primary again; see regent history"
+            "the switchover was aborted and %s is the primary again; see regent history"
                 .formatted(now.shown("primary")))
         : primary(target, now);
   }

@@ -6,20 +6,24 @@ import java.util.Optional;
 /** {@code regent history}. */
 final class HistoryCommand extends Asking {
   private static final Option LIMIT =
-      Option.value("--limit", "N", "how many transitions, 1 to 1000; default: 20");
+      Option.value(
+          "--limit", "N", "Show at most this many events, from 1 to 1000. The default is 20.");
 
   private static final Option SPANS =
       Option.flag(
-          "--spans",
-          "how long each step of the last changes took, as the nodes told it that are asked");
+          "--spans", "Show how long each step of the recent failovers and switchovers took.");
 
   HistoryCommand() {
     super(
         new Syntax(
-            "history",
-            "Tells every role transition and why it happened, newest first, as all nodes know it.",
-            Shared.with(LIMIT, SPANS)),
-        "what happened, and why");
+                "history",
+                """
+                Show each role change and other event with its reason, newest first. Gaps in the
+                history of one node are filled from the other nodes.
+                """,
+                Shared.with(LIMIT, SPANS))
+            .withExamples("regent history --limit 50"),
+        "Show past failovers and other events");
   }
 
   @Override
@@ -29,7 +33,7 @@ final class HistoryCommand extends Asking {
         limit.matches("[0-9]{1,4}")
             && Integer.parseInt(limit) >= 1
             && Integer.parseInt(limit) <= 1000;
-    return good ? "" : "--limit is a number from 1 to 1000, got: " + limit;
+    return good ? "" : "--limit must be a number from 1 to 1000, got: " + limit;
   }
 
   private static String limit(Arguments arguments) {
@@ -62,7 +66,7 @@ final class HistoryCommand extends Asking {
     request
         .nodes()
         .failures()
-        .forEach(failure -> request.terminal().err().println("without " + failure));
+        .forEach(failure -> request.terminal().err().println("steps are missing from " + failure));
     if (request.json()) {
       nodes.forEach(node -> request.terminal().printJson(node.body()));
     } else {

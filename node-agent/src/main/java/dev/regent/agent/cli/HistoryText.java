@@ -1,12 +1,10 @@
 package dev.regent.agent.cli;
 
-import java.util.ArrayList;
 import java.util.List;
 
 /** The transitions for people: what and when in columns, why below it. */
 final class HistoryText {
-  private static final int WIDTH = 80;
-  private static final String INDENT = "    ";
+  private static final int INDENT = 4;
 
   private HistoryText() {}
 
@@ -34,22 +32,11 @@ final class HistoryText {
     return text;
   }
 
-  /** Indented, and broken between words where they would be too long. */
   private static List<String> lines(String text) {
-    List<String> lines = new ArrayList<>();
-    StringBuilder line = new StringBuilder(INDENT);
-    for (String word : Printable.line(text).split(" ", -1)) {
-      if (line.length() + word.length() > WIDTH && line.length() > INDENT.length()) {
-        lines.add(line.toString().stripTrailing());
-        line = new StringBuilder(INDENT);
-      }
-      line.append(word).append(' ');
-    }
-    lines.add(line.toString().stripTrailing());
-    return lines;
+    return HelpText.wrap(Printable.line(text), INDENT);
   }
 
-  /** The very first entry is the same on every voter, so it has no time. */
+  /** The first entry of a ledger is identical on every voter, so it has no time. */
   private static String at(String iso) {
     return iso.startsWith("1970-")
         ? "-"

@@ -1,5 +1,6 @@
 package dev.regent.agent.cli;
 
+import dev.regent.agent.process.Failure;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -138,12 +139,13 @@ final class Http {
     String text = new String(bytes, StandardCharsets.ISO_8859_1);
     int end = text.indexOf("\r\n\r\n");
     if (end < 0 || end > MAX_HEADER_BYTES || !text.startsWith("HTTP/1.")) {
-      throw new IOException(bytes.length == 0 ? "it closed the connection" : "this is no HTTP");
+      throw new IOException(
+          bytes.length == 0 ? "the node closed the connection" : "the response is not HTTP");
     }
     String[] lines = text.substring(0, end).split("\r\n", -1);
     int start = end + 4;
     if (bytes.length - start < length(lines).orElse(0)) {
-      throw new IOException("the answer broke off");
+      throw new IOException("the response is incomplete");
     }
     String body = new String(bytes, start, bytes.length - start, StandardCharsets.UTF_8);
     return new NodeReply.Answered(node, code(lines[0]), body);
@@ -152,7 +154,7 @@ final class Http {
   private static int code(String statusLine) throws IOException {
     String[] words = statusLine.split(" ", 3);
     if (words.length < 2 || !words[1].matches("[1-5][0-9]{2}")) {
-      throw new IOException("this is no HTTP");
+      throw new IOException("the response is not HTTP");
     }
     return Integer.parseInt(words[1]);
   }

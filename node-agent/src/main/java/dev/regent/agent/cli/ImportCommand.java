@@ -12,19 +12,28 @@ import java.util.Locale;
 /** {@code regent import FILE...}: Patroni's configuration becomes Regent's. */
 final class ImportCommand extends ParsedCommand {
   private static final Option OUT =
-      Option.value("--out", "DIR", "where the new files are written; none that is there changes");
+      Option.value(
+          "--out",
+          "DIR",
+          "Write the new files to this directory. Existing files are not changed. Required.");
   private static final Option WITNESS =
-      Option.values("--witness", "NAME=HOST", "a further machine, which only votes; repeatable");
+      Option.values(
+          "--witness",
+          "NAME=HOST",
+          "Add a witness, which only votes. Repeat the option for several witnesses.");
   private static final Syntax SYNTAX =
       new Syntax(
-          "import",
-          "Reads the patroni.yml of every member, writes cell.conf and a file for each\n"
-              + "node, and says of each key what became of it.",
-          List.of(OUT, WITNESS),
-          "FILE...");
+              "import",
+              """
+              Read the patroni.yml of every member, write the cluster's configuration and a file
+              for each node, and report how each key was handled.
+              """,
+              List.of(OUT, WITNESS),
+              "FILE...")
+          .withExamples("regent import db1.yml db2.yml --witness w=10.0.0.3 --out new");
 
   ImportCommand() {
-    super(SYNTAX, "writes Regent's configuration from Patroni's");
+    super(SYNTAX, "Convert Patroni's configuration to Regent's");
   }
 
   @Override

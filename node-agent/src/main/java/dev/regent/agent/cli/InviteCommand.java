@@ -1,5 +1,6 @@
 package dev.regent.agent.cli;
 
+import dev.regent.agent.process.Failure;
 import dev.regent.agent.setup.InvitingMachine;
 import dev.regent.agent.setup.JoinToken;
 import dev.regent.agent.setup.SetupRefused;
@@ -16,29 +17,34 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** {@code regent invite}: one more machine joins a secured cell that runs. */
+/** {@code regent invite}: one more machine joins a running secured cluster. */
 final class InviteCommand extends Asking {
   private static final Duration HELLO = Duration.ofMinutes(2);
   private static final Option WITNESS =
-      Option.flag("--witness", "the new machine has no PostgreSQL, and votes");
-  private static final Option VOTE = Option.flag("--vote", "the new standby votes, too");
+      Option.flag("--witness", "Add a witness, which votes and runs no PostgreSQL.");
+  private static final Option VOTE = Option.flag("--vote", "Make the new standby a voter.");
 
   InviteCommand() {
     super(
         new Syntax(
-            "invite",
-            """
-            Takes one more machine into a secured cell that runs: a standby, or a witness. Says what
-            to do there, and which file to copy to the other nodes. Run it on a data node.\
-            """,
-            Shared.with(WITNESS, VOTE)),
-        "takes one more machine into the cell");
+                "invite",
+                """
+                Add a machine to a running secured cluster as a standby or a witness. Run the
+                command on a data node. It prints the command to run on the new machine, and names
+                the file to copy to the other nodes.
+
+                The command exits with 1 if the machine was not added, and reports which steps
+                remain.
+                """,
+                Shared.with(WITNESS, VOTE))
+            .withExamples("regent invite --witness"),
+        "Add a new machine to a secured cluster");
   }
 
   @Override
   String problem(Arguments arguments) {
     return arguments.has(WITNESS.name()) && arguments.has(VOTE.name())
-        ? "a witness always votes; leave %s out".formatted(VOTE.name())
+        ? "a witness always votes; omit %s".formatted(VOTE.name())
         : "";
   }
 
@@ -71,11 +77,14 @@ final class InviteCommand extends Asking {
       return awaitHello(request, machine.database(), name)
           ? add(request, machine.database(), name)
           : failed(
-              "%s does not start; see its log, then: regent add-node --node %s", name, terminal);
+              "node %s has not connected; check its log, then run regent add-node --node %s",
+              name, terminal);
     } catch (AccessDeniedException denied) {
       terminal
           .err()
-          .printf("regent invite: no right to use %s; run it as root%n", denied.getFile());
+          .printf(
+              "regent invite: permission denied for %s; run the command as root%n",
+              denied.getFile());
       return ExitCodes.FAILED;
     } catch (SetupRefused | IOException refused) {
       terminal.err().println("regent invite: " + Failure.describe(refused));
@@ -96,15 +105,17 @@ final class InviteCommand extends Asking {
     terminal
         .out()
         .printf(
-            "On the new %s:%n  regent setup --join %s%nand paste%n  %s%n%s%n",
-            data ? "machine with PostgreSQL" : "witness",
+            "On the new %s, run:%n  regent setup --join %s%nand paste this join token:%n  %s%n%s%n",
+            data ? "data node" : "witness",
             address,
             token.text(),
-            data ? "Whoever has that gets the whole database. Waiting." : "Waiting.");
+            data
+                ? "Keep the token secret: it grants access to all data. Waiting for the machine."
+                : "Waiting for the machine.");
     terminal.out().flush();
   }
 
-  /** A daemon takes some seconds to start, and to be heard. */
+  /** Waits until the new daemon has started and the coordinator has heard from it. */
   private static boolean awaitHello(Request request, DatabaseName database, NodeId name)
       throws InterruptedException {
     String path = "%s/%s/add-node".formatted(Nodes.BASE, database);

@@ -1,6 +1,7 @@
 package dev.regent.agent.cli;
 
 import dev.regent.agent.daemon.NodeKey;
+import dev.regent.agent.process.Failure;
 import dev.regent.agent.process.Passage;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
@@ -17,16 +18,17 @@ import java.util.Optional;
 final class KeyCommand extends ParsedCommand {
   private static final Syntax SYNTAX =
       new Syntax(
-          "key",
-          "Makes this machine's key if it has none, and prints the line that names it. The lines of"
-              + " all\n"
-              + "machines, under regent.cell.security.keys of each, let the nodes speak to each"
-              + " other\n"
-              + "and to nobody else.",
-          List.of(NodeCommand.CONFIG));
+              "key",
+              """
+              Create this machine's key if it has none, and print a configuration line with the
+              key's fingerprint. Put the lines of all machines under regent.cluster.security.keys
+              on every node. The nodes then accept connections only from each other.
+              """,
+              List.of(NodeCommand.CONFIG))
+          .withExamples("regent key");
 
   KeyCommand() {
-    super(SYNTAX, "makes this machine's key, and prints what the other nodes know it by");
+    super(SYNTAX, "Create this machine's key and print its fingerprint");
   }
 
   @Override
@@ -52,7 +54,8 @@ final class KeyCommand extends ParsedCommand {
       terminal
           .err()
           .println(
-              "regent key: no right to write %s; try again as root".formatted(denied.getFile()));
+              "regent key: permission denied for %s; run the command as root"
+                  .formatted(denied.getFile()));
       return ExitCodes.FAILED;
     } catch (IOException failed) {
       terminal.err().println("regent key: " + Failure.describe(failed));

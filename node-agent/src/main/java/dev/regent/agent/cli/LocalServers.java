@@ -41,7 +41,10 @@ final class LocalServers {
             .toList();
     if (chosen.size() != 1) {
       return new Found.Bad(
-          "name one of this node's databases with --database; there are %s".formatted(names));
+          names.isEmpty()
+              ? "this node has no PostgreSQL; run the command on a data node"
+              : "select one of this node's database clusters with --database: "
+                  + String.join(", ", names));
     }
     LocalPostgres server = chosen.getFirst();
     return new Found.Good(

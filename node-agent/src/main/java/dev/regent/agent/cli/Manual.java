@@ -8,13 +8,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * What the command line's own texts become on an installed machine: a manual page and the shell's
- * completion. The package's build runs it.
+ * Generates the manual page, the shell completions and the command reference from the commands'
+ * help. The package build runs it.
  */
 final class Manual {
   /** An option where it is explained, or in a line that shows how to call the command. */
   private static final Pattern OPTION =
-      Pattern.compile("(?m)^(?: {2,}|regent [a-z-]+ )(--[a-z][a-z-]*)");
+      Pattern.compile("(?m)^(?: {2,23}|regent [a-z-]+ )(--[a-z][a-z-]*)");
+
+  private static final Pattern COMMON_OPTIONS = Pattern.compile("Common options:\n(?:.+\n)+");
 
   private final List<SubCommand> commands;
 
@@ -36,7 +38,7 @@ final class Manual {
   String page(String version) {
     StringBuilder page = new StringBuilder();
     page.append(".TH REGENT 1 \"\" \"regent %s\"\n".formatted(version));
-    page.append(".SH NAME\nregent \\- keeps a PostgreSQL database writable\n");
+    page.append(".SH NAME\nregent \\- high availability for PostgreSQL\n");
     page.append(".SH SYNOPSIS\n.B regent\n.I COMMAND\n[\\fIOPTION\\fR...]\n");
     page.append(".SH COMMANDS\n");
     for (SubCommand command : commands) {
@@ -45,14 +47,39 @@ final class Manual {
     }
     page.append(".SH \"EXIT STATUS\"\n").append(CommandLine.EXIT_CODES).append('\n');
     page.append(".SH FILES\n");
-    page.append(".TP\n.I %s\nthe node's configuration\n".formatted(Shared.USUAL));
-    page.append(".TP\n.I /usr/share/doc/regent\nthe whole manual\n");
+    page.append(".TP\n.I %s\nThe node's configuration.\n".formatted(Shared.USUAL));
+    page.append(".TP\n.I /usr/share/doc/regent\nThe complete manual.\n");
     return page.toString();
   }
 
   /** Lines that begin with a dot or an apostrophe would be requests to man. */
   private static String escaped(String text) {
     return text.replace("\\", "\\e").replace("-", "\\-").replaceAll("(?m)^(?=[.'])", "\\\\&");
+  }
+
+  /** Returns the reference of the built-in commands in {@code docs/command-line.md}. */
+  static String markdown(List<SubCommands.Section> sections) {
+    StringBuilder text = new StringBuilder();
+    for (SubCommands.Section section : sections) {
+      text.append("\n## ").append(section.title()).append('\n');
+      for (SubCommand command : section.commands()) {
+        text.append("\n### `%s`\n\n%s.\n\n".formatted(command.name(), command.summary()));
+        text.append("```text\n").append(withoutCommonHelp(command.usage())).append("\n```\n");
+      }
+    }
+    return text.toString();
+  }
+
+  /** The page explains the common options once, so each command only names them. */
+  private static String withoutCommonHelp(String usage) {
+    return COMMON_OPTIONS
+        .matcher(usage)
+        .replaceAll(found ->
+            OPTION
+                .matcher(found.group())
+                .results()
+                .map(option -> option.group(1))
+                .collect(Collectors.joining(", ", "Common options: ", "\n")));
   }
 
   /** For bash: commands, then the options of each, and files for their values. */

@@ -11,22 +11,32 @@ import java.util.function.Consumer;
 /** {@code regent node}: runs a node until it is told to stop. */
 final class NodeCommand extends ParsedCommand {
   static final Option CONFIG =
-      Option.value("--config", "FILE", "the node's configuration; default: " + Shared.USUAL);
+      Option.value(
+          "--config", "FILE", "Use this node configuration. The default is " + Shared.USUAL + ".");
   private static final Option LOG_FORMAT =
       Option.value(
-          "--log-format", "FORMAT", "text, or json: an object on each line; default: text");
+          "--log-format",
+          "FORMAT",
+          "Write the log as text, or as json with one object per line. The default is text.");
   static final String NO_CONFIGURATION =
-      "%s is missing, and there is no %s".formatted(CONFIG.form(), Shared.USUAL);
+      "%s does not exist; specify the node's configuration with %s"
+          .formatted(Shared.USUAL, CONFIG.form());
   private static final List<String> FORMATS = List.of("text", "json");
   private static final Syntax SYNTAX =
       new Syntax(
-          "node",
-          "Runs a node until it is told to stop. PostgreSQL goes on when the node is stopped.\n"
-              + "Ends with 75 when it is to be started again.",
-          List.of(CONFIG, LOG_FORMAT));
+              "node",
+              """
+              Run the daemon of this node in the foreground until it receives a signal to stop.
+              On an installed machine, systemd runs this command.
+
+              The command exits with 1 if the node cannot start on this machine, with 2 if the
+              configuration is invalid, and with 75 if the daemon must be started again.
+              """,
+              List.of(CONFIG, LOG_FORMAT))
+          .withExamples("regent node --config /etc/regent/node.conf --log-format json");
 
   NodeCommand() {
-    super(SYNTAX, "runs a node: the daemon");
+    super(SYNTAX, "Run the daemon");
   }
 
   @Override
@@ -34,7 +44,7 @@ final class NodeCommand extends ParsedCommand {
     String format = arguments.value(LOG_FORMAT.name()).orElse("text");
     if (!FORMATS.contains(format)) {
       return usageError(
-          "%s is text or json, got: %s".formatted(LOG_FORMAT.name(), format), terminal);
+          "%s must be text or json, got: %s".formatted(LOG_FORMAT.name(), format), terminal);
     }
     if (format.equals("json")) {
       // Read when the first class that logs is loaded, which is the daemon's.
@@ -45,7 +55,7 @@ final class NodeCommand extends ParsedCommand {
         .orElseGet(() -> usageError(NO_CONFIGURATION, terminal));
   }
 
-  /** Who gives a command without options means the cell of the usual file. */
+  /** Only the daemon of the default configuration serves a status without options. */
   private static Map<String, Consumer<SocketChannel>> services(Path file) {
     return file.equals(Path.of(Shared.USUAL))
         ? Map.of(StatusService.SOCKET, new StatusService(file)::take)

@@ -51,7 +51,7 @@ abstract class ParsedCommand implements SubCommand {
 
   private int asYaml(Arguments arguments, Terminal terminal) {
     if (arguments.has(Shared.JSON.name())) {
-      return usageError("give --json or --yaml, not both", terminal);
+      return usageError("--json and --yaml cannot be used together", terminal);
     }
     arguments.add(Shared.JSON.name(), "");
     try (PrintStream yaml = YamlLines.before(terminal.out())) {
@@ -60,9 +60,12 @@ abstract class ParsedCommand implements SubCommand {
   }
 
   int noAnswer(List<String> failures, Terminal terminal) {
-    terminal.err().println("regent %s: no node gave an answer:".formatted(name()));
+    terminal.err().println("regent %s: no node answered:".formatted(name()));
     failures.forEach(failure -> terminal.err().println("  " + failure));
-    terminal.err().println("Name other nodes with --url, or a node's configuration with --config.");
+    terminal
+        .err()
+        .println(
+            "Check that the daemons are running, or specify other nodes with --url or --config.");
     return ExitCodes.NO_ANSWER;
   }
 

@@ -32,9 +32,10 @@ record Pass(Optional<MemberTls> key, Optional<String> token) {
     boolean isRoots = Files.isReadable(NodeKey.file(settings.local()));
     if (!isRoots && token.isEmpty()) {
       throw new IOException(
-          "the cell is secured: do this as root on one of its machines, or with a token in"
-              + " ~/.config/regent/token, or in the file that %s names;".formatted(ENVIRONMENT)
-              + " an admin makes one with regent token");
+          "the cluster is secured; run the command as root on one of its nodes, or save an API"
+              + " token in ~/.config/regent/token or in the file that "
+              + ENVIRONMENT
+              + " names (an administrator creates one with regent token)");
     }
     // A data node's key may do everything.
     boolean needsToken = !isRoots || settings.local().postgres().isEmpty();

@@ -3,6 +3,7 @@ package dev.regent.agent.cli;
 import dev.regent.agent.adopt.Releaser;
 import dev.regent.agent.daemon.LocalServer;
 import dev.regent.agent.daemon.Refused;
+import dev.regent.agent.process.Failure;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -11,18 +12,22 @@ import java.util.Optional;
 final class ReleaseCommand extends ParsedCommand {
   private static final Option RESTART =
       Option.flag(
-          "--restart", "restarts PostgreSQL where that is needed: its clients have to reconnect");
+          "--restart", "Restart PostgreSQL if that is necessary. Its clients must reconnect.");
   private static final Syntax SYNTAX =
       new Syntax(
-          "release",
-          "Makes this machine's PostgreSQL a plain primary or standby again. First give regent\n"
-              + "pause, and stop the daemons; then run this on the standbys' machines, and last"
-              + " on\n"
-              + "the primary's.",
-          List.of(RESTART, Shared.DATABASE, Shared.CONFIG));
+              "release",
+              """
+              Turn this machine's PostgreSQL back into a plain primary or standby. First run
+              regent pause and stop all daemons. Then run this command on each standby, and on
+              the primary last.
+
+              The command exits with 1 if it finds an obstacle or a step fails.
+              """,
+              List.of(RESTART, Shared.DATABASE, NodeCommand.CONFIG))
+          .withExamples("regent release --restart");
 
   ReleaseCommand() {
-    super(SYNTAX, "hands a PostgreSQL back as a plain one");
+    super(SYNTAX, "Return a PostgreSQL server to manual management");
   }
 
   @Override
@@ -41,14 +46,16 @@ final class ReleaseCommand extends ParsedCommand {
       if (obstacle.isEmpty() && !mayRestart && releaser.needsRestart()) {
         obstacle =
             Optional.of(
-                "Regent started this PostgreSQL, and it ends with Regent's guard: give --restart"
-                    + " when a second without it suits your clients");
+                "Regent started this PostgreSQL, so it would stop with Regent's guard; run the"
+                    + " command with --restart when clients can tolerate a brief outage");
       }
       if (obstacle.isPresent()) {
         terminal.err().println("regent release: nothing was changed: " + obstacle.get());
         return ExitCodes.FAILED;
       }
-      terminal.out().println("released; from now on it is started by " + releaser.release());
+      terminal
+          .out()
+          .println("PostgreSQL was released. From now on it is started by " + releaser.release());
       return ExitCodes.OK;
     } catch (IOException | Refused failed) {
       terminal.err().println("regent release: " + Failure.describe(failed));

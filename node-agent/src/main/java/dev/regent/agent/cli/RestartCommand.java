@@ -9,30 +9,35 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * {@code regent restart}: PostgreSQL on one node, or on all without an outage but a switchover.
- * Standbys come first, one after the other, then the primary hands over and is restarted as a
- * standby. Broken off, it leaves a database that serves, and the same command goes on from there.
+ * {@code regent restart}. It restarts the standbys in turn, switches over, and restarts the old
+ * primary as a standby. The database keeps serving if the command is interrupted at any point.
  */
 final class RestartCommand extends Asking {
   private static final String SWITCHOVER = "switchover";
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
   private static final Option LIMIT =
-      Option.value("--timeout", "TIME", "how long each step may take, as 30s or 2m; default: 5m");
+      Option.value(
+          "--timeout",
+          "TIME",
+          "Wait at most this long for each step, such as 30s or 1h. The default is 5min.");
   private static final Option NODE =
-      Option.value("--node", "NODE", "only there; default: all data nodes, one after the other");
+      Option.value("--node", "NODE", "Restart only this node. The default is all data nodes.");
   private static final Option PENDING =
-      Option.flag("--pending", "only where a changed setting waits for it");
+      Option.flag("--pending", "Restart only the nodes on which a changed setting requires it.");
 
   RestartCommand() {
     super(
         new Syntax(
-            "restart",
-            "Restarts PostgreSQL: standbys first, then the primary after it handed over. Nothing"
-                + " is\n"
-                + "lost, and writes wait only for the switchover.",
-            Shared.with(NODE, PENDING, Change.AT, Change.DRY_RUN, LIMIT)),
-        "restarts PostgreSQL, on all nodes without an outage");
+                "restart",
+                """
+                Restart the standbys one at a time, switch over, and then restart the old primary.
+                No data is lost, and writes stop only during the switchover. If the command is
+                interrupted, run it again.
+                """,
+                Shared.with(NODE, PENDING, Change.AT, Change.DRY_RUN, LIMIT))
+            .withExamples("regent restart --pending"),
+        "Restart PostgreSQL on one node or on all nodes");
   }
 
   @Override
@@ -42,10 +47,10 @@ final class RestartCommand extends Asking {
       return timeout.get();
     }
     if (arguments.has(Change.AT.name()) && !arguments.has(NODE.name())) {
-      return "--at needs --node: schedule each standby, the switchover and the rest by themselves";
+      return "--at requires --node; schedule each restart and the switchover separately";
     }
     return arguments.has(NODE.name()) && arguments.has(PENDING.name())
-        ? "give --node or --pending, not both"
+        ? "--node and --pending cannot be used together"
         : When.problem(arguments).orElse("");
   }
 
@@ -96,12 +101,13 @@ final class RestartCommand extends Asking {
   private record Run(Outcome outcome, String path) {
     int next(List<Step> steps) {
       if (steps.isEmpty()) {
-        return outcome.end(Outcome.End.DONE, "nothing is left to restart");
+        return outcome.end(Outcome.End.DONE, "no node needs a restart");
       }
       Step step = steps.getFirst();
       Arguments arguments = outcome.request().arguments();
       if (arguments.has(Change.DRY_RUN.name())) {
-        return outcome.end(Outcome.End.POSSIBLE, "nothing was changed; it would " + text(steps));
+        return outcome.end(
+            Outcome.End.POSSIBLE, "dry run, nothing was changed; the command would " + text(steps));
       }
       JsonText body = new JsonText().text("by", outcome.request().terminal().person());
       if (step.verb().equals("restart")) {
@@ -183,7 +189,7 @@ final class RestartCommand extends Asking {
               .map(step ->
                   step.verb().equals("restart")
                       ? "restart PostgreSQL on " + step.node()
-                      : "hand over from " + step.node())
+                      : "switch over from " + step.node())
               .toList());
     }
   }

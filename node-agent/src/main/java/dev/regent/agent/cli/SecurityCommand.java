@@ -1,5 +1,6 @@
 package dev.regent.agent.cli;
 
+import dev.regent.agent.process.Failure;
 import dev.regent.agent.setup.MachineService;
 import dev.regent.agent.setup.Securing;
 import dev.regent.agent.setup.SetupRefused;
@@ -15,27 +16,35 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** {@code regent security}: an open cell becomes a secured one; and the cell's authority. */
+/** {@code regent security}: secures an open cluster, or prints the cluster's CA certificate. */
 final class SecurityCommand extends ParsedCommand {
   private static final Option JOIN =
-      Option.value("--join", "HOST", "the data node on which regent security enable waits");
+      Option.value(
+          "--join",
+          "HOST",
+          "With enable, join the data node on which regent security enable is waiting.");
   private static final Option CREATE =
-      Option.flag("--create", "authority: makes one if this machine has none");
+      Option.flag(
+          "--create", "With authority, create the certificate authority if this machine has none.");
 
   private final Answers answers;
 
   SecurityCommand(Answers answers) {
     super(
         new Syntax(
-            "security",
-            """
-            enable: secures an open cell while PostgreSQL serves. Begin on a data node, which says
-            what to do on the others. Role changes pause while the daemons restart.
-            authority: prints the certificate by which clients can verify the data nodes.\
-            """,
-            List.of(JOIN, SetupCommand.TOKEN, CREATE, NodeCommand.CONFIG),
-            "enable|authority"),
-        "secures a cell that runs");
+                "security",
+                """
+                With enable, secure an open cluster while PostgreSQL keeps serving. Start on a
+                data node, which prints the command to run on the other nodes. Automatic failover
+                is paused while the daemons restart.
+
+                With authority, print the CA certificate with which clients can verify the data
+                nodes.
+                """,
+                List.of(JOIN, SetupCommand.TOKEN, CREATE, NodeCommand.CONFIG),
+                "enable|authority")
+            .withExamples("regent security enable", "regent security authority"),
+        "Secure a running cluster, or print its CA certificate");
     this.answers = answers;
   }
 
@@ -43,7 +52,7 @@ final class SecurityCommand extends ParsedCommand {
   int run(Arguments arguments, Terminal terminal) {
     String word = String.join(" ", arguments.all(Syntax.OPERANDS));
     if (!word.matches("enable|authority")) {
-      return usageError("say enable or authority", terminal);
+      return usageError("expected enable or authority", terminal);
     }
     try {
       Path file =
@@ -73,7 +82,8 @@ final class SecurityCommand extends ParsedCommand {
       throws IOException {
     Path secrets = Path.of(local.secrets().directory());
     if (local.postgres().isEmpty()) {
-      throw new IOException("a witness must not have the authority; ask a data node");
+      throw new IOException(
+          "a witness does not hold the certificate authority; run the command on a data node");
     }
     if (arguments.has(CREATE.name()) && !Files.exists(secrets.resolve(Authority.FILE))) {
       Authority.make(Files.createDirectories(secrets)).write(secrets);
@@ -92,14 +102,15 @@ final class SecurityCommand extends ParsedCommand {
     CellSettings cell = securing.settings().cell();
     String host = cell.node(securing.settings().local().self()).orElseThrow().host();
     CellPause pause = new CellPause(securing.node(), cell, terminal);
-    terminal.out().println("Whoever has the token of a data node gets the whole database.");
+    terminal.out().println("Keep the tokens of data nodes secret: they grant access to all data.");
     try {
       securing.lead(
           (node, token) ->
               terminal
                   .out()
                   .printf(
-                      "On %s:%n  regent security enable --join %s%nand paste%n  %s%n%n",
+                      "On %s, run:%n  regent security enable --join %s%nand paste this join"
+                          + " token:%n  %s%n%n",
                       node, host, token.text()),
           pause);
     } catch (SetupRefused | IOException failed) {
@@ -111,7 +122,7 @@ final class SecurityCommand extends ParsedCommand {
     terminal
         .out()
         .println(
-            "Secured. Replication does not insist on TLS yet: postgres-tls in docs/security.md");
+            "Secured. Replication does not require TLS yet; see postgres-tls in docs/security.md.");
   }
 
   /** The machine's service is the node of the usual file only. */

@@ -1,5 +1,6 @@
 package dev.regent.agent.cli;
 
+import dev.regent.agent.process.Failure;
 import dev.regent.config.postgres.FileSyntaxException;
 import dev.regent.config.postgres.HbaText;
 import java.io.IOException;
@@ -8,68 +9,113 @@ import java.util.List;
 
 /** {@code regent settings} and {@code regent hba}: PostgreSQL's settings for all data nodes. */
 final class SettingsCommands {
-  private static final String HBA_SET =
-      "Writes the access rules for all data nodes, as in pg_hba.conf. Each PostgreSQL judges\n"
-          + "them before anything changes; Regent's own roles can always log in.";
+  private static final Syntax SHOW =
+      new Syntax(
+              "settings show",
+              """
+              Print the cluster's settings. A node's own configuration can override them on that
+              node.
+              """,
+              Shared.with())
+          .withExamples("regent settings show");
+  private static final Syntax SET =
+      new Syntax(
+              "settings set",
+              """
+              Change settings on all data nodes. Each node validates them before anything
+              changes. A value is taken literally, unless it is one string in single quotes,
+              which is read as in postgresql.conf.
+              """,
+              Shared.with(Change.DRY_RUN),
+              "NAME=VALUE...")
+          .withExamples("regent settings set work_mem=32MB max_connections=300");
+  private static final Syntax RESET =
+      new Syntax(
+              "settings reset",
+              """
+              Remove settings from the cluster, so that each node's own configuration applies
+              again.
+              """,
+              Shared.with(Change.DRY_RUN),
+              "NAME...")
+          .withExamples("regent settings reset work_mem");
+  private static final Syntax EDIT =
+      new Syntax(
+              "settings edit",
+              """
+              Edit the cluster's settings in the syntax of postgresql.conf, then validate and
+              apply them. The editor is VISUAL, EDITOR or vi.
+              """,
+              Shared.with(Change.DRY_RUN))
+          .withExamples("regent settings edit");
+  private static final Syntax HBA_SHOW =
+      new Syntax(
+              "hba show",
+              """
+              Print the cluster's rules, if it has any.
+              """,
+              Shared.with())
+          .withExamples("regent hba show");
+  private static final Syntax HBA_SET =
+      new Syntax(
+              "hba set",
+              """
+              Replace the rules on all data nodes with those in a file. Each node validates them
+              before anything changes. Regent's own roles can always log in.
+              """,
+              Shared.with(Change.DRY_RUN),
+              "FILE")
+          .withExamples("regent hba set pg_hba.conf");
+  private static final Syntax HBA_RESET =
+      new Syntax(
+              "hba reset",
+              """
+              Remove the cluster's rules, so that each node uses its own pg_hba.conf again.
+              """,
+              Shared.with(Change.DRY_RUN))
+          .withExamples("regent hba reset");
+  private static final Syntax HBA_EDIT =
+      new Syntax(
+              "hba edit",
+              """
+              Edit the rules, then validate and apply them. The editor is VISUAL, EDITOR or vi.
+              """,
+              Shared.with(Change.DRY_RUN))
+          .withExamples("regent hba edit");
 
   private SettingsCommands() {}
 
   static SubCommand parameters() {
     return new CommandGroup(
         "settings",
-        "PostgreSQL's settings on all data nodes",
+        "Show or change PostgreSQL settings on all data nodes",
         List.of(
-            new ShowSettings(
-                "settings show",
-                "Shows what is set on all data nodes; a node's own file may override it there.",
-                SettingsPart.PARAMETERS),
+            new ShowSettings(SHOW, SettingsPart.PARAMETERS),
             new ChangeSettings(
-                syntax(
-                    "settings set",
-                    "Sets them on all data nodes. Each PostgreSQL judges them before anything"
-                        + " changes.",
-                    "NAME=VALUE..."),
-                SettingsPart.PARAMETERS,
-                (words, _) -> SettingsText.assignments(words)),
+                SET, SettingsPart.PARAMETERS, (words, _) -> SettingsText.assignments(words)),
             new ChangeSettings(
-                syntax(
-                    "settings reset",
-                    "Takes them back: each node's own configuration counts again.",
-                    "NAME..."),
-                SettingsPart.PARAMETERS,
-                (words, _) -> SettingsText.reset(words)),
-            new EditSettings("settings edit", SettingsPart.PARAMETERS),
+                RESET, SettingsPart.PARAMETERS, (words, _) -> SettingsText.reset(words)),
+            new EditSettings(EDIT, SettingsPart.PARAMETERS),
             new SettingsDifferences()));
   }
 
   static SubCommand accessRules() {
     return new CommandGroup(
         "hba",
-        "who may log in, on all data nodes",
+        "Show or change pg_hba.conf rules on all data nodes",
         List.of(
-            new ShowSettings(
-                "hba show",
-                "Shows the access rules that count on all data nodes, if there are some.",
-                SettingsPart.ACCESS_RULES),
+            new ShowSettings(HBA_SHOW, SettingsPart.ACCESS_RULES),
+            new ChangeSettings(HBA_SET, SettingsPart.ACCESS_RULES, SettingsCommands::file),
             new ChangeSettings(
-                syntax("hba set", HBA_SET, "FILE"),
-                SettingsPart.ACCESS_RULES,
-                SettingsCommands::file),
-            new ChangeSettings(
-                syntax(
-                    "hba reset", "Takes them back: each node's own pg_hba.conf counts again.", ""),
+                HBA_RESET,
                 SettingsPart.ACCESS_RULES,
                 (_, _) -> new SettingsText.Body.Good(new JsonText().none("rules"))),
-            new EditSettings("hba edit", SettingsPart.ACCESS_RULES)));
-  }
-
-  private static Syntax syntax(String name, String description, String operands) {
-    return new Syntax(name, description, Shared.with(Change.DRY_RUN), operands);
+            new EditSettings(HBA_EDIT, SettingsPart.ACCESS_RULES)));
   }
 
   private static SettingsText.Body file(List<String> words, Terminal terminal) {
     if (words.size() != 1) {
-      return new SettingsText.Body.Bad("one file is wanted, got: " + String.join(" ", words));
+      return new SettingsText.Body.Bad("expected one file, got: " + String.join(" ", words));
     }
     Path file = terminal.directory().resolve(words.getFirst());
     try {

@@ -10,10 +10,13 @@ final class SettingsDifferences extends Asking {
   SettingsDifferences() {
     super(
         new Syntax(
-            "settings diff",
-            "Shows on which nodes something else is in force, and why: a restart is needed, or a"
-                + " value there breaks a promise.",
-            Shared.with()),
+                "settings diff",
+                """
+                List the nodes on which the cluster's settings or rules are not in effect, and the
+                reasons, such as a pending restart or a value that Regent cannot allow.
+                """,
+                Shared.with())
+            .withExamples("regent settings diff"),
         "");
   }
 
@@ -33,7 +36,7 @@ final class SettingsDifferences extends Asking {
     if (request.json()) {
       request.terminal().out().println(new JsonText().texts("differences", lines).end());
     } else if (lines.isEmpty()) {
-      request.terminal().out().println("all data nodes run what is set");
+      request.terminal().out().println("All data nodes use the cluster's settings.");
     } else {
       lines.forEach(request.terminal().out()::println);
     }

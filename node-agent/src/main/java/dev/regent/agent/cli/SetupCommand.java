@@ -1,6 +1,7 @@
 package dev.regent.agent.cli;
 
 import dev.regent.agent.doctor.DistributionCluster;
+import dev.regent.agent.process.Failure;
 import dev.regent.agent.setup.FirstMachine;
 import dev.regent.agent.setup.JoinToken;
 import dev.regent.agent.setup.JoiningMachine;
@@ -23,7 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 
-/** {@code regent setup}: three machines become a secured cell. */
+/** {@code regent setup}: creates a secured cluster of three machines. */
 final class SetupCommand extends ParsedCommand {
 
   private static final Path STATE = Path.of("/var/lib/regent");
@@ -33,28 +34,41 @@ final class SetupCommand extends ParsedCommand {
   private static final Pattern VIP = Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}/\\d{1,2}");
 
   private static final Option JOIN =
-      Option.value("--join", "HOST", "joins the machine on which regent setup waits");
+      Option.value("--join", "HOST", "Join the machine on which regent setup is waiting.");
   private static final Option DATABASE =
-      Option.value("--database", "NAME", "how the database is to be called, on the first machine");
+      Option.value(
+          "--database",
+          "NAME",
+          "Give the database cluster this name. Used on the first machine only.");
   private static final Option VIP_OPTION =
       Option.value(
-          "--vip", "ADDRESS", "always on the primary, as 10.0.0.100/24; none: clients know both");
+          "--vip",
+          "ADDRESS",
+          "Keep this virtual IP address on the primary, such as"
+              + " 10.0.0.100/24. Use none if clients list both data nodes.");
   static final Option TOKEN =
-      Option.value("--token-file", "FILE", "holds the token; default: it is asked for");
+      Option.value(
+          "--token-file",
+          "FILE",
+          "Read the join token from this file instead of prompting for it.");
   private static final Option NAME =
-      Option.value("--name", "NODE", "this machine's node; default: as the host is called");
+      Option.value("--name", "NODE", "Give this node a name. The default is the host name.");
   private static final Option HOST =
-      Option.value("--host", "ADDRESS", "this machine's address, where it has several");
+      Option.value("--host", "ADDRESS", "Use this address of the machine, if it has several.");
   private static final Option DATA =
       Option.value(
           "--data-directory",
           "DIRECTORY",
-          "empty or missing; default: /var/lib/postgresql/regent/DATABASE");
+          "Store the data in this directory, which must be empty or missing."
+              + " The default is /var/lib/postgresql/regent/DATABASE.");
   private static final Option PROGRAMS =
       Option.value(
-          "--bin-directory", "DIRECTORY", "PostgreSQL's programs; default: the newest of Debian's");
+          "--bin-directory",
+          "DIRECTORY",
+          "Use the PostgreSQL binaries in this directory. The default"
+              + " is the newest version from Debian's packages.");
   private static final Option YES =
-      Option.flag("--yes", "switches off the distribution's own PostgreSQL without asking");
+      Option.flag("--yes", "Disable the distribution's own PostgreSQL server without asking.");
 
   private final Answers answers;
   private final Path root;
@@ -63,24 +77,30 @@ final class SetupCommand extends ParsedCommand {
   SetupCommand(Answers answers, Path root) {
     super(
         new Syntax(
-            "setup",
-            """
-            Makes a secured cell of two machines with PostgreSQL and a witness: regent setup on the
-            first one, which says what to do on the others. They write nothing before all are there,
-            and start together. What is not given as an option is asked for.\
-            """,
-            List.of(
-                DATABASE,
-                VIP_OPTION,
-                JOIN,
-                TOKEN,
-                NAME,
-                HOST,
-                DATA,
-                PROGRAMS,
-                YES,
-                NodeCommand.CONFIG)),
-        "makes a cell of three machines");
+                "setup",
+                """
+                Create a secured cluster of two data nodes and a witness. Run the command on the
+                first data node, which prints the commands to run on the other two machines. No
+                machine writes anything until all three have joined, and then they start together.
+                The command prompts for required values that you do not give as options.
+
+                The command exits with 1 if the setup fails, and then leaves nothing behind.
+                """,
+                List.of(
+                    DATABASE,
+                    VIP_OPTION,
+                    JOIN,
+                    TOKEN,
+                    NAME,
+                    HOST,
+                    DATA,
+                    PROGRAMS,
+                    YES,
+                    NodeCommand.CONFIG))
+            .withExamples(
+                "regent setup --database orders --vip 10.0.0.100/24",
+                "regent setup --join 10.0.0.1"),
+        "Create a secured cluster of three machines");
     this.answers = answers;
     this.root = root;
   }
@@ -106,7 +126,9 @@ final class SetupCommand extends ParsedCommand {
     } catch (AccessDeniedException denied) {
       terminal
           .err()
-          .printf("regent setup: no right to write %s; run it as root%n", denied.getFile());
+          .printf(
+              "regent setup: permission denied for %s; run the command as root%n",
+              denied.getFile());
       return ExitCodes.FAILED;
     } catch (SetupRefused | IOException refused) {
       terminal.err().println("regent setup: " + Failure.describe(refused));
@@ -138,7 +160,7 @@ final class SetupCommand extends ParsedCommand {
   }
 
   private DatabaseName database(Arguments arguments, Terminal terminal) throws Answers.Missing {
-    String name = answers.of(arguments, DATABASE, "How is the database to be called?", terminal);
+    String name = answers.of(arguments, DATABASE, "Name of the database cluster:", terminal);
     try {
       return new DatabaseName(name);
     } catch (Invariants.InvariantViolation notOne) {
@@ -151,11 +173,11 @@ final class SetupCommand extends ParsedCommand {
         answers.of(
             arguments,
             VIP_OPTION,
-            "An address that always leads to the primary, as 10.0.0.100/24, or none:",
+            "Virtual IP address for the primary, such as 10.0.0.100/24, or none:",
             terminal);
     if (!address.equals(NONE) && !(VIP.matcher(address).matches() && Texts.isVip(address))) {
       throw new Answers.Missing(
-          "%s is an IPv4 address with its prefix length, as 10.0.0.100/24, or none; got: %s"
+          "%s must be an IPv4 address with a prefix length, such as 10.0.0.100/24, or none; got: %s"
               .formatted(VIP_OPTION.name(), address));
     }
     return Optional.of(address).filter(given -> !given.equals(NONE));
@@ -172,14 +194,14 @@ final class SetupCommand extends ParsedCommand {
         answers.of(
             arguments,
             HOST,
-            "By which address do the others reach this machine? It has %s:".formatted(known),
+            "Address at which the other nodes reach this machine (one of %s):".formatted(known),
             terminal));
   }
 
   private static InetAddress ownAddress(String host) throws IOException, Answers.Missing {
     InetAddress address = InetAddress.getByName(host);
     if (!address.isLoopbackAddress() && NetworkInterface.getByInetAddress(address) == null) {
-      throw new Answers.Missing(host + " is no address of this machine; ip address shows them");
+      throw new Answers.Missing(host + " is not an address of this machine; ip address lists them");
     }
     return address;
   }
@@ -204,12 +226,12 @@ final class SetupCommand extends ParsedCommand {
     List<DistributionCluster> others = DistributionCluster.startedOn(POSTGRESQL, root);
     for (DistributionCluster other : others) {
       String question =
-          ("This machine starts a PostgreSQL of its own at port %d, %s. Stop it, and start it no"
-                  + " more? Its data stays. [y/n]")
+          ("This machine starts its own PostgreSQL on port %d (%s). Stop"
+                  + " and disable that server? Its data is kept. [y/n]")
               .formatted(POSTGRESQL, other.configuration());
       if (!arguments.has(YES.name()) && !answers.ask(question, terminal).equalsIgnoreCase("y")) {
         throw new SetupRefused(
-            "nothing was changed. To take that PostgreSQL over as it runs: regent help adopt");
+            "nothing was changed. To take over the running server instead, see regent help adopt");
       }
     }
     return others;
@@ -223,12 +245,16 @@ final class SetupCommand extends ParsedCommand {
       terminal
           .out()
           .printf(
-              "%s%n  %s%nand paste%n  %s%n%n",
-              data ? "On the second machine with PostgreSQL:" : "On the witness:",
+              "%s%n  %s%nand paste this join token:%n  %s%n%n",
+              data ? "On the second data node, run:" : "On the witness, run:",
               command,
               token.text());
     }
-    terminal.out().println("Whoever has the first one gets the whole database. Waiting for both.");
+    terminal
+        .out()
+        .println(
+            "Keep the data-node token secret: it grants access"
+                + " to all data. Waiting for both machines.");
     terminal.out().flush();
   }
 
@@ -238,20 +264,24 @@ final class SetupCommand extends ParsedCommand {
       terminal
           .out()
           .printf(
-              "Set up. There is no systemd here; let something start this whenever it ends:%n"
+              "Set up. This machine has no systemd, so run this"
+                  + " command under a supervisor that restarts it:%n"
                   + "  regent node --config %s%n",
               files.node());
       return ExitCodes.OK;
     }
-    terminal.out().println("started; waiting for a primary");
+    terminal.out().println("The daemon has started. Waiting for a primary.");
     terminal
         .out()
         .println(
             awaitPrimary(files.node(), terminal)
                 .map(
-                    "%s is the primary. Next: regent status, and regent hba edit for clients"
+                    ("%s is the primary. Check the cluster with regent"
+                            + " status, and admit clients with regent hba edit.")
                         ::formatted)
-                .orElse("no primary yet; regent explain says what the cell waits for"));
+                .orElse(
+                    "There is no primary yet. Run regent explain to"
+                        + " see what the cluster is waiting for."));
     return ExitCodes.OK;
   }
 
@@ -280,12 +310,14 @@ final class SetupCommand extends ParsedCommand {
     String text =
         file.isPresent()
             ? InputFile.token(terminal.directory().resolve(file.get()))
-            : answers.ask("Paste what %s shows for this machine:".formatted(first), terminal);
+            : answers.ask(
+                "Paste the join token that %s printed for this machine:".formatted(first),
+                terminal);
     return JoinToken.parse(text)
         .orElseThrow(() ->
             new Answers.Missing(
-                "that is no token; %s shows one for each machine, from data- or witness- to"
-                        .formatted(first)
-                    + " its end"));
+                ("the join token is invalid; copy the whole line that %s"
+                        + " printed, which starts with data- or witness-")
+                    .formatted(first)));
   }
 }

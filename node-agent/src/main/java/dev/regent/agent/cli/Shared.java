@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The options that every command which asks nodes has. */
+/** The options that all commands which contact nodes have in common. */
 final class Shared {
-  /** Where a node's configuration is, unless the environment names another place. */
+  /** The default location of a node's configuration. */
   static final String USUAL = "/etc/regent/node.conf";
 
   static final String USUAL_ELSEWHERE = "REGENT_CONFIG";
@@ -18,34 +18,43 @@ final class Shared {
       Option.values(
           "--url",
           "URL,...",
-          "nodes to ask, as http://10.0.0.1:7480; default: REGENT_URL, a demo that runs here, the"
-              + " usual configuration");
+          "Contact these nodes, such as http://10.0.0.1:7480. The default is REGENT_URL, a demo"
+              + " running in this directory, or the nodes in this machine's configuration.");
   static final Option CONFIG =
       Option.value(
           "--config",
           "FILE",
-          "a node's configuration: asks the nodes that it names; default: " + USUAL);
+          "Contact the nodes that this configuration file lists. The default is " + USUAL + ".");
   static final Option DATABASE =
-      Option.value("--database", "NAME", "the database; default: the only one");
-  static final Option JSON = Option.flag("--json", "prints JSON");
-  static final Option YAML = Option.flag("--yaml", "prints the same as YAML");
-  static final Option CELL =
-      Option.value("--cell", "NAME", "one of those in ~/.config/regent/" + Contexts.FILE);
+      Option.value(
+          "--database", "NAME", "Select a database cluster. Required only if there are several.");
+  static final Option JSON = Option.flag("--json", "Print JSON.");
+  static final Option YAML = Option.flag("--yaml", "Print the same data as YAML.");
+  static final Option CLUSTER =
+      Option.value(
+          "--cluster",
+          "NAME",
+          "Contact a cluster that is defined in ~/.config/regent/" + Contexts.FILE + ".");
 
-  /** For a command that speaks to people only. */
-  static final List<Option> REACHING = List.of(DATABASE, CELL, URL, CONFIG);
+  /** The options of a command that contacts nodes and has no JSON output. */
+  static final List<Option> REACHING = List.of(DATABASE, CLUSTER, URL, CONFIG);
 
   private Shared() {}
 
-  /** The configuration of the node that this machine is, when it is one. */
+  /** Returns this machine's node configuration, if it has one. */
   static Optional<Path> usualConfiguration(Terminal terminal) {
     String file = terminal.environment().getOrDefault(USUAL_ELSEWHERE, USUAL);
     return Optional.of(terminal.directory().resolve(file)).filter(Files::exists);
   }
 
-  /** A command's own options, then the shared ones. */
+  /** Returns whether an option means the same for all commands that have it. */
+  static boolean isCommon(Option option) {
+    return with().contains(option);
+  }
+
+  /** Returns a command's own options followed by the common ones. */
   static List<Option> with(Option... own) {
-    return Stream.concat(Stream.of(own), Stream.of(DATABASE, JSON, YAML, CELL, URL, CONFIG))
+    return Stream.concat(Stream.of(own), Stream.of(DATABASE, JSON, YAML, CLUSTER, URL, CONFIG))
         .toList();
   }
 

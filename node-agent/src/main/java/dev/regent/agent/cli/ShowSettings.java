@@ -6,8 +6,8 @@ import java.util.Optional;
 final class ShowSettings extends Asking {
   private final SettingsPart part;
 
-  ShowSettings(String name, String description, SettingsPart part) {
-    super(new Syntax(name, description, Shared.with()), "");
+  ShowSettings(Syntax syntax, SettingsPart part) {
+    super(syntax, "");
     this.part = part;
   }
 
@@ -21,7 +21,10 @@ final class ShowSettings extends Asking {
     if (request.json()) {
       request.terminal().printJson(read.get().body());
     } else if (text.isEmpty()) {
-      request.terminal().err().println("nothing is set; each data node's own files count");
+      request
+          .terminal()
+          .err()
+          .println("Nothing is set for the cluster, so each data node uses its own files.");
     } else {
       request.terminal().out().print(text.replace("\r\n", "\n"));
     }

@@ -7,16 +7,24 @@ import java.util.Optional;
 /** {@code regent status}. */
 final class StatusCommand extends Asking {
   private static final String OPEN =
-      "open: whoever reaches the nodes' ports commands this cell; keys end that: regent help key";
+      "open: this cluster is not secured, so anyone who can reach its ports can control it; see"
+          + " regent help security";
 
   StatusCommand() {
     super(
         new Syntax(
-            "status",
-            "Shows who is primary, how each node does, and whether one more failure would be"
-                + " survived.\nAll databases in short when there are several and none is named.",
-            Shared.with()),
-        "who is primary, and how each node does");
+                "status",
+                """
+                Show which node is the primary, the state of each node, and whether the cluster is
+                redundant, which means that it would survive another failure. If there are several
+                database clusters and you select none, show one line for each.
+
+                On a terminal, columns are omitted so that the table fits into 80 characters, or
+                into COLUMNS if that is set. Output to a pipe has all columns.
+                """,
+                Shared.with())
+            .withExamples("regent status"),
+        "Show the primary and the state of each node");
   }
 
   @Override
@@ -35,12 +43,12 @@ final class StatusCommand extends Asking {
     return code(status.get());
   }
 
-  /** Only an open cell says its status in plain HTTP; one on loopback has no strangers. */
+  /** Only an open cluster serves its status over plain HTTP. On loopback that needs no warning. */
   static boolean isOpen(URI node) {
     return "http".equals(node.getScheme()) && !node.getHost().matches("127\\..*|localhost");
   }
 
-  /** Why voters take no part whose daemons can be reached: to the others they are only silent. */
+  /** Asks reachable voters why their replica is down, which the other nodes cannot know. */
   private static List<String> ailing(Nodes nodes, Choice.Made.One database, Json status) {
     if (status.is("redundant")) {
       return List.of();
@@ -61,7 +69,8 @@ final class StatusCommand extends Asking {
   @Override
   int runOnSeveral(Request request, Choice.Made.Several several) {
     Table table =
-        Table.withHeader("DATABASE", "PHASE", "PRIMARY", "REDUNDANT", "QUORUM", "MODE", "LEADER");
+        Table.withHeader(
+            "DATABASE", "PHASE", "PRIMARY", "REDUNDANT", "QUORUM", "MODE", "COORDINATOR");
     for (Json one : several.list().json().objects("databases")) {
       table.row(
           one.shown("name"),

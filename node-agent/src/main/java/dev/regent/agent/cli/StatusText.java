@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A database's status for people. What is not known now is never shown as if it were. */
+/** Formats the status of a database cluster. Stale information is always marked as stale. */
 final class StatusText {
-  /** Voters tell their leader of their slots with each beat. */
+  /** Voters report their lease grants to the coordinator with every heartbeat. */
   private static final long OLD_MILLIS = 3_000;
 
   private static final long BACKLOG_SHOWN_BYTES = 16L << 20;
@@ -18,16 +18,16 @@ final class StatusText {
   /**
    * A text for {@code status}.
    *
-   * @param ailing what voters that take no part say for themselves
+   * @param ailing the reasons that voters give for their replicas being down
    */
   StatusText(Json status, List<String> ailing) {
     this.status = status;
     this.ailing = List.copyOf(ailing);
   }
 
-  /** The table of nodes loses its least needed columns until it is no wider than that. */
+  /** Returns the whole status. The table of nodes drops columns to fit into {@code columns}. */
   Text text(int columns) {
-    Table nodes = nodes().within(columns, "ENDPOINT", "POSITION", "LEASE", "TL", "SEEN");
+    Table nodes = nodes().within(columns, "ENDPOINT", "LSN", "LEASE", "TL", "LAST SEEN");
     return headline()
         .add(facts())
         .blankLine()
@@ -44,7 +44,7 @@ final class StatusText {
           .line(
               name,
               Styled.plain(": "),
-              new Styled("no majority answers, so nobody knows who is primary now", Ink.BAD));
+              new Styled("no quorum, so the current primary is unknown", Ink.BAD));
     }
     return new Text()
         .line(
@@ -55,28 +55,29 @@ final class StatusText {
                 : new Styled("not redundant", Ink.WARN));
   }
 
-  /** The ledger's word on who is primary stays true for a while after that one is gone. */
+  /** The ledger still names a primary for a while after that node has failed. */
   private String silence() {
     boolean silent =
         status.shown("phase").equals("primary")
             && status.objects("nodes").stream()
                 .anyMatch(node ->
                     node.text("node").equals(status.text("primary")) && !node.is("reportFresh"));
-    return silent ? " but is silent" : "";
+    return silent ? " but is not reporting" : "";
   }
 
   private Text facts() {
     Table table = Table.withoutHeader();
+    table.row("  replication mode", status.shown("mode"));
+    table.row("  synchronous standbys", sync());
+    table.row("  timeline", status.shown("timeline"));
     table.row(
-        "  phase " + status.shown("phase"),
-        "revision " + status.shown("revision"),
-        "token " + status.shown("token"),
-        "timeline " + status.shown("timeline"));
+        "  phase",
+        "%s (ledger revision %s, fencing token %s)"
+            .formatted(status.shown("phase"), status.shown("revision"), status.shown("token")));
     table.row(
-        "  mode " + status.shown("mode"),
-        "sync " + sync(),
-        "leader " + status.shown("leader"),
-        "answered by " + status.shown("answeredBy"));
+        "  coordinator",
+        "%s (this status was answered by %s)"
+            .formatted(status.text("leader").orElse("none"), status.shown("answeredBy")));
     return table.lines();
   }
 
@@ -92,11 +93,11 @@ final class StatusText {
             "ROLE",
             "POSTGRESQL",
             "TL",
-            "POSITION",
+            "LSN",
             "LAG",
             "SYNC",
             "LEASE",
-            "SEEN",
+            "LAST SEEN",
             "ENDPOINT");
     for (Json node : status.objects("nodes")) {
       if (!node.shown("role").equals("witness")) {
@@ -106,7 +107,7 @@ final class StatusText {
     return table;
   }
 
-  /** With what a person said of it, and what it is about to do. */
+  /** Returns the node's role, its options and its current task. */
   private String role(Json node) {
     List<String> words = new ArrayList<>(List.of(node.shown("role")));
     if (node.text("node").equals(status.text("readersAt"))) {
@@ -157,7 +158,7 @@ final class StatusText {
 
   static Styled postgres(Json node) {
     if (!node.is("reportFresh")) {
-      return new Styled("silent (was %s)".formatted(node.shown("postgres")), Ink.BAD);
+      return new Styled("not reporting (was %s)".formatted(node.shown("postgres")), Ink.BAD);
     }
     Optional<Json> copy = node.object("copy");
     if (copy.isPresent()) {
@@ -167,7 +168,8 @@ final class StatusText {
       case "primary" ->
           node.is("writable") && node.is("open")
               ? new Styled("writable", Ink.GOOD)
-              : new Styled(node.is("agentPaused") ? "writable (paused)" : "closed", Ink.WARN);
+              : new Styled(
+                  node.is("agentPaused") ? "writable (paused)" : "not accepting clients", Ink.WARN);
       case "standby" -> standby(node);
       case "starting" -> new Styled("starting", Ink.WARN);
       default -> new Styled(node.shown("postgres"), Ink.BAD);
@@ -196,11 +198,11 @@ final class StatusText {
   }
 
   private Table voters() {
-    Table table = Table.withHeader("VOTER", "ROLE", "LAST CONTACT", "ACCEPTED", "LEASE SLOT");
+    Table table = Table.withHeader("VOTER", "ROLE", "LAST CONTACT", "REVISION", "LEASE GRANT");
     for (Json voter : status.objects("voters")) {
       table.row(
           voter.shown("node"),
-          (voter.is("witness") ? "witness" : "data") + (voter.is("leader") ? ", leads" : ""),
+          (voter.is("witness") ? "witness" : "data") + (voter.is("leader") ? ", coordinator" : ""),
           contact(voter),
           voter.shown("acceptedRevision"),
           voter.object("slot").filter(_ -> isTold(voter)).map(StatusText::slot).orElse("-"));
@@ -208,7 +210,7 @@ final class StatusText {
     return table;
   }
 
-  /** Voters tell their slots to the leader alone; another node has what it heard when it led. */
+  /** Only the coordinator has current lease grants of other voters. */
   private boolean isTold(Json voter) {
     return isSelf(voter) || status.text("leader").equals(status.text("answeredBy"));
   }
@@ -218,13 +220,13 @@ final class StatusText {
   }
 
   private String contact(Json voter) {
-    return isSelf(voter) ? "itself" : voter.number("contactAgeMs").map(Amounts::ago).orElse("-");
+    return isSelf(voter) ? "this node" : voter.number("contactAgeMs").map(Amounts::ago).orElse("-");
   }
 
   private static String slot(Json slot) {
     long age = slot.number("ageMs").orElse(0L);
     if (age > OLD_MILLIS) {
-      return "not heard for " + Amounts.time(age);
+      return "no report for " + Amounts.time(age);
     }
     long remaining = slot.number("remainingMs").orElse(0L) - age;
     return slot.is("free") || remaining <= 0
@@ -239,7 +241,7 @@ final class StatusText {
       text.blankLine()
           .line(new Styled("NO QUORUM: " + status.shown("quorumReason"), Ink.BAD))
           .line(
-              "This is what node %s knew last (%s); the majority may know better."
+              "This is the last state that node %s knew (%s). It may be out of date."
                   .formatted(status.shown("answeredBy"), status.shown("phaseText")));
     }
     lines(text, "waiting", status.text("waitingForText").stream().toList());

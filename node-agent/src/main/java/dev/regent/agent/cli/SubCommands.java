@@ -1,55 +1,115 @@
 package dev.regent.agent.cli;
 
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.stream.Stream;
 
-/** The commands: those of this package first, then what other modules add. */
+/** The built-in commands, grouped by task, and the commands that other modules add. */
 final class SubCommands {
-  private final List<SubCommand> own;
+  /** Commands of earlier releases that still work, with their current names. */
+  private static final Map<String, String> FORMER_NAMES = Map.of("cells", "clusters");
 
-  private SubCommands(List<SubCommand> own) {
-    this.own = List.copyOf(own);
+  private final List<Section> builtIn;
+
+  private SubCommands(List<Section> builtIn) {
+    this.builtIn = List.copyOf(builtIn);
+  }
+
+  /** The commands for one kind of task, as {@code regent help} and the manual list them. */
+  record Section(String title, List<SubCommand> commands) {
+    static Section of(String title, SubCommand... commands) {
+      return new Section(title, List.of(commands));
+    }
   }
 
   static SubCommands all() {
-    List<SubCommand> own = new ArrayList<>();
-    own.add(new SetupCommand(Answers.ofProcess(), Path.of("/")));
-    own.add(new NodeCommand());
-    own.add(new StatusCommand());
-    own.add(new TopologyCommand());
-    own.add(new CellsCommand());
-    own.add(new WatchCommand(TerminalKeys::open));
-    own.add(new HistoryCommand());
-    own.addAll(ChangeCommands.all(Consent.ofProcess()));
-    own.add(new RestartCommand());
-    own.add(new UpgradeCommand());
-    own.add(SettingsCommands.parameters());
-    own.add(SettingsCommands.accessRules());
-    own.add(new InviteCommand());
-    own.add(new SecurityCommand(Answers.ofProcess()));
-    own.add(new KeyCommand());
-    own.add(new TokenCommand());
-    own.add(new DoctorCommand());
-    own.add(new ExplainCommand());
-    own.add(new AdoptCommand());
-    own.add(new ReleaseCommand());
-    own.add(new ImportCommand());
-    own.add(new VersionCommand());
-    return new SubCommands(own);
+    return new SubCommands(Stream.concat(everydayTasks(), occasionalTasks()).toList());
   }
 
-  /** Looks among the others only when it must: finding them takes time. */
+  private static Stream<Section> everydayTasks() {
+    return Stream.of(
+        Section.of(
+            "Set up and run",
+            new SetupCommand(Answers.ofProcess(), Path.of("/")),
+            new DoctorCommand(),
+            new NodeCommand(),
+            new UpgradeCommand(),
+            new VersionCommand()),
+        Section.of(
+            "Monitor",
+            new StatusCommand(),
+            new WatchCommand(TerminalKeys::open),
+            new TopologyCommand(),
+            new HistoryCommand(),
+            new ExplainCommand(),
+            new CellsCommand()),
+        Section.of(
+            "Switch over and maintain",
+            change(ChangeCommands.SWITCHOVER),
+            new RestartCommand(),
+            change(ChangeCommands.RELOAD),
+            change(ChangeCommands.PAUSE),
+            change(ChangeCommands.RESUME),
+            change(ChangeCommands.CANCEL)),
+        Section.of(
+            "Configure",
+            SettingsCommands.parameters(),
+            SettingsCommands.accessRules(),
+            change(ChangeCommands.SET_MODE),
+            change(ChangeCommands.SET_NODE)));
+  }
+
+  private static Stream<Section> occasionalTasks() {
+    return Stream.of(
+        Section.of(
+            "Add and remove nodes",
+            new InviteCommand(),
+            change(ChangeCommands.ADD_NODE),
+            change(ChangeCommands.REMOVE_NODE),
+            change(ChangeCommands.GIVE_VOTE),
+            change(ChangeCommands.TAKE_VOTE)),
+        Section.of(
+            "Recover from failures",
+            change(ChangeCommands.FAILOVER),
+            change(ChangeCommands.REINIT),
+            change(ChangeCommands.CONFIRM_FENCED),
+            change(ChangeCommands.CONFIRM_VOTER_GONE)),
+        Section.of(
+            "Secure",
+            new SecurityCommand(Answers.ofProcess()),
+            new KeyCommand(),
+            new TokenCommand()),
+        Section.of("Migrate", new AdoptCommand(), new ImportCommand(), new ReleaseCommand()));
+  }
+
+  private static SubCommand change(Change change) {
+    return new ChangeCommand(change, Consent.ofProcess());
+  }
+
+  /** Looks in other modules only for a name that is not built in, because that takes time. */
   Optional<SubCommand> find(String name) {
-    return named(own, name).or(() -> named(others(), name));
+    return named(commands(builtIn), FORMER_NAMES.getOrDefault(name, name))
+        .or(() -> named(others(), name));
+  }
+
+  List<Section> builtIn() {
+    return builtIn;
+  }
+
+  List<Section> sections() {
+    return Stream.concat(builtIn.stream(), Stream.of(new Section("Other commands", others())))
+        .toList();
   }
 
   List<SubCommand> list() {
-    List<SubCommand> list = new ArrayList<>(own);
-    list.addAll(others());
-    return List.copyOf(list);
+    return commands(sections());
+  }
+
+  private static List<SubCommand> commands(List<Section> sections) {
+    return sections.stream().flatMap(section -> section.commands().stream()).toList();
   }
 
   private static Optional<SubCommand> named(List<SubCommand> some, String name) {

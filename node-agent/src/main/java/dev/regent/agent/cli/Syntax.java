@@ -1,32 +1,50 @@
 package dev.regent.agent.cli;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
- * What may stand after a command's name: options, and operands where there are some.
+ * The arguments that a command accepts, and its help.
  *
- * @param description sentences for the usage
- * @param operands what they are, as in the usage; empty for options only
+ * @param description paragraphs that are separated by blank lines and wrapped when printed
+ * @param operands the operands as the synopsis shows them, or empty if the command has none
+ * @param examples complete command lines
  */
-record Syntax(String command, String description, List<Option> options, String operands) {
-  /** Under which operands are found among the arguments. */
+record Syntax(
+    String command,
+    String description,
+    List<Option> options,
+    String operands,
+    List<String> examples) {
+  /** The key of the operands in {@link Arguments}. */
   static final String OPERANDS = "";
+
+  /** Options of earlier releases that still work, with their current names. */
+  private static final Map<String, String> FORMER_NAMES = Map.of("--cell", "--cluster");
 
   Syntax(String command, String description, List<Option> options) {
     this(command, description, options, "");
   }
 
-  /** The arguments, or what is wrong with them. */
+  Syntax(String command, String description, List<Option> options, String operands) {
+    this(command, description, options, operands, List.of());
+  }
+
+  Syntax withExamples(String... commandLines) {
+    return new Syntax(command, description, options, operands, List.of(commandLines));
+  }
+
+  /** The result of parsing a command line. */
   sealed interface Parsed {
-    /** They can be used. */
+    /** The arguments are valid. */
     record Good(Arguments arguments) implements Parsed {}
 
-    /** One sentence that names the argument. */
+    /** An argument is invalid, and the message names it. */
     record Bad(String message) implements Parsed {}
   }
 
-  /** Takes {@code --name VALUE} and {@code --name=VALUE}. */
+  /** Accepts {@code --name VALUE} and {@code --name=VALUE}. */
   Parsed parse(List<String> words) {
     Arguments arguments = new Arguments();
     for (int i = 0; i < words.size(); i++) {
@@ -49,7 +67,7 @@ record Syntax(String command, String description, List<Option> options, String o
       if (problem.isPresent()) {
         return new Parsed.Bad(problem.get());
       }
-      arguments.add(name, value.orElse(""));
+      arguments.add(option.get().name(), value.orElse(""));
       i += takesNext ? 1 : 0;
     }
     return new Parsed.Good(arguments);
@@ -68,29 +86,33 @@ record Syntax(String command, String description, List<Option> options, String o
       return Optional.of("%s needs a value: %s".formatted(option.name(), option.form()));
     }
     return before.has(option.name()) && !option.repeatable()
-        ? Optional.of("%s is given twice".formatted(option.name()))
+        ? Optional.of("%s may be given only once".formatted(option.name()))
         : Optional.empty();
   }
 
   private Optional<Option> find(String name) {
-    return options.stream().filter(option -> option.name().equals(name)).findFirst();
+    String current = FORMER_NAMES.getOrDefault(name, name);
+    return options.stream().filter(option -> option.name().equals(current)).findFirst();
   }
 
   private String unknown(String word) {
     List<String> names = options.stream().map(Option::name).toList();
     return word.startsWith("-")
-        ? "there is no option %s%s".formatted(word, Similar.suggestion(word, names))
-        : "%s takes options only, got: %s%s"
-            .formatted(command, word, Similar.suggestion("--" + word, names));
+        ? "unknown option %s%s".formatted(word, Similar.suggestion(word, names))
+        : "unexpected argument %s%s".formatted(word, Similar.suggestion("--" + word, names));
   }
 
-  /** What {@code regent help COMMAND} prints. */
+  String synopsis() {
+    return "regent %s%s [OPTION...]".formatted(command, operands.isEmpty() ? "" : " " + operands);
+  }
+
+  /** Returns what {@code regent help COMMAND} prints. */
   String usage() {
-    Table table = Table.withoutHeader();
-    options.forEach(option -> table.row("  " + option.form(), option.help()));
-    return "regent %s%s [OPTION...]\n\n%s\n\n%s"
+    return "Usage: %s\n\n%s%s"
         .formatted(
-            command, operands.isEmpty() ? "" : " " + operands, description, table.text(false))
+            synopsis(),
+            HelpText.description(description, 0),
+            HelpText.optionsAndExamples(options, examples))
         .stripTrailing();
   }
 }

@@ -1,5 +1,6 @@
 package dev.regent.agent.cli;
 
+import dev.regent.agent.process.Failure;
 import dev.regent.config.settings.AccessRole;
 import dev.regent.config.settings.AccessToken;
 import dev.regent.controller.tls.MemberKey;
@@ -16,7 +17,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** {@code regent token}: lets somebody command a secured cell from another machine. */
+/**
+ * {@code regent token}: creates credentials for access to a secured cluster from another machine.
+ */
 final class TokenCommand extends ParsedCommand {
   private static final int BYTES = 16;
   private static final Pattern NAME = Pattern.compile("[A-Za-z][A-Za-z0-9_-]{0,39}");
@@ -24,23 +27,28 @@ final class TokenCommand extends ParsedCommand {
       Option.value(
           "--role",
           "ROLE",
-          "reader: sees the status; operator: also runs the database, losing nothing; admin: all");
+          "Grant this role: reader can view the status, operator can also run commands that cannot"
+              + " lose data, and admin can do everything. Required.");
   private static final Option CERTIFICATE =
       Option.value(
-          "--certificate", "FILE", "no token: prints the line for this client certificate");
+          "--certificate",
+          "FILE",
+          "Print the configuration line for this client certificate instead of creating a token.");
   private static final Syntax SYNTAX =
       new Syntax(
-          "token",
-          """
-          Makes a token by which somebody commands a secured cell from another machine. Prints the
-          token, which is kept nowhere, and the line that lets it in: for cell.conf on all nodes,
-          under regent.cell.security.tokens. Without the line it is worth nothing.\
-          """,
-          List.of(ROLE, CERTIFICATE),
-          "NAME");
+              "token",
+              """
+              Create an API token with which a user can control a secured cluster from another
+              machine. The command prints the token, which Regent does not store, and a
+              configuration line. The token works once that line is under
+              regent.cluster.security.tokens on all nodes.
+              """,
+              List.of(ROLE, CERTIFICATE),
+              "NAME")
+          .withExamples("regent token monitoring --role reader");
 
   TokenCommand() {
-    super(SYNTAX, "makes a token, for commands from other machines");
+    super(SYNTAX, "Create an API token for remote access");
   }
 
   @Override
@@ -48,12 +56,12 @@ final class TokenCommand extends ParsedCommand {
     List<String> names = arguments.all(Syntax.OPERANDS);
     if (names.size() != 1 || !NAME.matcher(names.getFirst()).matches()) {
       return usageError(
-          "name who is to have it, with a letter, then up to 39 letters, digits, _ and -",
+          "specify a name for the token: a letter followed by up to 39 letters, digits, _ or -",
           terminal);
     }
     Optional<AccessRole> role = arguments.value(ROLE.name()).flatMap(TokenCommand::role);
     if (role.isEmpty()) {
-      return usageError("--role is one of " + roles(), terminal);
+      return usageError("--role must be one of " + roles(), terminal);
     }
     Optional<Path> certificate =
         arguments.value(CERTIFICATE.name()).map(terminal.directory()::resolve);
@@ -64,9 +72,13 @@ final class TokenCommand extends ParsedCommand {
     new SecureRandom().nextBytes(secret);
     String token = HexFormat.of().formatHex(secret);
     String name = names.getFirst();
-    terminal.err().printf("For %s alone, as ~/.config/regent/token; shown only now:%n", name);
+    terminal
+        .err()
+        .printf(
+            "Give this token to %s, to save as ~/.config/regent/token. It is shown only once:%n",
+            name);
     terminal.out().println(token);
-    terminal.err().println("For cell.conf on all nodes, under regent.cell.security.tokens:");
+    terminal.err().println("Add this line on all nodes, under regent.cluster.security.tokens:");
     terminal
         .out()
         .printf("%s = \"%s\"%n", name, new AccessToken(role.get(), AccessToken.digest(token)));
@@ -77,12 +89,13 @@ final class TokenCommand extends ParsedCommand {
     try {
       KeyDigest key =
           MemberKey.digest(Pem.certificates(InputFile.text(file)).getFirst().getPublicKey());
-      terminal.err().println("For cell.conf on all nodes, under regent.cell.security.clients:");
+      terminal.err().println("Add this line on all nodes, under regent.cluster.security.clients:");
       terminal.out().printf("%s = \"%s\"%n", name, new AccessToken(role, key.hex()));
       return ExitCodes.OK;
     } catch (IOException unusable) {
       return usageError(
-          "%s is no certificate in PEM: %s".formatted(file, Failure.describe(unusable)), terminal);
+          "cannot read a PEM certificate from %s: %s".formatted(file, Failure.describe(unusable)),
+          terminal);
     }
   }
 

@@ -9,10 +9,14 @@ final class TopologyCommand extends Asking {
   TopologyCommand() {
     super(
         new Syntax(
-            "topology",
-            "Shows who streams from whom, as a tree. Scripts read regent status --json.",
-            Shared.REACHING),
-        "who streams from whom");
+                "topology",
+                """
+                Show each standby below the node that it streams from. Scripts should use regent
+                status --json.
+                """,
+                Shared.REACHING)
+            .withExamples("regent topology"),
+        "Show the replication tree");
   }
 
   @Override

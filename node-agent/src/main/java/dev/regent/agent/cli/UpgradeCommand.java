@@ -9,10 +9,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** {@code regent upgrade --check}: which node of the cell takes this program's release next. */
+/** {@code regent upgrade --check}: shows which node to upgrade next. */
 final class UpgradeCommand extends ParsedCommand {
   private static final Option CHECK =
-      Option.flag("--check", "says how far the cell is, and what to do next; changes nothing");
+      Option.flag(
+          "--check", "Report the progress and the next step, and change nothing. Required.");
 
   /** Stands for a release that does not say which it is. */
   private static final String OLD = "an older one";
@@ -20,23 +21,27 @@ final class UpgradeCommand extends ParsedCommand {
   UpgradeCommand() {
     super(
         new Syntax(
-            "upgrade",
-            """
-            Says in which order the nodes take the release of this program: witnesses, standbys, and
-            the primary last, by a switchover. So run it where the new package is installed. On each
-            node, install the package, then do what stands there.
-            Exit code 0: the next one can be taken now, or all are done; 1: something is in the
-            way.\
-            """,
-            List.of(CHECK, Shared.JSON, Shared.YAML, Shared.CELL, Shared.URL, Shared.CONFIG)),
-        "which node is to take this release next, and what is in the way");
+                "upgrade",
+                """
+                Show the release that each node runs and the order in which to upgrade the nodes:
+                witnesses, then standbys, and the primary last, after a switchover. The target is
+                the release of this command, so run it on a machine that has the new package. On
+                each node, install the package and then run the commands shown.
+
+                The command exits with 0 if the next node can be upgraded now or all nodes are
+                done, and with 1 if you must wait.
+                """,
+                List.of(CHECK, Shared.JSON, Shared.YAML, Shared.CLUSTER, Shared.URL, Shared.CONFIG))
+            .withExamples("regent upgrade --check"),
+        "Show which node to upgrade next");
   }
 
   @Override
   int run(Arguments arguments, Terminal terminal) {
     if (!arguments.has(CHECK.name())) {
       return usageError(
-          "say --check; packages are installed by apt or dpkg, node by node", terminal);
+          "--check is required; install the packages yourself with apt or dpkg, one node at a time",
+          terminal);
     }
     return switch (Addresses.of(arguments, terminal)) {
       case Addresses.Found.Bad bad -> usageError(bad.message(), terminal);
@@ -76,12 +81,12 @@ final class UpgradeCommand extends ParsedCommand {
     terminal
         .err()
         .println(
-            "regent upgrade: %s has no majority, so no node can be spared: %s"
+            "regent upgrade: %s has no majority, so no node can be upgraded now: %s"
                 .formatted(status.shown("name"), status.shown("quorumReason")));
     return ExitCodes.NO_ANSWER;
   }
 
-  /** Those that were named, by which the cell is reached from here, and all that it has. */
+  /** Those that were named, followed by the other nodes that the cluster lists. */
   private static List<URI> all(Addresses.Found.Good named, Json list) {
     Stream<URI> told =
         list.object("nodes").stream()

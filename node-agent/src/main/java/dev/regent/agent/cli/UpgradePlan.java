@@ -9,8 +9,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * In which order the nodes of a cell take a release: witnesses, then standbys, then primaries,
- * which hand over first. So writes wait for nothing but a switchover.
+ * The order of a rolling upgrade: witnesses, then standbys, then primaries, which switch over
+ * first. Writes therefore stop only during a switchover.
  *
  * @param release that all are to run
  * @param nodes in the order in which they are taken
@@ -65,8 +65,7 @@ record UpgradePlan(String release, List<Node> nodes, List<String> inTheWay) {
         obstacles(status).forEach(why -> inTheWay.add(status.shown("name") + ": " + why)));
     nodes.stream()
         .filter(node -> node.release().isEmpty())
-        .forEach(
-            node -> inTheWay.add("%s does not say which release it runs".formatted(node.name())));
+        .forEach(node -> inTheWay.add("%s has not reported its release".formatted(node.name())));
     return new UpgradePlan(release, nodes, List.copyOf(inTheWay));
   }
 
@@ -96,18 +95,18 @@ record UpgradePlan(String release, List<Node> nodes, List<String> inTheWay) {
   /** Whoever takes a node away needs all others, and nothing else under way. */
   private static List<String> obstacles(Json status) {
     if (status.is("paused")) {
-      return List.of("it is paused; regent resume ends that");
+      return List.of("the cluster is paused; run regent resume first");
     }
     List<String> obstacles = new ArrayList<>(status.texts("notRedundantBecause"));
     for (Json node : status.objects("nodes")) {
       node.text("task")
           .ifPresent(
-              task -> obstacles.add("%s of %s is under way".formatted(task, node.shown("node"))));
+              task -> obstacles.add("%s of %s is in progress".formatted(task, node.shown("node"))));
     }
     status
         .object("sync")
         .flatMap(sync -> sync.text("orderedMode"))
-        .ifPresent(mode -> obstacles.add("mode %s is not in force yet".formatted(mode)));
+        .ifPresent(mode -> obstacles.add("mode %s is not in effect yet".formatted(mode)));
     return obstacles;
   }
 

@@ -8,7 +8,7 @@ record UpgradeText(UpgradePlan plan) {
   private static final String RESTART = "systemctl restart regent";
 
   Text text() {
-    Table table = Table.withHeader("NODE", "ROLE", "RELEASE", "TO DO");
+    Table table = Table.withHeader("NODE", "ROLE", "RELEASE", "NEXT STEP");
     for (Node node : plan.nodes()) {
       table.row(node.name(), word(node.role()), node.release().orElse("unknown"), toDo(node));
     }
@@ -24,8 +24,9 @@ record UpgradeText(UpgradePlan plan) {
     String next =
         plan.next()
             .map(node ->
-                (plan.inTheWay().isEmpty() ? "next is " : "next, but not yet, is ") + node.name())
-            .orElse("all nodes run it");
+                "upgrade %s next%s"
+                    .formatted(node.name(), plan.inTheWay().isEmpty() ? "" : ", but not yet"))
+            .orElse("all nodes run this release");
     return "%s: %s".formatted(plan.release(), next);
   }
 

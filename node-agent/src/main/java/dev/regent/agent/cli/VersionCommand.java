@@ -6,10 +6,16 @@ import java.util.List;
 /** {@code regent version}. */
 final class VersionCommand extends ParsedCommand {
   private static final Syntax SYNTAX =
-      new Syntax("version", "Prints the version of this program.", List.of(Shared.JSON));
+      new Syntax(
+              "version",
+              """
+              Print the version of this installation of Regent.
+              """,
+              List.of(Shared.JSON))
+          .withExamples("regent version");
 
   VersionCommand() {
-    super(SYNTAX, "the version of this program");
+    super(SYNTAX, "Print Regent's version");
   }
 
   @Override

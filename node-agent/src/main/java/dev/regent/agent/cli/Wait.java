@@ -56,17 +56,19 @@ final class Wait {
         return code.get();
       }
       if (!pause()) {
-        return outcome.end(Outcome.End.UNKNOWN, "interrupted: it goes on; see regent status");
+        return outcome.end(
+            Outcome.End.UNKNOWN,
+            "waiting was interrupted, but the change continues; see regent status");
       }
     }
     return answered
         ? outcome.end(
             Outcome.End.TIMEOUT,
-            "not finished within %s: it goes on; see regent status%s"
+            "not finished within %s, but the change continues; see regent status%s"
                 .formatted(Amounts.time(timeout.toMillis()), choice.isEmpty() ? "" : "; " + choice))
         : outcome.end(
             Outcome.End.UNKNOWN,
-            "accepted, but no node answers any more: "
+            "the command was accepted, but the nodes have stopped answering: "
                 + String.join("; ", outcome.request().nodes().failures()));
   }
 

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** {@code regent watch}: the status as it changes, and keys for what is done by day. */
+/** {@code regent watch}: the status as it changes, with keys for a switchover and a pause. */
 final class WatchCommand extends Asking {
 
   private static final Duration BEAT = Duration.ofSeconds(1);
@@ -17,13 +17,14 @@ final class WatchCommand extends Asking {
   WatchCommand(Keyboard.Source source) {
     super(
         new Syntax(
-            "watch",
-            """
-            Shows the status each second. Keys: s hands the primary over, p pauses and resumes
-            automatic role changes, each after asking; q quits.\
-            """,
-            Shared.REACHING),
-        "the status as it changes, with keys for switchover and pause");
+                "watch",
+                """
+                Show the status and refresh it every second. Press s to switch over, p to pause or
+                resume automatic failover, and q to quit. The keys s and p ask for confirmation.
+                """,
+                Shared.REACHING)
+            .withExamples("regent watch"),
+        "Show the status continuously");
     this.source = source;
   }
 
@@ -32,7 +33,8 @@ final class WatchCommand extends Asking {
     Optional<Keyboard> keys = source.open();
     if (keys.isEmpty()) {
       return usageError(
-          "this needs a terminal; scripts read regent status --json", request.terminal());
+          "this command requires a terminal; in a script, use regent status --json",
+          request.terminal());
     }
     try (Keyboard own = keys.get()) {
       return new Watching(request, database, own).run();
@@ -51,9 +53,11 @@ final class WatchCommand extends Asking {
           return ExitCodes.OK;
         }
         if (key == 's') {
-          ask("switchover", "Hand the primary over?");
+          ask(ChangeCommands.SWITCHOVER, "Switch over?");
         } else if (key == 'p') {
-          ask(paused ? "resume" : "pause", paused ? "Resume?" : "Pause automatic role changes?");
+          ask(
+              paused ? ChangeCommands.RESUME : ChangeCommands.PAUSE,
+              (paused ? "Resume" : "Pause") + " automatic failover?");
         }
       }
     }
@@ -72,21 +76,19 @@ final class WatchCommand extends Asking {
     }
 
     /** Gives the command as if it were typed, and leaves what it said until a key is pressed. */
-    private void ask(String command, String question) {
+    private void ask(Change change, String question) {
       print(question + " [y/n] ");
       if (keys.next(THINKING).filter(key -> key == 'y').isPresent()) {
         print(System.lineSeparator());
-        ChangeCommands.all(Consent.GIVEN).stream()
-            .filter(one -> one.name().equals(command))
-            .forEach(one -> one.run(reachingTheSame(), request.terminal()));
-        print("any key goes on");
+        new ChangeCommand(change, Consent.GIVEN).run(reachingTheSame(), request.terminal());
+        print("Press any key to continue.");
         keys.next(THINKING);
       }
     }
 
     private List<String> reachingTheSame() {
       List<String> words = new ArrayList<>(List.of("--database", database.name()));
-      Stream.of(Shared.CELL, Shared.URL, Shared.CONFIG)
+      Stream.of(Shared.CLUSTER, Shared.URL, Shared.CONFIG)
           .map(Option::name)
           .forEach(name ->
               request.arguments().all(name).forEach(value -> words.add(name + "=" + value)));

@@ -23,7 +23,7 @@ final class When {
     return arguments
         .value(Change.AT.name())
         .filter(_ -> of(arguments).isEmpty())
-        .map("--at is a time as 02:00 or 2027-01-31T02:00+01:00, got: %s"::formatted);
+        .map("--at must be a time such as 02:00 or 2027-01-31T02:00+01:00, got: %s"::formatted);
   }
 
   /** A time of day is its next one. */
@@ -45,6 +45,7 @@ final class When {
   static int scheduled(Outcome outcome, Instant at, ShownRevision operation) {
     return outcome.end(
         Outcome.End.ACCEPTED,
-        "scheduled for %s; take it back: regent cancel --operation %s".formatted(at, operation));
+        "scheduled for %s; to cancel it, run regent cancel --operation %s"
+            .formatted(at, operation));
   }
 }

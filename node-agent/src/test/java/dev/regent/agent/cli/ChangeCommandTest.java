@@ -100,7 +100,7 @@ class ChangeCommandTest {
     Cli.Run run = Cli.run("switchover", "--url", node.url());
 
     assertThat(run.code()).isEqualTo(ExitCodes.FAILED);
-    assertThat(run.err()).contains("failed: the switchover was given up and a is primary again");
+    assertThat(run.err()).contains("failed: the switchover was aborted and a is the primary again");
   }
 
   @Test
@@ -130,7 +130,8 @@ class ChangeCommandTest {
         .onCommand("pause", 202, Bodies.accepted("3.18"))
         .onCommand("resume", 202, Bodies.accepted("3.18"));
 
-    assertThat(Cli.run("pause", "--url", node.url()).out()).contains("paused: nothing is decided");
+    assertThat(Cli.run("pause", "--url", node.url()).out())
+        .contains("automatic failover is paused");
     node.withOrders(Bodies.status("resuming", "a", "3.19", "3.19"), ON_A_AGAIN);
     assertThat(Cli.run("resume", "--url", node.url()).out()).contains("a is the primary");
   }
@@ -152,7 +153,7 @@ class ChangeCommandTest {
     Cli.Run run = Cli.run("switchover", "--timeout", "300ms", "--url", node.url());
 
     assertThat(run.code()).isEqualTo(ExitCodes.FAILED);
-    assertThat(run.err()).contains("timeout: not finished within 0.3 s: it goes on");
+    assertThat(run.err()).contains("timeout: not finished within 0.3 s, but the change continues");
   }
 
   @Test
@@ -217,7 +218,7 @@ class ChangeCommandTest {
       Cli.Run run = Cli.run("failover", "--url", node.url() + "," + other.url());
 
       assertThat(run.code()).isEqualTo(ExitCodes.NO_ANSWER);
-      assertThat(run.err()).startsWith("unknown: ").contains("it may have been done");
+      assertThat(run.err()).startsWith("unknown: ").contains("may have been carried out");
       assertThat(node.commands()).hasSize(1);
       assertThat(other.commands()).isEmpty();
     }
@@ -230,23 +231,23 @@ class ChangeCommandTest {
     Cli.Run run = Cli.run("pause", "--url", node.url());
 
     assertThat(run.code()).isEqualTo(ExitCodes.USAGE);
-    assertThat(run.err()).contains("name one with --database: orders, users");
+    assertThat(run.err()).contains("select one with --database: orders, users");
   }
 
   @ParameterizedTest
   @CsvSource({
-    "switchover --wait --no-wait, 'give --wait or --no-wait, not both'",
+    "switchover --wait --no-wait, '--wait and --no-wait cannot be used together'",
     "switchover --timeout soon, '--timeout must be a duration such as 500ms'",
     "switchover --timeout 0, 'more than zero; got: 0'",
-    "switchover --tagret b, 'there is no option --tagret (did you mean --target?)'",
-    "switchover b, 'switchover takes options only, got: b'",
+    "switchover --tagret b, 'unknown option --tagret (did you mean --target?)'",
+    "switchover b, 'unexpected argument b'",
     "switchover --target, '--target needs a value: --target NODE'",
     "switchover --target --immediate, '--target needs a value'",
     "switchover --target=, '--target needs a value'",
-    "switchover --target a --target b, '--target is given twice'",
+    "switchover --target a --target b, '--target may be given only once'",
     "switchover --immediate=yes, '--immediate takes no value'",
-    "pause --target b, 'there is no option --target'",
-    "confirm-fenced, '--node NODE is missing'",
+    "pause --target b, 'unknown option --target'",
+    "confirm-fenced, '--node NODE is required'",
   })
   void aWrongCommandLineChangesNothing(String line, String message) {
     node.withOrders(BEFORE);

@@ -1,5 +1,7 @@
 package dev.regent.agent.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -9,7 +11,7 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.function.ToIntFunction;
 
-/** Runs the program within the test. */
+/** Runs the program within the test. Every run fails if its output contains Java notation. */
 final class Cli {
   private Cli() {}
 
@@ -60,7 +62,11 @@ final class Cli {
                 environment,
                 directory,
                 nanoTime));
-    return new Run(
-        code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+    Run run =
+        new Run(code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+    assertThat(JavaLeaks.in(run.out() + run.err()))
+        .as("Java notation in %s%s", run.out(), run.err())
+        .isEmpty();
+    return run;
   }
 }

@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,23 +40,11 @@ class CommandLineTest {
   }
 
   @Test
-  void theManualHasEveryCommandAndOption() throws IOException {
-    String manual = Files.readString(Path.of("../docs/command-line.md"));
-    for (SubCommand command : SubCommands.all().list()) {
-      assertThat(manual).contains("`" + command.name() + "`");
-      Pattern.compile("--[a-z-]+")
-          .matcher(command.usage())
-          .results()
-          .forEach(option -> assertThat(manual).contains("`" + option.group()));
-    }
-  }
-
-  @Test
   void aCommandThatIsNotThereIsGuessed() {
     Cli.Run run = Cli.run("swichover");
 
     assertThat(run.code()).isEqualTo(ExitCodes.USAGE);
-    assertThat(run.err()).contains("no command swichover (did you mean switchover?)");
+    assertThat(run.err()).contains("unknown command swichover (did you mean switchover?)");
     assertThat(Cli.run("help", "xyzzy-plugh").err()).doesNotContain("did you mean");
   }
 
@@ -124,7 +111,7 @@ class CommandLineTest {
       Files.writeString(urls, "\n");
       Cli.Run empty = Cli.run(Map.of(), directory, "status");
       assertThat(empty.code()).isEqualTo(ExitCodes.USAGE);
-      assertThat(empty.err()).contains("urls names no node");
+      assertThat(empty.err()).contains("urls lists no node");
     }
   }
 
@@ -137,7 +124,7 @@ class CommandLineTest {
     assertThat(run.code()).isEqualTo(ExitCodes.USAGE);
     assertThat(run.err()).contains("cannot use --config").contains("no.conf");
     assertThat(Cli.run("status", "--config", "x", "--url", "http://a:1").err())
-        .contains("not both");
+        .contains("cannot be used together");
   }
 
   @Test
@@ -146,7 +133,8 @@ class CommandLineTest {
 
     assertThat(run.code()).isEqualTo(ExitCodes.USAGE);
     assertThat(run.err())
-        .contains("--config FILE is missing, and there is no /etc/regent/node.conf");
+        .contains(
+            "/etc/regent/node.conf does not exist; specify the node's configuration with --config");
     assertThat(Cli.run("node", "--config", directory.resolve("no.conf").toString()).code())
         .isEqualTo(ExitCodes.USAGE);
   }

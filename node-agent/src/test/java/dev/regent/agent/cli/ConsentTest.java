@@ -45,7 +45,8 @@ class ConsentTest {
 
   private Cli.Run typed(String answer, String option) {
     Answers person = new Answers(new BufferedReader(new StringReader(answer)));
-    SubCommand switchover = ChangeCommands.all(new Consent(() -> Optional.of(person))).getFirst();
+    SubCommand switchover =
+        new ChangeCommand(ChangeCommands.SWITCHOVER, new Consent(() -> Optional.of(person)));
     return Cli.run(switchover, Path.of("/nonexistent"), option, "--url", node.url());
   }
 }

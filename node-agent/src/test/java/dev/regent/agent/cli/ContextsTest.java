@@ -20,22 +20,22 @@ class ContextsTest {
   @TempDir Path home;
 
   @Test
-  void aCellIsAskedByItsName() throws IOException {
-    assertThat(run(two(), "status", "--cell", "shop").out()).startsWith("orders: a is primary");
-    assertThat(run(two(), "status", "--cell", "shpo").err()).contains("there are [old, shop]");
+  void aClusterIsAskedByItsName() throws IOException {
+    assertThat(run(two(), "status", "--cluster", "shop").out()).startsWith("orders: a is primary");
+    assertThat(run(two(), "status", "--cluster", "shpo").err()).contains("are: old, shop");
   }
 
   @Test
-  void aDeadCellHidesNoOther() throws IOException {
-    Cli.Run run = run(two(), "cells");
+  void aDeadClusterHidesNoOther() throws IOException {
+    Cli.Run run = run(two(), "clusters");
 
     assertThat(run.code()).isEqualTo(ExitCodes.NO_ANSWER);
     assertThat(run.out())
         .isEqualTo(
             """
-            CELL  DATABASE  PHASE      PRIMARY  REDUNDANT
-            old   -         no answer  -        -
-            shop  orders    primary    a        yes
+            CLUSTER  DATABASE  PHASE      PRIMARY  REDUNDANT
+            old      -         no answer  -        -
+            shop     orders    primary    a        yes
             """);
   }
 
@@ -43,10 +43,20 @@ class ContextsTest {
   @ValueSource(
       strings = {"", "shop {", "shop = 1", "shop { uri = x }", "shop { url = x, config = y }"})
   void aWrongFileIsNamed(String text) throws IOException {
-    Cli.Run run = run(text, "status", "--cell", "shop");
+    Cli.Run run = run(text, "status", "--cluster", "shop");
 
     assertThat(run.code()).isEqualTo(ExitCodes.USAGE);
-    assertThat(run.err()).contains("cells.conf");
+    assertThat(run.err()).contains("clusters.conf");
+  }
+
+  @Test
+  void theSpellingsOfEarlierReleasesStillWork() throws IOException {
+    Path settings = Files.createDirectories(home.resolve(".config/regent"));
+    Files.writeString(settings.resolve("cells.conf"), two());
+    Map<String, String> environment = Map.of("HOME", home.toString());
+
+    assertThat(Cli.run(environment, home, "status", "--cell=shop").out()).startsWith("orders: ");
+    assertThat(Cli.run(environment, home, "cells").out()).contains("shop     orders");
   }
 
   private String two() {
@@ -56,7 +66,7 @@ class ContextsTest {
 
   private Cli.Run run(String cells, String... words) throws IOException {
     Files.writeString(
-        Files.createDirectories(home.resolve(".config/regent")).resolve("cells.conf"), cells);
+        Files.createDirectories(home.resolve(".config/regent")).resolve("clusters.conf"), cells);
     return Cli.run(Map.of("HOME", home.toString()), home, words);
   }
 }

@@ -111,7 +111,7 @@ class DoctorCommandTest {
     Cli.Run run = Cli.run("doctor");
 
     assertThat(run.code()).isEqualTo(ExitCodes.USAGE);
-    assertThat(run.err()).contains("--config FILE is missing").contains("/etc/regent/node.conf");
+    assertThat(run.err()).contains("--config FILE").contains("/etc/regent/node.conf");
   }
 
   private Cli.Run doctor(String... words) {

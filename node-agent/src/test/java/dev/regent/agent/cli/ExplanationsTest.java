@@ -51,8 +51,11 @@ class ExplanationsTest {
 
   @Test
   void theDocumentSaysTheSame() throws IOException {
+    if (Boolean.getBoolean("regent.update-docs")) {
+      Files.writeString(DOCUMENT, Explanations.document());
+    }
     assertThat(Files.readString(DOCUMENT))
-        .as("make it anew: ./regent explain --document > docs/codes.md")
+        .as("run this test with -Dregent.update-docs=true")
         .isEqualTo(Explanations.document());
   }
 
@@ -71,7 +74,7 @@ class ExplanationsTest {
     Cli.Run run = Cli.run("explain", "archivng");
 
     assertThat(run.code()).isEqualTo(ExitCodes.USAGE);
-    assertThat(run.err()).contains("there is no code archivng (did you mean archiving?)");
+    assertThat(run.err()).contains("unknown code archivng (did you mean archiving?)");
   }
 
   private static Set<String> given() throws IOException {

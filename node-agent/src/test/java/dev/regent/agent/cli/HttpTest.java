@@ -22,15 +22,15 @@ class HttpTest {
               assertThat(answered.body()).isEqualTo("ö!");
             });
     assertThat(why("HTTP/1.1 200 OK\r\ncontent-length: 4\r\n\r\nö!"))
-        .isEqualTo("the answer broke off");
+        .isEqualTo("the response is incomplete");
   }
 
   /** What was asked may have been done. */
   @Test
   void whoeverSaysNothingOfUseIsSilent() throws IOException {
-    assertThat(why("")).isEqualTo("it closed the connection");
-    assertThat(why("SSH-2.0-OpenSSH_9.2\r\n")).isEqualTo("this is no HTTP");
-    assertThat(why("HTTP/1.1 fine\r\n\r\n")).isEqualTo("this is no HTTP");
+    assertThat(why("")).isEqualTo("the node closed the connection");
+    assertThat(why("SSH-2.0-OpenSSH_9.2\r\n")).isEqualTo("the response is not HTTP");
+    assertThat(why("HTTP/1.1 fine\r\n\r\n")).isEqualTo("the response is not HTTP");
   }
 
   @Test

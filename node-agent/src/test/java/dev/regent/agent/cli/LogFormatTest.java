@@ -38,7 +38,7 @@ class LogFormatTest {
   void anotherFormatIsRefused() {
     Cli.Run run = Cli.run("node", "--log-format", "xml");
     assertThat(run.code()).isEqualTo(ExitCodes.USAGE);
-    assertThat(run.err()).contains("--log-format is text or json, got: xml");
+    assertThat(run.err()).contains("--log-format must be text or json, got: xml");
   }
 
   private static String line(String file) {

@@ -30,7 +30,8 @@ class OtherViewsTest {
   void aSilentStandbyStandsBelowNobody() {
     node.withOrders(SERVING.replace("90,\"reportFresh\":true", "9000"));
 
-    assertThat(Cli.run("topology", "--url", node.url()).out()).contains("\na     standby  silent");
+    assertThat(Cli.run("topology", "--url", node.url()).out())
+        .contains("\na     standby  not reporting");
   }
 
   @Test

@@ -31,7 +31,8 @@ class RestartCommandTest {
 
     assertThat(run.err()).isEmpty();
     assertThat(run.code()).isEqualTo(ExitCodes.OK);
-    assertThat(run.out()).contains("restart PostgreSQL on b", "hand over from a", "a is back");
+    assertThat(run.out())
+        .contains("restart PostgreSQL on b", "switch over from a", "a is running again");
     assertThat(node.commands())
         .satisfiesExactly(
             first -> assertThat(first).contains("/restart {", "\"node\":\"b\""),
@@ -60,7 +61,7 @@ class RestartCommandTest {
 
     Cli.Run run = Cli.run("restart", "--pending", "--dry-run", "--url", node.url());
 
-    assertThat(run.out()).contains("it would restart PostgreSQL on b (");
+    assertThat(run.out()).contains("would restart PostgreSQL on b (");
     assertThat(node.commands()).isEmpty();
     assertThat(Cli.run("restart", "--pending", "--node", "b", "--url", node.url()).code())
         .isEqualTo(ExitCodes.USAGE);

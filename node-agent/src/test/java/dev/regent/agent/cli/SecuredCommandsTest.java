@@ -93,7 +93,7 @@ class SecuredCommandsTest {
   void whoHasNothingIsToldWhatItTakes() {
     Cli.Run run = status(Map.of());
     assertThat(run.code()).isEqualTo(ExitCodes.USAGE);
-    assertThat(run.err()).contains("the cell is secured", "root", "~/.config/regent/token");
+    assertThat(run.err()).contains("the cluster is secured", "root", "~/.config/regent/token");
     assertThat(node.passes()).isEmpty();
   }
 
@@ -151,7 +151,7 @@ class SecuredCommandsTest {
     assertThat(lines.getLast())
         .isEqualTo("ann = \"operator %s\"".formatted(AccessToken.digest(lines.getFirst())));
     assertThat(Cli.run("token", "ann").err()).contains("reader, operator, admin");
-    assertThat(Cli.run("token", "--role", "admin").err()).contains("name who is to have it");
+    assertThat(Cli.run("token", "--role", "admin").err()).contains("specify a name for the token");
   }
 
   @Test

@@ -34,8 +34,8 @@ class SetupCommandTest {
 
   @Test
   void whereNobodyAnswersTheOptionIsNamed() {
-    assertRefused("give --database NAME", "", "--name=a");
-    assertRefused("give --vip ADDRESS", "orders\n", "--name=a");
+    assertRefused("--database NAME is required", "", "--name=a");
+    assertRefused("--vip ADDRESS is required", "orders\n", "--name=a");
   }
 
   @Test
@@ -43,8 +43,8 @@ class SetupCommandTest {
     assertRefused("database name", "my orders!\n", "--name=a");
     assertRefused("as 10.0.0.100/24, or none; got: 10.0.0.100", "orders\n10.0.0.100\n", "--name=a");
     assertRefused("or none; got: 10.0.0.300/24", "orders\n10.0.0.300/24\n", "--name=a", NOT_HERE);
-    assertRefused("203.0.113.77 is no address of this", "orders\nnone\n", "--name=a", NOT_HERE);
-    assertRefused("that is no token", "4f2k\n", "--name=b", "--join=127.0.0.1");
+    assertRefused("203.0.113.77 is not an address of this", "orders\nnone\n", "--name=a", NOT_HERE);
+    assertRefused("the join token is invalid", "4f2k\n", "--name=b", "--join=127.0.0.1");
   }
 
   @Test

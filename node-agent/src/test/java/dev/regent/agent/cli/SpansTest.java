@@ -89,7 +89,7 @@ class SpansTest {
         Cli.run("history", "--spans", "--limit", "1", "--url", leader.url(), "--url", gone);
 
     assertThat(run.code()).isEqualTo(ExitCodes.OK);
-    assertThat(run.err()).startsWith("without " + gone);
+    assertThat(run.err()).startsWith("steps are missing from " + gone);
     assertThat(run.out())
         .startsWith("0 ms")
         .contains("switchover-started")

@@ -35,17 +35,20 @@ class StatusCommandTest {
         .isEqualTo(
             """
             orders: a is primary, redundant
-              phase primary      revision 3.17   token 2.9  timeline 2
-              mode availability  sync ANY 1 (b)  leader w   answered by a
+              replication mode      availability
+              synchronous standbys  ANY 1 (b)
+              timeline              2
+              phase                 primary (ledger revision 3.17, fencing token 2.9)
+              coordinator           w (this status was answered by a)
 
-            NODE  ROLE     POSTGRESQL        TL  POSITION   LAG     SYNC  LEASE  SEEN       ENDPOINT
+            NODE  ROLE     POSTGRESQL        TL  LSN        LAG     SYNC  LEASE  LAST SEEN  ENDPOINT
             a     primary  writable          2   0/5000000  -       -     held   0.1 s ago  db1:5432
             b     standby  streaming from a  2   0/4FFF000  4.0 kB  yes   -      0.1 s ago  db2:5432
 
-            VOTER  ROLE            LAST CONTACT  ACCEPTED  LEASE SLOT
-            w      witness, leads  0.1 s ago     -         -
-            a      data            itself        3.17      2.9 for 3.5 s
-            b      data            -             -         -
+            VOTER  ROLE                  LAST CONTACT  REVISION  LEASE GRANT
+            w      witness, coordinator  0.1 s ago     -         -
+            a      data                  this node     3.17      2.9 for 3.5 s
+            b      data                  -             -         -
             """);
   }
 
@@ -69,7 +72,7 @@ class StatusCommandTest {
     Cli.Run run = Cli.run("status", "--url", node.url());
 
     assertThat(run.out())
-        .contains("not redundant\n", "silent (was standby)", "9.0 s ago")
+        .contains("not redundant\n", "not reporting (was standby)", "9.0 s ago")
         .contains("waiting: the lease runs out\n")
         .contains("not redundant: b is silent\n")
         .contains("problem: b: disk full\n");
@@ -119,10 +122,10 @@ class StatusCommandTest {
 
     assertThat(run.code()).isEqualTo(ExitCodes.NO_ANSWER);
     assertThat(run.out().lines().findFirst())
-        .contains("orders: no majority answers, so nobody knows who is primary now");
+        .contains("orders: no quorum, so the current primary is unknown");
     assertThat(run.out())
         .contains("NO QUORUM: no leader is known since term 3")
-        .contains("what node a knew last (a is primary)");
+        .contains("that node a knew (a is primary)");
   }
 
   /** What a silent node held, and what a voter said long ago, is not how things are. */
@@ -136,8 +139,8 @@ class StatusCommandTest {
     Cli.Run run = Cli.run("status", "--url", node.url());
 
     assertThat(run.out())
-        .contains("orders: a is primary but is silent, ")
-        .contains("silent (was primary)", "was held", "not heard for 12 s")
+        .contains("orders: a is primary but is not reporting, ")
+        .contains("not reporting (was primary)", "was held", "no report for 12 s")
         .doesNotContain("  held", "for 3.5 s", "4.0 kB");
   }
 
@@ -217,7 +220,7 @@ class StatusCommandTest {
     assertThat(run.out())
         .isEqualTo(
             """
-            DATABASE  PHASE    PRIMARY  REDUNDANT  QUORUM  MODE          LEADER
+            DATABASE  PHASE    PRIMARY  REDUNDANT  QUORUM  MODE          COORDINATOR
             orders    primary  a        yes        yes     availability  w
             users     primary  a        yes        yes     availability  w
             """);
@@ -231,7 +234,7 @@ class StatusCommandTest {
 
     assertThat(run.code()).isEqualTo(ExitCodes.USAGE);
     assertThat(run.err())
-        .contains("there is no database order (did you mean orders?); known: orders");
+        .contains("unknown database cluster order (did you mean orders?); available: orders");
   }
 
   @Test
@@ -245,7 +248,6 @@ class StatusCommandTest {
     String text = new StatusText(status, List.of()).text(80).render(false);
 
     assertThat(text.lines()).allMatch(line -> line.length() <= 80);
-    assertThat(text)
-        .contains("POSITION", "scheduled: pause at 2027-01-31T01:00:00Z, operation 3.9");
+    assertThat(text).contains("LSN", "scheduled: pause at 2027-01-31T01:00:00Z, operation 3.9");
   }
 }

@@ -34,9 +34,9 @@ class UpgradeCommandTest {
     assertThat(run.out())
         .isEqualTo(
             """
-            %s: next is w
+            %s: upgrade w next
 
-            NODE  ROLE     RELEASE  TO DO
+            NODE  ROLE     RELEASE  NEXT STEP
             w     witness  0.0.9    systemctl restart regent
             b     standby  0.0.9    systemctl restart regent
             a     primary  0.0.9    regent switchover, then systemctl restart regent
@@ -59,11 +59,11 @@ class UpgradeCommandTest {
   void allAreDoneWhenTheirGuardsAre() {
     cell(SERVING, OURS, OURS, OURS);
     assertThat(Cli.run("upgrade", "--check", "--url", a.url()).out())
-        .startsWith(OURS + ": all nodes run it\n");
+        .startsWith(OURS + ": all nodes run this release\n");
 
     cell(SERVING.replaceFirst("(\"node\":\"b\",)", "$1" + OLD_GUARD), OURS, OURS, OURS);
     assertThat(Cli.run("upgrade", "--check", "--url", a.url()).out())
-        .startsWith(OURS + ": next is b\n");
+        .startsWith(OURS + ": upgrade b next\n");
   }
 
   @Test
@@ -80,8 +80,8 @@ class UpgradeCommandTest {
 
     assertThat(run.code()).isEqualTo(ExitCodes.FAILED);
     assertThat(run.out())
-        .startsWith(OURS + ": next, but not yet, is b\n")
-        .endsWith("\nnot yet: orders: b is silent\nnot yet: orders: copy of b is under way\n");
+        .startsWith(OURS + ": upgrade b next, but not yet\n")
+        .endsWith("\nnot yet: orders: b is silent\nnot yet: orders: copy of b is in progress\n");
   }
 
   @Test
@@ -90,8 +90,8 @@ class UpgradeCommandTest {
     w.close();
 
     assertThat(Cli.run("upgrade", "--check", "--url", a.url()).out())
-        .contains("not yet: orders: it is paused; regent resume ends that\n")
-        .contains("not yet: w does not say which release it runs\n");
+        .contains("not yet: orders: the cluster is paused; run regent resume first\n")
+        .contains("not yet: w has not reported its release\n");
   }
 
   /** A release from before {@code version} and {@code nodes} were told. */
@@ -101,7 +101,7 @@ class UpgradeCommandTest {
 
     assertThat(Cli.run("upgrade", "--check", "--url", a.url()).out())
         .contains("a     primary  an older one")
-        .contains("not yet: b does not say which release it runs\n");
+        .contains("not yet: b has not reported its release\n");
   }
 
   @Test
@@ -117,7 +117,7 @@ class UpgradeCommandTest {
   @Test
   void itInstallsNothingByItself() {
     assertThat(Cli.run("upgrade").code()).isEqualTo(ExitCodes.USAGE);
-    assertThat(Cli.run("upgrade").err()).contains("say --check");
+    assertThat(Cli.run("upgrade").err()).contains("--check is required");
   }
 
   /** Replaces what the nodes said before. */

@@ -58,7 +58,7 @@ class WatchCommandTest {
 
     Cli.Run run = watch(() -> Optional.of(new Fingers("snpy q")));
 
-    assertThat(run.out()).contains("Hand the primary over? [y/n]", "Pause automatic role changes?");
+    assertThat(run.out()).contains("Switch over? [y/n]", "Pause automatic failover?");
     assertThat(run.out() + run.err()).contains("it is too late");
     assertThat(node.commands()).singleElement().asString().startsWith("POST").contains("/pause");
   }

@@ -1,4 +1,4 @@
-package dev.regent.agent.cli;
+package dev.regent.agent.process;
 
 import java.net.UnknownHostException;
 import java.nio.file.AccessDeniedException;
@@ -9,10 +9,11 @@ import java.nio.file.NotDirectoryException;
 import java.util.Objects;
 
 /** Describes a failure in words, where Java gives only a file name, a host name or nothing. */
-final class Failure {
+public final class Failure {
   private Failure() {}
 
-  static String describe(Exception failure) {
+  /** Returns the reason as a phrase for an error message. */
+  public static String describe(Exception failure) {
     if (failure instanceof FileSystemException file && file.getReason() == null) {
       return file.getFile() + ": " + reason(file);
     }
