@@ -22,7 +22,7 @@ final class HtmlFile {
     panels.add(
         new Panel(
             model,
-            shown ? "as the document says" : "NOT as the document says",
+            shown ? "as expected" : "NOT as expected",
             shown,
             recording,
             findings,

@@ -105,14 +105,14 @@ final class ScenarioRuns {
     return passed && outcome.passed();
   }
 
-  /** The documented scheme's run, before Regent's; true when it shows what the document says. */
+  /** Runs the scenario on its model of another deployment, and returns whether that went as expected. */
   private boolean compared(Scenario scenario, HtmlFile html) throws CommandWords.Wrong {
     SchemeSettings scheme =
         scenario
             .scheme()
             .orElseThrow(() ->
                 new CommandWords.Wrong(
-                    scenario.id() + " has no scheme to compare with; those of D have"));
+                    scenario.id() + " has no scheme to compare with; the scenarios whose names start with D have one"));
     Recording recording = Schemes.run(scenario);
     List<Judge.Finding> findings = Judge.judge(recording, scheme.expected());
     boolean shown = findings.stream().allMatch(Judge.Finding::met);
@@ -125,7 +125,7 @@ final class ScenarioRuns {
     } else {
       out.printf("%s under %s%n%n", scenario.id(), scheme.model());
       out.print(TimelineText.of(recording) + "\n" + TimelineText.of(findings));
-      out.printf("%n%s: as the document says: %s%n%n", scheme.model(), shown ? "yes" : "NO");
+      out.printf("%n%s: as expected: %s%n%n", scheme.model(), shown ? "yes" : "NO");
     }
     return shown;
   }

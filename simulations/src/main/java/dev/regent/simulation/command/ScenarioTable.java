@@ -19,13 +19,13 @@ public final class ScenarioTable {
   /**
    * What stands in the line of one scenario.
    *
-   * @param scheme what its document's scheme came to; empty when it has none
+   * @param scheme the outcome on the model of another deployment; empty when it has none
    * @param regent what Regent came to
    * @param passed whether both came as the scenario's file expects
    * @param recording of Regent's run
    */
   public record Outcomes(String scheme, String regent, boolean passed, Recording recording) {
-    /** Plays the scenario, under its document's scheme too when it has one. */
+    /** Plays the scenario, also on the model of another deployment if it has one. */
     public static Outcomes of(Scenario scenario) {
       Play.Outcome outcome = Play.run(scenario);
       Cell scheme =
@@ -41,7 +41,7 @@ public final class ScenarioTable {
 
   /** True when every run came as its file expects. */
   static boolean print(List<Scenario> scenarios, PrintStream out) {
-    out.println("| scenario | what happens | its document's scheme | Regent |");
+    out.println("| scenario | what happens | other deployment | Regent |");
     out.println("|---|---|---|---|");
     boolean passed = true;
     for (Scenario scenario : scenarios) {

@@ -27,7 +27,7 @@ public final class SimulateCommand implements SubCommand {
       invariant after every event. SCENARIO is an id that the list shows, or a file.
 
         --all              every scenario that comes with Regent, a line for each
-        --compare          before it, the same under the scheme of the scenario's document
+        --compare          first run the scenario on its model of another deployment
         --table            a Markdown table with both outcomes
         --json             one JSON object for each scenario
         --html FILE        one scenario as a page with a picture, for a browser; needs no network

@@ -32,8 +32,8 @@ final class LabHelp {
                        --drill; prints a Markdown table with both outcomes of each scenario; exit
                        code 1 when one failed. Skipped is not passed, nor is disturbed: safe, and
                        late while the machine stood still
-        table          the text of docs/scenarios.md: what the simulator gives, beside what run
-                       --json wrote
+        table          print a Markdown report that compares the simulated outcome of each scenario
+                       with the real one that run --json saved
         torture        faults at random under a workload whose history is checked at the end
         change         a cell that grows, loses its first machines and changes its mode while
                        clients write: what they notice of each change

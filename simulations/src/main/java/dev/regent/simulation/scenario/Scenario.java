@@ -11,14 +11,14 @@ import java.util.stream.Stream;
  * A scenario file.
  *
  * @param id its file's name without the ending
- * @param source the document or peer that it comes from
+ * @param source where the incident comes from
  * @param settings of the cell under Regent
  * @param steps in the order of their times
  * @param length when it is judged, counted as the steps' times are
  * @param cold whether it begins with the power coming on everywhere, not with a cell at rest
  * @param settles whether all must be well within 90 seconds of healing after that
  * @param expected under Regent
- * @param scheme the document's own
+ * @param scheme the model of another deployment to compare with
  * @param real where real hosts may differ, and why
  */
 public record Scenario(

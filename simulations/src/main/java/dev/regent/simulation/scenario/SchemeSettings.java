@@ -5,7 +5,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The scheme that a document runs, and what it reports of it.
+ * The model of another deployment, its settings, and the outcome that is expected there.
  *
  * @param model its name
  * @param settings of the model, by their dotted keys; the model refuses what it does not know

@@ -21,7 +21,7 @@ record Common(
     boolean bootsServer) {
 
   /**
-   * What a document says where others differ.
+   * The values in which the deployments differ.
    *
    * @param daemonEnds {@code crash} or {@code stop}
    * @param isolatedNic {@code down} or {@code up}
@@ -56,7 +56,7 @@ record Common(
         knobs.flag("boot.server", usual.bootsServer));
   }
 
-  /** Where the document has it so, a server starts with its machine. */
+  /** In deployments that are set up so, a server starts with its machine. */
   void bootServers() {
     if (bootsServer) {
       cell.dataHosts().forEach(host -> host.onBoot(host.database()::start));

@@ -7,7 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The loop that document 001 recommends against two masters: it pings the gateway (here the cell's
+ * A loop that is meant to prevent split brain: it pings the gateway (here the cell's
  * witness) and stops keepalived after so many failures in a row; it starts it again when the
  * gateway answers.
  */

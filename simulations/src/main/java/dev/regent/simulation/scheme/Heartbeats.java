@@ -7,7 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The table {@code sr_delay} of document 001: a row that the primary's check sets to its own time
+ * The table {@code sr_delay} of {@link KeepalivedNotifyModel}: a row that the primary's check sets to its own time
  * of day, and that a standby has as of the log that arrived.
  */
 final class Heartbeats {

@@ -10,7 +10,7 @@ import dev.regent.simulation.scheme.vrrp.Notify;
 import dev.regent.simulation.world.base.Nanos;
 
 /**
- * keepalived and streaming replication with the scripts of document 001: {@code check_pg.sh} with
+ * keepalived and streaming replication with these scripts: {@code check_pg.sh} with
  * weight 30, {@code failover.sh} on becoming master and {@code fault.sh} on a fault. Also what it
  * recommends beside: a loop that pings the gateway, and a fencing device.
  *

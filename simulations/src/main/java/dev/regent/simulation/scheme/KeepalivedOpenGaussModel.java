@@ -10,7 +10,7 @@ import dev.regent.simulation.world.base.Life;
 import dev.regent.simulation.world.base.Nanos;
 
 /**
- * Document 002: keepalived without preemption, 100 against 60, holds the address; its {@code
+ * openGauss with keepalived: keepalived without preemption, 100 against 60, holds the address; its {@code
  * virtual_server} checks each 6 s and on failure runs {@code failoverdb.sh}, which kills keepalived
  * on its node and promotes the standby. The primary's node checks its own port; the standby's asks
  * the primary a query by ssh ({@code misc}) or its own port ({@code tcp}).
@@ -125,7 +125,7 @@ final class KeepalivedOpenGaussModel implements OnKeepalived {
     }
   }
 
-  /** {@code gs_ctl build}, which the document leaves to the reader; keepalived stays dead. */
+  /** {@code gs_ctl build}, which an operator runs; keepalived stays dead. */
   private static void rebuild(SchemeHost host, SchemeHost primary) {
     host.database().rewind(primary, host.database()::start);
   }

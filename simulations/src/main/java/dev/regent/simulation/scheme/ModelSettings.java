@@ -11,7 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The settings of a scheme. A model asks for each of its settings once, with the document's value
+ * The settings of a scheme. A model asks for each of its settings once, with the usual value
  * for one that a scenario does not give; what it never asks for is refused.
  */
 final class ModelSettings {
@@ -31,7 +31,7 @@ final class ModelSettings {
     return given.getOrDefault(key, usual);
   }
 
-  /** One of these words; the first is the document's. */
+  /** One of these words; the first is the default. */
   String word(String key, String... allowed) {
     String word = text(key, allowed[0]);
     if (!List.of(allowed).contains(word)) {

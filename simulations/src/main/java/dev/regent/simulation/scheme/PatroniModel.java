@@ -11,7 +11,7 @@ import dev.regent.simulation.scheme.vrrp.Check;
 import dev.regent.simulation.scheme.vrrp.Notify;
 
 /**
- * Document 004: Patroni over etcd with a watchdog; keepalived holds an address for HAProxy, 101
+ * Patroni runs with etcd with a watchdog; keepalived holds an address for HAProxy, 101
  * against 100, by {@code pkill -0 haproxy} each 2 s with weight 2. A step's daemon is Patroni,
  * unless {@code daemon} names another part.
  */

@@ -19,14 +19,14 @@ final class Routers {
   private final List<VrrpRouter> routers = new ArrayList<>();
 
   /**
-   * What a document's {@code keepalived.conf} says.
+   * The settings of a deployment's {@code keepalived.conf}.
    *
    * @param standby the priority of every node but the first
    */
   record Usual(int primary, int standby, boolean preempt, Script script) {}
 
   /**
-   * A document's {@code vrrp_script}; see {@link TrackSettings}.
+   * A deployment's {@code vrrp_script}; see {@link TrackSettings}.
    *
    * @param each as a scenario says it
    */

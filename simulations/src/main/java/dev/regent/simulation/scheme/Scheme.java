@@ -2,7 +2,7 @@ package dev.regent.simulation.scheme;
 
 import dev.regent.simulation.scheme.cell.SchemeHost;
 
-/** What runs on the machines of a cell by a document's advice, as far as a scenario touches it. */
+/** The software of another deployment, modeled as far as the scenarios need it. */
 interface Scheme {
   /** Sets everything going as it was at rest. */
   void begin();

@@ -13,7 +13,7 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
- * Runs scenarios under the schemes that the documents describe. The same scenario gives the same
+ * Runs scenarios on the models of other deployments. The same scenario gives the same
  * recording, always.
  */
 public final class Schemes {

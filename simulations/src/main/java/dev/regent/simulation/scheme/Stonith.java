@@ -4,7 +4,7 @@ import dev.regent.simulation.scheme.cell.Cell;
 import dev.regent.simulation.scheme.cell.SchemeHost;
 
 /**
- * The fencing device that document 001 recommends: it takes the power from the other node before a
+ * A fencing device (STONITH): it takes the power from the other node before a
  * promotion. When it does not answer, the script goes on, as one does that must bring the service
  * back.
  */

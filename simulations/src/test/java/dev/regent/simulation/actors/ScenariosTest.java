@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The faults of the documents (D000 to D004), with every invariant, on the shipped actors. */
+/** The faults of the scenarios D000 to D004, with every invariant, on the shipped actors. */
 class ScenariosTest {
   private static final Duration LONG = Duration.ofSeconds(15);
 

@@ -42,8 +42,8 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Clients of every kind, with the files that people have, through a switchover and the silent death
- * of a machine: what docs/clients.md promises. The cell has the addresses of document 004, whose
- * HAProxy file is used as it was printed.
+ * of a machine: what docs/clients.md promises. The cluster has the addresses of a typical
+ * Patroni deployment, whose HAProxy file is used unchanged.
  */
 @Tag("process")
 @Isolated
@@ -64,7 +64,7 @@ class ClientsTest {
           List.of("10.0.12.10" + PREFIX, VIP6 + "/64"), "eth0", List.of(READERS + PREFIX));
   private static final NodePlan.Ports PORTS = new NodePlan.Ports(8008, 7400, 5432);
 
-  /** The data nodes' names in document 004's file. */
+  /** The data nodes' names in the HAProxy file for Patroni. */
   private static final Map<String, String> PRINTED = Map.of("a", "mdw", "b", "standby");
 
   /** A column of HAProxy's statistics. */
@@ -208,7 +208,7 @@ class ClientsTest {
   private void startPrograms(ClientHost host, LocalCluster cell) throws IOException {
     host.addAddress("192.168.231.140/32", "lo");
     host.addAddress("2001:db8:12::201/64", "eth0");
-    host.startHaproxy("document-004", printed());
+    host.startHaproxy("patroni-haproxy", printed());
     host.startHaproxy("haproxy", addressed(Files.readString(EXAMPLES.resolve("haproxy.cfg"))));
     String pgbouncer = Files.readString(EXAMPLES.resolve("pgbouncer.ini"));
     String role = "\"%s\" \"%s\"%n".formatted(cell.client().user(), cell.client().password());
@@ -225,7 +225,7 @@ class ClientsTest {
   private String printed() throws IOException {
     try (InputStream file =
         Objects.requireNonNull(
-            getClass().getResourceAsStream("/clients/document-004-haproxy.cfg"))) {
+            getClass().getResourceAsStream("/clients/patroni-haproxy.cfg"))) {
       return new String(file.readAllBytes(), StandardCharsets.UTF_8);
     }
   }
@@ -273,7 +273,7 @@ class ClientsTest {
     stage.killAll(node);
   }
 
-  /** The servers that HAProxy with the file of document 004 leads writers to. */
+  /** The servers that HAProxy with the file written for Patroni leads writers to. */
   private static List<String> primaries() {
     try (InputStream page = URI.create("http://127.0.0.1:7000/;csv").toURL().openStream()) {
       return new String(page.readAllBytes(), StandardCharsets.UTF_8)
@@ -345,7 +345,7 @@ class ClientsTest {
    */
   private static void areShort(Map<Way, Duration> outages) {
     Duration vip = Objects.requireNonNull(outages.get(Way.VIP));
-    assertThat(outages.get(Way.DOCUMENT_004)).isLessThan(vip.plusSeconds(10));
+    assertThat(outages.get(Way.PATRONI_HAPROXY)).isLessThan(vip.plusSeconds(10));
     assertThat(outages.get(Way.HAPROXY)).isLessThan(vip.plusSeconds(3));
     assertThat(outages.get(Way.PGBOUNCER)).isLessThan(vip.plusMillis(1500));
     assertThat(outages.get(Way.PGBOUNCER_BY_VIP)).isLessThan(vip.plusMillis(1500));

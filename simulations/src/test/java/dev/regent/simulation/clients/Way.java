@@ -6,8 +6,8 @@ import dev.regent.protocol.Endpoint;
 enum Way {
   /** The address that follows the primary. */
   VIP("10.0.12.10", 5432),
-  /** HAProxy with the file of document 004. */
-  DOCUMENT_004("192.168.231.140", 5000),
+  /** HAProxy with the file written for Patroni. */
+  PATRONI_HAPROXY("192.168.231.140", 5000),
   /** HAProxy with the file of our documentation. */
   HAPROXY("127.0.0.1", 5000),
   /** PgBouncer before that. */

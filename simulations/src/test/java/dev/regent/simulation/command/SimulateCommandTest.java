@@ -34,7 +34,7 @@ class SimulateCommandTest {
 
     assertThat(terminal.said())
         .contains("D001-preempt-steals-vip under keepalived-notify")
-        .contains("as the document says: yes")
+        .contains("as expected: yes")
         .contains("D001-preempt-steals-vip: passed");
   }
 

@@ -162,7 +162,7 @@ class PageTest {
     Recording scheme = Schemes.run(scenario);
     List<Judge.Finding> findings = Judge.judge(scheme, scenario.scheme().orElseThrow().expected());
     Panel above =
-        new Panel("keepalived", "as the document says", true, scheme, findings, List.of());
+        new Panel("keepalived", "as expected", true, scheme, findings, List.of());
 
     Document page = parsed(Page.of(heading(scenario), List.of(above, regent(Play.run(scenario)))));
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** What a document reports comes from the setting that it blames: with another one it is gone. */
+/** Each failure of a model comes from the setting that its scenario blames, and disappears with another value. */
 class OneThingElseTest {
 
   private static void assertGone(String id, String from, String to, String... gone) {
@@ -69,7 +69,7 @@ class OneThingElseTest {
   }
 
   @Test
-  void theRemoteCheckOfDocument002PromotesAfterALossOfPower() {
+  void theRemoteCheckOfOpenGaussPromotesAfterALossOfPower() {
     assertGone("D002-power-off", "standby = tcp", "standby = misc", "promotions 0");
   }
 

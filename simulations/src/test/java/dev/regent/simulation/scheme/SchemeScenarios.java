@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The scenario files of the documents, and what their schemes make of them. */
+/** The scenarios that have a model of another deployment, and their outcomes there. */
 final class SchemeScenarios {
   private static final Path FILES = Path.of("scenarios");
 
@@ -61,7 +61,7 @@ final class SchemeScenarios {
     }
   }
 
-  /** What the document says and its scheme does not show. */
+  /** The expectations that the model does not meet. */
   static List<String> notShown(Scenario scenario) {
     Recording recording = Schemes.run(scenario);
     return Judge.judge(recording, scenario.scheme().orElseThrow().expected()).stream()

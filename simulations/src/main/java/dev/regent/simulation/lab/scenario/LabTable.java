@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The text of docs/scenarios.md: what came of each scenario, simulated and on real hosts. */
+/** The report of {@code regent lab table}: the outcome of each scenario, simulated and on real hosts. */
 public final class LabTable {
   private static final String NOT_RUN = "not run";
 
@@ -22,13 +22,13 @@ public final class LabTable {
     this.trials = new TreeMap<>(trials);
   }
 
-  /** The whole document, over these scenarios: a section for each family, in their order. */
+  /** Returns the report on these scenarios, with a section for each group. */
   public String text(List<Scenario> scenarios) {
     StringBuilder text = new StringBuilder(head(scenarios));
-    for (ScenarioGroup family : ScenarioGroup.values()) {
-      List<Scenario> members = family.of(scenarios);
+    for (ScenarioGroup group : ScenarioGroup.values()) {
+      List<Scenario> members = group.of(scenarios);
       if (!members.isEmpty()) {
-        text.append(family.introduction()).append(table(members));
+        text.append(group.introduction()).append(table(members));
       }
     }
     return text.toString();
@@ -38,21 +38,18 @@ public final class LabTable {
     SortedMap<String, Integer> counts = new TreeMap<>();
     scenarios.forEach(scenario -> counts.merge(verdict(scenario), 1, Integer::sum));
     return """
-    # Scenarios
+    # Scenario outcomes
 
-    The incidents that come with Regent, and what came of them: simulated, and on real hosts. \
-    Play one with `./regent simulate ID`, or as root with `./regent lab run ID`; write your own \
-    as [simulator.md](simulator.md#scenario-files) says.
+    This report shows the outcome of each built-in scenario in the simulator and on real hosts. \
+    The real outcomes come from the files that `./regent lab run --json FILE` wrote. \
+    [The lab's page](lab.md#why-simulated-and-real-outcomes-differ) explains why the two differ.
 
-    Made by `./regent lab table docs/lab-trials.json > docs/scenarios.md`, which plays them anew \
-    and takes the real outcomes from what `./regent lab run --all --json FILE` wrote. \
-    [lab.md](lab.md#why-simulated-and-real-outcomes-differ) says why the two differ.
-
-    - *outage*: the longest time without an acknowledged write, of clients that write beside each \
-    data node every 20 ms
-    - *two writable*, *lost*: only where a person, a pause or the mode `performance` allows it
-    - *disturbed*: nothing lost, never two primaries, all well in the end, but the machine gave \
-    the lab no processor for %s or longer: it proves nothing about time
+    - *outage* is the longest time without an acknowledged write, for clients that write to each \
+    data node every 20 ms.
+    - *two writable* and *lost* are allowed only after an operator's action, in a paused cluster \
+    or in `performance` mode.
+    - *disturbed* means that the run was safe, but that the lab got no CPU for %s or longer, so \
+    its times prove nothing.
 
     %d scenarios, on real hosts: %s.
     """
@@ -69,7 +66,7 @@ public final class LabTable {
   private String table(List<Scenario> scenarios) {
     boolean compares = scenarios.stream().anyMatch(scenario -> scenario.scheme().isPresent());
     StringBuilder table = new StringBuilder("| scenario | what happens |");
-    table.append(compares ? " its document's scheme |" : "").append(" Regent | real hosts |\n");
+    table.append(compares ? " other deployment |" : "").append(" Regent | real hosts |\n");
     table.append("|---|---|---|---|").append(compares ? "---|\n" : "\n");
     for (Scenario scenario : scenarios) {
       ScenarioTable.Outcomes simulated = ScenarioTable.Outcomes.of(scenario);

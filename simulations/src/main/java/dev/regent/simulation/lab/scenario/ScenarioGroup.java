@@ -4,47 +4,48 @@ import dev.regent.simulation.scenario.Scenario;
 import java.util.Arrays;
 import java.util.List;
 
-/** Scenarios of one origin, told by the first letters of their names; a section of the table. */
+/** A group of scenarios whose names share a prefix. Each group is a section of the tables. */
 enum ScenarioGroup {
   PARTITIONS(
       "P-",
-      "P: partitions and processes",
+      "P: partitions and process failures",
       """
-      What every controller has to face: each partition of three nodes, whole, partial and \
-      one-way, healed in every order; links that flap, lose, delay and repeat; machines that \
-      freeze, die and lose their disks at each step of a change of the primary; two faults in a row.
+      These scenarios cover every full, partial and one-way partition of three nodes, repaired in \
+      every order. They also cover links that flap or that lose, delay and duplicate messages, \
+      machines that freeze, die or lose their disks at each step of a failover or switchover, and \
+      two faults in a row.
       """),
   PEERS(
       "peers-",
-      "peers: what the tests of other controllers inject",
+      "peers: faults known from other controllers",
       """
-      The faults that the tests of Patroni, pg_auto_failover, repmgr, stolon, CloudNativePG, PAF, \
-      Orchestrator and keepalived inject, or that their users met and no test has. The number in \
-      a name is that of the fault. Where Regent has no such thing the nearest is played, and \
-      `source` in the file says what.
+      These faults come from the test suites of Patroni, pg_auto_failover, repmgr, stolon, \
+      CloudNativePG, PAF, Orchestrator and keepalived, and from incidents that their users \
+      reported. Where a fault has no equivalent in Regent, the scenario uses the closest one, and \
+      its `source` field says so.
       """),
   LOAD(
       "load-",
-      "load: under write load",
+      "load: failures under write load",
       """
-      Losses and changes of roles while much is written, or while a standby has much to replay: a \
-      promotion that waits for a record whose rest never comes, or is given up amid replay.
+      In these scenarios, nodes fail or change roles during heavy writes, or while a standby has a \
+      large replay backlog. They check that a promotion neither waits for the rest of an \
+      incomplete WAL record nor is abandoned during replay.
       """),
   MEMBERS(
       "members-",
-      "members: nodes and voters that come and go",
+      "members: membership changes",
       """
-      Nodes are added to a running database and removed from it, and votes are given and taken, \
-      while machines are lost, cut off and come back.
+      In these scenarios, an operator adds and removes nodes and votes while machines fail, are \
+      cut off and return.
       """),
-  DOCUMENTS(
+  DEPLOYMENTS(
       "D",
-      "D: documented deployments",
+      "D: incidents of other deployments",
       """
-      Incidents of five deployments that people describe and run: \
-      [which](simulator.md#the-documented-schemes). Each is played under a small model of that \
-      deployment, which has to show what follows from its scripts and settings, and then under \
-      Regent: `./regent simulate ID --compare`.
+      These incidents happen in [five common deployments](simulator.md#models-of-other-deployments) \
+      that are built on keepalived, repmgr or Patroni. `./regent simulate ID --compare` runs an \
+      incident first on a model of its deployment and then on Regent.
       """),
   OTHERS("", "Others", "");
 
@@ -58,14 +59,14 @@ enum ScenarioGroup {
     this.text = text;
   }
 
-  /** Those of the scenarios that belong here, in their order. */
+  /** Returns the scenarios of this group, in their order. */
   List<Scenario> of(List<Scenario> scenarios) {
-    return scenarios.stream().filter(scenario -> family(scenario) == this).toList();
+    return scenarios.stream().filter(scenario -> group(scenario) == this).toList();
   }
 
-  private static ScenarioGroup family(Scenario scenario) {
+  private static ScenarioGroup group(Scenario scenario) {
     return Arrays.stream(values())
-        .filter(family -> scenario.id().startsWith(family.prefix))
+        .filter(group -> scenario.id().startsWith(group.prefix))
         .findFirst()
         .orElseThrow();
   }

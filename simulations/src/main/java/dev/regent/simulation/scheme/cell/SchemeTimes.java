@@ -3,7 +3,7 @@ package dev.regent.simulation.scheme.cell;
 import dev.regent.simulation.world.base.Nanos;
 
 /**
- * How long servers and machines take, in nanoseconds. The documents give none of these; they are
+ * How long servers and machines take, in nanoseconds. These are
  * what small servers need.
  *
  * @param boot from power to the start of services

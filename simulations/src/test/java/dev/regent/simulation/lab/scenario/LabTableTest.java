@@ -73,7 +73,7 @@ class LabTableTest {
             "## P: ",
             "| scenario | what happens | Regent | real hosts |",
             "## D: ",
-            "| scenario | what happens | its document's scheme | Regent | real hosts |",
+            "| scenario | what happens | other deployment | Regent | real hosts |",
             "`D002-power-off`")
         .doesNotContain("## Others");
   }
@@ -87,16 +87,8 @@ class LabTableTest {
   }
 
   @Test
-  void everyScenarioThatComesWithRegentIsOfAFamily() throws BadScenario {
+  void everyScenarioThatComesWithRegentIsInAGroup() throws BadScenario {
     assertThat(ScenarioGroup.OTHERS.of(Scenarios.all())).isEmpty();
-  }
-
-  @Test
-  void theDocumentHasEveryScenario() throws BadScenario, IOException {
-    String document = Files.readString(Path.of("../docs/scenarios.md"));
-    assertThat(Scenarios.all())
-        .extracting(scenario -> "| `%s` | %s |".formatted(scenario.id(), scenario.title()))
-        .allSatisfy(line -> assertThat(document).contains(line));
   }
 
   private static TrialRecord trial(String id, String verdict) {
