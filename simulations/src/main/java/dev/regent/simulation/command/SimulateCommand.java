@@ -4,10 +4,10 @@ import dev.regent.agent.cli.ExitCodes;
 import dev.regent.agent.cli.SubCommand;
 import dev.regent.agent.cli.Terminal;
 import dev.regent.simulation.incident.BadDump;
-import dev.regent.simulation.mutants.MutantsMain;
 import dev.regent.simulation.scenario.BadScenario;
 import java.io.IOException;
 import java.util.List;
+import java.util.ServiceLoader;
 
 /** {@code regent simulate}: scenarios and thousands of seeds under Regent's rules. */
 public final class SimulateCommand implements SubCommand {
@@ -44,7 +44,7 @@ public final class SimulateCommand implements SubCommand {
       cuts: every cut of a network of three nodes, with every leader and every primary, and how
       long it takes until a leased primary commits and obeys for good
 
-      mutants: plants faults in the rules, in a checkout, and wants each found
+      mutants: check that the simulator finds deliberate bugs in the rules; only in a checkout
 
       fuzz: random cells and faults; exit code 1 when a seed broke an invariant
 
@@ -85,7 +85,7 @@ public final class SimulateCommand implements SubCommand {
         case "" -> throw new CommandWords.Wrong("say what to simulate; see regent help simulate");
         case "explore" -> ExploreRun.run(rest(arguments), terminal);
         case "cuts" -> CutsRun.run(rest(arguments), terminal);
-        case "mutants" -> MutantsMain.run(rest(arguments), terminal.out());
+        case "mutants" -> mutants().execute(rest(arguments), terminal.out());
         case "fuzz" -> FuzzRun.run(rest(arguments), terminal);
         case "speed" -> SpeedRun.run(rest(arguments), terminal);
         case "--from-history" -> HistoryRun.run(arguments, terminal);
@@ -101,6 +101,14 @@ public final class SimulateCommand implements SubCommand {
       terminal.err().println("regent: cannot be read or written: " + unreadable.getMessage());
       return ExitCodes.FAILED;
     }
+  }
+
+  private static MutantsCommand mutants() throws CommandWords.Wrong {
+    return ServiceLoader.load(MutantsCommand.class)
+        .findFirst()
+        .orElseThrow(() ->
+            new CommandWords.Wrong(
+                "the mutants need Regent's source code; run ./regent simulate mutants in a checkout"));
   }
 
   private static List<String> rest(List<String> arguments) {

@@ -30,7 +30,7 @@ public sealed interface Finder {
     }
   }
 
-  /** By a {@link Directed} scenario of the package {@code scene}, by its simple name. */
+  /** By a {@link Directed} scenario whose name is relative to the package {@code scene}. */
   record Scene(String name) implements Finder {
     @Override
     public String toString() {

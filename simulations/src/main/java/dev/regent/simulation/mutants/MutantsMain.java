@@ -1,5 +1,6 @@
 package dev.regent.simulation.mutants;
 
+import dev.regent.simulation.command.MutantsCommand;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
@@ -12,8 +13,11 @@ import javax.tools.ToolProvider;
  * <p>Exit 0 when all were found, 1 when one survived or fits the sources no more, 2 when the
  * arguments are wrong.
  */
-public final class MutantsMain {
-  private MutantsMain() {}
+public final class MutantsMain implements MutantsCommand {
+  @Override
+  public int execute(List<String> arguments, PrintStream out) {
+    return run(arguments, out);
+  }
 
   public static void main(String[] arguments) {
     System.exit(run(List.of(arguments), System.out));

@@ -2,6 +2,8 @@ package dev.regent.simulation.mutants;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.simulation.Typed;
+import dev.regent.simulation.command.SimulateCommand;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -35,6 +37,25 @@ class MutantsTest {
         .hasSizeGreaterThanOrEqualTo(60)
         .allSatisfy(
             mutant -> assertThat(Plant.in(mutant, ROOT)).isInstanceOf(Plant.Planted.Source.class));
+  }
+
+  @Test
+  void everySceneThatAMutantNamesExists() throws ClassNotFoundException {
+    for (Mutant mutant : MutantList.all()) {
+      if (mutant.finder() instanceof Finder.Scene scene) {
+        assertThat(Class.forName(Bridge.SCENES + scene.name())).isAssignableTo(Directed.class);
+      }
+    }
+  }
+
+  @Test
+  void theCommandLineReachesTheMutantsInACheckout() {
+    Typed terminal = new Typed();
+
+    int code = new SimulateCommand().run(List.of("mutants", "--only", "no-such"), terminal.in(ROOT));
+
+    assertThat(code).isEqualTo(2);
+    assertThat(terminal.said()).contains("no-such");
   }
 
   @ParameterizedTest
