@@ -10,13 +10,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Installs the package on hosts that have only Debian's essential packages: no Java, no Maven and
@@ -73,7 +73,8 @@ class PackageTest {
   private Stream<DynamicTest> checks(String script, String lastLine)
       throws IOException, InterruptedException {
     Outcome outcome =
-        Outcome.of(ROOT.resolve("node-agent/src/package").resolve(script).toString(), packageFile());
+        Outcome.of(
+            ROOT.resolve("node-agent/src/package").resolve(script).toString(), packageFile());
     Stream<DynamicTest> checks =
         outcome.lines().stream()
             .filter(line -> line.startsWith("ok - ") || line.startsWith("not ok - "))
@@ -83,7 +84,8 @@ class PackageTest {
                     () -> assertThat(line).startsWith("ok")));
     DynamicTest end =
         dynamicTest(
-            script + " runs to its end", () -> assertThat(outcome.lastLineOfSuccess()).contains(lastLine));
+            script + " runs to its end",
+            () -> assertThat(outcome.lastLineOfSuccess()).contains(lastLine));
     return Stream.concat(checks, Stream.of(end));
   }
 

@@ -105,14 +105,18 @@ final class ScenarioRuns {
     return passed && outcome.passed();
   }
 
-  /** Runs the scenario on its model of another deployment, and returns whether that went as expected. */
+  /**
+   * Runs the scenario on its model of another deployment, and returns whether that went as
+   * expected.
+   */
   private boolean compared(Scenario scenario, HtmlFile html) throws CommandWords.Wrong {
     SchemeSettings scheme =
         scenario
             .scheme()
             .orElseThrow(() ->
                 new CommandWords.Wrong(
-                    scenario.id() + " has no scheme to compare with; the scenarios whose names start with D have one"));
+                    scenario.id()
+                        + " has no scheme to compare with; only the D scenarios have one"));
     Recording recording = Schemes.run(scenario);
     List<Judge.Finding> findings = Judge.judge(recording, scheme.expected());
     boolean shown = findings.stream().allMatch(Judge.Finding::met);

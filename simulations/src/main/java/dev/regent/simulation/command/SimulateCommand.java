@@ -108,7 +108,7 @@ public final class SimulateCommand implements SubCommand {
         .findFirst()
         .orElseThrow(() ->
             new CommandWords.Wrong(
-                "the mutants need Regent's source code; run ./regent simulate mutants in a checkout"));
+                "the mutants need Regent's source code; run this command in a checkout"));
   }
 
   private static List<String> rest(List<String> arguments) {

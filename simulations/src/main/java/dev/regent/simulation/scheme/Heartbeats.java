@@ -7,8 +7,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The table {@code sr_delay} of {@link KeepalivedNotifyModel}: a row that the primary's check sets to its own time
- * of day, and that a standby has as of the log that arrived.
+ * The table {@code sr_delay} of {@link KeepalivedNotifyModel}: a row that the primary's check sets
+ * to its own time of day, and that a standby has as of the log that arrived.
  */
 final class Heartbeats {
   private final Cell cell;

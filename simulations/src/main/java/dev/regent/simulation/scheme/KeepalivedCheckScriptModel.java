@@ -9,10 +9,11 @@ import dev.regent.simulation.scheme.vrrp.Check;
 import dev.regent.simulation.scheme.vrrp.Notify;
 
 /**
- * keepalived runs {@code check_pg.sh} each 2 s with weight -5, 100 against 95, preempting. The script
- * counts processes named postgres: without any it stops keepalived itself; with some, a node that
- * has the address and is in recovery by {@code pg_controldata} is promoted. It exits with 0 in any
- * case, so the weight never counts; with {@code check.reports = exit-status} it is all that counts.
+ * keepalived runs {@code check_pg.sh} each 2 s with weight -5, 100 against 95, preempting. The
+ * script counts processes named postgres: without any it stops keepalived itself; with some, a node
+ * that has the address and is in recovery by {@code pg_controldata} is promoted. It exits with 0 in
+ * any case, so the weight never counts; with {@code check.reports = exit-status} it is all that
+ * counts.
  */
 final class KeepalivedCheckScriptModel implements OnKeepalived {
   private static final Routers.Usual KEEPALIVED =

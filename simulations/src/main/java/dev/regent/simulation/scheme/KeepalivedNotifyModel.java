@@ -10,9 +10,9 @@ import dev.regent.simulation.scheme.vrrp.Notify;
 import dev.regent.simulation.world.base.Nanos;
 
 /**
- * keepalived and streaming replication with these scripts: {@code check_pg.sh} with
- * weight 30, {@code failover.sh} on becoming master and {@code fault.sh} on a fault. Also what it
- * recommends beside: a loop that pings the gateway, and a fencing device.
+ * keepalived and streaming replication with these scripts: {@code check_pg.sh} with weight 30,
+ * {@code failover.sh} on becoming master and {@code fault.sh} on a fault. Also what it recommends
+ * beside: a loop that pings the gateway, and a fencing device.
  *
  * <p>{@code failover.sh} promotes only when the newest row of {@code sr_delay} that arrived is
  * older than {@code sr-delay.window}: a fresh row stands for a healthy primary. It is asked once.

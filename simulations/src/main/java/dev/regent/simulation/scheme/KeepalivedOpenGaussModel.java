@@ -10,10 +10,10 @@ import dev.regent.simulation.world.base.Life;
 import dev.regent.simulation.world.base.Nanos;
 
 /**
- * openGauss with keepalived: keepalived without preemption, 100 against 60, holds the address; its {@code
- * virtual_server} checks each 6 s and on failure runs {@code failoverdb.sh}, which kills keepalived
- * on its node and promotes the standby. The primary's node checks its own port; the standby's asks
- * the primary a query by ssh ({@code misc}) or its own port ({@code tcp}).
+ * openGauss with keepalived: keepalived without preemption, 100 against 60, holds the address; its
+ * {@code virtual_server} checks each 6 s and on failure runs {@code failoverdb.sh}, which kills
+ * keepalived on its node and promotes the standby. The primary's node checks its own port; the
+ * standby's asks the primary a query by ssh ({@code misc}) or its own port ({@code tcp}).
  */
 final class KeepalivedOpenGaussModel implements OnKeepalived {
   private static final Routers.Usual KEEPALIVED = new Routers.Usual(100, 60, false, Script.NONE);

@@ -11,9 +11,10 @@ import dev.regent.simulation.world.base.Nanos;
 import java.util.List;
 
 /**
- * keepalived with repmgr: repmgr promotes, and keepalived without preemption follows the real role by {@code
- * check_postgres.sh} each 5 s. A standby's check fails always, so its VRRP is in fault until it is
- * primary. The server runs in a container, whose start joins a primary that it sees as standby.
+ * keepalived with repmgr: repmgr promotes, and keepalived without preemption follows the real role
+ * by {@code check_postgres.sh} each 5 s. A standby's check fails always, so its VRRP is in fault
+ * until it is primary. The server runs in a container, whose start joins a primary that it sees as
+ * standby.
  */
 final class KeepalivedRepmgrModel implements OnKeepalived {
   private static final Routers.Usual KEEPALIVED =

@@ -11,8 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The settings of a scheme. A model asks for each of its settings once, with the usual value
- * for one that a scenario does not give; what it never asks for is refused.
+ * The settings of a scheme. A model asks for each of its settings once, with the usual value for
+ * one that a scenario does not give; what it never asks for is refused.
  */
 final class ModelSettings {
   private static final Pattern TIME = Pattern.compile("([0-9]{1,6}(?:\\.[0-9]{1,3})?)(ms|s|min)");

@@ -11,9 +11,9 @@ import dev.regent.simulation.scheme.vrrp.Check;
 import dev.regent.simulation.scheme.vrrp.Notify;
 
 /**
- * Patroni runs with etcd with a watchdog; keepalived holds an address for HAProxy, 101
- * against 100, by {@code pkill -0 haproxy} each 2 s with weight 2. A step's daemon is Patroni,
- * unless {@code daemon} names another part.
+ * Patroni runs with etcd with a watchdog; keepalived holds an address for HAProxy, 101 against 100,
+ * by {@code pkill -0 haproxy} each 2 s with weight 2. A step's daemon is Patroni, unless {@code
+ * daemon} names another part.
  */
 final class PatroniModel implements Scheme {
   private static final Routers.Usual KEEPALIVED =

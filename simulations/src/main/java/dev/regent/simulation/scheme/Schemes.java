@@ -13,8 +13,8 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
- * Runs scenarios on the models of other deployments. The same scenario gives the same
- * recording, always.
+ * Runs scenarios on the models of other deployments. The same scenario gives the same recording,
+ * always.
  */
 public final class Schemes {
   private Schemes() {}

@@ -42,8 +42,8 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Clients of every kind, with the files that people have, through a switchover and the silent death
- * of a machine: what docs/clients.md promises. The cluster has the addresses of a typical
- * Patroni deployment, whose HAProxy file is used unchanged.
+ * of a machine: what docs/clients.md promises. The cluster has the addresses of a typical Patroni
+ * deployment, whose HAProxy file is used unchanged.
  */
 @Tag("process")
 @Isolated
@@ -224,8 +224,7 @@ class ClientsTest {
 
   private String printed() throws IOException {
     try (InputStream file =
-        Objects.requireNonNull(
-            getClass().getResourceAsStream("/clients/patroni-haproxy.cfg"))) {
+        Objects.requireNonNull(getClass().getResourceAsStream("/clients/patroni-haproxy.cfg"))) {
       return new String(file.readAllBytes(), StandardCharsets.UTF_8);
     }
   }

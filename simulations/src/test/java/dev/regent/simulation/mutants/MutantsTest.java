@@ -52,7 +52,8 @@ class MutantsTest {
   void theCommandLineReachesTheMutantsInACheckout() {
     Typed terminal = new Typed();
 
-    int code = new SimulateCommand().run(List.of("mutants", "--only", "no-such"), terminal.in(ROOT));
+    int code =
+        new SimulateCommand().run(List.of("mutants", "--only", "no-such"), terminal.in(ROOT));
 
     assertThat(code).isEqualTo(2);
     assertThat(terminal.said()).contains("no-such");

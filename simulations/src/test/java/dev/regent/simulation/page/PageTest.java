@@ -161,8 +161,7 @@ class PageTest {
         ScenarioReader.read(id + ".conf", Objects.requireNonNull(Scenarios.texts().get(id)));
     Recording scheme = Schemes.run(scenario);
     List<Judge.Finding> findings = Judge.judge(scheme, scenario.scheme().orElseThrow().expected());
-    Panel above =
-        new Panel("keepalived", "as expected", true, scheme, findings, List.of());
+    Panel above = new Panel("keepalived", "as expected", true, scheme, findings, List.of());
 
     Document page = parsed(Page.of(heading(scenario), List.of(above, regent(Play.run(scenario)))));
 

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** Each failure of a model comes from the setting that its scenario blames, and disappears with another value. */
+/**
+ * Each failure of a model comes from the setting that its scenario blames, and disappears with
+ * another value.
+ */
 class OneThingElseTest {
 
   private static void assertGone(String id, String from, String to, String... gone) {

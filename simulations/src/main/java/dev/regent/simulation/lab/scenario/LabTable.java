@@ -12,7 +12,10 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The report of {@code regent lab table}: the outcome of each scenario, simulated and on real hosts. */
+/**
+ * The report of {@code regent lab table}: the outcome of each scenario, simulated and on real
+ * hosts.
+ */
 public final class LabTable {
   private static final String NOT_RUN = "not run";
 

@@ -43,7 +43,8 @@ enum ScenarioGroup {
       "D",
       "D: incidents of other deployments",
       """
-      These incidents happen in [five common deployments](simulator.md#models-of-other-deployments) \
+      These incidents happen in \
+      [five common deployments](simulator.md#models-of-other-deployments) \
       that are built on keepalived, repmgr or Patroni. `./regent simulate ID --compare` runs an \
       incident first on a model of its deployment and then on Regent.
       """),

@@ -10,8 +10,8 @@ import java.util.function.Function;
 
 /**
  * Who writes. A client beyond the switch writes to the virtual address, at the node that its ARP
- * table names: this is the service, as applications see it. Sessions on each node write
- * to its own server for as long as it takes their commits: they show what a second primary costs.
+ * table names: this is the service, as applications see it. Sessions on each node write to its own
+ * server for as long as it takes their commits: they show what a second primary costs.
  */
 public final class SchemeClients {
   static final long EACH = 20 * Nanos.MILLI;

@@ -3,8 +3,7 @@ package dev.regent.simulation.scheme.cell;
 import dev.regent.simulation.world.base.Nanos;
 
 /**
- * How long servers and machines take, in nanoseconds. These are
- * what small servers need.
+ * How long servers and machines take, in nanoseconds. These are what small servers need.
  *
  * @param boot from power to the start of services
  * @param start of a server that was shut down
