@@ -29,7 +29,7 @@ final class ChangeCommand extends Asking {
     boolean dryRun = request.arguments().has(Change.DRY_RUN.name());
     if (!dryRun && isDeclined(request, database)) {
       return new Outcome(change.name(), database.name(), request)
-          .end(End.REFUSED, "the command was not confirmed, so nothing was changed");
+          .end(End.REFUSED, Consent.DECLINED);
     }
     Json before =
         request
@@ -45,9 +45,7 @@ final class ChangeCommand extends Asking {
 
   /** Shows the plan to whoever typed the command, and asks. */
   private boolean isDeclined(Request request, Choice.Made.One database) {
-    boolean asks =
-        change.asksFirst() && !request.json() && !request.arguments().has(Change.YES.name());
-    Optional<Answers> person = asks ? consent.person().get() : Optional.empty();
+    Optional<Answers> person = change.asksFirst() ? consent.personToAsk(request) : Optional.empty();
     if (person.isEmpty()) {
       return false;
     }

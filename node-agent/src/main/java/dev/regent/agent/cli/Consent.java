@@ -6,12 +6,21 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Who is asked before the primary changes.
+ * Decides whether a user is asked to confirm a disruptive command.
  *
- * @param person empty where nobody typed the command: a script never waits for an answer
+ * @param person empty unless the command was typed at a prompt, so that a script never waits
  */
 record Consent(Supplier<Optional<Answers>> person) {
   static final Consent GIVEN = new Consent(Optional::empty);
+
+  static final String DECLINED = "the command was not confirmed, so nothing was changed";
+
+  /** Returns the user who typed the command, unless an option says not to ask. */
+  Optional<Answers> personToAsk(Asking.Request request) {
+    return request.json() || request.arguments().has(Change.YES.name())
+        ? Optional.empty()
+        : person.get();
+  }
 
   static Consent ofProcess() {
     return new Consent(() -> isTyped() ? Optional.of(Answers.ofProcess()) : Optional.empty());

@@ -22,13 +22,17 @@ final class LocalServers {
   }
 
   static Found of(Arguments arguments, Terminal terminal) {
+    return of(arguments, terminal, arguments.value(Shared.DATABASE.name()));
+  }
+
+  static Found of(Arguments arguments, Terminal terminal, Optional<String> database) {
     Optional<Path> file = NodeCommand.configuration(arguments, terminal);
     if (file.isEmpty()) {
       return new Found.Bad(NodeCommand.NO_CONFIGURATION);
     }
     return switch (ConfigLoader.load(file.get().toAbsolutePath())) {
       case LoadResult.Invalid invalid -> new Found.Bad(Shared.invalid(file.get(), invalid));
-      case LoadResult.Loaded loaded -> of(loaded, arguments.value(Shared.DATABASE.name()));
+      case LoadResult.Loaded loaded -> of(loaded, database);
     };
   }
 

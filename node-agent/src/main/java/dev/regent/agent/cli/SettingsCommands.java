@@ -1,10 +1,5 @@
 package dev.regent.agent.cli;
 
-import dev.regent.agent.process.Failure;
-import dev.regent.config.postgres.FileSyntaxException;
-import dev.regent.config.postgres.HbaText;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 
 /** {@code regent settings} and {@code regent hba}: PostgreSQL's settings for all data nodes. */
@@ -61,9 +56,11 @@ final class SettingsCommands {
               "hba set",
               """
               Replace the rules on all data nodes with those in a file. Each node validates them
-              before anything changes. Regent's own roles can always log in.
+              before anything changes. Regent's own roles can always log in. If the rules would
+              keep postgres from logging in through the Unix socket, the command warns you, and
+              at a shell prompt it asks for confirmation.
               """,
-              Shared.with(Change.DRY_RUN),
+              Shared.with(Change.YES, Change.DRY_RUN),
               "FILE")
           .withExamples("regent hba set pg_hba.conf");
   private static final Syntax HBA_RESET =
@@ -78,9 +75,11 @@ final class SettingsCommands {
       new Syntax(
               "hba edit",
               """
-              Edit the rules, then validate and apply them. The editor is VISUAL, EDITOR or vi.
+              Edit the rules in force, then validate and apply them as hba set does. The editor
+              is VISUAL, EDITOR or vi. Until the cluster has rules of its own, run the command
+              as root on a data node, where it starts from that node's pg_hba.conf.
               """,
-              Shared.with(Change.DRY_RUN))
+              Shared.with(Change.YES, Change.DRY_RUN))
           .withExamples("regent hba edit");
 
   private SettingsCommands() {}
@@ -95,36 +94,21 @@ final class SettingsCommands {
                 SET, SettingsPart.PARAMETERS, (words, _) -> SettingsText.assignments(words)),
             new ChangeSettings(
                 RESET, SettingsPart.PARAMETERS, (words, _) -> SettingsText.reset(words)),
-            new EditSettings(EDIT, SettingsPart.PARAMETERS),
+            new EditSettings(EDIT),
             new SettingsDifferences()));
   }
 
-  static SubCommand accessRules() {
+  static SubCommand accessRules(Consent consent) {
     return new CommandGroup(
         "hba",
         "Show or change pg_hba.conf rules on all data nodes",
         List.of(
             new ShowSettings(HBA_SHOW, SettingsPart.ACCESS_RULES),
-            new ChangeSettings(HBA_SET, SettingsPart.ACCESS_RULES, SettingsCommands::file),
+            new SetHba(HBA_SET, consent),
             new ChangeSettings(
                 HBA_RESET,
                 SettingsPart.ACCESS_RULES,
                 (_, _) -> new SettingsText.Body.Good(new JsonText().none("rules"))),
-            new EditSettings(HBA_EDIT, SettingsPart.ACCESS_RULES)));
-  }
-
-  private static SettingsText.Body file(List<String> words, Terminal terminal) {
-    if (words.size() != 1) {
-      return new SettingsText.Body.Bad("expected one file, got: " + String.join(" ", words));
-    }
-    Path file = terminal.directory().resolve(words.getFirst());
-    try {
-      return new SettingsText.Body.Good(
-          new JsonText().text("rules", HbaText.decode(InputFile.bytes(file))));
-    } catch (IOException unreadable) {
-      return new SettingsText.Body.Bad(Failure.describe(unreadable));
-    } catch (FileSyntaxException invalid) {
-      return new SettingsText.Body.Bad(file + ", " + invalid.getMessage());
-    }
+            new EditHba(HBA_EDIT, consent)));
   }
 }

@@ -1,8 +1,5 @@
 package dev.regent.agent.cli;
 
-import dev.regent.config.postgres.FileSyntaxException;
-import dev.regent.config.postgres.HbaText;
-
 /** What the ledger has of PostgreSQL's settings, each as text to read and to edit. */
 enum SettingsPart {
   PARAMETERS("settings", "postgresql.conf") {
@@ -10,21 +7,11 @@ enum SettingsPart {
     String text(Json settings) {
       return SettingsText.file(SettingsText.parameters(settings));
     }
-
-    @Override
-    SettingsText.Body body(Json before, byte[] after) throws FileSyntaxException {
-      return SettingsText.changed(SettingsText.parameters(before), after);
-    }
   },
   ACCESS_RULES("access-rules", "pg_hba.conf") {
     @Override
     String text(Json settings) {
       return settings.text("accessRules").map(rules -> rules + System.lineSeparator()).orElse("");
-    }
-
-    @Override
-    SettingsText.Body body(Json before, byte[] after) throws FileSyntaxException {
-      return new SettingsText.Body.Good(new JsonText().text("rules", HbaText.decode(after)));
     }
   };
 
@@ -48,7 +35,4 @@ enum SettingsPart {
 
   /** Empty when there is nothing set. */
   abstract String text(Json settings);
-
-  /** The command that makes them what a person wrote. */
-  abstract SettingsText.Body body(Json before, byte[] after) throws FileSyntaxException;
 }

@@ -57,7 +57,7 @@ final class SubCommands {
         Section.of(
             "Configure",
             SettingsCommands.parameters(),
-            SettingsCommands.accessRules(),
+            SettingsCommands.accessRules(Consent.ofProcess()),
             change(ChangeCommands.SET_MODE),
             change(ChangeCommands.SET_NODE)));
   }

@@ -31,6 +31,16 @@ final class Cli {
     return run(nanoTime, Map.of(), Path.of("/nonexistent"), words);
   }
 
+  /** Runs a command that the test has constructed, with environment variables. */
+  static Run run(
+      SubCommand command, Map<String, String> environment, Path directory, String... words) {
+    return capture(
+        System::nanoTime,
+        environment,
+        directory,
+        terminal -> command.run(List.of(words), terminal));
+  }
+
   /** One command, which was made for the test. */
   static Run run(SubCommand command, Path directory, String... words) {
     return capture(

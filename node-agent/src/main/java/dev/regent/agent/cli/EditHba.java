@@ -1,0 +1,36 @@
+package dev.regent.agent.cli;
+
+import dev.regent.config.postgres.HbaText;
+import java.io.IOException;
+import java.util.Optional;
+
+/** {@code regent hba edit}. It starts from the rules in force, so that adding a line loses none. */
+final class EditHba extends EditCommand {
+  private static final String UNKNOWN =
+      "the cluster has no rules of its own yet, and those of"
+          + " its data nodes cannot be read from here";
+
+  private final Consent consent;
+
+  EditHba(Syntax syntax, Consent consent) {
+    super(syntax, SettingsPart.ACCESS_RULES);
+    this.consent = consent;
+  }
+
+  @Override
+  Edit prepare(Request request, Choice.Made.One database, Json settings) throws IOException {
+    HbaChange change = new HbaChange(name(), request, database, consent);
+    Optional<String> before = change.rulesInForce(settings);
+    if (before.isEmpty()) {
+      if (consent.personToAsk(request).isPresent()) {
+        throw new IOException(
+            UNKNOWN + "; run the command as root on a data node, or use regent hba set FILE");
+      }
+      request
+          .terminal()
+          .err()
+          .println("warning: " + UNKNOWN + "; the saved file replaces all of them");
+    }
+    return new Edit(before.orElse(""), saved -> change.send(before, HbaText.decode(saved)));
+  }
+}
