@@ -26,10 +26,17 @@ public record DaemonCommand(String classPath, Optional<String> archive) implemen
 
   private static final String MAIN = "dev.regent.agent.cli.Main";
 
-  /** What concerns one JVM only: debuggers, agents, and where it listens. */
+  /** Flags that concern only this JVM: debuggers, agents, ports and its initial heap size. */
   private static final List<String> NOT_INHERITED =
       List.of(
-          "-agentlib", "-agentpath", "-javaagent", "-Xrun", "-Xdebug", "-Dsurefire", "-Dcom.sun");
+          "-agentlib",
+          "-agentpath",
+          "-javaagent",
+          "-Xrun",
+          "-Xdebug",
+          "-Dsurefire",
+          "-Dcom.sun",
+          "-Xms");
 
   /** The property that names an archive of the classes in {@link #ownJars}. */
   public static final String ARCHIVE = "regent.daemon.archive";
