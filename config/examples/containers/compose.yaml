@@ -1,5 +1,5 @@
-# One node in a container: the same file on each of the three machines. What differs is in /etc/regent,
-# which is written as without containers (examples/three-nodes).
+# Runs one node in a container. Use the same file on all three machines. Each node's configuration is
+# in /etc/regent, as it is without containers (see examples/three-nodes).
 #
 #   docker compose up --detach
 #   docker compose exec regent regent status
@@ -7,10 +7,10 @@ services:
   regent:
     image: regent
     restart: always
-    # Time to hand over, and for PostgreSQL's last checkpoint.
+    # Allows time for a switchover and for PostgreSQL's shutdown checkpoint.
     stop_grace_period: 2m
 
-    # The machine's own address, and the VIP on its own device.
+    # The node needs the host's address, and puts the VIP on the host's network device.
     network_mode: host
     cap_add:
       - NET_ADMIN
@@ -22,7 +22,7 @@ services:
     ulimits:
       nofile: 65536
       memlock: -1
-    # For PostgreSQL's parallel queries, which fail with the usual 64 MB.
+    # Parallel queries fail with the default of 64 MB.
     shm_size: 1gb
 
     volumes:
@@ -30,7 +30,7 @@ services:
       - /var/lib/regent:/var/lib/regent
       - /var/lib/postgresql/regent:/var/lib/postgresql/regent
       - /var/log/regent:/var/log/regent
-      # By it a node that lost its journal is known again.
+      # Identifies the machine if its node loses its journal.
       - /etc/machine-id:/etc/machine-id:ro
     tmpfs:
       - /run/regent

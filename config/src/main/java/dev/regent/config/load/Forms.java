@@ -62,7 +62,7 @@ final class Forms {
   static final Form<String> USER = Form.text(Texts.USER_ALLOWED, "postgres", Texts::isUser);
   static final Form<String> CONTAINER =
       Form.text(
-          "the name of a container, as pg0",
+          "the name of a container, such as pg0",
           "unknown",
           text -> text.matches("[A-Za-z0-9][\\w.-]*"));
   static final Form<String> LINE = Form.text("one line of text", "unknown", Forms::isLine);
@@ -95,7 +95,8 @@ final class Forms {
           new PgBouncer(new Endpoint("unknown", 6432), Optional.empty()),
           PgBouncer::parse);
   static final Form<Endpoint> ENDPOINT =
-      new Form<>("HOST:PORT, as 10.0.1.1:7480", new Endpoint("unknown", 7480), Forms::endpoint);
+      new Form<>(
+          "HOST:PORT, such as 10.0.1.1:7480", new Endpoint("unknown", 7480), Forms::endpoint);
   static final Form<String> PATH = Form.text("a path; ~ is not expanded", "/", Forms::isPath);
 
   static final Form<Integer> PORT = integer(1, 65535, Texts.PORT_ALLOWED);
@@ -107,17 +108,18 @@ final class Forms {
       integer(
           1,
           LeaseTimingRules.HIGHEST_CLOCK_RATE_BOUND,
-          "a whole number of percent from 1 to " + LeaseTimingRules.HIGHEST_CLOCK_RATE_BOUND);
+          "a whole percentage from 1 to " + LeaseTimingRules.HIGHEST_CLOCK_RATE_BOUND);
 
   static final Form<Duration> DURATION =
       new Form<>(
-          "a time above zero with its unit, as 500 ms, 4 s or 7 days",
+          "a positive duration with a unit, such as 500 ms, 4 s or 7 days",
           Duration.ofSeconds(1),
           Forms::duration);
   static final Form<Duration> WAIT =
-      new Form<>("a time with its unit, as 500 ms or 10 s, or 0 s", Duration.ZERO, Forms::wait);
+      new Form<>(
+          "a duration with a unit, such as 500 ms or 10 s, or 0 s", Duration.ZERO, Forms::wait);
   static final Form<Long> SIZE =
-      new Form<>("a size with its unit, as 1 MiB, or a number of bytes", 0L, Forms::size);
+      new Form<>("a size with a unit, such as 1 MiB, or a number of bytes", 0L, Forms::size);
 
   private static final Duration LONGEST = Duration.ofDays(3650);
   private static final Pattern WHOLE_NUMBER = Pattern.compile("-?[0-9]{1,9}");

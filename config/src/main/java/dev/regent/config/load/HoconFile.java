@@ -40,7 +40,7 @@ public final class HoconFile {
     } catch (Refusal e) {
       return unreadable(placeOf(e, start), withoutLocation(e));
     } catch (ConfigException.UnresolvedSubstitution e) {
-      return unreadable(placeOf(e, start), "a substitution is unknown: " + message(e));
+      return unreadable(placeOf(e, start), "unknown substitution: " + message(e));
     } catch (ConfigException e) {
       return unreadable(placeOf(e, start), "syntax error: " + message(e));
     } catch (StackOverflowError e) {

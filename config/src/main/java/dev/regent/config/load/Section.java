@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
  * <p>Reading never fails: what is wrong goes to the findings, and a placeholder is returned.
  */
 final class Section {
-  private static final String REQUIRED = "nothing is written here, and there is no default";
+  private static final String REQUIRED = "this key is required";
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,40}");
 
@@ -176,7 +176,7 @@ final class Section {
     if (value.isPresent() && value.get() instanceof ConfigList list) {
       return list;
     }
-    refuse(key, value.isPresent() ? "not a list" : REQUIRED, "a list, as [ ... ]");
+    refuse(key, value.isPresent() ? "not a list" : REQUIRED, "a list in square brackets");
     findings.incomplete(fullKey(key));
     return List.of();
   }
@@ -186,7 +186,7 @@ final class Section {
     if (value instanceof ConfigObject object) {
       return Optional.of(object);
     }
-    findings.refuse(key, "not a section", "a section, as { ... }");
+    findings.refuse(key, "not a section", "a section in braces");
     return Optional.empty();
   }
 

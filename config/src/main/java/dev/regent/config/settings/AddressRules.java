@@ -54,8 +54,8 @@ final class AddressRules {
         found.add(
             new Violation(
                 List.of(Keys.node(node.id(), "name"), Keys.node(before.id(), "name")),
-                "%s and %s are one name to PostgreSQL".formatted(node.id(), before.id()),
-                "names that differ in more than capitals, - and _"));
+                "%s and %s are the same name to PostgreSQL".formatted(node.id(), before.id()),
+                "names that differ in more than case, - and _"));
       }
     }
     return found;
@@ -82,9 +82,9 @@ final class AddressRules {
     List<String> keys = Stream.of(second.keys, first.keys).flatMap(List::stream).toList();
     String wrong =
         first.keys.equals(second.keys)
-            ? second.what + " is given twice"
+            ? second.what + " is listed twice"
             : "%s is already %s".formatted(second.what, first.keys.getFirst());
-    return new Violation(keys, wrong, "each one once");
+    return new Violation(keys, wrong, "a different one for each use");
   }
 
   private static List<Use> endpoints(

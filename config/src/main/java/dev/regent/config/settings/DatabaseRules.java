@@ -49,7 +49,7 @@ final class DatabaseRules {
         .map(other ->
             new Violation(
                 List.of(Keys.database(database.name(), "site")),
-                "there are two nodes " + other.node(),
+                "both sites have a node named " + other.node(),
                 "names that differ from all others at both sites"))
         .toList();
   }
@@ -70,7 +70,7 @@ final class DatabaseRules {
         .map(voter ->
             new Violation(
                 List.of(Keys.database(database.name(), "voters")),
-                voter + " is given twice",
+                voter + " is listed twice",
                 "each node once"))
         .toList();
   }
@@ -94,7 +94,7 @@ final class DatabaseRules {
             new Violation(
                 List.of(Keys.database(database.name(), "data-nodes")),
                 "no data node",
-                "at least one node that runs PostgreSQL; two or more to survive a loss"))
+                "at least one node that runs PostgreSQL; failover needs two"))
         : List.of();
   }
 
@@ -103,7 +103,7 @@ final class DatabaseRules {
         .map(node ->
             new Violation(
                 List.of(Keys.dataNode(database.name(), node, "node")),
-                node + " is given twice",
+                node + " is listed twice",
                 "each node once"))
         .toList();
   }
@@ -146,7 +146,8 @@ final class DatabaseRules {
                     Keys.database(database.name(), "confirmations"),
                     Keys.database(database.name(), "mode"),
                     Keys.database(database.name(), "data-nodes")),
-                "%d confirmations of %d standbys".formatted(database.confirmations(), standbys),
+                "%d synchronous standbys exceed the number of standbys, %d"
+                    .formatted(database.confirmations(), standbys),
                 standbys > 0 ? "1 to " + standbys : "mode = performance, or more data nodes"));
   }
 

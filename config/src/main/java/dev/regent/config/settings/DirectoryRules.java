@@ -32,7 +32,7 @@ final class DirectoryRules {
       found.add(
           new Violation(
               List.of(Keys.LOCAL + "run-directory"),
-              local.runDirectory().length() + " characters, too long for the sockets in it",
+              local.runDirectory().length() + " characters, too long for the path of a Unix socket",
               "at most " + LONGEST_RUN_DIRECTORY + " characters"));
     }
     return List.copyOf(found);
@@ -80,7 +80,7 @@ final class DirectoryRules {
   private static Violation inside(Place other, Place data) {
     return new Violation(
         List.of(other.key, data.key),
-        "%s is the data directory %s or in it".formatted(other.path, data.key),
-        "a place outside every data directory");
+        "%s is the data directory %s or inside it".formatted(other.path, data.key),
+        "a path outside every data directory");
   }
 }

@@ -20,6 +20,6 @@ final class Durations {
   static List<Violation> notPositive(String key, Duration duration) {
     return duration.isPositive()
         ? List.of()
-        : List.of(new Violation(List.of(key), text(duration), "a time above zero"));
+        : List.of(new Violation(List.of(key), text(duration), "a positive duration"));
   }
 }

@@ -43,7 +43,7 @@ public final class ElectionRules {
         : List.of(
             new Violation(
                 List.of(TIMEOUT, BEAT),
-                "one lost beat would already start an election",
+                "one lost heartbeat would start an election",
                 "3 x beat-interval (%s) at most election-timeout (%s)"
                     .formatted(Durations.text(least), Durations.text(timeout))));
   }
@@ -54,7 +54,7 @@ public final class ElectionRules {
         : List.of(
             new Violation(
                 List.of(STAGGER, TIMEOUT),
-                "a candidate's place in the order would cost more than a whole election",
+                "each voter would wait longer for its turn than a whole election takes",
                 "stagger (%s) below election-timeout (%s)"
                     .formatted(Durations.text(stagger), Durations.text(timeout))));
   }

@@ -12,15 +12,19 @@ final class EngineRules {
     if (server.container().isPresent()) {
       if (server.binDirectory().isEmpty()) {
         found.add(
-            at(server, "container", "no bin-directory", "bin-directory, as the container has it"));
+            at(
+                server,
+                "container",
+                "no bin-directory",
+                "bin-directory with the path inside the container"));
       }
       if (!Texts.isUserNumber(server.osUser())) {
         found.add(
             at(
                 server,
                 "container",
-                "os-user is a name, which may be somebody else's in a container",
-                "os-user = the number of the data directory's owner, as 999"));
+                "os-user is a name, which may mean another user inside a container",
+                "os-user = the numeric id of the data directory's owner, such as 999"));
       }
     }
     if (server.engine() == EngineKind.OPENGAUSS) {
@@ -35,7 +39,7 @@ final class EngineRules {
             at(
                 server,
                 "engine",
-                "openGauss with keys that are for PostgreSQL",
+                "these keys are not supported with openGauss",
                 "none of container, copy-program, pgbouncer and settings"));
       }
     }

@@ -109,7 +109,7 @@ public final class LeaseTimingRules {
         : List.of(
             new Violation(
                 List.of(SUSPECT, RENEW, FENCE),
-                "one lost renewal would already make voters suspect the primary",
+                "one lost renewal would make voters suspect the primary",
                 "2 x renew-interval + fence-budget (2 x %s + %s = %s) below suspect-time (%s)"
                     .formatted(
                         Durations.text(lease.renewInterval),
@@ -124,7 +124,7 @@ public final class LeaseTimingRules {
         : List.of(
             new Violation(
                 List.of(SUSPECT, TTL, RHO),
-                "the primary would be suspected only after its lease ended",
+                "the primary would be suspected only after its lease expired",
                 "suspect-time (%s) below ttl x (100 - clock-rate-bound) / 100 (%s)"
                     .formatted(
                         Durations.text(lease.suspectTime), Durations.text(lease.validity()))));
@@ -152,7 +152,7 @@ public final class LeaseTimingRules {
         : List.of(
             new Violation(
                 List.of(GUARD, FENCE),
-                "the guard would kill before the daemon's own fence began",
+                "the guard would kill PostgreSQL before the daemon tried to stop it",
                 "guard-budget (%s) below fence-budget (%s)"
                     .formatted(
                         Durations.text(lease.guardBudget), Durations.text(lease.fenceBudget))));

@@ -54,8 +54,8 @@ public final class LocalRules {
         .map(i ->
             new Violation(
                 List.of(Keys.postgres(all.get(i).database(), "database")),
-                all.get(i).database() + " is given twice",
-                "one PostgreSQL for each database"))
+                all.get(i).database() + " is listed twice",
+                "one PostgreSQL server for each database"))
         .toList();
   }
 
@@ -67,7 +67,7 @@ public final class LocalRules {
             new Violation(
                 List.of(
                     Keys.POSTGRES, Keys.dataNode(database.name(), local.self(), "node"), Keys.SELF),
-                "%s is a data node of %s, but no PostgreSQL is given for it"
+                "%s is a data node of %s, but no PostgreSQL server is configured for it"
                     .formatted(local.self(), database.name()),
                 "an element with database = %s and data-directory".formatted(database.name())))
         .toList();
@@ -97,7 +97,7 @@ public final class LocalRules {
         : List.of(
             new Violation(
                 List.of(key, Keys.database(postgres.database(), "data-nodes"), Keys.SELF),
-                "%s is no data node of %s".formatted(self.id(), postgres.database()),
+                "%s is not a data node of %s".formatted(self.id(), postgres.database()),
                 "only databases that name " + self.id() + " among their data-nodes"));
   }
 }

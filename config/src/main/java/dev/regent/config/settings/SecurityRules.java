@@ -16,7 +16,7 @@ import java.util.TreeMap;
  * </ol>
  */
 final class SecurityRules {
-  private static final String HOW = "what \"regent key\" prints on that machine";
+  private static final String HOW = "the output of \"regent key\" on that machine";
 
   private SecurityRules() {}
 
@@ -33,7 +33,7 @@ final class SecurityRules {
         found.add(
             new Violation(
                 List.of(Keys.SECURITY_KEYS, Keys.node(node.id(), "name")),
-                "there is no key of node " + node.id(),
+                "there is no key for node " + node.id(),
                 HOW));
       }
     }
@@ -42,7 +42,7 @@ final class SecurityRules {
         found.add(
             new Violation(
                 List.of(Keys.key(named), Keys.NODES),
-                "a key of %s, which is no node of the cell".formatted(named),
+                "there is a key for %s, which is not a node of the cluster".formatted(named),
                 "keys of the nodes in " + Keys.NODES));
       }
     }

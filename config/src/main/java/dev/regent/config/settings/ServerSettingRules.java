@@ -42,8 +42,8 @@ final class ServerSettingRules {
         .map(setting ->
             new Violation(
                 List.of(Keys.postgres(postgres.database(), "settings." + setting.name())),
-                "this setting is Regent's own",
-                "any setting of PostgreSQL but " + String.join(", ", OWNED)))
+                "Regent manages this setting",
+                "any PostgreSQL setting except " + String.join(", ", OWNED)))
         .toList();
   }
 }

@@ -8,14 +8,15 @@ import java.util.regex.Pattern;
 /** The forms of single values, each with the sentence that says what is allowed. */
 public final class Texts {
   public static final String HOST_ALLOWED =
-      "a host name or an IPv4 address that names one machine, as db1.example.org or 10.0.0.1";
+      "a host name or an IPv4 address that names one machine, such as db1.example.org or 10.0.0.1";
   public static final String PORT_ALLOWED = "a port from 1 to 65535";
   public static final String VIP_ALLOWED =
-      "an address of one machine with its prefix length, as 10.0.0.100/24 or 2001:db8::100/64";
-  public static final String DEVICE_ALLOWED = "a network device of Linux, as eth0 or lo";
+      "a unicast address with its prefix length, such as 10.0.0.100/24 or 2001:db8::100/64";
+  public static final String DEVICE_ALLOWED = "a network device, such as eth0 or lo";
   public static final String CELL_NAME_ALLOWED =
-      "a small letter, then up to 39 small letters, digits and -";
-  public static final String USER_ALLOWED = "a user of the system other than root, as postgres";
+      "a lowercase letter, then up to 39 lowercase letters, digits and -";
+  public static final String USER_ALLOWED =
+      "an operating-system user other than root, such as postgres";
 
   private static final Pattern HOST =
       Pattern.compile(

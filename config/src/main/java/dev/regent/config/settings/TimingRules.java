@@ -52,7 +52,7 @@ final class TimingRules {
         timeout.compareTo(suspect) < 0,
         new Violation(
             List.of(Keys.ELECTION_TIMEOUT, Keys.SUSPECT_TIME),
-            "a leader lost with the primary would be replaced too late",
+            "a coordinator that fails with the primary would be replaced too late",
             "election-timeout (%s) below lease.suspect-time (%s)"
                 .formatted(Durations.text(timeout), Durations.text(suspect))));
   }
@@ -69,7 +69,7 @@ final class TimingRules {
                 Keys.SUSPECT_TIME,
                 "regent.cell.lease.ttl",
                 "regent.cell.lease.fence-budget"),
-            "the lease would end during an orderly stop of " + Durations.text(stop),
+            "the lease would expire during a clean shutdown of " + Durations.text(stop),
             "at most suspect-time + ttl x (100 - clock-rate-bound) / 100 - fence-budget - "
                 + "renew-interval (%s)".formatted(Durations.text(longest))));
   }
@@ -85,7 +85,7 @@ final class TimingRules {
         grace.compareTo(election.beatInterval()) >= 0,
         new Violation(
             List.of(Keys.timing(database.name(), "standby-grace"), Keys.BEAT_INTERVAL),
-            "a standby would be given up before it could report",
+            "a standby would be dropped before it could report",
             "standby-grace (%s) at least election.beat-interval (%s)"
                 .formatted(Durations.text(grace), Durations.text(election.beatInterval()))));
   }
@@ -113,7 +113,7 @@ final class TimingRules {
         deadline.compareTo(lease.suspectTime()) >= 0,
         new Violation(
             List.of(Keys.timing(database.name(), "restart-deadline"), Keys.SUSPECT_TIME),
-            "a restart in place would be given up before PostgreSQL counts as down",
+            "a restart in place would be abandoned before PostgreSQL counts as down",
             "restart-deadline (%s) at least lease.suspect-time (%s)"
                 .formatted(Durations.text(deadline), Durations.text(lease.suspectTime()))));
   }
@@ -126,7 +126,7 @@ final class TimingRules {
             List.of(
                 Keys.timing(database.name(), "restart-first"),
                 Keys.timing(database.name(), "restart-deadline")),
-            "a restart in place is given up before a standby would be preferred again",
+            "a restart in place would be abandoned while it is still preferred to a failover",
             "restart-first (%s) at most restart-deadline (%s)"
                 .formatted(
                     Durations.text(timings.restartFirst()),

@@ -35,7 +35,7 @@ class BadCellTest {
     assertThat(problems("[a, b, w]", "[a, b, w, w]"))
         .containsExactly(
             "node.conf:16: regent.cell.databases[orders].voters = [a, b, w, w]: "
-                + "w is given twice; allowed: each node once");
+                + "w is listed twice; allowed: each node once");
   }
 
   @Test
@@ -79,7 +79,7 @@ class BadCellTest {
     assertThat(problems("{ node = a }", "{ node = b, host = other }"))
         .contains(
             "node.conf:20: regent.cell.databases[orders].data-nodes[b].node = b: "
-                + "b is given twice; allowed: each node once");
+                + "b is listed twice; allowed: each node once");
   }
 
   @Test
@@ -95,14 +95,15 @@ class BadCellTest {
     assertThat(problems("mode = availability", "mode = availability, confirmations = 2"))
         .containsExactly(
             "node.conf:17: regent.cell.databases[orders].confirmations = 2: "
-                + "2 confirmations of 1 standbys; allowed: 1 to 1");
+                + "2 synchronous standbys exceed the number of standbys, 1; allowed: 1 to 1");
   }
 
   @Test
   void refusesOneNameForTwoNodesAtTheSecond() {
     assertThat(problems("{ name = w,", "{ name = b, role = witness, host = c }, { name = w,"))
         .containsExactly(
-            "node.conf:9: regent.cell.nodes[b].name = b: b is given twice; allowed: each one once");
+            "node.conf:9: regent.cell.nodes[b].name = b: b is listed twice; allowed: a different"
+                + " one for each use");
   }
 
   @Test
@@ -110,7 +111,7 @@ class BadCellTest {
     assertThat(problems("host = 10.0.0.2", "host = 10.0.0.1, http-port = 1, cluster-port = 7480"))
         .contains(
             "node.conf:8: regent.cell.nodes[b].cluster-port = 7480: 10.0.0.1:7480 is already "
-                + "regent.cell.nodes[a].http-port; allowed: each one once");
+                + "regent.cell.nodes[a].http-port; allowed: a different one for each use");
   }
 
   @Test
@@ -118,7 +119,8 @@ class BadCellTest {
     assertThat(problems("port = 5432", "port = 7400"))
         .containsExactly(
             "node.conf:20: regent.cell.databases[orders].data-nodes[b].port = 7400: 10.0.0.2:7400 "
-                + "is already regent.cell.nodes[b].cluster-port; allowed: each one once");
+                + "is already regent.cell.nodes[b].cluster-port; allowed: a different one for"
+                + " each use");
   }
 
   @Test
@@ -126,7 +128,8 @@ class BadCellTest {
     assertThat(problems("10.0.0.100/24", "10.0.0.2/24"))
         .containsExactly(
             "node.conf:22: regent.cell.databases[orders].vip.address = 10.0.0.2/24: "
-                + "10.0.0.2 is already regent.cell.nodes[b].host; allowed: each one once");
+                + "10.0.0.2 is already regent.cell.nodes[b].host; allowed: a different one for"
+                + " each use");
   }
 
   @Test
@@ -134,8 +137,8 @@ class BadCellTest {
     assertThat(problems("10.0.0.100/24", "10.0.0.100"))
         .containsExactly(
             "node.conf:22: regent.cell.databases[orders].vip.address = 10.0.0.100: not valid; "
-                + "allowed: an address of one machine with its prefix length, "
-                + "as 10.0.0.100/24 or 2001:db8::100/64");
+                + "allowed: a unicast address with its prefix length, such as 10.0.0.100/24 or"
+                + " 2001:db8::100/64");
   }
 
   @Test
@@ -144,7 +147,7 @@ class BadCellTest {
         .containsExactly(
             "node.conf:22: regent.cell.databases[orders].vip.readers = [10.0.0.100/24]: "
                 + "10.0.0.100 is already regent.cell.databases[orders].vip.address; "
-                + "allowed: each one once");
+                + "allowed: a different one for each use");
   }
 
   @Test
@@ -152,16 +155,16 @@ class BadCellTest {
     assertThat(problems("\"10.0.0.100/24\"", "[]"))
         .containsExactly(
             "node.conf:22: regent.cell.databases[orders].vip.address = []: an empty list; "
-                + "allowed: an address of one machine with its prefix length, "
-                + "as 10.0.0.100/24 or 2001:db8::100/64");
+                + "allowed: a unicast address with its prefix length, such as 10.0.0.100/24 or"
+                + " 2001:db8::100/64");
   }
 
   @Test
   void refusesAVipWithoutDevice() {
     assertThat(problems(", device = eth0", ""))
         .containsExactly(
-            "node.conf:22: regent.cell.databases[orders].vip.device: nothing is written here, and "
-                + "there is no default; allowed: a network device of Linux, as eth0 or lo");
+            "node.conf:22: regent.cell.databases[orders].vip.device: this key is required;"
+                + " allowed: a network device, such as eth0 or lo");
   }
 
   @Test
@@ -191,8 +194,8 @@ class BadCellTest {
                 + "(3400 ms) below lease.suspect-time (3400 ms)");
     assertThat(problems("renew-interval = 500 ms", "ttl = 3 s"))
         .contains(
-            "node.conf:11: regent.cell.lease.ttl = 3 s: the primary would be suspected only after "
-                + "its lease ended; allowed: suspect-time (3400 ms) below ttl x (100 - "
+            "node.conf:11: regent.cell.lease.ttl = 3 s: the primary would be suspected only after"
+                + " its lease expired; allowed: suspect-time (3400 ms) below ttl x (100 - "
                 + "clock-rate-bound) / 100 (2850 ms)");
   }
 
@@ -201,15 +204,15 @@ class BadCellTest {
     assertThat(problems("renew-interval = 500 ms", "renew-interval = 500"))
         .containsExactly(
             "node.conf:11: regent.cell.lease.renew-interval = 500: not valid; "
-                + "allowed: a time above zero with its unit, as 500 ms, 4 s or 7 days");
+                + "allowed: a positive duration with a unit, such as 500 ms, 4 s or 7 days");
   }
 
   @Test
   void refusesAnElectionAfterOneLostBeat() {
     assertThat(problems("beat-interval = 200 ms", "beat-interval = 400 ms"))
         .containsExactly(
-            "node.conf:12: regent.cell.election.beat-interval = 400 ms: one lost beat would "
-                + "already start an election; allowed: 3 x beat-interval (1200 ms) at most "
+            "node.conf:12: regent.cell.election.beat-interval = 400 ms: one lost heartbeat would"
+                + " start an election; allowed: 3 x beat-interval (1200 ms) at most "
                 + "election-timeout (1 s)");
   }
 

@@ -27,7 +27,7 @@ class BadNodeTest {
   void refusesAMissingSelf() {
     assertThat(problems("self = a", ""))
         .containsExactly(
-            "node.conf:1: regent.self: nothing is written here, and there is no default; "
+            "node.conf:1: regent.self: this key is required; "
                 + "allowed: a letter, then up to 39 letters, digits, _ and -");
   }
 
@@ -35,8 +35,9 @@ class BadNodeTest {
   void refusesADataNodeWithoutPostgresql() {
     assertThat(problems(POSTGRES, ""))
         .containsExactly(
-            "node.conf:31: regent.node.postgres = []: a is a data node of orders, but no "
-                + "PostgreSQL is given for it; allowed: an element with database = orders and "
+            "node.conf:31: regent.node.postgres = []: a is a data node of orders, but no"
+                + " PostgreSQL server is configured for it; allowed: an element with database ="
+                + " orders and "
                 + "data-directory");
   }
 
@@ -60,8 +61,8 @@ class BadNodeTest {
   void refusesTwoServersForOneDatabase() {
     assertThat(problems(POSTGRES, POSTGRES + ", { database = orders, data-directory = /x }"))
         .contains(
-            "node.conf:32: regent.node.postgres[orders].database = orders: orders is given twice; "
-                + "allowed: one PostgreSQL for each database");
+            "node.conf:32: regent.node.postgres[orders].database = orders: orders is listed twice; "
+                + "allowed: one PostgreSQL server for each database");
   }
 
   @Test
@@ -77,8 +78,8 @@ class BadNodeTest {
     assertThat(problems("/var/lib/regent", "/data/orders/state"))
         .containsExactly(
             "node.conf:28: regent.node.state-directory = /data/orders/state: /data/orders/state "
-                + "is the data directory regent.node.postgres[orders].data-directory or in it; "
-                + "allowed: a place outside every data directory");
+                + "is the data directory regent.node.postgres[orders].data-directory or inside it; "
+                + "allowed: a path outside every data directory");
   }
 
   @Test
@@ -88,7 +89,7 @@ class BadNodeTest {
         .containsExactly(
             "node.conf:28: regent.node.run-directory = "
                 + path
-                + ": 81 characters, too long for the sockets in it; allowed: at most 80"
+                + ": 81 characters, too long for the path of a Unix socket; allowed: at most 80"
                 + " characters");
   }
 
@@ -105,7 +106,7 @@ class BadNodeTest {
     assertThat(problems("/data/orders }", "/data/orders, os-user = root }"))
         .containsExactly(
             "node.conf:32: regent.node.postgres[orders].os-user = root: not valid; "
-                + "allowed: a user of the system other than root, as postgres");
+                + "allowed: an operating-system user other than root, such as postgres");
   }
 
   @Test
@@ -115,7 +116,7 @@ class BadNodeTest {
         .asString()
         .startsWith(
             "node.conf:32: regent.node.postgres[orders].settings.fsync: "
-                + "this setting is Regent's own; allowed: any setting of PostgreSQL but");
+                + "Regent manages this setting; allowed: any PostgreSQL setting except");
   }
 
   @Test
@@ -168,11 +169,11 @@ class BadNodeTest {
     assertThat(problems("watchdog { mode = off }", "watchdog = off"))
         .containsExactly(
             "node.conf:30: regent.node.watchdog = off: not a section; "
-                + "allowed: a section, as { ... }");
+                + "allowed: a section in braces");
     assertThat(problems("[a, b, w]", "a"))
         .containsExactly(
             "node.conf:16: regent.cell.databases[orders].voters = a: not a list; "
-                + "allowed: a list, as [ ... ]");
+                + "allowed: a list in square brackets");
     assertThat(problems("state-directory = /var/lib/regent", "state-directory = null"))
         .containsExactly(
             "node.conf:28: regent.node.state-directory = null: null instead of a value; "
@@ -194,6 +195,6 @@ class BadNodeTest {
                 data, data + ", engine = opengauss, bin-directory = /app/bin, copy-program = /x"))
         .singleElement()
         .asString()
-        .contains("keys that are for PostgreSQL");
+        .contains("not supported with openGauss");
   }
 }

@@ -20,8 +20,8 @@ class NodeNamesTest {
   void refusesNamesThatAreOneToPostgresql() {
     assertThat(renamed("pg-1", "PG_1").problems())
         .containsExactly(
-            "node.conf:8: regent.cell.nodes[PG_1].name = PG_1: PG_1 and pg-1 are one name to"
-                + " PostgreSQL; allowed: names that differ in more than capitals, - and _");
+            "node.conf:8: regent.cell.nodes[PG_1].name = PG_1: PG_1 and pg-1 are the same name to"
+                + " PostgreSQL; allowed: names that differ in more than case, - and _");
   }
 
   private NodeFile renamed(String a, String b) {

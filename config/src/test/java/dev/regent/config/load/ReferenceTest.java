@@ -36,7 +36,8 @@ class ReferenceTest {
         ConfigFactory.parseResources(Defaults.FILE).getConfig("regent.profiles." + profile);
     for (String key : timings.entrySet().stream().map(Map.Entry::getKey).toList()) {
       Pattern row =
-          Pattern.compile("`(?:regent\\.cell\\.)?%s` \\| ([^|]+) \\| ([^|]+) \\|".formatted(key));
+          Pattern.compile(
+              "`(?:regent\\.cluster\\.)?%s` \\| ([^|]+) \\| ([^|]+) \\|".formatted(key));
       assertThat(row.matcher(manual).results())
           .as(key)
           .extracting(told -> duration(told.group(column)))

@@ -59,12 +59,13 @@ class SecurityTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "a = $A, b = $B             | keys: there is no key of node w;",
-        "a = $A, b = $B, w = $W, c = $A | $A: a key of c, which is no node of the cell;",
+        "a = $A, b = $B             | keys: there is no key for node w;",
+        "a = $A, b = $B, w = $W, c = $A | $A: there is a key for c, which is not a node of the"
+            + " cluster;",
         "a = $A, b = $B, w = $A     | keys.w = $A: a and w have the same key;",
         "a = $A, b = $B, w = 77     | keys.w = 77: not valid; allowed: 64 hexadecimal digits",
         "a = $A, b = $B, w = $W, \"1 2\" = $W | $W: not a name",
-        "                           | there is no key of node a;"
+        "                           | there is no key for node a;"
       })
   void aSectionThatIsNotWholeIsRefused(String keys, String problem) {
     assertThat(with(keys == null ? "" : filled(keys)).problems())

@@ -29,7 +29,7 @@ class SyntaxTest {
   void namesTheLineOfAnUnknownSubstitution() {
     assertThat(NodeFile.good(directory).with("self = a", "self = ${no.such}").problems())
         .containsExactly(
-            "node.conf:2: a substitution is unknown: "
+            "node.conf:2: unknown substitution: "
                 + "Could not resolve substitution to a value: ${no.such}");
   }
 

@@ -35,7 +35,7 @@ final class KnownKeys extends X509ExtendedTrustManager {
     if (!known.get().contains(shown)) {
       refused.accept(shown);
       throw new CertificateException(
-          "the key %s is not the one in regent.cell.security.keys".formatted(shown));
+          "the key %s is not the one in regent.cluster.security.keys".formatted(shown));
     }
   }
 

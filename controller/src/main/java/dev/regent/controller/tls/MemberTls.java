@@ -78,7 +78,7 @@ public final class MemberTls {
     Optional<KeyDigest> expected = security.get().key(self);
     if (!expected.equals(Optional.of(own.digest()))) {
       throw new IOException(
-          "this machine's key is %s, but regent.cell.security.keys has %s for %s: write this"
+          "this machine's key is %s, but regent.cluster.security.keys has %s for %s: write this"
                   .formatted(own.digest(), expected.map(KeyDigest::hex).orElse("none"), self)
               + " machine's there, the same on all nodes");
     }
@@ -166,7 +166,7 @@ public final class MemberTls {
 
   private SSLContext context(NodeId node) {
     if (security.get().key(node).isEmpty()) {
-      throw new IllegalArgumentException("regent.cell.security.keys has no key of " + node);
+      throw new IllegalArgumentException("regent.cluster.security.keys has no key of " + node);
     }
     return calling.computeIfAbsent(node, maker);
   }

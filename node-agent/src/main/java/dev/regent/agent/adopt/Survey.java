@@ -177,7 +177,7 @@ record Survey(Postmaster server, ServerFacts facts, PostgresSettings wanted) {
     if (server.port() != wanted.endpoint().port()) {
       obstacles.add(
           Finding.obstacle(
-                  "it listens on port %d, and cell.conf says %d"
+                  "it listens on port %d, and cluster.conf says %d"
                       .formatted(server.port(), wanted.endpoint().port()))
               .endedBy("set port = %d for this data node".formatted(server.port())));
     }

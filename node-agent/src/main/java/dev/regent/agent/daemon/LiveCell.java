@@ -67,7 +67,7 @@ final class LiveCell implements Supplier<CellSettings> {
           complaint = "";
         } else {
           complain(
-              "regent.cell.security was removed, which takes effect only after a"
+              "regent.cluster.security was removed, which takes effect only after a"
                   + " restart of all daemons");
         }
       }

@@ -127,7 +127,7 @@ public record LocalServer(
         && (database.site().isPresent() || insistsOnTls)) {
       throw new Refused(
           "for openGauss Regent has no second site and sets up no TLS; take site out of"
-              + " cell.conf, and let postgres-tls be off or offer");
+              + " cluster.conf, and let postgres-tls be off or offer");
     }
   }
 

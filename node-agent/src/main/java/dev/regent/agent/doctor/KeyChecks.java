@@ -38,7 +38,7 @@ final class KeyChecks {
       }
       NodeSettings self = settings.cell().node(settings.local().self()).orElseThrow();
       List<Diagnosis> findings = new ArrayList<>();
-      findings.add(Diagnosis.ok(OWN, "this machine's is the one in regent.cell.security.keys"));
+      findings.add(Diagnosis.ok(OWN, "this machine's is the one in regent.cluster.security.keys"));
       SecretStore.authority(settings)
           .ifPresent(authority ->
               findings.add(
@@ -113,8 +113,8 @@ final class KeyChecks {
     return Diagnosis.bad(
         OTHERS,
         at
-            + " refuses this machine: its regent.cell.security.keys is missing, or has another key"
-            + " for this one; make it the same on all nodes");
+            + " refuses this machine: its regent.cluster.security.keys is missing, or has another"
+            + " key for this one; make it the same on all nodes");
   }
 
   /** With TLS 1.3 a client hears only afterwards that its key is refused. Else nothing comes. */

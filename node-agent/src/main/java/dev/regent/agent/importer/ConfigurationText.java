@@ -20,7 +20,7 @@ record ConfigurationText(
     PatroniReplication replication,
     List<PatroniMember> members,
     List<Witness> witnesses) {
-  static final String SHARED_FILE = "cell.conf";
+  static final String SHARED_FILE = "cluster.conf";
 
   private static final String INCLUDE = "include required(\"" + SHARED_FILE + "\")\n";
   private static final int CLUSTER_PORT = 7400;
@@ -32,7 +32,7 @@ record ConfigurationText(
   String shared() {
     return """
     # Written by regent import. Keep this file the same on every node.
-    regent.cell {
+    regent.cluster {
       name = %s
       nodes = [
     %s  ]

@@ -51,7 +51,7 @@ public final class GaussAdoption {
       }
       String port = sql.row("current_setting('port')").getFirst();
       if (!port.equals(Integer.toString(server.settings().endpoint().port()))) {
-        found.add("it listens on another port than cell.conf says; set port = " + port);
+        found.add("it listens on another port than cluster.conf says; set port = " + port);
       }
     } catch (JobFailed silent) {
       throw new IOException(silent.getMessage(), silent);
@@ -67,7 +67,8 @@ public final class GaussAdoption {
     file.values()
         .forEach((name, value) -> {
           if (name.startsWith(GaussLinks.SETTING) && !value.isEmpty() && !known.contains(value)) {
-            found.add("%s leads to none of the data-nodes in cell.conf: %s".formatted(name, value));
+            found.add(
+                "%s leads to none of the data-nodes in cluster.conf: %s".formatted(name, value));
           }
           if (name.matches("enable_dcf|ss_enable_dms") && !value.matches("(?i)off|false|no|0")) {
             found.add("with %s the servers choose their primary themselves".formatted(name));

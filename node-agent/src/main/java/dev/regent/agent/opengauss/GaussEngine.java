@@ -122,7 +122,7 @@ public final class GaussEngine implements ManagedEngine {
             .filter(node -> !node.equals(server.settings().node()) && !config.links().has(node))
             .findFirst()
             .map(node ->
-                "no link to " + node + ": write it into cell.conf, and restart this daemon"));
+                "no link to " + node + ": write it into cluster.conf, and restart this daemon"));
   }
 
   /** There are none: {@link #problemsOf} refuses all. */

@@ -70,7 +70,7 @@ final class GaussFollowing {
     if (!config.links().has(upstream.node())) {
       throw JobFailed.retry(
           "unknown-server",
-          upstream.node() + " was none of the data-nodes in cell.conf when this daemon started");
+          upstream.node() + " was none of the data-nodes in cluster.conf when this daemon started");
     }
     if (!server.directory().isAbsent()) {
       server.directory().requireOurs();

@@ -150,7 +150,7 @@ final class HostAddresses {
             String.join("; ", wrong.values())
                 + "; correct it in /etc/hosts of "
                 + settings.node()
-                + " or in the name server, or write the address as host in cell.conf");
+                + " or in the name server, or write the address as host in cluster.conf");
   }
 
   private static boolean isLoopback(String addresses) {

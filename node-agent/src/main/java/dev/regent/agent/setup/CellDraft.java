@@ -56,22 +56,22 @@ record CellDraft(DatabaseName database, Optional<String> vip, List<CellMachine> 
   /** The file that all nodes share. */
   String text() {
     return """
-    # The cell: the same file on every node. Written by "regent setup"; it is yours to change:
-    # docs/operations.md says what may change when. Every setting: docs/configuration.md.
-    regent.cell {
+    # Written by "regent setup". Keep this file the same on every node.
+    # Files seed a new cluster, and commands change a running one: see docs/configuration.md.
+    regent.cluster {
       name = %s
 
-      # With three voters any one machine may be lost.
+      # With three voters, any one machine can fail.
       nodes = [
     %s
       ]
 
-      # By these keys the nodes know each other. Another machine's: "regent key", on it.
+      # The nodes authenticate each other by these keys. "regent key" prints a machine's key.
       security.keys {
     %s
       }
 
-      # Replication, rewinds and copies go by TLS, with certificates of the cell's own authority.
+      # Replication, pg_rewind and pg_basebackup use TLS with the cluster's own authority.
       security.postgres-tls = verify-full
 
       databases = [

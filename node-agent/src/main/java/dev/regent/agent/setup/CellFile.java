@@ -16,13 +16,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The file that all nodes of a cell share.
+ * The file that all nodes of a cluster share.
  *
  * @param place where it lies, beside the node's own
  */
 record CellFile(Path place, String text) {
-  static final String NAME = "cell.conf";
-
   private static final String LIST = "\\s*=\\s*\\[";
   private static final Pattern NODES = Pattern.compile("\\bnodes" + LIST);
   private static final Pattern KEYS = Pattern.compile("\\bkeys\\s*(=\\s*)?\\{");
@@ -31,7 +29,7 @@ record CellFile(Path place, String text) {
 
   /** Reads that of the node whose own file is given. */
   static CellFile beside(Path node) throws IOException {
-    Path place = node.resolveSibling(NAME);
+    Path place = SharedFileName.beside(node).in(node);
     return new CellFile(place, Files.readString(place));
   }
 
@@ -86,7 +84,7 @@ record CellFile(Path place, String text) {
 
   /** Whether it says what it is to say, and no less than before. */
   private boolean has(CellMachine machine, DatabaseName database, Path node) throws IOException {
-    return load(Files.readString(node), text)
+    return load(Files.readString(node), SharedFileName.beside(node), text)
             instanceof LoadResult.Loaded(CellSettings cell, var _, var _)
         && ConfigLoader.load(node) instanceof LoadResult.Loaded(CellSettings before, var _, var _)
         && cell.nodes().containsAll(before.nodes())
@@ -96,10 +94,10 @@ record CellFile(Path place, String text) {
   }
 
   /** What a node would read if these were its own file and the shared one. */
-  static LoadResult load(String node, String cell) throws IOException {
+  static LoadResult load(String node, SharedFileName name, String cell) throws IOException {
     Path aside = Files.createTempDirectory("regent-cell");
     Path own = aside.resolve("node.conf");
-    Path shared = aside.resolve(NAME);
+    Path shared = name.in(own);
     try {
       Files.writeString(own, node);
       Files.writeString(shared, cell);
@@ -113,7 +111,7 @@ record CellFile(Path place, String text) {
 
   /** Puts it in its place, whole. */
   void write() throws IOException {
-    Path draft = place.resolveSibling("." + NAME + ".new");
+    Path draft = place.resolveSibling("." + place.getFileName() + ".new");
     Files.writeString(draft, text);
     Files.setPosixFilePermissions(draft, Files.getPosixFilePermissions(place));
     Files.setOwner(draft, Files.getOwner(place));

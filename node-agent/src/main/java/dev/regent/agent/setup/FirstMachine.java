@@ -63,7 +63,12 @@ public record FirstMachine(
       var passwords = new RolePasswords(password(random), password(random), password(random));
       Authority authority = Authority.make(files.state());
       Offer offer =
-          new Offer(database, cell.text(), Optional.of(passwords), Optional.of(authority), false);
+          new Offer(
+              database,
+              SharedFileName.CLUSTER.toOffered(cell.text()),
+              Optional.of(passwords),
+              Optional.of(authority),
+              false);
       prepare(gathering.guests(), offer, server);
     }
   }

@@ -143,7 +143,8 @@ public record InvitingMachine(
                 .formatted(after.place(), others())
             + " and %s waits for that".formatted(name));
     try {
-      String problem = guest.prepare(offer.apply(after.text()));
+      String problem =
+          guest.prepare(offer.apply(SharedFileName.beside(node).toOffered(after.text())));
       if (!problem.equals(Guest.READY)) {
         guest.end(problem);
         throw new SetupRefused(

@@ -81,7 +81,8 @@ public record JoiningMachine(OwnMachine own, SetupFiles files, Consumer<String> 
         throw new SetupRefused("still unknown to %s after an hour; begin again".formatted(left));
       }
       if (!left.equals(told)) {
-        say.accept("waiting until these nodes have the new cell.conf: %s".formatted(left));
+        say.accept(
+            "waiting until these nodes have the new shared configuration file: %s".formatted(left));
         told = left;
       }
       Thread.sleep(LOOK_INTERVAL);

@@ -11,7 +11,7 @@ import java.util.Optional;
 /**
  * What a machine needs to take part.
  *
- * @param cell the shared file
+ * @param cell the shared file, in the form of {@link SharedFileName#toOffered}
  * @param passwords of Regent's roles in PostgreSQL; empty for who has them, or must not know them
  * @param authority the cell's, if it has one
  * @param running whether the cell runs already, and its nodes have to learn of the machine first
@@ -23,6 +23,14 @@ record Offer(
     Optional<Authority> authority,
     boolean running) {
   private static final int PASSWORDS = 3;
+
+  SharedFileName fileName() {
+    return SharedFileName.ofOffered(cell);
+  }
+
+  String fileText() {
+    return fileName().fromOffered(cell);
+  }
 
   /** A witness is told no secret. */
   Offer forWitness() {

@@ -3,6 +3,7 @@ package dev.regent.agent.setup;
 import dev.regent.agent.daemon.NodeKey;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
+import dev.regent.config.load.TextFile;
 import dev.regent.config.settings.NodeSettings;
 import dev.regent.controller.tls.Authority;
 import dev.regent.controller.tls.KeyMaker;
@@ -20,20 +21,23 @@ import java.nio.file.StandardCopyOption;
 final class OpenNode implements Visit.Part {
   private final Path node;
   private final LoadResult.Loaded settings;
+  private final SharedFileName name;
   private final Path file;
   private final Path before;
   private boolean hasWrittenAuthority;
 
   OpenNode(Path node, LoadResult.Loaded settings) throws SetupRefused {
     if (settings.cell().security().isPresent()) {
-      throw new SetupRefused("this machine has regent.cell.security already; see regent doctor");
+      throw new SetupRefused("this machine is already secured; see regent doctor");
     }
     this.node = node;
     this.settings = settings;
-    this.file =
-        Files.exists(node.resolveSibling(CellFile.NAME))
-            ? node.resolveSibling(CellFile.NAME)
-            : node;
+    try {
+      this.name = SharedFileName.beside(node);
+    } catch (IOException failed) {
+      throw new SetupRefused("%s cannot be read: %s".formatted(node, TextFile.reason(failed)));
+    }
+    this.file = Files.exists(name.in(node)) ? name.in(node) : node;
     this.before = file.resolveSibling(file.getFileName() + ".open");
   }
 
@@ -83,7 +87,8 @@ final class OpenNode implements Visit.Part {
             "%s has another %s; move it away".formatted(secrets(), Authority.FILE));
       }
     }
-    new CellFile(file, Files.readString(file) + offer.cell()).write();
+    String section = file.equals(node) ? offer.cell() : name.fromOffered(offer.cell());
+    new CellFile(file, Files.readString(file) + section).write();
     switch (ConfigLoader.load(node)) {
       case LoadResult.Invalid invalid -> throw new IOException(invalid.message());
       case LoadResult.Loaded loaded when loaded.cell().security().isEmpty() ->

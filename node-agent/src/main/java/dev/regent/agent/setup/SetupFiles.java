@@ -1,5 +1,8 @@
 package dev.regent.agent.setup;
 
+import static dev.regent.agent.setup.SharedFileName.CELL;
+import static dev.regent.agent.setup.SharedFileName.CLUSTER;
+
 import com.typesafe.config.ConfigUtil;
 import dev.regent.agent.doctor.Diagnosis;
 import dev.regent.agent.doctor.DistributionCluster;
@@ -8,7 +11,6 @@ import dev.regent.agent.postgres.RolePasswords;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
 import dev.regent.controller.tls.Authority;
-import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.NodeId;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -50,8 +52,8 @@ public record SetupFiles(Path node, Path state, Path root, List<DistributionClus
     return new SetupFiles(node, state, root, others);
   }
 
-  private Path cell() {
-    return node.resolveSibling(CellFile.NAME);
+  private Path shared(SharedFileName name) {
+    return name.in(node);
   }
 
   private Path secrets() {
@@ -64,7 +66,8 @@ public record SetupFiles(Path node, Path state, Path root, List<DistributionClus
    * @throws SetupRefused naming what is here already
    */
   void requireNew() throws SetupRefused {
-    for (Path file : List.of(node, cell(), secrets(), state.resolve("journal.sqlite"))) {
+    for (Path file :
+        List.of(node, shared(CLUSTER), shared(CELL), secrets(), state.resolve("journal.sqlite"))) {
       if (Files.exists(file)) {
         throw new SetupRefused(
             "this machine has been set up: %s is there. regent status shows its cell; to begin"
@@ -93,8 +96,8 @@ public record SetupFiles(Path node, Path state, Path root, List<DistributionClus
       if (offer.authority().isPresent()) {
         offer.authority().get().write(secrets());
       }
-      Files.writeString(cell(), offer.cell(), StandardOpenOption.CREATE_NEW);
-      Files.writeString(node, text(self, offer.database(), server), StandardOpenOption.CREATE_NEW);
+      Files.writeString(shared(offer.fileName()), offer.fileText(), StandardOpenOption.CREATE_NEW);
+      Files.writeString(node, text(self, offer, server), StandardOpenOption.CREATE_NEW);
       List<String> problems = problems(offer.running());
       if (!problems.isEmpty()) {
         undo();
@@ -132,7 +135,7 @@ public record SetupFiles(Path node, Path state, Path root, List<DistributionClus
   /** What {@link #write} would write, read again; nothing of it is here yet. */
   LoadResult.Loaded draft(NodeId self, Offer offer, Optional<Server> server)
       throws SetupRefused, IOException {
-    return switch (CellFile.load(text(self, offer.database(), server), offer.cell())) {
+    return switch (CellFile.load(text(self, offer, server), offer.fileName(), offer.fileText())) {
       case LoadResult.Invalid invalid -> throw new SetupRefused(invalid.message());
       case LoadResult.Loaded loaded -> loaded;
     };
@@ -146,7 +149,8 @@ public record SetupFiles(Path node, Path state, Path root, List<DistributionClus
   /** Takes back what {@link #write} did. The key stays: another try has the same one. */
   void undo() throws IOException {
     Files.deleteIfExists(node);
-    Files.deleteIfExists(cell());
+    Files.deleteIfExists(shared(CLUSTER));
+    Files.deleteIfExists(shared(CELL));
     for (String role : ROLES) {
       Files.deleteIfExists(secrets().resolve(role + ".password"));
     }
@@ -157,10 +161,10 @@ public record SetupFiles(Path node, Path state, Path root, List<DistributionClus
     }
   }
 
-  private String text(NodeId self, DatabaseName database, Optional<Server> server) {
+  private String text(NodeId self, Offer offer, Optional<Server> server) {
     List<String> lines = new ArrayList<>();
     lines.add("# This machine's own part. Written by \"regent setup\"; it is yours to change.");
-    lines.add("include required(\"cell.conf\")");
+    lines.add("include required(%s)".formatted(quote(offer.fileName().fileName())));
     lines.add("");
     lines.add("regent {");
     lines.add("  self = " + quote(self.name()));
@@ -169,7 +173,7 @@ public record SetupFiles(Path node, Path state, Path root, List<DistributionClus
     server.ifPresent(own -> {
       lines.add("    postgres = [");
       lines.add("      {");
-      lines.add("        database = " + quote(database.name()));
+      lines.add("        database = " + quote(offer.database().name()));
       lines.add("        data-directory = " + quote(own.dataDirectory().toString()));
       lines.add("        bin-directory = " + quote(own.programs().toString()));
       lines.add("");

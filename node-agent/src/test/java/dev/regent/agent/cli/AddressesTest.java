@@ -79,7 +79,7 @@ class AddressesTest {
     Cli.Run run = status(Map.of("REGENT_CONFIG", file.toString()));
 
     assertThat(run.code()).isEqualTo(ExitCodes.USAGE);
-    assertThat(run.err()).contains("cannot use " + file, "regent.cell.nodes");
+    assertThat(run.err()).contains("cannot use " + file, "regent.cluster.nodes");
   }
 
   private Cli.Run status(Map<String, String> environment) {

@@ -87,8 +87,8 @@ class KeyCommandTest {
             "(?m)^BAD +other node's key .*: the key " + b.digest() + " is not the one");
     assertThat(withOther(new ServerSocket(0, 5, InetAddress.getByName("127.0.78.2")), keys))
         .containsPattern(
-            "(?m)^BAD +other node's key .* refuses this machine: its regent.cell.security.keys is"
-                + " missing");
+            "(?m)^BAD +other node's key .* refuses this machine: its regent.cluster.security.keys"
+                + " is missing");
   }
 
   private Cli.Run run(String self, String command, String security) throws IOException {

@@ -145,7 +145,7 @@ class PatroniImportTest {
     PatroniImport three = PatroniImport.of(members(3), List.of());
     assertThatThrownBy(() -> three.write(out)).hasMessageContaining("already exists");
     assertThat(out.resolve("db1.conf")).hasContent("mine");
-    assertThat(out.resolve("cell.conf")).doesNotExist();
+    assertThat(out.resolve("cluster.conf")).doesNotExist();
   }
 
   private static Optional<KeyFate.Kind> fate(PatroniImport read, String path) {

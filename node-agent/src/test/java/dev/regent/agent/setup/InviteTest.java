@@ -47,7 +47,7 @@ class InviteTest {
     Offer offer =
         new Offer(
             ORDERS,
-            cell.text(),
+            SharedFileName.CLUSTER.toOffered(cell.text()),
             Optional.of(new RolePasswords("one", "two", "three")),
             Optional.of(Authority.make(directory)),
             true);
@@ -69,7 +69,7 @@ class InviteTest {
   }
 
   private Path cellFile(String name) {
-    return files(name).node().resolveSibling("cell.conf");
+    return files(name).node().resolveSibling("cluster.conf");
   }
 
   private static LoadResult.Loaded load(SetupFiles files) {
@@ -125,11 +125,35 @@ class InviteTest {
     DatabaseSettings orders = c.cell().database(ORDERS).orElseThrow();
     assertThat(orders.dataNode(new NodeId("c"))).isPresent();
     assertThat(orders.voters()).hasSize(3);
-    assertThat(Files.readString(cellFile("a"))).startsWith("# Ours.");
+    assertThat(Files.readString(cellFile("a"))).startsWith("# Ours.").contains("regent.cluster {");
+    assertThat(cellFile("c")).hasSameTextualContentAs(cellFile("a"));
     assertThat(Files.readString(files("c").state().resolve("secrets/regent_repl.password")))
         .isEqualTo("two\n");
     assertThat(files("c").state().resolve("secrets/authority.pem"))
         .hasSameTextualContentAs(files("a").state().resolve("secrets/authority.pem"));
+  }
+
+  @Test
+  void aClusterWithTheOldFileNameKeepsIt() throws Exception {
+    Path node = files("a").node();
+    Path old = node.resolveSibling("cell.conf");
+    Files.writeString(
+        old, Files.readString(cellFile("a")).replace("regent.cluster", "regent.cell"));
+    Files.writeString(node, Files.readString(node).replace("cluster.conf", "cell.conf"));
+
+    assertThat(join("v", 5, NodeRole.WITNESS)).isEqualTo("done");
+
+    assertThat(files("v").node().resolveSibling("cell.conf")).hasSameTextualContentAs(old);
+    assertThat(cellFile("v")).doesNotExist();
+    assertThat(load(files("v")).settingsHash()).isEqualTo(load(files("a")).settingsHash());
+  }
+
+  @Test
+  void theOfferedTextHasOnlyTheSectionNameThatOlderReleasesKnow() throws Exception {
+    String mixed = Files.readString(cellFile("a")) + "regent.cell.name = other\n";
+    assertThat(SharedFileName.CLUSTER.toOffered(mixed))
+        .contains("regent.cell {")
+        .doesNotContain("regent.cluster");
   }
 
   @Test

@@ -66,7 +66,32 @@ class SecuringFilesTest {
         });
   }
 
+  @Test
+  void eachNodeKeepsItsOwnNameForTheSharedFile() throws Exception {
+    for (String name : NODES) {
+      String word = name.equals("b") ? "cell" : "cluster";
+      Files.createDirectories(file(name, "state/secrets"));
+      Files.writeString(file(name, word + ".conf"), CELL.replace("regent.cell", "regent." + word));
+      String server =
+          name.equals("w") ? "" : "postgres = [{ database = orders, data-directory = data }]";
+      Files.writeString(
+          file(name, "node.conf"),
+          "include \"%s.conf\"\nregent.self = %s\nregent.node { state-directory = state\n%s }"
+              .formatted(word, name, server));
+    }
+
+    enable(() -> {});
+
+    assertThat(file("a", "cluster.conf")).content().contains("regent.cluster.security {");
+    assertThat(file("w", "cluster.conf")).hasSameTextualContentAs(file("a", "cluster.conf"));
+    assertThat(file("b", "cell.conf")).content().contains("regent.cell.security {");
+  }
+
   private void enable() throws Exception {
+    enable(this::assertOpen);
+  }
+
+  private void enable(Runnable beforeWriting) throws Exception {
     try (ExecutorService others = Executors.newCachedThreadPool()) {
       on("a")
           .lead(
@@ -77,7 +102,7 @@ class SecuringFilesTest {
                       return node;
                     });
               },
-              this::assertOpen);
+              beforeWriting::run);
     }
   }
 

@@ -143,7 +143,7 @@ class SetupTest {
     assertThat(Stream.of(first, b, w).map(SetupTest::result))
         .allMatch(why -> why.contains("on b: ") && why.contains("b-data is not empty"));
     for (String name : List.of("a", "b", "w")) {
-      assertThat(files(name).node().resolveSibling("cell.conf")).doesNotExist();
+      assertThat(files(name).node().resolveSibling("cluster.conf")).doesNotExist();
       assertThat(files(name).node()).doesNotExist();
       assertThat(secret(name).getParent()).doesNotExist();
     }

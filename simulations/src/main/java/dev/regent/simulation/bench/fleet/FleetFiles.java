@@ -25,7 +25,7 @@ record FleetFiles(int databases, Addresses addresses) {
   String cell() {
     return """
     # Written by regent bench cost.
-    regent.cell {
+    regent.cluster {
       name = fleet
       nodes = [
         { name = a, role = data, host = %s }
@@ -60,7 +60,7 @@ record FleetFiles(int databases, Addresses addresses) {
   static String witness(Path directory) {
     return """
     # Written by regent bench cost.
-    include required("cell.conf")
+    include required("cluster.conf")
     regent {
       self = w
       node {
@@ -75,7 +75,7 @@ record FleetFiles(int databases, Addresses addresses) {
 
   /** Writes both; gives the witness's. */
   Path write(Path root) throws IOException {
-    Files.writeString(root.resolve("cell.conf"), cell());
+    Files.writeString(root.resolve("cluster.conf"), cell());
     Path directory = root.resolve(WITNESS);
     Files.createDirectories(directory);
     return Files.writeString(root.resolve("w.conf"), witness(directory));

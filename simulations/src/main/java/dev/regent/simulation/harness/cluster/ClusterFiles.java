@@ -29,7 +29,8 @@ public final class ClusterFiles {
   private static final String OWN = "rwx------";
 
   /** What all nodes share that form the cell. */
-  static final String CELL = "cell.conf";
+  /** Its section is still regent.cell, because the upgrade test runs older releases on it. */
+  static final String CELL = "cluster.conf";
 
   private static final int PASSWORD_BYTES = 18;
   private static final List<String> ROLES =
