@@ -2,6 +2,7 @@ package dev.regent.protocol;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import dev.regent.protocol.text.Limit;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -146,7 +147,8 @@ public sealed interface Command {
   }
 
   /** Sets parameters, and takes others back. */
-  record SetParameters(SortedMap<String, String> set, List<String> reset, String by)
+  record SetParameters(
+      SortedMap<String, String> set, @Limit(bytes = Limit.NONE) List<String> reset, String by)
       implements OfSettings {
     /** Without what may hold passwords. */
     @Override
@@ -156,7 +158,8 @@ public sealed interface Command {
   }
 
   /** Writes the access rules for all data nodes; without any, each node's own file counts. */
-  record SetAccessRules(Optional<String> rules, String by) implements OfSettings {
+  record SetAccessRules(@Limit(bytes = Limit.NONE) Optional<String> rules, String by)
+      implements OfSettings {
     /** Without what may hold passwords. */
     @Override
     public String toString() {

@@ -1,5 +1,7 @@
 package dev.regent.protocol;
 
+import dev.regent.protocol.text.Limit;
+import dev.regent.protocol.text.Secrets;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.Optional;
@@ -23,7 +25,7 @@ import java.util.regex.Pattern;
 public record ServerSettings(
     Revision since,
     SortedMap<String, String> parameters,
-    Optional<String> accessRules,
+    @Limit(bytes = Limit.NONE) Optional<String> accessRules,
     Optional<Signature> signature,
     Optional<Revision> base) {
   /** Nothing is set. */
@@ -47,7 +49,7 @@ public record ServerSettings(
    *
    * @param number rises with each change; 0 for a dry run
    */
-  public record Signature(long number, String value) {}
+  public record Signature(long number, @Limit(bytes = Limit.MESSAGE_BYTES) String value) {}
 
   /** Complete settings. */
   public ServerSettings(
@@ -121,7 +123,7 @@ public record ServerSettings(
 
   /** The value that a reader may see: commands and extensions' settings may hold passwords. */
   public static String shown(String name, String value) {
-    return SECRET.matcher(name).find() ? "***" : value;
+    return SECRET.matcher(name).find() ? Secrets.HIDDEN : Secrets.hide(value);
   }
 
   /** The length of all names, values and rules. */

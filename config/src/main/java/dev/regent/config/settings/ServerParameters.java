@@ -5,6 +5,7 @@ import dev.regent.config.settings.ServerParameter.Treatment.Advised;
 import dev.regent.config.settings.ServerParameter.Treatment.AtLeast;
 import dev.regent.config.settings.ServerParameter.Treatment.Fixed;
 import dev.regent.config.settings.ServerParameter.Versions;
+import dev.regent.protocol.ServerSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -78,7 +79,12 @@ public final class ServerParameters {
             instead(known.treatment(), value, dataNodes)
                 .map(instead ->
                     "%s = %s (%s): %s; %s"
-                        .formatted(known.name(), value, place, known.why(), instead)));
+                        .formatted(
+                            known.name(),
+                            ServerSettings.shown(known.name(), value),
+                            place,
+                            known.why(),
+                            instead)));
   }
 
   /** What the server has in place of a value, or should have; empty when the value is good. */

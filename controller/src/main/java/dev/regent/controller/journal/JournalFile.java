@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The journal's file and its place on disk, claimed by this process through a lock beside it. */
@@ -45,8 +46,7 @@ final class JournalFile {
 
   private static FileChannel lock(Path path) throws IOException {
     Path beside = path.resolveSibling(path.getFileName() + ".lock");
-    FileChannel channel =
-        FileChannel.open(beside, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    FileChannel channel = FileChannel.open(PrivateFiles.create(beside), StandardOpenOption.WRITE);
     if (!isLocked(channel)) {
       channel.close();
       throw new JournalRefused(
@@ -109,6 +109,17 @@ final class JournalFile {
       throw new JournalRefused(SqliteErrors.damaged(path, "it is no SQLite database"));
     }
     return true;
+  }
+
+  /**
+   * Creates the file or restricts it to its owner, because the ledger holds settings with
+   * passwords. SQLite gives the files that it creates beside it the same mode.
+   */
+  void makePrivate() throws IOException {
+    Path real = PrivateFiles.create(path).toRealPath();
+    for (String suffix : List.of("-wal", "-shm", "-journal")) {
+      PrivateFiles.restrict(Path.of(real + suffix));
+    }
   }
 
   long bytes() throws IOException {

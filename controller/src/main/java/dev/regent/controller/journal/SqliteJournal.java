@@ -51,6 +51,7 @@ final class SqliteJournal implements Journal {
   private static void prepare(JournalFile file) throws SQLException, IOException {
     SqliteLibrary.unpack(file.path().resolveSibling(".").normalize());
     boolean known = file.isSqlite();
+    file.makePrivate();
     try (Connection connection = DriverManager.getConnection(url(file) + DURABLE)) {
       if (known && file.bytes() <= CHECKED_BYTES) {
         checkPages(connection, file);

@@ -9,6 +9,7 @@ import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.message.CommandResult.Kind;
 import dev.regent.protocol.state.Phase;
 import dev.regent.protocol.state.SettingsChange;
+import dev.regent.protocol.text.MessageText;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * What becomes of an order for PostgreSQL's settings on all data nodes: M14. What breaks a promise
@@ -39,8 +41,16 @@ public final class SettingsRules {
       case Command.SetAccessRules set ->
           set.rules().equals(before.accessRules())
               ? CommandRules.refuse(Kind.CONFLICT, "these access rules are in force already")
-              : ask(view, event(set));
+              : invalid(set).orElseGet(() -> ask(view, event(set)));
     };
+  }
+
+  private static Optional<Verdict> invalid(Command.SetAccessRules order) {
+    return order
+        .rules()
+        .filter(rules -> rules.indexOf('\0') >= 0)
+        .map(_ ->
+            CommandRules.refuse(Kind.INVALID, "the rules contain a zero byte; send a text file"));
   }
 
   /** Signed settings replace all, so they must not undo a change that their signer did not see. */
@@ -73,19 +83,27 @@ public final class SettingsRules {
   }
 
   /**
-   * Explains which size limit a command exceeds by itself. The node that takes the command checks
-   * this, because a larger command might not fit into the message to the leader.
+   * Explains why a command cannot be sent to the leader exactly as it is: it is too large, or its
+   * text is not valid Unicode. The node that takes the command checks this.
    */
-  public static Optional<String> exceededLimit(Command command) {
+  public static Optional<String> unsendable(Command command) {
     return switch (command) {
-      case Command.Try(var tried) -> exceededLimit(tried);
-      case Command.Schedule later -> exceededLimit(later.command());
-      case Command.Signed(var change, var after) -> exceededLimit(change).or(after::exceededLimit);
-      case Command.SetAccessRules set -> set.content().exceededLimit();
-      case Command.SetParameters set ->
-          set.content().exceededLimit().or(() -> tooMany(set.reset()));
+      case Command.Try(var tried) -> unsendable(tried);
+      case Command.Schedule later -> unsendable(later.command());
+      case Command.Signed(var change, var after) -> unsendable(change).or(after::exceededLimit);
+      case Command.SetAccessRules set -> unsendable(set.content());
+      case Command.SetParameters set -> unsendable(set.content()).or(() -> tooMany(set.reset()));
       case Command _ -> Optional.empty();
     };
+  }
+
+  private static Optional<String> unsendable(ServerSettings settings) {
+    boolean isText =
+        Stream.concat(settings.accessRules().stream(), settings.parameters().values().stream())
+            .allMatch(MessageText::isWellFormed);
+    return isText
+        ? settings.exceededLimit()
+        : Optional.of("the text is not valid Unicode (an unpaired surrogate); send it as UTF-8");
   }
 
   private static Optional<String> tooMany(List<String> reset) {
@@ -115,7 +133,10 @@ public final class SettingsRules {
           CommandRules.refuse(
               Kind.UNKNOWN,
               "%s is not set for %s; set are %s"
-                  .formatted(name, view.settings().name(), before.parameters().keySet())));
+                  .formatted(
+                      name,
+                      view.settings().name(),
+                      MessageText.few(before.parameters().keySet(), ", "))));
     }
     boolean changes =
         !order.reset().isEmpty()

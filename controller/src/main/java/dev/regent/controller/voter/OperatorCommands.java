@@ -22,9 +22,9 @@ final class OperatorCommands {
   private OperatorCommands() {}
 
   static void asked(Turn turn, VoterState.Ask ask) {
-    Optional<String> excess = SettingsRules.exceededLimit(ask.command());
-    if (excess.isPresent()) {
-      answer(turn, ask, new CommandResult.Refused(CommandResult.Kind.INVALID, excess.get()));
+    Optional<String> invalid = SettingsRules.unsendable(ask.command());
+    if (invalid.isPresent()) {
+      answer(turn, ask, new CommandResult.Refused(CommandResult.Kind.INVALID, invalid.get()));
       return;
     }
     switch (turn.leadership()) {

@@ -6,6 +6,7 @@ import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.message.CommandResult;
 import dev.regent.protocol.message.Message;
+import dev.regent.protocol.text.MessageText;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +38,7 @@ final class SettingsTrial {
     answers.forEach((node, found) -> found.forEach(one -> problems.add(node + ": " + one)));
     if (!problems.isEmpty()) {
       return refuse(
-          CommandResult.Kind.INVALID, "nothing was changed; " + String.join("; ", problems));
+          CommandResult.Kind.INVALID, "nothing was changed; " + MessageText.few(problems, "; "));
     }
     List<NodeId> missing = new ArrayList<>(trial.get().asked());
     missing.removeAll(answers.keySet());

@@ -11,11 +11,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +44,30 @@ class SqliteJournalTest {
       assertThat(version.next()).isTrue();
       assertThat(version.getInt(1)).isEqualTo(JournalSchema.VERSION);
     }
+  }
+
+  @Test
+  void onlyItsOwnerCanReadANewJournalOrOneOfAnOlderRelease() throws SQLException, IOException {
+    List<Path> files =
+        Stream.of("", "-wal", "-shm", ".lock").map(suffix -> Path.of(file + suffix)).toList();
+    open().close();
+    try (Connection writer = DriverManager.getConnection(SqliteJournal.url(file));
+        Statement statement = writer.createStatement()) {
+      statement.execute("UPDATE regent_schema SET version = version");
+      assertPrivate(files);
+      for (Path one : files) {
+        Files.setPosixFilePermissions(one, PosixFilePermissions.fromString("rw-r--r--"));
+      }
+      open().close();
+      assertPrivate(files);
+    }
+  }
+
+  private static void assertPrivate(List<Path> files) {
+    assertThat(files)
+        .allSatisfy(one ->
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(one)))
+                .isEqualTo("rw-------"));
   }
 
   @Test

@@ -150,6 +150,15 @@ class M18LargeSettingsTest {
   }
 
   @Test
+  void textThatCannotBeStoredAsItIsIsRefused() {
+    Command surrogate = new Command.SetAccessRules(Optional.of("# \ud800"), "ann");
+    assertThat(refusal(Given.A, surrogate).message()).contains("not valid Unicode");
+    assertThat(refusal(Given.W, set("app.name", "\udc00")).message()).contains("not valid Unicode");
+    Command zero = new Command.SetAccessRules(Optional.of("local all all peer\0"), "ann");
+    assertThat(refusal(Given.W, zero).message()).contains("zero byte");
+  }
+
+  @Test
   @DisplayName("M17: large settings are refused while a node runs the previous release")
   void thePreviousReleaseIsNotLeftBehind() {
     agree(set("app.first", "x".repeat(5000)));

@@ -4,7 +4,6 @@ import akka.actor.typed.ActorSystem;
 import dev.regent.agent.clock.BootClock;
 import dev.regent.agent.hook.DatabaseHooks;
 import dev.regent.agent.postgres.DataPlace;
-import dev.regent.agent.process.Passage;
 import dev.regent.agent.process.Supervisor;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
@@ -153,13 +152,11 @@ public final class Daemon implements AutoCloseable {
 
   private void createDirectories() throws Refused {
     var local = settings.local();
-    try {
-      Passage.make(Path.of(local.stateDirectory()));
-      Passage.makeOwn(Path.of(local.runDirectory()));
-      Passage.make(Path.of(local.logDirectory()));
-    } catch (IOException e) {
-      throw new Refused("cannot create a directory: " + e.getMessage(), e);
-    }
+    new NodeDirectories(
+            Path.of(local.stateDirectory()),
+            Path.of(local.runDirectory()),
+            Path.of(local.logDirectory()))
+        .prepare();
   }
 
   private List<DataNode> openDataNodes() {

@@ -1,6 +1,7 @@
 package dev.regent.agent.daemon;
 
 import dev.regent.agent.actor.LastOrder;
+import dev.regent.controller.journal.PrivateFiles;
 import dev.regent.controller.serialization.Shape;
 import dev.regent.controller.serialization.WireFormat;
 import dev.regent.protocol.DatabaseName;
@@ -88,8 +89,10 @@ final class OrderFile implements LastOrder {
 
   private void write(Path target, Instruction instruction) throws IOException {
     Path draft = target.resolveSibling(target.getFileName() + ".new");
+    // Another user may still have a draft of an older release open.
+    Files.deleteIfExists(draft);
     Files.write(
-        draft,
+        PrivateFiles.create(draft),
         WireFormat.encode(new Envelope(database, Optional.empty(), self, self, instruction)));
     Files.move(draft, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
   }

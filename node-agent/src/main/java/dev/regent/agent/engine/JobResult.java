@@ -5,6 +5,7 @@ import dev.regent.protocol.Revision;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.Token;
+import dev.regent.protocol.text.MessageText;
 
 /** How a job ended. */
 public sealed interface JobResult {
@@ -27,5 +28,10 @@ public sealed interface JobResult {
    * @param message what was wrong, where, what was expected, what to do
    * @param retry whether trying again without a person's help can succeed
    */
-  record Failed(String code, String message, boolean retry) implements JobResult {}
+  record Failed(String code, String message, boolean retry) implements JobResult {
+    /** The message is logged, and may quote PostgreSQL's log or a tool's output. */
+    public Failed {
+      message = MessageText.forReaders(message);
+    }
+  }
 }

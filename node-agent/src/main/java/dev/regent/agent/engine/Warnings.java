@@ -1,6 +1,7 @@
 package dev.regent.agent.engine;
 
 import dev.regent.protocol.report.NodeReport.Warning;
+import dev.regent.protocol.text.MessageText;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -18,7 +19,8 @@ public final class Warnings {
   private final ConcurrentSkipListMap<String, String> messages = new ConcurrentSkipListMap<>();
 
   /** The check of {@code code} found this, or nothing. */
-  public void set(String code, Optional<String> message) {
+  public void set(String code, Optional<String> found) {
+    Optional<String> message = found.map(MessageText::forReaders);
     Optional<String> before =
         Optional.ofNullable(
             message.isPresent() ? messages.put(code, message.get()) : messages.remove(code));

@@ -190,10 +190,14 @@ public abstract sealed class FileReads permits PostgresFiles {
         });
   }
 
-  /** The last bytes of a log, as text for people. */
+  /**
+   * The entries within the last bytes of a log, as text for people. An entry whose start is cut off
+   * is left out, because only its start shows whether it holds a secret.
+   */
   public String readTail(Path path, int length) throws IOException {
-    ByteBuffer tail = readAt(path, Math.max(0, size(path) - length), length);
-    return StandardCharsets.UTF_8.decode(tail).toString();
+    long start = Math.max(0, size(path) - length);
+    String tail = StandardCharsets.UTF_8.decode(readAt(path, start, length)).toString();
+    return start == 0 ? tail : tail.replaceFirst("(?:[^\\n]++|\\n\\t)*+\\n?", "");
   }
 
   /** Opening a named pipe would wait for its other end. */

@@ -7,6 +7,7 @@ import dev.regent.agent.os.OpenFile;
 import dev.regent.agent.os.PostgresFiles;
 import dev.regent.agent.process.Libc;
 import dev.regent.agent.process.Processes;
+import dev.regent.protocol.text.Secrets;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -100,7 +101,14 @@ public final class Helpers {
     if (process.exitValue() != 0) {
       throw JobFailed.retry(
           name + "-failed",
-          name + " ended with " + process.exitValue() + ": " + tail(text) + " (" + output + ")");
+          name
+              + " ended with "
+              + process.exitValue()
+              + ": "
+              + tail(Secrets.hide(text))
+              + " ("
+              + output
+              + ")");
     }
     return text;
   }

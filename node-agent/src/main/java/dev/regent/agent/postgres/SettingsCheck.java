@@ -3,6 +3,7 @@ package dev.regent.agent.postgres;
 import dev.regent.agent.sql.Quote;
 import dev.regent.agent.sql.Sql;
 import dev.regent.config.settings.ServerParameters;
+import dev.regent.protocol.text.MessageText;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,7 +53,7 @@ final class SettingsCheck implements Checks.Check {
             WARNING,
             found.isEmpty()
                 ? Optional.empty()
-                : Optional.of(Quote.forMessage(String.join("; also ", found))));
+                : Optional.of(Quote.forMessage(MessageText.few(found, "; "))));
   }
 
   /** Another one has files of its own, in which nothing is Regent's to take away. */

@@ -14,6 +14,7 @@ import dev.regent.protocol.state.VoterSet;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -45,6 +46,15 @@ class OrderFileTest {
     assertThat(file().read()).contains(instruction(12, rules(10)));
     first.keep(instruction(13, rules(13)));
     assertThat(file().read()).contains(instruction(13, rules(13)));
+  }
+
+  @Test
+  void onlyTheDaemonsUserCanReadThem() throws IOException {
+    file().keep(instruction(11, rules(10)));
+    for (String name : List.of("agent.order", "agent.settings")) {
+      assertThat(Files.getPosixFilePermissions(directory.resolve(name)))
+          .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+    }
   }
 
   @Test

@@ -139,6 +139,8 @@ class PostgresFilesTest {
 
     assertThat(files.list(data)).containsExactly(data.resolve("file"));
     assertThat(files.readTail(log, 99)).isEqualTo("line\n");
+    Files.writeString(log, "STATEMENT:  ALTER ROLE app\n\tPASSWORD 'secret'\nFATAL:  last\n");
+    assertThat(files.readTail(log, 40)).as("whole entries only").isEqualTo("FATAL:  last\n");
     assertThat(files.isReadable(TestFiles.chmod(secret, "rw-r--r--"))).isFalse();
   }
 

@@ -22,6 +22,7 @@ import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.Voter;
 import dev.regent.protocol.WalPosition;
+import dev.regent.protocol.text.Limit;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -115,7 +116,8 @@ public sealed interface LedgerEvent {
       implements LedgerEvent {}
 
   /** The switchover is given up; the old primary needs a new grant (R3). */
-  record SwitchoverAborted(String reason) implements LedgerEvent {}
+  record SwitchoverAborted(@Limit(bytes = Limit.MESSAGE_BYTES) String reason)
+      implements LedgerEvent {}
 
   /** PostgreSQL is to tighten first; the ledger follows (S1). */
   record SyncPlanned(SyncRule rule, SyncSet target) implements LedgerEvent {}
@@ -203,7 +205,8 @@ public sealed interface LedgerEvent {
   sealed interface OfSettings extends LedgerEvent {}
 
   /** A person set some of PostgreSQL's parameters, and took others back. */
-  record ParametersChanged(SortedMap<String, String> set, List<String> reset, String by)
+  record ParametersChanged(
+      SortedMap<String, String> set, @Limit(bytes = Limit.NONE) List<String> reset, String by)
       implements OfSettings {
     /** Without what may hold passwords. */
     @Override
@@ -213,7 +216,8 @@ public sealed interface LedgerEvent {
   }
 
   /** A person wrote the access rules; without any, each node's own file counts. */
-  record AccessRulesChanged(Optional<String> rules, String by) implements OfSettings {
+  record AccessRulesChanged(@Limit(bytes = Limit.NONE) Optional<String> rules, String by)
+      implements OfSettings {
     /** Without what may hold passwords. */
     @Override
     public String toString() {
@@ -240,7 +244,11 @@ public sealed interface LedgerEvent {
    *
    * @param given the entry that it became, if it was given
    */
-  record ScheduleEnded(Revision operation, ScheduleEnd end, String why, Optional<Revision> given)
+  record ScheduleEnded(
+      Revision operation,
+      ScheduleEnd end,
+      @Limit(bytes = Limit.MESSAGE_BYTES) String why,
+      Optional<Revision> given)
       implements OfSchedule {}
 
   /** A program of the operator's ended; for people, decides nothing. */
@@ -249,7 +257,8 @@ public sealed interface LedgerEvent {
   /**
    * Another site is active, or has another primary; a site that is not active has no token (X1).
    */
-  record SiteChanged(SiteState site, Optional<SystemId> systemId, String why)
+  record SiteChanged(
+      SiteState site, Optional<SystemId> systemId, @Limit(bytes = Limit.MESSAGE_BYTES) String why)
       implements LedgerEvent {}
 
   /** What a candidate reported when a grant was decided. */

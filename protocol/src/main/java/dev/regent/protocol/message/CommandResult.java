@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.text.Limit;
 
 /** The answer to an operator's command. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "result")
@@ -22,7 +23,8 @@ public sealed interface CommandResult {
    * @param kind decides the HTTP status
    * @param message what was wrong, what was expected, what to do
    */
-  record Refused(Kind kind, String message) implements CommandResult {}
+  record Refused(Kind kind, @Limit(bytes = 8 * Limit.MESSAGE_BYTES) String message)
+      implements CommandResult {}
 
   /** It was only tried: nothing stands in the way, and this is what would be committed. */
   record Possible(LedgerEvent event) implements CommandResult {}

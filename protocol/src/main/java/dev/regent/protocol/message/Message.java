@@ -18,6 +18,7 @@ import dev.regent.protocol.Voter;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.text.Limit;
 import java.util.List;
 import java.util.Optional;
 
@@ -180,7 +181,7 @@ public sealed interface Message
       Voter voter,
       Revision accepted,
       SlotReport slot,
-      Optional<List<NodeReport.Warning>> warnings,
+      @Limit(items = 32) Optional<List<NodeReport.Warning>> warnings,
       Optional<Integer> format)
       implements Message {}
 
@@ -233,7 +234,9 @@ public sealed interface Message
    *
    * @param problems one sentence each; none when it would take them
    */
-  record SettingsTried(long id, NodeId node, List<String> problems) implements Message {}
+  record SettingsTried(
+      long id, NodeId node, @Limit(bytes = Limit.MESSAGE_BYTES, items = 100) List<String> problems)
+      implements Message {}
 
   /** Whether the message may carry large settings or a change of them. */
   default boolean isBulky() {

@@ -2,6 +2,7 @@ package dev.regent.protocol.message;
 
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.report.NodeReport.Warning;
+import dev.regent.protocol.text.Limit;
 import java.util.List;
 import java.util.Optional;
 
@@ -11,4 +12,5 @@ import java.util.Optional;
  * @param unable why a majority cannot count on it now; empty when it can
  * @param warnings what a person should mend there
  */
-public record VoterHealth(NodeId voter, Optional<String> unable, List<Warning> warnings) {}
+public record VoterHealth(
+    NodeId voter, Optional<String> unable, @Limit(items = 6) List<Warning> warnings) {}

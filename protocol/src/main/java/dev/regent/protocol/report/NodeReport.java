@@ -8,6 +8,8 @@ import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.Term;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.Token;
+import dev.regent.protocol.text.Limit;
+import dev.regent.protocol.text.MessageText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -54,7 +56,7 @@ public record NodeReport(
     Optional<LeaderHeard> leader,
     Optional<List<NodeId>> answered,
     Optional<Long> look,
-    Optional<List<Warning>> warnings,
+    @Limit(items = 32) Optional<List<Warning>> warnings,
     Optional<Recovery> recovery,
     Optional<Long> notWritableMillis,
     Optional<Revision> taskDone,
@@ -73,12 +75,21 @@ public record NodeReport(
   public record Stopped(Token token, Lsn shutdownCheckpointEnd) {}
 
   /** What keeps the agent from reaching the state of its Instruction. */
-  public record Problem(Revision revision, String code, String message, boolean retry) {
+  public record Problem(
+      Revision revision,
+      @Limit(bytes = Limit.CODE_BYTES) String code,
+      @Limit(bytes = Limit.MESSAGE_BYTES) String message,
+      boolean retry) {
     /** The code of a promotion that the operator's gate refused. */
     public static final String GATE = "pre-promote";
 
     /** The server was told to promote and does not write, whatever it says of its role. */
     public static final String NOT_PROMOTED = "not-promoted";
+
+    /** Every reader sees the message, which may quote PostgreSQL's log. */
+    public Problem {
+      message = MessageText.forReaders(message);
+    }
 
     /** Whether another grant to the same node would likely end the same way. */
     public boolean barsPromotion() {
@@ -93,7 +104,9 @@ public record NodeReport(
    * @param code one word for programs, as {@code archive-failing}; at most one of a code at a time
    * @param message what is wrong, where, and what to do
    */
-  public record Warning(String code, String message) {
+  public record Warning(
+      @Limit(bytes = Limit.CODE_BYTES) String code,
+      @Limit(bytes = Limit.MESSAGE_BYTES) String message) {
     /** The code of whatever this node needs for a change of roles and cannot write. */
     public static final String NOT_WRITABLE = "not-writable";
 
@@ -105,6 +118,11 @@ public record NodeReport(
 
     /** The code of whatever would keep clients away from this copy if it became the primary. */
     public static final String CANNOT_SERVE = "cannot-serve";
+
+    /** Every reader sees the message, which may quote PostgreSQL's log. */
+    public Warning {
+      message = MessageText.forReaders(message);
+    }
   }
 
   /**

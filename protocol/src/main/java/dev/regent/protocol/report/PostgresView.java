@@ -5,6 +5,7 @@ import dev.regent.protocol.NodeId;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.WalPosition;
+import dev.regent.protocol.text.Limit;
 import java.util.List;
 import java.util.Optional;
 
@@ -24,7 +25,7 @@ public record PostgresView(
     WalPosition flushed,
     Lsn replayed,
     boolean consistent,
-    List<WalSender> walSenders,
+    @Limit(items = 128) List<WalSender> walSenders,
     Optional<Receiver> receiver) {
 
   /** No server and nothing known. */
@@ -39,7 +40,8 @@ public record PostgresView(
           Optional.empty());
 
   /** A walsender of a primary; {@code node} is the standby's application_name. */
-  public record WalSender(NodeId node, String state, Lsn flushed, Lsn replayed) {}
+  public record WalSender(
+      NodeId node, @Limit(bytes = Limit.CODE_BYTES) String state, Lsn flushed, Lsn replayed) {}
 
   /** A running WAL receiver: the node it follows and the timeline it receives. */
   public record Receiver(NodeId source, TimelineId timeline, boolean streaming) {}

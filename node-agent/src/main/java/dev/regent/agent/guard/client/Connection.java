@@ -48,9 +48,17 @@ final class Connection implements AutoCloseable {
   /** Sends a command. */
   CompletableFuture<Answer> ask(GuardCommand command) throws IOException {
     long request = requests.incrementAndGet();
+    ByteBuffer frame = Wire.ask(request, command);
+    // The guard would close the connection, and the daemon would end.
+    if (frame.remaining() > Wire.HEADER_BYTES + Wire.MAX_BODY_BYTES) {
+      return CompletableFuture.completedFuture(
+          new Answer.Refused(
+              "the command line and the environment exceed the limit of %d bytes"
+                  .formatted(Wire.MAX_BODY_BYTES)));
+    }
     CompletableFuture<Answer> answer = new CompletableFuture<>();
     waiting.put(request, answer);
-    send(Wire.ask(request, command));
+    send(frame);
     return answer;
   }
 

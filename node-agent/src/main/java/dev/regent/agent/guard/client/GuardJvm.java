@@ -5,6 +5,7 @@ import dev.regent.agent.guard.GuardSettings;
 import dev.regent.agent.guard.process.GuardMain;
 import dev.regent.agent.guard.wire.GuardArguments;
 import dev.regent.agent.process.Supervisor;
+import dev.regent.controller.journal.PrivateFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -46,7 +47,8 @@ final class GuardJvm {
             .directory(new File("/"))
             .redirectInput(new File("/dev/null"))
             .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(files.log().toFile()));
+            .redirectOutput(
+                ProcessBuilder.Redirect.appendTo(PrivateFiles.create(files.log()).toFile()));
     launcher.environment().keySet().removeAll(Supervisor.VARIABLES);
     awaitDetached(launcher.start(), files);
   }

@@ -5,6 +5,8 @@ import dev.regent.agent.guard.core.GuardCommand;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Session;
 import dev.regent.protocol.Token;
+import dev.regent.protocol.text.Limit;
+import dev.regent.protocol.text.MessageText;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -148,7 +150,7 @@ public final class Wire {
       case Answer.Done() -> out.writeBoolean(true);
       case Answer.Refused(String reason) -> {
         out.writeBoolean(false);
-        Fields.putText(out, reason);
+        Fields.putText(out, MessageText.shorten(reason, Limit.MESSAGE_BYTES));
       }
     }
   }

@@ -47,6 +47,13 @@ class WireTest {
   }
 
   @Test
+  void aRefusalOfAnyLengthFitsAFrame() {
+    var refused = new Answer.Refused("x".repeat(2 * Wire.MAX_BODY_BYTES));
+    assertThat(Wire.frame(new FromGuard.Answered(1, refused)).remaining())
+        .isLessThan(Wire.MAX_BODY_BYTES);
+  }
+
+  @Test
   void carriesEveryWordOfTheGuard() throws IOException {
     Session session = new Session(new NodeId("a"), 5, -6);
     List<FromGuard> words =

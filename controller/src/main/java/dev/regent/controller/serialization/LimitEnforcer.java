@@ -1,0 +1,76 @@
+package dev.regent.controller.serialization;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.SerializationConfig;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
+import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
+import dev.regent.protocol.text.Limit;
+import dev.regent.protocol.text.MessageText;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Applies the {@link Limit} of every component of every record while it is written. */
+final class LimitEnforcer extends BeanSerializerModifier {
+  @Override
+  public List<BeanPropertyWriter> changeProperties(
+      SerializationConfig config, BeanDescription record, List<BeanPropertyWriter> components) {
+    // Jackson changes this list afterwards.
+    return components.stream()
+        .map(LimitEnforcer::limited)
+        .collect(Collectors.toCollection(ArrayList::new));
+  }
+
+  private static BeanPropertyWriter limited(BeanPropertyWriter component) {
+    Limit limit = component.getAnnotation(Limit.class);
+    return limit == null
+        ? new LimitedWriter(component, Limit.NAME_BYTES, Limit.NONE)
+        : new LimitedWriter(component, limit.bytes(), limit.items());
+  }
+
+  private static final class LimitedWriter extends BeanPropertyWriter {
+    private static final long serialVersionUID = 1L;
+
+    private final int bytes;
+    private final int items;
+
+    LimitedWriter(BeanPropertyWriter component, int bytes, int items) {
+      super(component);
+      this.bytes = bytes;
+      this.items = items;
+    }
+
+    @Override
+    public void serializeAsField(Object record, JsonGenerator out, SerializerProvider provider)
+        throws Exception {
+      Object value = get(record);
+      if (fits(value)) {
+        super.serializeAsField(record, out, provider);
+      } else {
+        out.writeFieldName(getName());
+        provider.findValueSerializer(getType(), this).serialize(shortened(value), out, provider);
+      }
+    }
+
+    private boolean fits(Object value) {
+      return switch (value) {
+        case String text -> MessageText.shorten(text, bytes).equals(text);
+        case Optional<?> optional -> optional.isEmpty() || fits(optional.get());
+        case List<?> list -> list.size() <= items && list.stream().allMatch(this::fits);
+        case Object _ -> true;
+      };
+    }
+
+    private Object shortened(Object value) {
+      return switch (value) {
+        case String text -> MessageText.shorten(text, bytes);
+        case Optional<?> optional -> optional.map(this::shortened);
+        case List<?> list -> list.stream().limit(items).map(this::shortened).toList();
+        case Object _ -> value;
+      };
+    }
+  }
+}
