@@ -1,6 +1,7 @@
 package dev.regent.agent.daemon;
 
 import dev.regent.agent.os.Account;
+import dev.regent.agent.postgres.Versions;
 import dev.regent.agent.process.Commands;
 import dev.regent.config.settings.EngineKind;
 import dev.regent.config.settings.LocalPostgres;
@@ -26,7 +27,7 @@ public final class PostgresPrograms {
   private PostgresPrograms() {}
 
   /**
-   * The configured directory, or the newest version that is installed.
+   * The configured directory, or the newest supported version that is installed.
    *
    * @throws Refused when there is no postgres in it
    */
@@ -76,15 +77,32 @@ public final class PostgresPrograms {
     return major.find() ? Optional.of(Integer.valueOf(major.group(1))) : Optional.empty();
   }
 
-  /** The newest version that Debian's or Ubuntu's packages installed. */
+  /**
+   * The newest supported server that Debian's or Ubuntu's packages installed. Without one, the
+   * newest of the others, so that the error can name its version.
+   */
   public static Optional<Path> newest() {
-    try (Stream<Path> versions = Files.list(DEBIAN)) {
+    return newestIn(DEBIAN);
+  }
+
+  static Optional<Path> newestIn(Path installed) {
+    try (Stream<Path> versions = Files.list(installed)) {
       return versions
-          .filter(version -> version.getFileName().toString().matches("[0-9]{2}"))
-          .max(Comparator.comparing(version -> version.getFileName().toString()))
-          .map(version -> version.resolve("bin"));
+          .map(version -> version.getFileName().toString())
+          .filter(version -> version.matches("[0-9]{2}"))
+          // A client package makes such a directory, too.
+          .filter(version -> Files.isExecutable(installed.resolve(version, "bin", "postgres")))
+          .max(
+              Comparator.comparing(PostgresPrograms::isSupported)
+                  .thenComparing(Comparator.naturalOrder()))
+          .map(version -> installed.resolve(version, "bin"));
     } catch (IOException none) {
       return Optional.empty();
     }
+  }
+
+  private static boolean isSupported(String version) {
+    int major = Integer.parseInt(version);
+    return major >= Versions.OLDEST && major <= Versions.NEWEST;
   }
 }
