@@ -37,6 +37,9 @@ import java.util.Optional;
 public record SetupFiles(Path node, Path state, Path root, List<DistributionCluster> displaced) {
   private static final List<String> ROLES = List.of("regent", "regent_repl", "regent_rewind");
 
+  /** The socket directory of Debian's, Ubuntu's and Red Hat's packages, below the root. */
+  private static final String SOCKETS = "var/run/postgresql";
+
   private static final FileAttribute<?> OWN_DIRECTORY = rights("rwx------");
   private static final FileAttribute<?> OWN_FILE = rights("rw-------");
 
@@ -176,6 +179,7 @@ public record SetupFiles(Path node, Path state, Path root, List<DistributionClus
       lines.add("        database = " + quote(offer.database().name()));
       lines.add("        data-directory = " + quote(own.dataDirectory().toString()));
       lines.add("        bin-directory = " + quote(own.programs().toString()));
+      lines.addAll(socketLines());
       lines.add("");
       lines.add("        # For this machine; for all of them: regent settings set NAME=VALUE");
       lines.add("        settings { shared_buffers = %dMB }".formatted(sharedBuffers(own)));
@@ -185,6 +189,16 @@ public record SetupFiles(Path node, Path state, Path root, List<DistributionClus
     lines.add("  }");
     lines.add("}");
     return String.join("\n", lines) + "\n";
+  }
+
+  /** PostgreSQL does not start without a directory that it is given, so it must exist already. */
+  private List<String> socketLines() {
+    return Files.isDirectory(root.resolve(SOCKETS))
+        ? List.of(
+            "",
+            "        # Where psql, pg_dump and other local clients look for the socket.",
+            "        settings { unix_socket_directories = %s }".formatted(quote("/" + SOCKETS)))
+        : List.of();
   }
 
   /** A quarter of the memory, as PostgreSQL's manual begins with, and no less than its default. */

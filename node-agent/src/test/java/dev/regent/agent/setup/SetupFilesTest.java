@@ -15,6 +15,34 @@ import org.junit.jupiter.api.io.TempDir;
 
 class SetupFilesTest {
   @Test
+  void theDistributionsSocketDirectoryIsKeptWhereItExists(@TempDir Path directory)
+      throws IOException, SetupRefused {
+    assertThat(settings(directory)).doesNotContain("unix_socket_directories");
+
+    Files.createDirectories(directory.resolve("var/run/postgresql"));
+
+    assertThat(settings(directory)).contains("unix_socket_directories", "/var/run/postgresql");
+  }
+
+  private static String settings(Path directory) throws IOException, SetupRefused {
+    DatabaseName orders = new DatabaseName("orders");
+    String cluster = Files.readString(Path.of("../config/examples/three-nodes/cell.conf"));
+    Offer offer = new Offer(orders, cluster, Optional.empty(), Optional.empty(), false);
+    var server = new SetupFiles.Server(Path.of("/bin"), directory.resolve("data"), 1L << 30);
+    return new Machines(directory)
+            .files("a")
+            .draft(new NodeId("a"), offer, Optional.of(server))
+            .local()
+            .postgres(orders)
+            .orElseThrow()
+            .extra()
+            .stream()
+            .map(setting -> setting.name() + "=" + setting.value())
+            .toList()
+            .toString();
+  }
+
+  @Test
   void theMachinesOwnPostgresRunsAgainWhenSetupFailsLate(@TempDir Path directory)
       throws IOException {
     Path cluster = Files.createDirectories(directory.resolve("17/main"));
