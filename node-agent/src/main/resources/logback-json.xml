@@ -1,6 +1,6 @@
 <configuration>
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
-  <appender name="stdout" class="ch.qos.logback.core.ConsoleAppender">
+  <appender name="stdout" class="dev.regent.agent.systemd.JournalAppender">
     <encoder class="ch.qos.logback.classic.encoder.JsonEncoder">
       <withSequenceNumber>false</withSequenceNumber>
       <withNanoseconds>false</withNanoseconds>

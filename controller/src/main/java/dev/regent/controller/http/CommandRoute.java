@@ -14,10 +14,12 @@ import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.message.CommandResult;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,17 +46,44 @@ final class CommandRoute {
 
   CompletionStage<HttpResponse> answer(
       HttpRequest request, DatabaseName database, CommandBody.Verb verb) {
+    CommandGate.Limit limit =
+        verb == CommandBody.Verb.SETTINGS || verb == CommandBody.Verb.ACCESS_RULES
+            ? CommandGate.Limit.SETTINGS
+            : CommandGate.Limit.COMMAND;
+    return posted(request, limit, body -> parsed(database, verb, body, request));
+  }
+
+  /** Stops this node's own server. The pause that it requires is what the ledger records. */
+  CompletionStage<HttpResponse> stopPostgres(HttpRequest request, DatabaseName database) {
+    Caller caller = options.door().caller(request);
+    return posted(request, CommandGate.Limit.COMMAND, body -> done(stop(database, body, caller)));
+  }
+
+  private HttpResponse stop(DatabaseName database, byte[] body, Caller caller) {
+    if (!(CommandBody.parse(CommandBody.Verb.PAUSE, body, caller)
+        instanceof CommandBody.Parsed.Good(Command.Pause(String by)))) {
+      return Reply.error(400, "invalid", "the body is a JSON object whose only field is by");
+    }
+    Optional<String> refusal = access.stopPostgres(database);
+    if (refusal.isPresent()) {
+      return Reply.error(409, "conflict", refusal.get());
+    }
+    LOG.info("{}: stopping PostgreSQL at the request of {}", database, by);
+    String status = DatabaseRoutes.BASE + "/" + database;
+    return Reply.accepted(status, Map.of("status", status));
+  }
+
+  private CompletionStage<HttpResponse> posted(
+      HttpRequest request,
+      CommandGate.Limit limit,
+      Function<byte[], CompletionStage<HttpResponse>> command) {
     if (!request.method().name().equals("POST")) {
       return done(Reply.methodNotAllowed(request.getUri().path(), List.of("POST")));
     }
     if (!isJson(request)) {
       return done(wrongType(request));
     }
-    CommandGate.Limit limit =
-        verb == CommandBody.Verb.SETTINGS || verb == CommandBody.Verb.ACCESS_RULES
-            ? CommandGate.Limit.SETTINGS
-            : CommandGate.Limit.COMMAND;
-    return gate.open(request, limit, body -> parsed(database, verb, body, request));
+    return gate.open(request, limit, command);
   }
 
   /**

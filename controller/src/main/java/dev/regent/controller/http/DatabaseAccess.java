@@ -45,6 +45,12 @@ public interface DatabaseAccess {
    */
   CompletionStage<CommandResult> ask(DatabaseName database, Command command, Duration timeout);
 
+  /**
+   * Begins a clean shutdown of this node's PostgreSQL, or returns why it does not. The database
+   * must be paused, because the agent would start the server again otherwise.
+   */
+  Optional<String> stopPostgres(DatabaseName database);
+
   /** Opens the entries that this node has stored. Only reading them blocks. */
   History history(DatabaseName database);
 

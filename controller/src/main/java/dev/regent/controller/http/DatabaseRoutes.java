@@ -84,6 +84,9 @@ final class DatabaseRoutes {
     if (action.equals(EVENTS)) {
       return reading(request, () -> events(request, database));
     }
+    if (action.equals("stop-postgres")) {
+      return commands.stopPostgres(request, database);
+    }
     return CommandBody.Verb.of(action)
         .map(verb -> commands.answer(request, database, verb))
         .orElseGet(() -> done(unknownPath(request)));

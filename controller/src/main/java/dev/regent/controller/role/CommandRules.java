@@ -149,6 +149,9 @@ public final class CommandRules {
     if (report.isEmpty()) {
       return Optional.of("no report from it within " + view.lease().suspectTime());
     }
+    if (report.get().announcesStop()) {
+      return Optional.of("it is shutting down");
+    }
     if (!Candidates.isFit(report.get())) {
       return Optional.of("its PostgreSQL is " + report.get().postgres().status());
     }

@@ -102,6 +102,9 @@ final class SyncDecision {
    * the silence of a primary (R1): writes stall for no longer than a failover would take.
    */
   private static boolean isLost(RoleView view, NodeId node) {
+    if (isAboutToStop(view, node)) {
+      return true;
+    }
     boolean down =
         view.fresh(node)
             .filter(report -> !report.postgres().status().answers() || !report.directoryIntact())
@@ -121,6 +124,16 @@ final class SyncDecision {
             .filter(health -> health.missingSince().isPresent())
             .isPresent();
     return grace || (down && missing) || !view.state().mayConfirm(node);
+  }
+
+  /**
+   * A standby leaves S before it stops, so that no commit waits for it. It stays if the primary is
+   * stopping too, because it can then take over should the primary not come back.
+   */
+  private static boolean isAboutToStop(RoleView view, NodeId node) {
+    Optional<NodeReport> primary = view.state().phase().lastHolder().flatMap(view::fresh);
+    return view.fresh(node).filter(NodeReport::announcesStop).isPresent()
+        && primary.filter(NodeReport::announcesStop).isEmpty();
   }
 
   private static Optional<RoleDecision> completeOrCancel(
@@ -229,6 +242,7 @@ final class SyncDecision {
     boolean streams =
         view.fresh(node)
             .filter(Candidates::isFit)
+            .filter(report -> !report.announcesStop())
             .flatMap(report -> report.postgres().receiver())
             .filter(receiver -> receiver.streaming() && receiver.timeline().equals(timeline))
             .isPresent();

@@ -56,6 +56,21 @@ class CommandsTest {
   }
 
   @Test
+  void postgresIsStoppedOnlyByAPlainRequestThatTheNodeAccepts() {
+    assertThat(server.post("stop-postgres", "{\"dryRun\":true}").code()).isEqualTo(400);
+    assertThat(server.access.stops).hasValue(0);
+    assertThat(server.post("stop-postgres", "{\"by\":\"ann\"}").code()).isEqualTo(202);
+    assertThat(server.access.stops).hasValue(1);
+
+    server.access.stopRefusal = Optional.of("it is not paused");
+    Answer refused = server.post("stop-postgres", "{}");
+
+    assertThat(refused.code()).isEqualTo(409);
+    assertThat(refused.body()).contains("it is not paused");
+    assertThat(server.access.asked).isEmpty();
+  }
+
+  @Test
   void everyCommandIsUnderstood() {
     server.post("switchover", "{\"immediate\":true}");
     server.post("failover", "{\"target\":\"b\",\"acceptDataLoss\":true,\"by\":\"ann\"}");

@@ -38,6 +38,9 @@ final class FakeAccess implements DatabaseAccess {
   /** What a command changes before it is answered. */
   volatile Runnable whenAsked = () -> {};
 
+  final AtomicInteger stops = new AtomicInteger();
+  volatile Optional<String> stopRefusal = Optional.empty();
+
   final Measures measures = new Measures();
   final List<Command> asked = new ArrayList<>();
 
@@ -67,6 +70,12 @@ final class FakeAccess implements DatabaseAccess {
     asked.add(command);
     whenAsked.run();
     return result;
+  }
+
+  @Override
+  public Optional<String> stopPostgres(DatabaseName database) {
+    stops.incrementAndGet();
+    return stopRefusal;
   }
 
   @Override

@@ -38,6 +38,7 @@ public final class ReportBuilder {
   private Optional<NodeReport.Problem> problem = Optional.empty();
   private Optional<NodeReport.LeaderHeard> leader = Optional.empty();
   private List<NodeId> answered = List.of();
+  private Optional<List<NodeReport.Warning>> warnings = Optional.empty();
   private Optional<Long> look = Optional.empty();
   private Optional<NodeReport.Recovery> recovery = Optional.empty();
   private Optional<Long> notWritableMillis = Optional.empty();
@@ -115,6 +116,11 @@ public final class ReportBuilder {
 
   public ReportBuilder notStreaming() {
     streaming = false;
+    return this;
+  }
+
+  ReportBuilder stopping() {
+    warnings = Optional.of(List.of(new NodeReport.Warning(NodeReport.Warning.STOPPING, "")));
     return this;
   }
 
@@ -247,7 +253,7 @@ public final class ReportBuilder {
         leader,
         Optional.of(answered),
         look,
-        Optional.empty(),
+        warnings,
         recovery,
         notWritableMillis,
         taskDone,

@@ -87,6 +87,10 @@ public final class AgentActor {
         looks.done();
         decide(new AgentInput.Observed(observation, begun));
       }
+      case AgentCommand.SuspendJobs(var done) -> {
+        runner.suspendJobs();
+        done.run();
+      }
       case AgentCommand.JobEnded(var number, var result) -> {
         runner.forget(number);
         decide(new AgentInput.JobEnded(number, result));

@@ -23,6 +23,9 @@ public sealed interface AgentCommand {
   /** A look ended. */
   record Looked(Observation observation, MonotonicTime begun) implements AgentCommand {}
 
+  /** The daemon is about to stop PostgreSQL: cancel the running job and start no other. */
+  record SuspendJobs(Runnable done) implements AgentCommand {}
+
   /** A job ended. */
   record JobEnded(long number, JobResult result) implements AgentCommand {}
 }

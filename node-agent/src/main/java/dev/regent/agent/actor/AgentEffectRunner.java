@@ -45,6 +45,8 @@ final class AgentEffectRunner {
   private final AtomicReference<Optional<Instruction>> toKeep =
       new AtomicReference<>(Optional.empty());
 
+  private boolean suspended;
+
   AgentEffectRunner(ActorContext<AgentCommand> context, AgentPorts ports) {
     this.context = context;
     this.ports = ports;
@@ -137,7 +139,19 @@ final class AgentEffectRunner {
         .tell(new AgentCommand.Input(new AgentInput.Armed(arm.token(), arm.deadline(), accepted)));
   }
 
+  /**
+   * To the agent, the next job never ends, as if the engine hung. Fencing needs no job (H2), and
+   * the guard keeps its deadline (H3).
+   */
+  void suspendJobs() {
+    suspended = true;
+    jobs.values().forEach(Workers.Running::interrupt);
+  }
+
   private void run(long number, Job job) {
+    if (suspended) {
+      return;
+    }
     var self = context.getSelf();
     jobs.put(
         number,

@@ -171,6 +171,11 @@ final class Nodes {
     };
   }
 
+  /** Asks only this one of the nodes. */
+  Nodes only(URI node) {
+    return new Nodes(http, List.of(node));
+  }
+
   /** Why each node gave no good answer the last time. */
   List<String> failures() {
     return List.copyOf(failures);

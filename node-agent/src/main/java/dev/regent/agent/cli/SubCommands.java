@@ -50,6 +50,8 @@ final class SubCommands {
             "Switch over and maintain",
             change(ChangeCommands.SWITCHOVER),
             new RestartCommand(),
+            new StopCommand(Consent.ofProcess()),
+            new StartCommand(),
             change(ChangeCommands.RELOAD),
             change(ChangeCommands.PAUSE),
             change(ChangeCommands.RESUME),

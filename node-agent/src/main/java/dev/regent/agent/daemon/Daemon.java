@@ -2,9 +2,12 @@ package dev.regent.agent.daemon;
 
 import akka.actor.typed.ActorSystem;
 import dev.regent.agent.clock.BootClock;
+import dev.regent.agent.guard.GuardFiles;
 import dev.regent.agent.hook.DatabaseHooks;
 import dev.regent.agent.postgres.DataPlace;
 import dev.regent.agent.process.Supervisor;
+import dev.regent.agent.shutdown.NodeShutdown;
+import dev.regent.agent.systemd.ServiceUnit;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.DatabaseSettings;
@@ -19,6 +22,7 @@ import dev.regent.controller.journal.Journal;
 import dev.regent.controller.journal.JournalRefused;
 import dev.regent.controller.tls.MemberTls;
 import dev.regent.controller.tls.Strangers;
+import dev.regent.protocol.DatabaseName;
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
@@ -30,11 +34,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TimeZone;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,9 +48,9 @@ import org.slf4j.LoggerFactory;
 /**
  * One node's daemon.
  *
- * <p><b>Guarantees.</b> Ending it leaves guard and PostgreSQL as they are: the next daemon takes
- * them over, or the guard ends the lease in time (H3). Only SIGTERM first makes another node the
- * primary of what is the primary here, if one is ready.
+ * <p><b>Guarantees.</b> When it dies, the guard and PostgreSQL keep running: the next daemon takes
+ * them over, or the guard ends the lease in time (H3). {@link NodeShutdown} says what it does when
+ * it is told to stop.
  */
 public final class Daemon implements AutoCloseable {
   /** The exit code that asks a supervisor to start the daemon again. */
@@ -69,9 +75,13 @@ public final class Daemon implements AutoCloseable {
   private final NodeAccess access;
   private final List<RootSocket> sockets = new ArrayList<>();
 
+  /** From here on, the loss of a guard is expected. */
+  private volatile boolean exiting;
+
   private Daemon(Path file, LoadResult.Loaded settings) throws Refused {
     this.latest = new LiveCell(file, settings.cell());
     this.settings = settings;
+    awaitVolumes();
     this.lock = DirectoryLock.inside(Path.of(settings.local().stateDirectory()));
     createDirectories();
     CompletableFuture<List<DataNode>> opening =
@@ -120,7 +130,7 @@ public final class Daemon implements AutoCloseable {
       Path file, LoadResult.Loaded settings, Map<String, Consumer<SocketChannel>> services) {
     try (Daemon daemon = new Daemon(file, settings)) {
       Runtime.getRuntime().addShutdownHook(new Thread(daemon::end, "stop"));
-      Termination.prepareBy(daemon::handOver);
+      daemon.handleSignals();
       services.forEach((name, taker) -> daemon.listen(run -> RootSocket.open(run, name, taker)));
       LOG.info("ready node={} http={}", settings.local().self(), daemon.http());
       Supervisor.of(System.getenv())
@@ -140,12 +150,46 @@ public final class Daemon implements AutoCloseable {
     }
   }
 
-  private void handOver() {
-    new Farewell(access, settings.local().self())
-        .say(dataNodes.stream().map(DataNode::database).toList());
+  private void handleSignals() {
+    Map<DatabaseName, ServerStopper> servers =
+        dataNodes.stream()
+            .collect(Collectors.toMap(node -> node.database().name(), DataNode::stopper));
+    new NodeShutdown(access, settings.cell(), settings.local().self(), servers)
+        .handleSignals(System.getenv(), this::stopGuards);
+  }
+
+  private void stopGuards(Set<DatabaseName> stopped) {
+    exiting = true;
+    dataNodes.stream()
+        .filter(node -> stopped.contains(node.database().name()))
+        .forEach(DataNode::stopGuard);
+  }
+
+  /** Nothing may be created where a volume is still to be mounted. A guard shows that it is. */
+  private void awaitVolumes() throws Refused {
+    var local = settings.local();
+    List<Path> directories = new ArrayList<>();
+    for (DatabaseSettings database : settings.cell().databases()) {
+      local
+          .postgres(database.name())
+          .filter(_ ->
+              !Files.exists(
+                  GuardFiles.socketIn(Path.of(local.runDirectory(), database.name().name()))))
+          .ifPresent(postgres -> directories.add(Path.of(postgres.dataDirectory())));
+    }
+    Optional<ServiceUnit> unit = ServiceUnit.of(System.getenv());
+    if (unit.isPresent() && !directories.isEmpty()) {
+      directories.addAll(List.of(Path.of(local.stateDirectory()), Path.of(local.logDirectory())));
+      try {
+        unit.get().awaitMounts(directories);
+      } catch (IOException e) {
+        throw new Refused(String.valueOf(e.getMessage()), e);
+      }
+    }
   }
 
   private void end() {
+    exiting = true;
     ended.countDown();
     LastWords.print();
   }
@@ -265,7 +309,7 @@ public final class Daemon implements AutoCloseable {
 
   /** H3: a daemon without its guard may not act; its supervisor starts the next one. */
   private void lost(String why) {
-    if (ended.getCount() == 0) {
+    if (exiting) {
       return;
     }
     LOG.error("the daemon ends itself: {}", why);

@@ -13,12 +13,14 @@ import dev.regent.agent.guard.Guard;
 import dev.regent.agent.guard.GuardSettings;
 import dev.regent.agent.guard.client.GuardClient;
 import dev.regent.agent.guard.client.GuardLauncher;
+import dev.regent.agent.guard.client.GuardStopper;
 import dev.regent.agent.holder.AgentSetup;
 import dev.regent.agent.hook.DatabaseHooks;
 import dev.regent.agent.opengauss.GaussEngine;
 import dev.regent.agent.postgres.PostgresEngine;
 import dev.regent.agent.postgres.PostgresSettings;
 import dev.regent.agent.postgres.SignedSettings;
+import dev.regent.agent.systemd.ServiceUnit;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.CellSettings;
 import dev.regent.config.settings.DatabaseSettings;
@@ -60,16 +62,19 @@ final class DataNode implements AutoCloseable {
 
   private final DatabaseSettings database;
   private final DirectoryLock lock;
+  private final GuardSettings guardSettings;
   private final GuardClient guard;
   private final ManagedEngine engine;
   private final AtomicReference<Observations.@Nullable Heard<NodeReport>> latest =
       new AtomicReference<>();
   private final CountDownLatch leased = new CountDownLatch(1);
+  private final CompletableFuture<ServerStopper> stopper = new CompletableFuture<>();
   private final List<Thread> housekeeping = new ArrayList<>();
 
-  private DataNode(
-      DatabaseSettings database, DirectoryLock lock, GuardClient guard, ManagedEngine engine) {
-    this.database = database;
+  private DataNode(LocalServer server, DirectoryLock lock, GuardClient guard, ManagedEngine engine)
+      throws IOException {
+    this.database = server.database();
+    this.guardSettings = server.guard();
     this.lock = lock;
     this.guard = guard;
     this.engine = engine;
@@ -84,7 +89,11 @@ final class DataNode implements AutoCloseable {
     try {
       LocalServer server = new LocalServer(settings, database, postgres);
       PostgresSettings engineSettings = server.engine(start.latest());
-      GuardSettings guardSettings = server.guard();
+      GuardSettings plain = server.guard();
+      GuardSettings guardSettings =
+          ServiceUnit.of(System.getenv())
+              .map(unit -> unit.inOwnScope(plain, database.name()))
+              .orElse(plain);
       server.requireNoStranger();
       GuardClient guard =
           GuardLauncher.attach(
@@ -99,7 +108,7 @@ final class DataNode implements AutoCloseable {
             case OPENGAUSS -> new GaussEngine(engineSettings, guard, nanos);
           };
       engine.warnings().set("guard", GuardLauncher.warning(guardSettings));
-      return new DataNode(database, lock, guard, engine);
+      return new DataNode(server, lock, guard, engine);
     } catch (IOException e) {
       throw new Refused("%s: %s".formatted(data, e.getMessage()), e);
     }
@@ -157,6 +166,9 @@ final class DataNode implements AutoCloseable {
                 .resolve());
     cell.registerAgent(
         database.name(), envelope -> agent.tell(new AgentCommand.Delivered(envelope)));
+    stopper.complete(
+        new ServerStopper(
+            engine, agent, () -> report().map(Observations.Heard::what), guard.holding().paused()));
     return agent;
   }
 
@@ -251,6 +263,26 @@ final class DataNode implements AutoCloseable {
       }
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Available once the agent is started. */
+  ServerStopper stopper() {
+    return stopper.join();
+  }
+
+  /** Removes the VIP and ends the guard, after PostgreSQL has stopped. */
+  void stopGuard() {
+    try {
+      // Under a dead token, the guard refuses to add the VIP again.
+      report().flatMap(last -> last.what().lease()).ifPresent(guard::markDead);
+      if (guard.dropVip() instanceof Guard.Answer.Refused(String reason)) {
+        LOG.warn("{}: the VIP was not removed: {}", database.name(), reason);
+      }
+      guard.close();
+      GuardStopper.stop(guardSettings);
+    } catch (IOException | Guard.GuardLost failed) {
+      LOG.warn("{}: cannot stop the guard: {}", database.name(), failed.getMessage());
     }
   }
 

@@ -112,6 +112,14 @@ final class NodeAccess implements DatabaseAccess {
             blocking);
   }
 
+  @Override
+  public Optional<String> stopPostgres(DatabaseName database) {
+    Optional<ServerStopper> server = dataNode(database).map(DataNode::stopper);
+    return server.isPresent()
+        ? server.get().beginStopIfPaused()
+        : Optional.of("%s runs no PostgreSQL for %s; ask a data node".formatted(self, database));
+  }
+
   /** Clients go on to another node after this kind. */
   private static CompletionStage<CommandResult> notTaken(String why) {
     return CompletableFuture.completedFuture(

@@ -19,7 +19,7 @@ public record GuardFiles(GuardSettings settings) {
    * @throws IllegalArgumentException when the path is too long for a socket
    */
   public Path socket() {
-    Path socket = settings.runDirectory().resolve("guard.sock");
+    Path socket = socketIn(settings.runDirectory());
     int length = socket.toString().getBytes(StandardCharsets.UTF_8).length;
     if (length > MAX_SOCKET_BYTES) {
       throw new IllegalArgumentException(
@@ -88,5 +88,10 @@ public record GuardFiles(GuardSettings settings) {
     try (FileChannel channel = FileChannel.open(file, mode)) {
       channel.force(true);
     }
+  }
+
+  /** Where the socket is in a guard's run directory. */
+  public static Path socketIn(Path runDirectory) {
+    return runDirectory.resolve("guard.sock");
   }
 }

@@ -44,6 +44,12 @@ public record GuardSettings(
     return new PostgresFiles(() -> account, dataDirectory);
   }
 
+  /** The same settings with another launcher. */
+  public GuardSettings launchedBy(List<String> command) {
+    return new GuardSettings(
+        node, dataDirectory, runDirectory, stateDirectory, vip, watchdog, command, kind, account);
+  }
+
   /**
    * The addresses that move with the primary (P1).
    *

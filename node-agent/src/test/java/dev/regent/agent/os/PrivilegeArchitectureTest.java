@@ -54,6 +54,7 @@ class PrivilegeArchitectureTest {
           // /proc, /sys and /dev:
           "Cgroups",
           "GuardMain",
+          "JournalAppender",
           "LinuxWatchdog",
           "OtherManager",
           "Postmaster",
@@ -109,13 +110,14 @@ class PrivilegeArchitectureTest {
             "PgCtl",
             "PlainSql",
             "PostgresPrograms",
-            // Root's own programs: java, sleep, systemctl, docker and podman.
+            // Root's own programs: java, sleep, systemctl, systemd-run, docker and podman.
             "Container",
             "ContainerReplacement",
             "DistributionCluster",
             "FireDrill",
             "GuardJvm",
             "Releaser",
+            "ServiceUnit",
             "Unit");
   }
 

@@ -119,6 +119,9 @@ public record NodeReport(
     /** The code of whatever would keep clients away from this copy if it became the primary. */
     public static final String CANNOT_SERVE = "cannot-serve";
 
+    /** The code of a node that is about to stop its PostgreSQL and its daemon. */
+    public static final String STOPPING = "stopping";
+
     /** Every reader sees the message, which may quote PostgreSQL's log. */
     public Warning {
       message = MessageText.forReaders(message);
@@ -166,6 +169,11 @@ public record NodeReport(
         : recovery
             .filter(known -> known.bytesPerSecond() > 0)
             .map(known -> Duration.ofMillis(left * 1000 / known.bytesPerSecond()));
+  }
+
+  /** Whether the node has announced that it is shutting down. */
+  public boolean announcesStop() {
+    return warnings.orElse(List.of()).stream().anyMatch(one -> one.code().equals(Warning.STOPPING));
   }
 
   /** Whether PostgreSQL would commit under a live lease: what {@code /primary} answers. */

@@ -83,6 +83,7 @@ public final class GuardLauncher {
       return living.get();
     }
     replacement.begins();
+    holding.postmasterPid().ifPresent(pid -> GuardStopper.stopStandby(files.settings(), pid));
     living.get().close();
     end("it " + difference.get());
     replacement.stopped(living.get().session());

@@ -61,6 +61,11 @@ record OldGuard(long pid, long startTicks) {
     }
   }
 
+  /** Sends it SIGTERM. */
+  void terminate() {
+    ProcessHandle.of(pid).ifPresent(ProcessHandle::destroy);
+  }
+
   /** The words of its command; none where they cannot be read. */
   List<String> command() {
     return ProcessStat.commandLine(pid)

@@ -2,9 +2,12 @@ package dev.regent.agent.guard.process;
 
 import dev.regent.agent.guard.GuardFiles;
 import dev.regent.agent.process.Killer;
+import dev.regent.agent.process.Libc;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * What a guard does when it ends though nobody killed it: it kills what it protects, since nobody
@@ -15,6 +18,8 @@ import java.time.Instant;
 final class LastAct {
   private static final int BROKEN = 70;
   private static final Duration BOUND = Duration.ofSeconds(3);
+  private static final Duration FAST_SHUTDOWN = Duration.ofSeconds(80);
+  private static final Duration POLL = Duration.ofMillis(10);
 
   private final GuardFiles files;
   private final GuardLoop loop;
@@ -37,12 +42,25 @@ final class LastAct {
   }
 
   /**
-   * A machine that shuts down sends SIGTERM; with its watchdog left alone it would be reset while
-   * it still writes its disks.
+   * A machine that shuts down sends SIGTERM. The guard then stops the server that it started, which
+   * would otherwise get SIGQUIT when the guard exits. It also disarms the watchdog, which would
+   * reset the machine while that still writes to its disks.
    */
   void atShutdown() {
+    Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "last-act"));
+  }
+
+  /** The guard's loop keeps running meanwhile, and still kills at the deadline (H3). */
+  private void stop() {
+    List<ProcessHandle> servers = ProcessHandle.current().children().toList();
+    servers.forEach(server -> files.settings().account().signal(server.pid(), Libc.SIGINT));
+    long begun = System.nanoTime();
+    while (servers.stream().anyMatch(ProcessHandle::isAlive)
+        && System.nanoTime() - begun < FAST_SHUTDOWN.toNanos()) {
+      LockSupport.parkNanos(POLL.toNanos());
+    }
     if (machine.watchdog().isPresent()) {
-      Runtime.getRuntime().addShutdownHook(new Thread(this::kill, "last-act"));
+      kill();
     }
   }
 

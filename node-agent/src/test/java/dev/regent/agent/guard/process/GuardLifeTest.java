@@ -157,6 +157,7 @@ class GuardLifeTest {
         .start();
     Checks.await("answers", this::isAnswering);
     GuardClient older = GuardClient.takeOver(node.files().socket());
+    node.startStandby(older);
     Checks.done(older.arm(token(1), in(LEASE.multipliedBy(5))));
 
     GuardClient kept = node.attach();
@@ -167,6 +168,7 @@ class GuardLifeTest {
     Checks.done(kept.markDead(token(1)));
     Checks.await("replaced", () -> node.attach().session().compareTo(older.session()) > 0);
     assertThat(GuardLauncher.warning(node.settings())).isEmpty();
+    assertThat(node.postgresLog()).contains("fast shutdown").doesNotContain("immediate shutdown");
   }
 
   @Test

@@ -93,6 +93,7 @@ class GuardWatchdogTest {
     Checks.await("at rest", () -> names().contains("close"));
     node.awaitNoProcess();
     assertThat(names()).containsSubsequence("V", "close");
+    assertThat(node.guardLog()).as("a fast shutdown").containsPattern("exited pid=\\d+ status=0");
   }
 
   @Test

@@ -1,16 +1,16 @@
-package dev.regent.agent.daemon;
+package dev.regent.agent.shutdown;
 
-import static dev.regent.agent.daemon.HandOver.Next.ASK;
-import static dev.regent.agent.daemon.HandOver.Next.END;
-import static dev.regent.agent.daemon.HandOver.Next.WAIT;
-import static dev.regent.agent.daemon.HandOver.Own.FOLLOWS;
-import static dev.regent.agent.daemon.HandOver.Own.NEITHER;
-import static dev.regent.agent.daemon.HandOver.Own.WRITABLE;
+import static dev.regent.agent.shutdown.ShutdownSwitchover.Next.ASK;
+import static dev.regent.agent.shutdown.ShutdownSwitchover.Next.END;
+import static dev.regent.agent.shutdown.ShutdownSwitchover.Next.WAIT;
+import static dev.regent.agent.shutdown.ShutdownSwitchover.Own.FOLLOWS;
+import static dev.regent.agent.shutdown.ShutdownSwitchover.Own.NEITHER;
+import static dev.regent.agent.shutdown.ShutdownSwitchover.Own.WRITABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.agent.daemon.HandOver.Next;
-import dev.regent.agent.daemon.HandOver.Own;
-import dev.regent.agent.daemon.HandOver.Standing;
+import dev.regent.agent.shutdown.ShutdownSwitchover.Next;
+import dev.regent.agent.shutdown.ShutdownSwitchover.Own;
+import dev.regent.agent.shutdown.ShutdownSwitchover.Standing;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.MonotonicTime;
@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-class HandOverTest {
+class ShutdownSwitchoverTest {
   private static final NodeId A = new NodeId("a");
   private static final NodeId B = new NodeId("b");
   private static final Token TOKEN = new Token(revision(10));
@@ -67,7 +67,7 @@ class HandOverTest {
         new Step("a primary is handed over", ON_A, WRITABLE, false, ASK),
         new Step("a standby has nothing to hand over", ON_B, FOLLOWS, false, END),
         new Step("another one's switchover goes on", AWAY_FROM_A, NEITHER, false, WAIT),
-        new Step("a switchover to this node cannot wait", AWAY_FROM_B, FOLLOWS, false, END),
+        new Step("a switchover to this node is completed", AWAY_FROM_B, FOLLOWS, false, WAIT),
         new Step("a failover is not this daemon's affair", REVOKED, NEITHER, false, END),
         new Step("nothing changes in a pause", PAUSED, WRITABLE, false, END),
         new Step("revoked, to be released", REVOKED, NEITHER, true, WAIT),
@@ -83,13 +83,14 @@ class HandOverTest {
   void goesStepByStep(Step step) {
     Optional<Revision> since = step.begun() ? Optional.of(revision(11)) : Optional.empty();
 
-    assertThat(HandOver.next(A, at(11, step.phase(), step.own()), since))
+    assertThat(ShutdownSwitchover.next(A, at(11, step.phase(), step.own()), since))
         .isEqualTo(step.expected());
   }
 
   @Test
   void waitsUntilItsOwnVoterHasHeardOfTheSwitchover() {
-    assertThat(HandOver.next(A, at(11, ON_A, WRITABLE), Optional.of(revision(12)))).isEqualTo(WAIT);
+    assertThat(ShutdownSwitchover.next(A, at(11, ON_A, WRITABLE), Optional.of(revision(12))))
+        .isEqualTo(WAIT);
   }
 
   @Test
@@ -103,7 +104,7 @@ class HandOverTest {
             at(14, TO_B, NEITHER),
             at(15, ON_B, FOLLOWS));
 
-    new HandOver(new DatabaseName("orders"), A, ledger).run(LIMIT);
+    new ShutdownSwitchover(new DatabaseName("orders"), A, ledger).run(LIMIT);
 
     assertThat(ledger.asked).singleElement().isInstanceOf(Command.Switchover.class);
     assertThat(ledger.asked.getFirst().by()).contains("daemon of a");
@@ -118,7 +119,7 @@ class HandOverTest {
             at(11, ON_A, WRITABLE),
             at(11, ON_A, WRITABLE));
 
-    new HandOver(new DatabaseName("orders"), A, ledger).run(LIMIT);
+    new ShutdownSwitchover(new DatabaseName("orders"), A, ledger).run(LIMIT);
 
     assertThat(ledger.asked).hasSize(1);
     assertThat(ledger.standings).hasSize(1);
@@ -129,13 +130,13 @@ class HandOverTest {
     Script ledger =
         new Script(new CommandResult.Accepted(revision(12)), at(12, AWAY_FROM_A, NEITHER));
 
-    new HandOver(new DatabaseName("orders"), A, ledger).run(Duration.ofMillis(300));
+    new ShutdownSwitchover(new DatabaseName("orders"), A, ledger).run(Duration.ofMillis(300));
 
     assertThat(ledger.now().nanos()).isGreaterThanOrEqualTo(Duration.ofMillis(300).toNanos());
   }
 
   /** What the voter says, one word after the other, the last one for ever; each takes 100 ms. */
-  private static final class Script implements HandOver.Ledger {
+  private static final class Script implements ShutdownSwitchover.Ledger {
     private final CommandResult answer;
     private final Deque<Standing> standings;
     private final List<Command> asked = new ArrayList<>();

@@ -1,4 +1,4 @@
-package dev.regent.agent.daemon;
+package dev.regent.agent.shutdown;
 
 import dev.regent.protocol.Command;
 import dev.regent.protocol.DatabaseName;
@@ -15,15 +15,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a daemon does for one database before it ends in order: if its PostgreSQL is the primary, it
- * asks for a switchover, so that nobody has to wait for the end of a lease that is renewed no more.
+ * Switches over from a primary whose daemon is about to exit, so that clients do not have to wait
+ * for its lease to expire.
  *
- * <p><b>Guarantees.</b> {@link #run} returns when another node is the primary and this one's
- * PostgreSQL follows it; at once when there is nothing to hand over or nobody to take it; and
- * always within its limit.
+ * <p><b>Guarantees.</b> {@link #run} returns when another node is the primary and this node follows
+ * it, and at once when this node is not the primary or no standby is ready. A switchover to this
+ * node that has already begun is completed first.
  */
-final class HandOver {
-  private static final Logger LOG = LoggerFactory.getLogger(HandOver.class);
+final class ShutdownSwitchover {
+  private static final Logger LOG = LoggerFactory.getLogger(ShutdownSwitchover.class);
   private static final Duration ANSWER = Duration.ofSeconds(5);
   private static final Duration BEAT = Duration.ofMillis(50);
 
@@ -31,7 +31,7 @@ final class HandOver {
   private final NodeId self;
   private final Ledger ledger;
 
-  HandOver(DatabaseName database, NodeId self, Ledger ledger) {
+  ShutdownSwitchover(DatabaseName database, NodeId self, Ledger ledger) {
     this.database = database;
     this.self = self;
     this.ledger = ledger;
@@ -64,7 +64,7 @@ final class HandOver {
     END
   }
 
-  /** Hands over what there is to hand over. */
+  /** The checkpoints before a switchover have limits of their own, and do not count here. */
   void run(Duration limit) throws InterruptedException {
     MonotonicTime end = ledger.now().plus(limit);
     Optional<Revision> begun = Optional.empty();
@@ -72,6 +72,10 @@ final class HandOver {
       Optional<Standing> standing = ledger.standing();
       if (standing.isEmpty()) {
         return;
+      }
+      if (standing.get().phase() instanceof Phase.SwitchingOver
+          && standing.get().own() == Own.WRITABLE) {
+        end = ledger.now().plus(limit);
       }
       switch (next(self, standing.get(), begun)) {
         case END -> {
@@ -89,7 +93,7 @@ final class HandOver {
         }
       }
     }
-    LOG.warn("{}: not handed over within {}; the daemon ends nevertheless", database, limit);
+    LOG.warn("{}: the switchover did not finish within {} s", database, limit.toSeconds());
   }
 
   /**
@@ -106,7 +110,8 @@ final class HandOver {
       case Phase.Primary(var token, var holder, var timeline) when holder.node().equals(self) ->
           begun.isEmpty() ? Next.ASK : endIf(now.own() == Own.WRITABLE);
       case Phase.Primary _ -> endIf(begun.isEmpty() || now.own() == Own.FOLLOWS);
-      case Phase.SwitchingOver switching -> endIf(!switching.holder().node().equals(self));
+      case Phase.SwitchingOver switching ->
+          endIf(!switching.holder().node().equals(self) && !switching.target().equals(self));
       case Phase.Revoked _, Phase.Granted _ -> endIf(begun.isEmpty());
       case Phase.Vacant _,
           Phase.Standby _,
@@ -131,22 +136,19 @@ final class HandOver {
               .join();
       return switch (result) {
         case CommandResult.Accepted(Revision revision) -> {
-          LOG.info("{}: hands over to a standby before the daemon ends", database);
+          LOG.info("{}: switching over to a standby before the daemon exits", database);
           yield Optional.of(revision);
         }
-        case CommandResult.Refused(var kind, String message) -> nobody(message);
-        case CommandResult.Possible _ -> nobody("the leader only tried it");
+        case CommandResult.Refused(var kind, String message) -> refused(message);
+        case CommandResult.Possible _ -> refused("the coordinator only tried it");
       };
     } catch (CompletionException unanswered) {
-      return nobody(String.valueOf(unanswered.getCause()));
+      return refused("the coordinator did not answer");
     }
   }
 
-  private Optional<Revision> nobody(String why) {
-    LOG.warn(
-        "{}: not handed over; PostgreSQL goes on until the lease ends, unless a daemon is back: {}",
-        database,
-        why);
+  private Optional<Revision> refused(String why) {
+    LOG.warn("{}: cannot switch over before the daemon exits: {}", database, why);
     return Optional.empty();
   }
 }

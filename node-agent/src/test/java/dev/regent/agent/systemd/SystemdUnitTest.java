@@ -1,4 +1,4 @@
-package dev.regent.agent.daemon;
+package dev.regent.agent.systemd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -64,6 +64,25 @@ class SystemdUnitTest {
             "RestrictNamespaces=~mnt",
             "RestrictAddressFamilies=~AF_PACKET",
             "SystemCallFilter=~@privileged");
+  }
+
+  @Test
+  void theNodeStopsInOrderBeforeItsNetworkAndItsContainers() throws IOException {
+    assertThat(Files.readAllLines(UNIT))
+        .contains("Environment=REGENT_ORDERLY_STOP=yes", "Environment=REGENT_UNIT=%n")
+        .anySatisfy(line ->
+            assertThat(line)
+                .startsWith("After=")
+                .contains("network-online.target", "docker.service", "remote-fs.target"));
+  }
+
+  @Test
+  void needrestartDoesNotRestartTheService() throws IOException, InterruptedException {
+    String excluded =
+        "do './src/package/needrestart'; my %rules = %{$nrconf{override_rc}};"
+            + " exit !grep { 'regent.service' =~ /$_/ && $rules{$_} == 0 } keys %rules";
+
+    assertThat(new ProcessBuilder("perl", "-e", excluded).start().waitFor()).isZero();
   }
 
   private double exposure() throws IOException, InterruptedException {

@@ -1,0 +1,119 @@
+package dev.regent.agent.daemon;
+
+import akka.actor.typed.ActorRef;
+import dev.regent.agent.actor.AgentCommand;
+import dev.regent.agent.engine.Job;
+import dev.regent.agent.engine.JobResult;
+import dev.regent.agent.engine.ManagedEngine;
+import dev.regent.agent.shutdown.StoppableServer;
+import dev.regent.protocol.Revision;
+import dev.regent.protocol.report.NodeReport;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Stops a data node's PostgreSQL cleanly. */
+final class ServerStopper implements StoppableServer {
+  private static final Logger LOG = LoggerFactory.getLogger(ServerStopper.class);
+  private static final int AGENT_SECONDS = 10;
+
+  /** Each waits for a minute. A server that was just being started misses the first signal. */
+  private static final int ATTEMPTS = 2;
+
+  private final ManagedEngine engine;
+  private final ActorRef<AgentCommand> agent;
+  private final Supplier<Optional<NodeReport>> report;
+  private final boolean startedPaused;
+  private final AtomicBoolean stopping = new AtomicBoolean();
+
+  /** Until the agent's first {@code report}, {@code startedPaused} says whether it is paused. */
+  ServerStopper(
+      ManagedEngine engine,
+      ActorRef<AgentCommand> agent,
+      Supplier<Optional<NodeReport>> report,
+      boolean startedPaused) {
+    this.engine = engine;
+    this.agent = agent;
+    this.report = report;
+    this.startedPaused = startedPaused;
+  }
+
+  /** Stops the server in the background, or returns why it does not. */
+  Optional<String> beginStopIfPaused() {
+    if (!isPaused()) {
+      return Optional.of("the database is not paused on this node; use regent stop");
+    }
+    if (stopping.compareAndSet(false, true)) {
+      Thread.ofPlatform().daemon().name("stop-postgres").start(this::stopIfStillPaused);
+    }
+    return Optional.empty();
+  }
+
+  private void stopIfStillPaused() {
+    try {
+      checkpoint();
+      var _ = isPaused() && shutDown();
+    } finally {
+      stopping.set(false);
+    }
+  }
+
+  @Override
+  public boolean isPaused() {
+    return report.get().map(NodeReport::paused).orElse(startedPaused);
+  }
+
+  @Override
+  public void announceStop(boolean announced) {
+    engine
+        .warnings()
+        .set(
+            NodeReport.Warning.STOPPING,
+            announced ? Optional.of("the node is shutting down") : Optional.empty());
+    agent.tell(new AgentCommand.LookNow());
+  }
+
+  @Override
+  public void suspendJobs() throws InterruptedException {
+    CountDownLatch suspended = new CountDownLatch(1);
+    agent.tell(new AgentCommand.SuspendJobs(suspended::countDown));
+    if (!suspended.await(AGENT_SECONDS, TimeUnit.SECONDS)) {
+      LOG.warn("the agent did not answer within {} s; the shutdown continues", AGENT_SECONDS);
+    }
+  }
+
+  @Override
+  public boolean stop() {
+    checkpoint();
+    return shutDown();
+  }
+
+  /** Clients are still served during this checkpoint, and it keeps the one at shutdown short. */
+  private void checkpoint() {
+    if (report.get().filter(last -> last.postgres().status().answers()).isPresent()) {
+      var _ = succeeds(new Job.Checkpoint(), "the checkpoint before the shutdown failed");
+    }
+  }
+
+  private boolean shutDown() {
+    for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+      // This job only stops the server. Starting it again would be the agent's next job.
+      if (succeeds(new Job.Restart(Revision.NONE), "PostgreSQL has not stopped")) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean succeeds(Job job, String failure) {
+    if (engine.run(job) instanceof JobResult.Failed failed) {
+      LOG.warn("{}: {}", failure, failed.message());
+      return false;
+    }
+    return true;
+  }
+}

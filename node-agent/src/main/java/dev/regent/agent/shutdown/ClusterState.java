@@ -1,0 +1,141 @@
+package dev.regent.agent.shutdown;
+
+import dev.regent.config.settings.DatabaseSettings;
+import dev.regent.controller.http.DatabaseAccess;
+import dev.regent.controller.role.Observations;
+import dev.regent.controller.voter.VoterState;
+import dev.regent.protocol.Command;
+import dev.regent.protocol.MonotonicTime;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.message.CommandResult;
+import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.report.PostgresStatus;
+import dev.regent.protocol.report.PostgresView;
+import dev.regent.protocol.state.DatabaseState;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/**
+ * What this node's voter and agent know about one database.
+ *
+ * @param freshness how long another node's report counts
+ */
+record ClusterState(
+    DatabaseAccess access, DatabaseSettings database, NodeId self, Duration freshness)
+    implements ShutdownSwitchover.Ledger {
+
+  /** Whether the ledger names this node as the primary. */
+  boolean isPrimary() {
+    return holder().equals(Optional.of(self));
+  }
+
+  /** Whether the primary is another node, and is stopping. */
+  boolean isPrimaryStopping() {
+    return primary().filter(NodeReport::announcesStop).isPresent();
+  }
+
+  /** Whether any other data node is stopping. */
+  boolean isAnotherNodeStopping() {
+    return others().anyMatch(NodeReport::announcesStop);
+  }
+
+  /** Whether another node is a writable primary. */
+  boolean isAnotherNodeWritable() {
+    return primary().filter(NodeReport::isWritable).isPresent();
+  }
+
+  /** Whether a writable primary on another node would lose its lease without this node's vote. */
+  boolean isVoteNeeded() {
+    Optional<List<NodeId>> rest =
+        primary()
+            .filter(NodeReport::isWritable)
+            .flatMap(NodeReport::answered)
+            .filter(answered -> answered.contains(self))
+            .map(answered -> answered.stream().filter(node -> !node.equals(self)).toList());
+    return rest.isPresent()
+        && ledger()
+            .filter(state -> !state.voters().isMajority(voter -> rest.get().contains(voter.node())))
+            .isPresent();
+  }
+
+  /** Whether the ledger or the primary's PostgreSQL counts this node as a synchronous standby. */
+  boolean isSynchronous() {
+    return ledger().filter(state -> state.countsOn(self)).isPresent()
+        || primary()
+            .flatMap(NodeReport::sync)
+            .filter(sync -> sync.rule().standbys().contains(self))
+            .isPresent();
+  }
+
+  /** Whether this node's last report still says that it is stopping. */
+  boolean isReportedAsStopping() {
+    return ownReport().filter(NodeReport::announcesStop).isPresent();
+  }
+
+  @Override
+  public Optional<ShutdownSwitchover.Standing> standing() {
+    ShutdownSwitchover.Own own =
+        ownReport().map(ClusterState::own).orElse(ShutdownSwitchover.Own.NEITHER);
+    return access
+        .view(database.name())
+        .map(VoterState::replica)
+        .flatMap(replica ->
+            replica
+                .state()
+                .map(state ->
+                    new ShutdownSwitchover.Standing(
+                        state.phase(), replica.acceptedRevision(), own)));
+  }
+
+  @Override
+  public CompletionStage<CommandResult> ask(Command command, Duration limit) {
+    return access.ask(database.name(), command, limit);
+  }
+
+  @Override
+  public MonotonicTime now() {
+    return access.now();
+  }
+
+  private static ShutdownSwitchover.Own own(NodeReport report) {
+    if (report.isWritable()) {
+      return ShutdownSwitchover.Own.WRITABLE;
+    }
+    boolean follows =
+        report.postgres().status() == PostgresStatus.STANDBY
+            && report.postgres().receiver().filter(PostgresView.Receiver::streaming).isPresent();
+    return follows ? ShutdownSwitchover.Own.FOLLOWS : ShutdownSwitchover.Own.NEITHER;
+  }
+
+  private Optional<NodeReport> ownReport() {
+    return access.localReport(database.name()).map(Observations.Heard::what);
+  }
+
+  private Optional<DatabaseState> ledger() {
+    return access.view(database.name()).flatMap(voter -> voter.replica().state());
+  }
+
+  private Optional<NodeId> holder() {
+    return ledger()
+        .map(DatabaseState::phase)
+        .filter(phase -> phase.leasable().isPresent())
+        .flatMap(phase -> phase.lastHolder())
+        .map(session -> session.node());
+  }
+
+  private Optional<NodeReport> primary() {
+    Optional<NodeId> holder = holder();
+    return others().filter(report -> holder.equals(Optional.of(report.session().node()))).findAny();
+  }
+
+  private Stream<NodeReport> others() {
+    return access.view(database.name()).stream()
+        .flatMap(voter -> voter.observations().reports().values().stream())
+        .filter(heard -> heard.isWithin(freshness, now()))
+        .map(Observations.Heard::what)
+        .filter(report -> !report.session().node().equals(self));
+  }
+}

@@ -1,0 +1,133 @@
+package dev.regent.agent.shutdown;
+
+import dev.regent.protocol.DatabaseName;
+import dev.regent.protocol.MonotonicTime;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a daemon does for one database before it exits.
+ *
+ * <p>Safety depends on none of this. To the other nodes, the stop is a fast shutdown by hand (R5),
+ * and the lease and the guard apply until it is complete. The order and the waits only decide
+ * whether clients notice the stop, and whether PostgreSQL needs crash recovery afterwards.
+ *
+ * @param server empty on a witness
+ * @param reportDelay how long a change on one node takes to reach the others in a report
+ */
+record DatabaseShutdown(
+    ClusterState cluster, Optional<StoppableServer> server, Duration reportDelay) {
+  private static final Logger LOG = LoggerFactory.getLogger(DatabaseShutdown.class);
+  private static final Duration POLL = Duration.ofMillis(20);
+
+  /** Time for the promotion, and for the old primary's start as a standby. */
+  private static final Duration ROLE_CHANGE = Duration.ofSeconds(10);
+
+  /** How long a node waits for another node that has announced its own stop. */
+  private static final Duration OTHER_STOP = Duration.ofMinutes(2);
+
+  /** How long the last voter of a majority waits for the primary to be told to stop, too. */
+  private static final Duration LAST_VOTE = Duration.ofSeconds(10);
+
+  /** Switches over if this node is the primary and a standby is ready. */
+  void switchOver() throws InterruptedException {
+    if (server.isPresent()) {
+      Duration stop = cluster.database().timings().switchoverStopTimeout();
+      new ShutdownSwitchover(name(), cluster.self(), cluster)
+          .run(stop.multipliedBy(2).plus(ROLE_CHANGE));
+    }
+  }
+
+  /**
+   * Prepares for a restart of the daemon. A standby keeps running. A primary that cannot switch
+   * over stops, because the guard would kill it if the next daemon started too slowly.
+   */
+  void prepareRestart() throws InterruptedException {
+    switchOver();
+    if (isManaged() && cluster.isPrimary()) {
+      server.orElseThrow().suspendJobs();
+      var _ = stopServer(server.orElseThrow());
+    }
+  }
+
+  /** Takes this node out of service, and returns whether its PostgreSQL was stopped. */
+  boolean stop() throws InterruptedException {
+    MonotonicTime begun = cluster.now();
+    boolean stopped = isManaged() && leave(server.orElseThrow());
+    keepVoting(begun);
+    return stopped;
+  }
+
+  private boolean isManaged() {
+    return server.filter(postgres -> !postgres.isPaused()).isPresent();
+  }
+
+  private boolean leave(StoppableServer postgres) throws InterruptedException {
+    if (cluster.isPrimary()) {
+      postgres.announceStop(true);
+      // Standbys that were told to stop at the same moment say so in this time.
+      Thread.sleep(reportDelay.multipliedBy(3));
+    } else {
+      leaveSynchronousSet(postgres);
+    }
+    switchOver();
+    postgres.suspendJobs();
+    waitWhile(cluster::isPrimaryStopping, OTHER_STOP);
+    boolean stopped = stopServer(postgres);
+    postgres.announceStop(false);
+    waitWhile(cluster::isReportedAsStopping, reportDelay.multipliedBy(2));
+    return stopped;
+  }
+
+  /**
+   * The leader takes a stopping standby out of the synchronous set, unless the primary is stopping
+   * too. Then the standby receives all WAL and stays in the set, so that either node can be the
+   * primary afterwards. The primary's announcement must therefore come first.
+   */
+  private void leaveSynchronousSet(StoppableServer postgres) throws InterruptedException {
+    waitWhile(() -> !cluster.isPrimaryStopping(), reportDelay);
+    postgres.announceStop(true);
+    Thread.sleep(reportDelay);
+    waitWhile(
+        () -> cluster.isSynchronous() && !cluster.isPrimaryStopping(), reportDelay.multipliedBy(3));
+  }
+
+  private boolean stopServer(StoppableServer postgres) {
+    LOG.info("{}: stopping PostgreSQL", name());
+    boolean stopped = postgres.stop();
+    if (stopped) {
+      LOG.info("{}: PostgreSQL has stopped", name());
+    }
+    return stopped;
+  }
+
+  /**
+   * When all nodes are stopped at about the same time, the primary needs its lease, and so a
+   * majority, until its shutdown checkpoint is written.
+   */
+  private void keepVoting(MonotonicTime begun) throws InterruptedException {
+    Duration notice = reportDelay.multipliedBy(2);
+    waitWhile(
+        () -> {
+          Duration passed = cluster.now().since(begun);
+          return cluster.isAnotherNodeStopping()
+              || (cluster.isAnotherNodeWritable() && passed.compareTo(notice) < 0)
+              || (cluster.isVoteNeeded() && passed.compareTo(LAST_VOTE) < 0);
+        },
+        OTHER_STOP);
+  }
+
+  private void waitWhile(BooleanSupplier condition, Duration limit) throws InterruptedException {
+    MonotonicTime end = cluster.now().plus(limit);
+    while (condition.getAsBoolean() && cluster.now().isBefore(end)) {
+      Thread.sleep(POLL);
+    }
+  }
+
+  DatabaseName name() {
+    return cluster.database().name();
+  }
+}

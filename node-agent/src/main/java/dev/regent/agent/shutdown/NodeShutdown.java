@@ -1,0 +1,94 @@
+package dev.regent.agent.shutdown;
+
+import dev.regent.config.settings.CellSettings;
+import dev.regent.controller.http.DatabaseAccess;
+import dev.regent.protocol.DatabaseName;
+import dev.regent.protocol.NodeId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/** Prepares all databases of a node, in parallel, for the exit of its daemon. */
+public final class NodeShutdown {
+  /** The package's unit sets this variable to "yes". */
+  private static final String ORDERLY = "REGENT_ORDERLY_STOP";
+
+  private final List<DatabaseShutdown> databases;
+
+  /** For a node that has these servers; a witness has none. */
+  public NodeShutdown(
+      DatabaseAccess access,
+      CellSettings cell,
+      NodeId self,
+      Map<DatabaseName, ? extends StoppableServer> servers) {
+    Duration reportDelay = cell.lease().renewInterval().plus(cell.election().beatInterval());
+    this.databases =
+        cell.databases().stream()
+            .map(database ->
+                new DatabaseShutdown(
+                    new ClusterState(access, database, self, cell.lease().suspectTime()),
+                    Optional.ofNullable(servers.get(database.name())),
+                    reportDelay))
+            .toList();
+  }
+
+  /**
+   * Handles the signals that end the daemon. By default SIGTERM only switches over, because many
+   * supervisors also send it for a restart. With {@value #ORDERLY}, SIGTERM takes the node out of
+   * service, and SIGINT prepares for a restart.
+   *
+   * @param afterStop receives the databases whose PostgreSQL was stopped, just before the exit
+   */
+  public void handleSignals(
+      Map<String, String> environment, Consumer<Set<DatabaseName>> afterStop) {
+    Termination termination = new Termination();
+    if ("yes".equals(environment.get(ORDERLY))) {
+      termination.on("TERM", () -> afterStop.accept(stop()));
+      termination.on("INT", () -> forEach(DatabaseShutdown::prepareRestart));
+    } else {
+      termination.on("TERM", () -> forEach(DatabaseShutdown::switchOver));
+    }
+  }
+
+  private Set<DatabaseName> stop() {
+    Set<DatabaseName> stopped = ConcurrentHashMap.newKeySet();
+    forEach(database -> {
+      if (database.stop()) {
+        stopped.add(database.name());
+      }
+    });
+    return stopped;
+  }
+
+  private void forEach(Step step) {
+    List<Thread> threads = databases.stream().map(database -> start(step, database)).toList();
+    try {
+      for (Thread thread : threads) {
+        thread.join();
+      }
+    } catch (InterruptedException endNow) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private static Thread start(Step step, DatabaseShutdown database) {
+    return Thread.ofPlatform()
+        .daemon()
+        .name("shutdown-" + database.name())
+        .start(() -> {
+          try {
+            step.run(database);
+          } catch (InterruptedException endNow) {
+            Thread.currentThread().interrupt();
+          }
+        });
+  }
+
+  private interface Step {
+    void run(DatabaseShutdown database) throws InterruptedException;
+  }
+}

@@ -1,0 +1,18 @@
+package dev.regent.agent.shutdown;
+
+/** The PostgreSQL server of one database on this node, as a shutdown sees it. */
+public interface StoppableServer {
+  /** Whether the database is paused on this node. A daemon that exits leaves it running then. */
+  boolean isPaused();
+
+  /** Sets whether this node's reports say that it is stopping. */
+  void announceStop(boolean stopping);
+
+  /**
+   * Keeps the agent from starting or changing the server. It still reports and renews its lease.
+   */
+  void suspendJobs() throws InterruptedException;
+
+  /** Runs a checkpoint and a fast shutdown, and returns whether the server has stopped. */
+  boolean stop();
+}

@@ -1,0 +1,53 @@
+package dev.regent.agent.shutdown;
+
+import java.lang.reflect.Proxy;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a step between a signal and the exit of the JVM. A second signal ends the JVM at once.
+ *
+ * <p>Shutdown hooks cannot tell signals apart. The JDK's only class that can is used by reflection,
+ * because the compiler warns about code that names it.
+ */
+final class Termination {
+  private static final String SIGNAL = "sun.misc.Signal";
+
+  private final AtomicBoolean begun = new AtomicBoolean();
+
+  /** On the signal of this name, such as TERM, runs {@code first} and then exits with 0. */
+  void on(String name, Runnable first) {
+    handle(
+        name,
+        () -> {
+          try {
+            if (begun.compareAndSet(false, true)) {
+              first.run();
+            }
+          } catch (RuntimeException bug) {
+            LoggerFactory.getLogger(Termination.class).error("the shutdown failed", bug);
+          }
+          Runtime.getRuntime().exit(0);
+        });
+  }
+
+  private static void handle(String name, Runnable action) {
+    try {
+      Class<?> signal = Class.forName(SIGNAL);
+      Class<?> handler = Class.forName(SIGNAL + "Handler");
+      Object actor =
+          Proxy.newProxyInstance(
+              handler.getClassLoader(),
+              new Class<?>[] {handler},
+              (_, _, _) -> {
+                action.run();
+                return null;
+              });
+      signal
+          .getMethod("handle", signal, handler)
+          .invoke(null, signal.getConstructor(String.class).newInstance(name), actor);
+    } catch (ReflectiveOperationException impossible) {
+      throw new IllegalStateException("this JVM cannot handle SIG" + name, impossible);
+    }
+  }
+}

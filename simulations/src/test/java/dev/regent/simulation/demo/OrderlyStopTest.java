@@ -1,0 +1,188 @@
+package dev.regent.simulation.demo;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.agent.process.Libc;
+import dev.regent.protocol.NodeId;
+import dev.regent.simulation.harness.cluster.ClusterFiles;
+import dev.regent.simulation.harness.cluster.ClusterPlan;
+import dev.regent.simulation.harness.cluster.DaemonCommand;
+import dev.regent.simulation.harness.cluster.LocalCluster;
+import dev.regent.simulation.harness.cluster.NodePlan;
+import dev.regent.simulation.harness.control.ClusterStatus;
+import dev.regent.simulation.harness.control.RedundancyWatch;
+import dev.regent.simulation.harness.control.Signals;
+import dev.regent.simulation.harness.os.Await;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/** Real daemons get the signals and the environment that the package's systemd unit gives them. */
+@Tag("process")
+@ResourceLock("real nodes")
+class OrderlyStopTest {
+  private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final DaemonCommand COMMAND = DaemonCommand.own(Optional.empty());
+
+  /** A daemon inherits this JVM's flags, and its heap is smaller than this JVM's may begin. */
+  private static final List<String> SMALL_HEAP = List.of("-Xms16m");
+
+  @Test
+  void plannedStopsNeedNoCrashRecovery(@TempDir Path directory) throws Exception {
+    ClusterPlan plan = DemoCellTest.plan(directory);
+    try (LocalCluster cluster = new LocalCluster(plan, text -> {})) {
+      cluster.start(false, OrderlyStopTest::startAsService);
+      cluster.awaitReady();
+      List<String> crashes = crashes(plan);
+
+      restartOfThePrimarySwitchesOver(cluster);
+      allNodesStopAtOnce(cluster);
+      commandsStopAndStartTheCluster(cluster);
+      primaryWithoutAStandbyStops(cluster);
+
+      assertThat(crashes(plan)).as(warnings(plan)).isEqualTo(crashes);
+    } finally {
+      new ClusterFiles(plan).clear();
+    }
+  }
+
+  private static void restartOfThePrimarySwitchesOver(LocalCluster cluster) {
+    NodeId old = primary(cluster);
+    Optional<Long> guard = cluster.control(old).guard();
+
+    signal(cluster, Signals.INTERRUPT, List.of(old));
+
+    assertThat(primary(cluster)).isNotEqualTo(old);
+    assertThat(cluster.control(old).guard()).isPresent().isEqualTo(guard);
+    cluster.control(old).release();
+    awaitRedundant(cluster);
+  }
+
+  private static void allNodesStopAtOnce(LocalCluster cluster) {
+    signal(cluster, Signals.TERMINATE, cluster.nodes());
+
+    assertThat(cluster.servers()).allMatch(server -> Signals.postmaster(server).isEmpty());
+    assertThat(cluster.nodes()).allMatch(node -> cluster.control(node).guard().isEmpty());
+    cluster.nodes().forEach(node -> cluster.control(node).release());
+    awaitRedundant(cluster);
+  }
+
+  private static void commandsStopAndStartTheCluster(LocalCluster cluster) throws Exception {
+    NodeId primary = primary(cluster);
+    assertThat(cluster.ask(primary, "stop-postgres", Map.of()).text()).contains("not paused");
+
+    assertThat(regent(cluster, "stop"))
+        .containsSubsequence("on " + primary, "PostgreSQL on ", "all");
+    assertThat(cluster.servers()).allMatch(server -> Signals.postmaster(server).isEmpty());
+
+    assertThat(regent(cluster, "start")).contains(primary + " is the primary");
+    awaitRedundant(cluster);
+  }
+
+  private static void primaryWithoutAStandbyStops(LocalCluster cluster) throws IOException {
+    NodeId primary = primary(cluster);
+    NodePlan standby =
+        cluster.plan().nodes().stream()
+            .filter(node -> !node.witness() && !node.id().equals(primary))
+            .findFirst()
+            .orElseThrow();
+    signal(cluster, Signals.TERMINATE, List.of(standby.id()));
+    signal(cluster, Signals.TERMINATE, List.of(primary));
+
+    assertThat(cluster.servers()).allMatch(server -> Signals.postmaster(server).isEmpty());
+    for (NodePlan node : cluster.plan().nodes()) {
+      if (!node.witness()) {
+        assertThat(serverLog(node).getLast()).endsWith("database system is shut down");
+      }
+    }
+  }
+
+  /** Returns when the daemons have exited. They are not started again. */
+  private static void signal(LocalCluster cluster, int signal, List<NodeId> nodes) {
+    for (NodeId node : nodes) {
+      cluster.control(node).hold();
+      Libc.kill(cluster.control(node).daemon().orElseThrow(), signal);
+    }
+    Await.until(
+        LIMIT,
+        "the daemons exit",
+        () -> nodes.stream().allMatch(node -> cluster.control(node).daemon().isEmpty()));
+  }
+
+  private static Process startAsService(NodePlan node) throws IOException {
+    List<String> command =
+        new ArrayList<>(List.of("env", "--default-signal=INT", "REGENT_ORDERLY_STOP=yes"));
+    List<String> daemon = DaemonCommand.daemon(node.files().configuration());
+    command.addAll(COMMAND.of(node.network(), SMALL_HEAP, daemon));
+    return new ProcessBuilder(command)
+        .redirectErrorStream(true)
+        .redirectOutput(ProcessBuilder.Redirect.appendTo(node.files().daemonLog().toFile()))
+        .start();
+  }
+
+  private static String regent(LocalCluster cluster, String command) throws Exception {
+    String urls =
+        cluster.plan().nodes().stream()
+            .map(node -> node.http().toString())
+            .collect(Collectors.joining(","));
+    List<String> words = List.of("dev.regent.agent.cli.Main", command, "--url", urls);
+    Process process =
+        new ProcessBuilder(COMMAND.of(Optional.empty(), SMALL_HEAP, words))
+            .redirectErrorStream(true)
+            .start();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(process.waitFor()).as(output).isZero();
+    return output;
+  }
+
+  /** The first start of a new copy counts, too. */
+  private static List<String> crashes(ClusterPlan plan) throws IOException {
+    List<String> lines = new ArrayList<>();
+    for (NodePlan node : plan.nodes()) {
+      if (!node.witness()) {
+        lines.addAll(serverLog(node));
+      }
+    }
+    lines.removeIf(line -> !line.matches(".*(was interrupted|immediate shutdown).*"));
+    return lines;
+  }
+
+  /** A machine that is too slow for the lease shows here as a fence. */
+  private static String warnings(ClusterPlan plan) throws IOException {
+    List<String> lines = new ArrayList<>();
+    for (NodePlan node : plan.nodes()) {
+      lines.addAll(Files.readAllLines(node.files().daemonLog()));
+    }
+    lines.removeIf(line -> !line.matches(".*(fence|fired|job=Kill|[Ss]topp|guard |rewi).*"));
+    return String.join("\n", lines);
+  }
+
+  private static List<String> serverLog(NodePlan node) throws IOException {
+    try (var logs = Files.newDirectoryStream(node.files().log(), "*-postgresql.log")) {
+      return Files.readAllLines(logs.iterator().next());
+    }
+  }
+
+  private static NodeId primary(LocalCluster cluster) {
+    return Await.some(LIMIT, "a primary", () -> cluster.status().flatMap(ClusterStatus::primary));
+  }
+
+  private static void awaitRedundant(LocalCluster cluster) {
+    Await.until(
+        LIMIT,
+        "all nodes answer",
+        () -> cluster.nodes().stream().allMatch(node -> cluster.control(node).isAnswering()));
+    RedundancyWatch.awaitCalm(cluster, LIMIT);
+  }
+}
