@@ -50,6 +50,13 @@ public record Member(
     return new Member(node, cluster, http, copy, votes, leaving, tags, next);
   }
 
+  /** The same member at the addresses of {@code other}. */
+  public Member at(Member other) {
+    Optional<Copy> moved =
+        copy.map(own -> new Copy(other.copy.orElse(own).endpoint(), own.priority()));
+    return new Member(node, other.cluster, other.http, moved, votes, leaving, tags, task);
+  }
+
   /** Another priority; a witness has none. */
   public Member withPriority(int priority) {
     return new Member(

@@ -12,7 +12,8 @@ import java.util.function.Consumer;
 
 /**
  * Where the nodes' daemons listen to each other: by this node's file, and by the ledgers once they
- * name their members (M8). Whoever was removed stays in it, to be told so (M10). Thread-safe.
+ * name their members (M8). A node that has moved goes by its file until the ledger has the new
+ * addresses (M19). A removed node stays in the book, so that it can be told (M10). Thread-safe.
  */
 final class AddressBook {
   private final Map<NodeId, Endpoint> known = new ConcurrentHashMap<>();
@@ -44,9 +45,7 @@ final class AddressBook {
           Optional<List<Member>> now = voter.replica().state().flatMap(state -> state.members());
           if (!now.equals(last)) {
             last = now;
-            now.stream()
-                .flatMap(List::stream)
-                .forEach(member -> known.put(member.node(), member.cluster()));
+            voter.setup().members().forEach(member -> known.put(member.node(), member.cluster()));
           }
         }
       }

@@ -50,7 +50,7 @@ final class ArteryRouter implements Router {
     if (address.isPresent()) {
       senders.computeIfAbsent(address.get(), this::sender).send(envelope);
     } else if (unknown.add(envelope.to())) {
-      LOG.warn("No node {} in this cell: {} not sent", envelope.to(), envelope.message());
+      LOG.warn("Messages to node {} are not sent, because its address is unknown", envelope.to());
     }
   }
 

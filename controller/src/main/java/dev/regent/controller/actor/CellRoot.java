@@ -97,7 +97,11 @@ final class CellRoot {
     switch (told) {
       case Told.Database(var name, var command) -> tell(name, command);
       case Told.Quarantined(var event) -> {
-        context.getLog().warn("Quarantined, so this ActorSystem ends: {}", event);
+        context
+            .getLog()
+            .warn(
+                "The node at {} refuses this daemon's connections, so its network layer restarts",
+                event.remoteAddress().address().hostPort());
         context.getSystem().terminate();
       }
       case Told.Reachable(var nodes) -> {

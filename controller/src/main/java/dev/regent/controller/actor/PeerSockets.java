@@ -87,7 +87,7 @@ final class PeerSockets {
               try {
                 new PeerSockets(ports, filter).watch();
               } catch (RuntimeException e) {
-                LOG.warn(SLOW_HEALING, e.toString());
+                LOG.warn(SLOW_HEALING, e.getMessage());
               }
             });
     return Stream.concat(Stream.of(watching), filter.stream().map(AddressFilter::watch)).toList();
@@ -118,7 +118,7 @@ final class PeerSockets {
       return false;
     } catch (IOException | RuntimeException e) {
       if (!failing) {
-        LOG.warn(SLOW_HEALING, e.toString());
+        LOG.warn(SLOW_HEALING, e.getMessage());
       }
       return true;
     }

@@ -1,6 +1,7 @@
 package dev.regent.controller.actor;
 
 import akka.actor.typed.ActorSystem;
+import dev.regent.protocol.text.DurationFormat;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -40,7 +41,7 @@ final class RenewedSystem<T> implements AutoCloseable {
       try {
         return new RenewedSystem<>(maker);
       } catch (RuntimeException | Error e) {
-        LOG.error("An ActorSystem could not start: {}", e.toString());
+        LOG.error("An ActorSystem could not start: {}", e.getMessage());
         Thread.sleep(pause);
         pause = min(pause.multipliedBy(2), LONGEST_PAUSE);
       }
@@ -94,7 +95,7 @@ final class RenewedSystem<T> implements AutoCloseable {
       return true;
     } catch (RuntimeException | Error e) {
       // Also for want of threads or memory: given up, this node would have no voter and no HTTP.
-      LOG.error("A new ActorSystem could not start, and is tried again: {}", e.toString());
+      LOG.error("A new ActorSystem could not start, and is tried again: {}", e.getMessage());
       return false;
     }
   }
@@ -116,7 +117,8 @@ final class RenewedSystem<T> implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (TimeoutException | java.util.concurrent.ExecutionException e) {
-      LOG.warn("ActorSystem {} did not end within {}", current.name(), END_LIMIT, e);
+      LOG.warn(
+          "ActorSystem {} did not end within {}", current.name(), DurationFormat.of(END_LIMIT));
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.regent.controller.journal;
 
+import dev.regent.config.load.TextFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -38,7 +39,7 @@ final class JournalFile {
     } catch (IOException e) {
       throw new JournalRefused(
           "The journal %s cannot be opened: %s. Its directory must be writable for the user that"
-                  .formatted(path, reason(e))
+                  .formatted(path, TextFile.reason(e))
               + " runs Regent.",
           e);
     }
@@ -103,7 +104,8 @@ final class JournalFile {
     try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
       channel.read(head);
     } catch (IOException e) {
-      throw new JournalRefused("The journal %s cannot be read: %s.".formatted(path, reason(e)), e);
+      throw new JournalRefused(
+          "The journal %s cannot be read: %s.".formatted(path, TextFile.reason(e)), e);
     }
     if (!new String(head.array(), StandardCharsets.ISO_8859_1).equals(MAGIC)) {
       throw new JournalRefused(SqliteErrors.damaged(path, "it is no SQLite database"));
@@ -152,9 +154,5 @@ final class JournalFile {
     } catch (IOException e) {
       throw new JournalRefused("The lock of " + path + " cannot be released", e);
     }
-  }
-
-  private static String reason(IOException e) {
-    return e.getClass().getSimpleName() + ": " + e.getMessage();
   }
 }

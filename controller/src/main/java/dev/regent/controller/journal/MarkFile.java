@@ -1,5 +1,6 @@
 package dev.regent.controller.journal;
 
+import dev.regent.config.load.TextFile;
 import dev.regent.protocol.Incarnation;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.Term;
@@ -46,7 +47,7 @@ public final class MarkFile implements SecondPlace {
     try {
       return Files.exists(file) ? parsed(Files.readString(file)) : Optional.empty();
     } catch (IOException e) {
-      LOG.warn("the voter's mark in {} cannot be read: {}", file, e.toString());
+      LOG.warn("the voter's mark in {} cannot be read: {}", file, TextFile.reason(e));
       return Optional.empty();
     }
   }
@@ -80,7 +81,7 @@ public final class MarkFile implements SecondPlace {
       Files.createDirectories(file.getParent());
       write(ByteBuffer.wrap(text(mark).getBytes(StandardCharsets.US_ASCII)));
     } catch (IOException e) {
-      LOG.warn("the voter's mark cannot be kept in {}: {}", file, e.toString());
+      LOG.warn("the voter's mark cannot be kept in {}: {}", file, TextFile.reason(e));
     }
   }
 

@@ -38,7 +38,7 @@ final class SqliteLibrary {
       place(packed.readAllBytes(), directory.resolve(name));
       System.setProperty(DIRECTORY, directory.toString());
     } catch (IOException notHere) {
-      LOG.warn("{} is not unpacked into {}: {}", name, directory, notHere.toString());
+      LOG.warn("{} is not unpacked into {}: {}", name, directory, notHere.getMessage());
     }
   }
 

@@ -15,6 +15,7 @@ import dev.regent.protocol.message.Message;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresView;
 import dev.regent.protocol.state.Phase;
+import dev.regent.protocol.text.DurationFormat;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -147,7 +148,7 @@ public final class CommandRules {
     }
     Optional<NodeReport> report = view.fresh(target);
     if (report.isEmpty()) {
-      return Optional.of("no report from it within " + view.lease().suspectTime());
+      return Optional.of("no report from it within " + suspectTime(view));
     }
     if (report.get().announcesStop()) {
       return Optional.of("it is shutting down");
@@ -353,5 +354,9 @@ public final class CommandRules {
 
   static Verdict refuse(Kind kind, String message) {
     return new Verdict.Refuse(new CommandResult.Refused(kind, message));
+  }
+
+  private static String suspectTime(RoleView view) {
+    return DurationFormat.of(view.lease().suspectTime());
   }
 }

@@ -5,6 +5,7 @@ import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.RevokeReason;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.state.Phase;
+import dev.regent.protocol.text.DurationFormat;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -76,9 +77,12 @@ final class SwitchoverDecision {
         && !SiteRules.isElsewhere(view, switching.target())
         && view.fresh(switching.target()).isEmpty()) {
       return Optional.of(
-          "no report from %s within %s".formatted(switching.target(), view.lease().suspectTime()));
+          "no report from %s within %s"
+              .formatted(switching.target(), DurationFormat.of(view.lease().suspectTime())));
     }
-    return problem.or(
-        () -> overdue ? Optional.of("not finished within " + bound) : Optional.empty());
+    return problem.or(() ->
+        overdue
+            ? Optional.of("not finished within " + DurationFormat.of(bound))
+            : Optional.empty());
   }
 }

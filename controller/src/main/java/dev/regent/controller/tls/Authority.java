@@ -24,16 +24,14 @@ public record Authority(MemberKey key) {
 
   private static final String SIGNATURE = "SHA256withECDSA";
   private static final String ALIAS = "authority";
+  private static final List<String> EXTENSIONS =
+      List.of("-ext", "bc:c=ca:true,pathlen:0", "-ext", "ku:c=keyCertSign,digitalSignature");
 
   /** A new one; {@code scratch} is a directory for a moment's files. */
   public static Authority make(Path scratch) throws IOException {
     try (Keytool keytool = Keytool.beside(scratch.resolve(FILE))) {
       // Clients of several cells tell their authorities apart by name.
-      return new Authority(
-          keytool.generate(
-              "Regent " + UUID.randomUUID(),
-              List.of(
-                  "-ext", "bc:c=ca:true,pathlen:0", "-ext", "ku:c=keyCertSign,digitalSignature")));
+      return new Authority(keytool.generate("Regent " + UUID.randomUUID(), EXTENSIONS));
     }
   }
 
@@ -76,13 +74,40 @@ public record Authority(MemberKey key) {
    */
   public void issueForEver(Path file, List<String> names) throws IOException {
     if (!Files.exists(file) || !isIssued(Files.readString(file), names)) {
-      try (Keytool keytool = Keytool.beside(file)) {
-        keytool.put(Map.of(ALIAS, key));
-        List<String> more =
-            Stream.concat(Stream.of("-signer", ALIAS), extensions(names).stream()).toList();
-        keytool.keep(file, head(names) + keytool.generate("PostgreSQL", more).text());
-      }
+      issueAgain(file, names);
     }
+  }
+
+  /**
+   * Replaces what {@link #issueForEver} wrote if its certificate starts before 1970.
+   *
+   * @return whether it was replaced
+   */
+  public boolean correctIssued(Path file, List<String> names) throws IOException {
+    boolean isWrong = MemberKey.parse(Files.readString(file)).startsTooEarly();
+    if (isWrong) {
+      issueAgain(file, names);
+    }
+    return isWrong;
+  }
+
+  private void issueAgain(Path file, List<String> names) throws IOException {
+    try (Keytool keytool = Keytool.beside(file)) {
+      keytool.put(Map.of(ALIAS, key));
+      List<String> more =
+          Stream.concat(Stream.of("-signer", ALIAS), extensions(names).stream()).toList();
+      keytool.keep(file, head(names) + keytool.generate("PostgreSQL", more).text());
+    }
+  }
+
+  /**
+   * Signs the authority's own certificate again if it starts before 1970. Its key and name stay, so
+   * clients may trust either copy, and everything that it signed remains valid.
+   *
+   * @return whether it was replaced
+   */
+  public static boolean correct(Path secrets) throws IOException {
+    return KeyMaker.correct(secrets.resolve(FILE), EXTENSIONS);
   }
 
   /** Writes a certificate for a node's own key, from yesterday for so many days. */

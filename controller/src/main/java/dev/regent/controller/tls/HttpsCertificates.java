@@ -51,6 +51,11 @@ public final class HttpsCertificates {
     this.own = ShownKey.of(tls.own());
   }
 
+  /** From the next refresh on, a node without an authority shows this self-signed certificate. */
+  public void useSelfSigned(MemberKey corrected) {
+    own = ShownKey.of(corrected);
+  }
+
   /** Renews and reads them, which may take seconds; gives what a person has to mend. */
   public Optional<String> refresh(Instant now) {
     Optional<String> ofAuthority = sources.authority().flatMap(authority -> renew(authority, now));

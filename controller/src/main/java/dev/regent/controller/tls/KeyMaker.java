@@ -23,4 +23,25 @@ public final class KeyMaker {
       }
     }
   }
+
+  /**
+   * Signs the certificate in the file again if it starts before 1970. The key stays, so the other
+   * nodes notice nothing.
+   *
+   * @return whether it was replaced
+   */
+  public static boolean correct(Path file) throws IOException {
+    return correct(file, List.of());
+  }
+
+  static boolean correct(Path file, List<String> extensions) throws IOException {
+    MemberKey key = MemberKey.read(file);
+    if (key.startsTooEarly()) {
+      Path real = file.toRealPath();
+      try (Keytool keytool = Keytool.beside(real)) {
+        keytool.keep(real, keytool.signAgain(key, extensions).text());
+      }
+    }
+    return key.startsTooEarly();
+  }
 }

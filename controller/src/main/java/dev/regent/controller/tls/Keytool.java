@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * @param directory nobody else gets into it, and it is gone with {@link #close}
  */
 record Keytool(Path directory) implements AutoCloseable {
-  /** From 1970 until the end of 9999, in every time zone; X.509 knows no later day. */
+  /** From 1970 until the end of 9999 in UTC. X.509 has no later day, and rustls no earlier one. */
   static final List<String> FOR_EVER =
       List.of("-startdate", "1970/01/01 00:00:00", "-validity", "2932895");
 
@@ -77,6 +77,19 @@ record Keytool(Path directory) implements AutoCloseable {
             "-dname",
             "CN=" + name),
         Stream.concat(FOR_EVER.stream(), more.stream()).toList());
+    return take();
+  }
+
+  /** The same key and name with a new self-signed certificate that never ends. */
+  MemberKey signAgain(MemberKey key, List<String> extensions) throws IOException {
+    put(Map.of("new", key));
+    run(
+        List.of("-selfcert", "-alias", "new", "-sigalg", "SHA256withECDSA"),
+        Stream.concat(FOR_EVER.stream(), extensions.stream()).toList());
+    return take();
+  }
+
+  private MemberKey take() throws IOException {
     try {
       KeyStore keys = KeyStore.getInstance(store().toFile(), PASSWORD.toCharArray());
       return new MemberKey(
@@ -94,6 +107,7 @@ record Keytool(Path directory) implements AutoCloseable {
         List.of(
             program,
             "-J-XX:TieredStopAtLevel=1",
+            "-J-Duser.timezone=UTC",
             "-storetype",
             "PKCS12",
             "-storepass",

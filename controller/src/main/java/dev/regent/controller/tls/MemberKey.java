@@ -12,6 +12,7 @@ import java.security.MessageDigest;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.HexFormat;
 
 /**
@@ -50,6 +51,14 @@ public record MemberKey(PrivateKey secret, X509Certificate certificate) {
 
   static MemberKey parse(String text) throws IOException {
     return new MemberKey(Pem.secret(text, ALGORITHM), Pem.certificates(text).getFirst());
+  }
+
+  /**
+   * Whether the certificate starts before 1970, which rustls and Firefox reject. Older releases
+   * made such certificates in time zones east of Greenwich.
+   */
+  boolean startsTooEarly() {
+    return certificate.getNotBefore().toInstant().isBefore(Instant.EPOCH);
   }
 
   /** The content of its file, the secret included. */

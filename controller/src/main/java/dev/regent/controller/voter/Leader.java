@@ -17,6 +17,7 @@ import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.message.Instruction;
 import dev.regent.protocol.message.Message;
 import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.text.DurationFormat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,7 +74,8 @@ final class Leader {
     turn.become(turn.leaderMemory().committing(entry, turn.now()));
     turn.keep(turn.upkeep().knowing(entry.revision()));
     turn.note(
-        Effect.Level.INFO, "committed revision=%s %s".formatted(entry.revision(), entry.event()));
+        Effect.Level.INFO,
+        "committed revision=%s %s".formatted(entry.revision(), EventLog.describe(entry.event())));
     milestone(entry.event()).ifPresent(milestone -> turn.reached(milestone, entry.revision()));
     OperatorCommands.committed(turn, entry);
     instruct(turn, everybody -> true);
@@ -200,7 +202,10 @@ final class Leader {
       return;
     }
     if (!hasMajorityContact(turn, leading)) {
-      stop(turn, "no majority answered for " + turn.setup().election().electionTimeout());
+      stop(
+          turn,
+          "no majority answered for "
+              + DurationFormat.of(turn.setup().election().electionTimeout()));
       return;
     }
     if (isStuck(turn, leading)) {
@@ -288,14 +293,14 @@ final class Leader {
   private static void stopStuck(Turn turn, Leadership.Leading leading) {
     Duration timeout = turn.setup().election().electionTimeout();
     String revision = leading.pending().orElseThrow().entry().revision().toString();
-    note(turn, "no majority acked revision=" + revision + " for " + timeout);
+    note(turn, "no majority acked revision=" + revision + " for " + DurationFormat.of(timeout));
     turn.follow(Optional.empty(), turn.electionDue().plus(timeout));
   }
 
   /** Stops leading if this leader's own persist was blocked for an election timeout (L8). */
   static void persistTook(Turn turn, Duration took) {
     if (turn.isLeading() && took.compareTo(turn.setup().election().electionTimeout()) >= 0) {
-      stop(turn, "blocked in its own persist for " + took);
+      stop(turn, "writing to the journal took " + DurationFormat.of(took));
     }
   }
 

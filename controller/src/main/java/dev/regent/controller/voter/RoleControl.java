@@ -13,6 +13,7 @@ import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.Session;
+import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.message.Message;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresStatus;
@@ -27,6 +28,11 @@ final class RoleControl {
   private RoleControl() {}
 
   static void act(Turn turn, Leadership.Leading leading) {
+    // M19: a majority answered at the addresses of this node's file, so they are the right ones.
+    if (turn.setup().hasMoved(leading.committed().state())) {
+      Proposals.propose(turn, new LedgerEvent.MembersRecorded(turn.setup().members()));
+      return;
+    }
     RoleView view = view(turn, leading);
     if (OperatorCommands.next(turn, view)) {
       return;

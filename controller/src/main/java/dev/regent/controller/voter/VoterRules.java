@@ -10,6 +10,7 @@ import dev.regent.protocol.Revision;
 import dev.regent.protocol.message.Envelope;
 import dev.regent.protocol.message.Instruction;
 import dev.regent.protocol.message.Message;
+import dev.regent.protocol.text.MessageText;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -131,7 +132,8 @@ public final class VoterRules {
   }
 
   private static void misrouted(Turn turn, Message message) {
-    turn.note(Effect.Level.ERROR, "an agent's message came to a voter: " + message);
+    turn.note(
+        Effect.Level.ERROR, "an agent's message came to a voter: " + MessageText.kind(message));
   }
 
   private static boolean isForeign(VoterState state, Envelope envelope) {

@@ -36,7 +36,31 @@ public record VoterSetup(
    * Returns this setup with the ledger's members. Once it names them, it overrides the file (M8).
    */
   VoterSetup by(DatabaseState state) {
-    return state.members().map(named -> by(state, named)).orElse(this);
+    return state.members().map(named -> by(state, located(state, named))).orElse(this);
+  }
+
+  /**
+   * M19: whether this node listens at another address than the ledger has for it. Its file is then
+   * newer than the ledger, as after a move to another network.
+   */
+  public boolean hasMoved(DatabaseState state) {
+    return state
+        .member(self)
+        .flatMap(recorded -> member().filter(own -> !own.cluster().equals(recorded.cluster())))
+        .isPresent();
+  }
+
+  /** A node that has moved keeps the addresses of its file until the ledger has them. */
+  private List<Member> located(DatabaseState state, List<Member> named) {
+    return hasMoved(state) ? named.stream().map(this::atKnownAddress).toList() : named;
+  }
+
+  private Member atKnownAddress(Member member) {
+    return members.stream()
+        .filter(known -> known.node().equals(member.node()))
+        .findFirst()
+        .map(member::at)
+        .orElse(member);
   }
 
   private VoterSetup by(DatabaseState state, List<Member> named) {

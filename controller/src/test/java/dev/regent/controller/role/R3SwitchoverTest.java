@@ -94,7 +94,7 @@ class R3SwitchoverTest {
   void aSilentTargetAborts() {
     assertThat(switching().decide()).isEqualTo(hold(Reason.SWITCHING_OVER));
     assertThat(proposed(ViewBuilder.in(Given.switching()).decide()))
-        .isEqualTo(new LedgerEvent.SwitchoverAborted("no report from b within PT3.4S"));
+        .isEqualTo(new LedgerEvent.SwitchoverAborted("no report from b within 3.4 s"));
   }
 
   private static ViewBuilder switching() {

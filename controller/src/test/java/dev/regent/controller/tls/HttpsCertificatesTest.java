@@ -31,6 +31,8 @@ class HttpsCertificatesTest {
   private static final String HOST = "10.0.0.1";
   private static final String OUTSIDE = "db.example.org";
 
+  private static final String KEY_IDENTIFIER = "2.5.29.14";
+
   @TempDir Path directory;
   private MemberTls tls;
   private Authority authority;
@@ -84,6 +86,54 @@ class HttpsCertificatesTest {
     assertThat(certificates.refresh(inDays(8))).isEmpty();
     assertThat(certificates.refresh(inDays(10)).orElseThrow()).contains("company.pem ends");
     assertThat(verified(HOST)).isNotEqualTo(first);
+  }
+
+  @Test
+  void certificatesThatStartIn1969AreReissuedAndEitherAuthorityVerifiesThem() throws Exception {
+    Path file = directory.resolve("server.pem");
+    MemberKey before = misdated(authority.key(), directory.resolve(Authority.FILE));
+    misdated(tls.own(), directory.resolve("key"));
+    misdated(tls.own(), file);
+    authority = Authority.read(directory);
+
+    assertThat(authority.correctIssued(file, List.of(HOST))).isTrue();
+    assertThat(Authority.correct(directory)).isTrue();
+    assertThat(KeyMaker.correct(directory.resolve("key"))).isTrue();
+
+    assertThat(Authority.correct(directory)).as("a second time").isFalse();
+    assertThat(MemberKey.read(directory.resolve("key")).digest()).isEqualTo(tls.own().digest());
+    for (String name : List.of("server.pem", "key", Authority.FILE)) {
+      assertThat(MemberKey.read(directory.resolve(name)).certificate().getNotBefore())
+          .isEqualTo("1970-01-01T00:00:00Z");
+    }
+    of(Optional.of(authority), Optional.empty()).refresh(Instant.now());
+    authority = Authority.read(directory);
+    assertThat(authority.key().certificate().getBasicConstraints()).isZero();
+    assertThat(authority.key().certificate().getExtensionValue(KEY_IDENTIFIER))
+        .isNotNull()
+        .isEqualTo(before.certificate().getExtensionValue(KEY_IDENTIFIER));
+    verified(HOST).verify(authority.key().certificate().getPublicKey());
+  }
+
+  @Test
+  void theMachinesTimeZoneDoesNotMoveTheStart() throws IOException {
+    try (Keytool keytool = Keytool.beside(directory.resolve("any"))) {
+      keytool.put(Map.of("key", tls.own()));
+      assertThat(keytool.run(List.of("-list", "-J-XshowSettings:properties"), List.of()))
+          .contains("user.timezone = UTC");
+    }
+  }
+
+  /** Writes the key with the certificate that an older release made in Tokyo; returns the key. */
+  private MemberKey misdated(MemberKey key, Path file) throws IOException {
+    try (Keytool keytool = Keytool.beside(file)) {
+      keytool.put(Map.of("old", key));
+      keytool.run(
+          List.of("-selfcert", "-alias", "old", "-J-Duser.timezone=Asia/Tokyo"), Keytool.FOR_EVER);
+      String old = keytool.run(List.of("-exportcert", "-rfc", "-alias", "old"), List.of());
+      keytool.keep(file, new MemberKey(key.secret(), Pem.certificates(old).getFirst()).text());
+    }
+    return key;
   }
 
   private static Instant inDays(int days) {

@@ -23,11 +23,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /** Voters a, b and w with a network that delivers at once, unless a test cuts it. */
 final class Cell {
   static final List<NodeId> ORDER = List.of(Given.W, Given.A, Given.B);
   private static final int STORM = 10_000;
+
+  /** A duration, a record or an exception as Java prints it. */
+  private static final Pattern JAVA = Pattern.compile("\\bPT\\d|\\b[A-Z]\\w+\\[|Exception\\b");
 
   final SortedMap<NodeId, VoterState> voters = new TreeMap<>();
   final List<VoterStep> steps = new ArrayList<>();
@@ -97,6 +101,9 @@ final class Cell {
 
   private void send(NodeId from, List<Effect> effects) {
     for (Effect effect : effects) {
+      if (effect instanceof Effect.Note note && JAVA.matcher(note.text()).find()) {
+        throw new AssertionError("The log shows Java: " + note.text());
+      }
       if (effect instanceof Effect.Send send) {
         if (send.message().isForAgent()) {
           toAgents.add(send.message());

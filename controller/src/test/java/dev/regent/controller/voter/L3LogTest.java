@@ -11,6 +11,7 @@ import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.Term;
 import dev.regent.protocol.message.Message;
+import dev.regent.protocol.text.DurationFormat;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
@@ -51,7 +52,11 @@ class L3LogTest {
     Revision waits = cell.leading(Given.W).pending().orElseThrow().entry().revision();
     cell.run(Given.TIMEOUT.plus(Given.ELECTION.beatInterval()));
     assertThat(notes(cell, Given.W))
-        .contains("stopped leading: no majority acked revision=" + waits + " for " + Given.TIMEOUT);
+        .contains(
+            "stopped leading: no majority acked revision="
+                + waits
+                + " for "
+                + DurationFormat.of(Given.TIMEOUT));
   }
 
   @Test

@@ -4,19 +4,28 @@ import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.LocalSettings;
 import dev.regent.config.settings.VipSettings;
 import dev.regent.controller.task.Periodic;
+import dev.regent.controller.tls.Authority;
 import dev.regent.controller.tls.HttpsCertificates;
+import dev.regent.controller.tls.KeyMaker;
+import dev.regent.controller.tls.MemberKey;
 import dev.regent.controller.tls.MemberTls;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Keeps a node's certificates for HTTPS fresh, on a thread of its own. */
 final class CertificateWatch {
   static final String WARNING = "certificate";
 
+  private static final Logger LOG = LoggerFactory.getLogger(CertificateWatch.class);
   private static final Duration INTERVAL = Duration.ofSeconds(10);
 
   private CertificateWatch() {}
@@ -43,7 +52,36 @@ final class CertificateWatch {
                     .toList(),
                 local.httpsCertificate().map(Path::of),
                 local.httpNames().stream().filter(name -> !name.equalsIgnoreCase(host)).toList()));
+    AtomicBoolean isFirst = new AtomicBoolean(true);
     Periodic.start(
-        "certificates", INTERVAL, () -> found.accept(certificates.refresh(Instant.now())));
+        "certificates",
+        INTERVAL,
+        () -> {
+          found.accept(certificates.refresh(Instant.now()));
+          if (isFirst.getAndSet(false)) {
+            correctDates(local, certificates);
+          }
+        });
+  }
+
+  /** This takes seconds, so it must not delay a daemon that has a lease to renew. */
+  private static void correctDates(LocalSettings local, HttpsCertificates certificates) {
+    Path secrets = Path.of(local.secrets().directory());
+    try {
+      if (KeyMaker.correct(NodeKey.file(local))) {
+        certificates.useSelfSigned(MemberKey.read(NodeKey.file(local)));
+        LOG.info("Reissued this node's certificate, which started before 1970");
+      }
+      if (Files.exists(secrets.resolve(Authority.FILE)) && Authority.correct(secrets)) {
+        LOG.info(
+            "Reissued the authority's certificate, which started before 1970. If a client rejects"
+                + " the old copy, give it the output of: regent security authority");
+      }
+    } catch (IOException failed) {
+      LOG.warn(
+          "A certificate that starts before 1970 could not be reissued, and some clients reject"
+              + " it. Regent tries again at its next start: {}",
+          failed.getMessage());
+    }
   }
 }

@@ -103,6 +103,7 @@ public final class Daemon implements AutoCloseable {
       cell.join();
     }
     checkDisk();
+    new AddressWatch(settings.cell(), settings.local().self(), cell).start();
   }
 
   /**

@@ -231,7 +231,7 @@ final class DataNode implements AutoCloseable {
         try {
           engine.expireKept(retention, Instant.now());
         } catch (IOException | UncheckedIOException e) {
-          LOG.warn("what was kept of {} is not deleted: {}", database.name(), e.toString());
+          LOG.warn("what was kept of {} is not deleted: {}", database.name(), e.getMessage());
         }
         Thread.sleep(EXPIRY_INTERVAL);
       }

@@ -64,7 +64,7 @@ final class DownReport implements GuardLauncher.Replacement {
       }
     } catch (TimeoutException | ExecutionException nobodyToTell) {
       LOG.warn(
-          "{}: its standby restarts unannounced: {}", database.name(), nobodyToTell.toString());
+          "{}: its standby restarts unannounced: {}", database.name(), nobodyToTell.getMessage());
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     }

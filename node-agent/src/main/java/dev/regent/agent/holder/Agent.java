@@ -9,6 +9,7 @@ import dev.regent.protocol.Token;
 import dev.regent.protocol.message.Desired;
 import dev.regent.protocol.message.Instruction;
 import dev.regent.protocol.message.Message;
+import dev.regent.protocol.text.MessageText;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -136,7 +137,8 @@ public final class Agent {
       case Message.LeaseAck ack -> LeaseHolder.acked(turn, ack);
       case Message.LeaseRefused refused -> LeaseHolder.refused(turn, from, refused);
       case Message.ReleaseAck ack -> {}
-      case Message other -> turn.warn("a voter's message came to an agent: " + other);
+      case Message other ->
+          turn.warn("a voter's message came to an agent: " + MessageText.kind(other));
     }
   }
 }

@@ -12,6 +12,7 @@ import dev.regent.protocol.message.Instruction;
 import dev.regent.protocol.message.Message;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.state.VoterSet;
+import dev.regent.protocol.text.DurationFormat;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -36,7 +37,11 @@ final class LeaseHolder {
         !known.isZero()
             && offset.minus(known).abs().compareTo(turn.setup().lease().fenceBudget()) > 0;
     if (jumped && !turn.lease().validUntil().equals(MonotonicTime.ZERO)) {
-      lose(turn, "the wall clock jumped by " + offset.minus(known) + " against the boot clock");
+      lose(
+          turn,
+          "the wall clock jumped by "
+              + DurationFormat.of(offset.minus(known).abs())
+              + " against the boot clock");
     }
   }
 

@@ -43,7 +43,7 @@ final class Obedience {
     turn.obeying(instruction);
     pauseAsTold(turn, instruction.desired());
     if (changes) {
-      turn.note("obey revision=%s %s".formatted(instruction.revision(), instruction.desired()));
+      turn.note(AgentLog.describe(instruction.desired()) + " revision=" + instruction.revision());
       startOver(turn, instruction.desired());
     } else {
       // A new leader considers only failures that are reported at its own revision.

@@ -205,6 +205,7 @@ final class Outcomes {
                     new NodeReport.Problem(
                         turn.obeyed(), failed.code(), failed.message(), failed.retry()))));
     turn.warn(
-        "job failed job=%s code=%s: %s".formatted(running.job(), failed.code(), failed.message()));
+        "job failed job=%s code=%s: %s"
+            .formatted(AgentLog.describe(running.job()), failed.code(), failed.message()));
   }
 }

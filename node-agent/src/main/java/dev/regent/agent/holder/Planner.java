@@ -62,7 +62,7 @@ final class Planner {
     }
     long number = work.counter() + 1;
     turn.become(work.starting(new AgentState.Running(number, job, turn.obeyed(), turn.now())));
-    turn.note("start job=" + job);
+    turn.note("start job=" + AgentLog.describe(job));
     turn.effect(new AgentEffect.Run(number, job));
   }
 

@@ -5,6 +5,7 @@ import dev.regent.agent.os.RawText;
 import dev.regent.agent.postgres.JobFailed;
 import dev.regent.agent.postgres.PostgresSettings;
 import dev.regent.agent.process.Commands;
+import dev.regent.protocol.text.DurationFormat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -94,7 +95,7 @@ public final class GaussAdoption {
         server.files().write(roleNote(), GaussLook.ask(sql).inRecovery() ? "standby" : "primary");
       }
       if (!server.stop(LIMIT)) {
-        throw new IOException("openGauss has not stopped within " + LIMIT);
+        throw new IOException("openGauss has not stopped within " + DurationFormat.of(LIMIT));
       }
     } catch (JobFailed failed) {
       throw new IOException(failed.getMessage(), failed);

@@ -6,6 +6,7 @@ import dev.regent.agent.postgres.Waits;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.SyncRule;
+import dev.regent.protocol.text.DurationFormat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -115,7 +116,8 @@ record GaussRecovery(GaussServer server, GaussConfig config, Guard guard) {
         .waits()
         .whileAdvancing(this::isExhausted, replayed, new Waits.Pace(GaussServer.STEP, PATIENCE))) {
       throw JobFailed.retry(
-          "replay-stands-still", "replay has not ended, nor got on for " + PATIENCE);
+          "replay-stands-still",
+          "replay has not ended, nor got on for " + DurationFormat.of(PATIENCE));
     }
   }
 

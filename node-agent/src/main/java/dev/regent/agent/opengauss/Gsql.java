@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.CompileTimeConstant;
 import dev.regent.agent.postgres.DataProcesses;
 import dev.regent.agent.postgres.JobFailed;
 import dev.regent.agent.sql.Sql;
+import dev.regent.protocol.text.DurationFormat;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -71,7 +72,9 @@ final class Gsql implements AutoCloseable {
           close();
           throw JobFailed.retry(
               "sql-failed",
-              statement + ": " + (line == null ? "no answer within " + limit : printed));
+              statement
+                  + ": "
+                  + (line == null ? "no answer within " + DurationFormat.of(limit) : printed));
         }
         if (line.equals(END)) {
           return printed;

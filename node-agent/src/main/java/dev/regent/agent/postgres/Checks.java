@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres;
 
+import dev.regent.protocol.text.DurationFormat;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -97,7 +98,7 @@ final class Checks implements AutoCloseable {
     thread.shutdown();
     try {
       if (!thread.awaitTermination(END.toMillis(), TimeUnit.MILLISECONDS)) {
-        LOG.info("a check did not end within {}", END);
+        LOG.info("a check did not end within {}", DurationFormat.of(END));
       }
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();

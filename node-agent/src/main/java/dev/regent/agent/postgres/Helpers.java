@@ -7,6 +7,7 @@ import dev.regent.agent.os.OpenFile;
 import dev.regent.agent.os.PostgresFiles;
 import dev.regent.agent.process.Libc;
 import dev.regent.agent.process.Processes;
+import dev.regent.protocol.text.DurationFormat;
 import dev.regent.protocol.text.Secrets;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -172,7 +173,8 @@ public final class Helpers {
   private static void await(String name, Process process, Duration limit) throws JobFailed {
     try {
       if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
-        throw JobFailed.retry(name + "-timeout", name + " did not end within " + limit);
+        throw JobFailed.retry(
+            name + "-timeout", name + " did not end within " + DurationFormat.of(limit));
       }
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();

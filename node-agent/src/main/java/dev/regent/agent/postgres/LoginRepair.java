@@ -78,7 +78,7 @@ final class LoginRepair {
                   "PostgreSQL refuses Regent's own login, so this node cannot be looked at: %s; %s"
                       .formatted(how.getMessage(), reason)));
     } catch (IOException | JobFailed failed) {
-      LOG.warn("roles are not mended reason={}", failed.toString());
+      LOG.warn("roles are not mended reason={}", failed.getMessage());
     }
   }
 

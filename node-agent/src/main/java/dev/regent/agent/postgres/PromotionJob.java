@@ -5,6 +5,7 @@ import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.guard.Guard;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.text.DurationFormat;
 import java.io.IOException;
 import java.time.Duration;
 
@@ -68,7 +69,7 @@ record PromotionJob(ServerContext server, Directory directory, SyncControl sync)
       throw JobFailed.retry(
           "promote-timeout",
           "told to promote, and has done nothing for %s; see %s"
-              .formatted(PROMOTING.patience(), server.settings().logFile()));
+              .formatted(DurationFormat.of(PROMOTING.patience()), server.settings().logFile()));
     }
   }
 

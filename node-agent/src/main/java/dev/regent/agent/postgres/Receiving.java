@@ -2,6 +2,7 @@ package dev.regent.agent.postgres;
 
 import dev.regent.agent.process.Libc;
 import dev.regent.protocol.Revision;
+import dev.regent.protocol.text.DurationFormat;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -49,7 +50,8 @@ record Receiving(ServerContext server, Directory directory) {
     long start = server.waits().now();
     boolean gone = server.waits().until(() -> isGone(start), STEP, LIMIT);
     if (!gone) {
-      throw JobFailed.retry("receiver-lives", "the walreceiver did not end within " + LIMIT);
+      throw JobFailed.retry(
+          "receiver-lives", "the walreceiver did not end within " + DurationFormat.of(LIMIT));
     }
     // Asleep, or so long ago that a receiver asked for before would be here.
     var _ = server.waits().until(this::isAsleep, STEP, CONFIRM);

@@ -3,6 +3,7 @@ package dev.regent.agent.postgres;
 import dev.regent.agent.process.Libc;
 import dev.regent.agent.process.ProcessStat;
 import dev.regent.protocol.Lsn;
+import dev.regent.protocol.text.DurationFormat;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -29,7 +30,10 @@ record Replay(ServerContext server) {
           "replay-stands-still",
           "%d bytes of WAL are left to replay on %s, and for %s nothing was; see %s"
               .formatted(
-                  left(), server.settings().node(), PACE.patience(), server.settings().logFile()));
+                  left(),
+                  server.settings().node(),
+                  DurationFormat.of(PACE.patience()),
+                  server.settings().logFile()));
     }
   }
 

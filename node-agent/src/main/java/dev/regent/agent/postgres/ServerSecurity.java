@@ -51,6 +51,16 @@ public record ServerSecurity(
     return state.resolve("authority.crt");
   }
 
+  /** Issues a new certificate if the present one starts before 1970; returns whether it did. */
+  boolean correctCertificate() {
+    try {
+      return authority.correctIssued(state.resolve(CERTIFICATE), names);
+    } catch (IOException failed) {
+      LOG.warn("PostgreSQL keeps its last certificate: {}", failed.getMessage());
+      return false;
+    }
+  }
+
   /** The server's key and certificate as they were last issued. */
   Optional<String> lastCertificate() throws IOException {
     Path kept = state.resolve(CERTIFICATE);

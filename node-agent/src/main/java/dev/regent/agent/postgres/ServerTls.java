@@ -131,6 +131,10 @@ record ServerTls(PostgresSettings settings) {
 
   private void check(ServerContext server, SqlSession session, boolean isFirst)
       throws JobFailed, IOException {
+    // Not at the daemon's start, where keytool would delay the renewal of the lease.
+    if (isFirst && settings.security().orElseThrow().correctCertificate()) {
+      writeFiles(server.files());
+    }
     boolean changed = server.config().writeSettings(Versions.of(Layout.of(settings))) || isFirst;
     for (var wanted : fixed().entrySet()) {
       if (!session.value("SELECT current_setting(?)", wanted.getKey()).equals(wanted.getValue())) {

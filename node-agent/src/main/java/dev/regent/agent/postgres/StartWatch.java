@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres;
 
+import dev.regent.config.load.TextFile;
 import dev.regent.protocol.report.PostgresStatus;
 import java.io.IOException;
 import java.time.Duration;
@@ -58,7 +59,7 @@ final class StartWatch {
       return lastOf(
           server.files().readTail(server.settings().logFile(), TAIL_BYTES).lines().toList());
     } catch (IOException unreadable) {
-      LOG.info("log not readable reason={}", unreadable.toString());
+      LOG.info("log not readable reason={}", TextFile.reason(unreadable));
       return "(unreadable)";
     }
   }

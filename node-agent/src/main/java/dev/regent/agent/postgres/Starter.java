@@ -3,6 +3,7 @@ package dev.regent.agent.postgres;
 import dev.regent.agent.engine.Job.Upstream;
 import dev.regent.agent.guard.Guard;
 import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.text.DurationFormat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -59,7 +60,8 @@ record Starter(ServerContext server, Directory directory, SyncControl sync, int 
     if (!exhausted) {
       throw JobFailed.retry(
           "replay-stands-still",
-          "local WAL is not replayed, and nothing was for " + RECOVERING.patience());
+          "local WAL is not replayed, and nothing was for "
+              + DurationFormat.of(RECOVERING.patience()));
     }
   }
 
@@ -141,7 +143,7 @@ record Starter(ServerContext server, Directory directory, SyncControl sync, int 
       throw JobFailed.retry(
           "start-timeout",
           "no answer, and recovery did nothing for %s: %s"
-              .formatted(RECOVERING.patience(), logTail()));
+              .formatted(DurationFormat.of(RECOVERING.patience()), logTail()));
     }
   }
 

@@ -82,7 +82,7 @@ final class OpenNode implements Visit.Part {
       if (!Files.exists(secrets().resolve(Authority.FILE))) {
         authority.write(Files.createDirectories(secrets()));
         hasWrittenAuthority = true;
-      } else if (!Authority.read(secrets()).key().text().equals(authority.key().text())) {
+      } else if (!Authority.read(secrets()).key().digest().equals(authority.key().digest())) {
         throw new IOException(
             "%s has another %s; move it away".formatted(secrets(), Authority.FILE));
       }

@@ -41,6 +41,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /** The agent of data node a; voters a, b and the witness w, which leads. */
 final class Node {
@@ -58,6 +59,9 @@ final class Node {
   static final Duration WALL_AHEAD = Duration.ofDays(20_000);
 
   private static final AgentSetup SETUP = setup();
+
+  /** A duration, a record or an exception as Java prints it. */
+  private static final Pattern JAVA = Pattern.compile("\\bPT\\d|\\b[A-Z]\\w+\\[|Exception\\b");
 
   AgentState state;
   MonotonicTime now = new MonotonicTime(Duration.ofHours(1).toNanos());
@@ -169,6 +173,11 @@ final class Node {
 
   Node give(AgentInput input, Instant wall) {
     AgentStep step = Agent.decide(state, input, now, wall);
+    for (AgentEffect effect : step.effects()) {
+      if (effect instanceof AgentEffect.Note note && JAVA.matcher(note.text()).find()) {
+        throw new AssertionError("The log shows Java: " + note.text());
+      }
+    }
     state = step.next();
     effects = step.effects();
     return this;

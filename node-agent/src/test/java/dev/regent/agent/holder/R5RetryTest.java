@@ -142,9 +142,9 @@ class R5RetryTest {
   @DisplayName("L5: the log has what was started, what failed and why, and what was stopped")
   void theLogHasTheJobs() {
     Node node = standing();
-    assertThat(notes(node)).contains("start job=Start[]");
+    assertThat(notes(node)).contains("start job=start");
     assertThat(notes(node.ends(FAILED)))
-        .anyMatch(note -> note.startsWith("job failed job=Start[] code=code: message"));
+        .anyMatch(note -> note.startsWith("job failed job=start code=code: message"));
     Node stopping = Node.serving().told(12, new Desired.HandOff(Node.T1, Node.B, true));
     assertThat(notes(stopping.ends(new JobResult.Stopped(Node.END))))
         .contains("stopped for switchover revision=" + Node.revision(12));

@@ -107,7 +107,7 @@ class S2AnswerTest {
     assertThat(notes(node)).isEmpty();
     assertThat(node.of(AgentEffect.Broadcast.class)).hasSize(1);
     node.told(14, new Desired.Observe());
-    assertThat(notes(node)).anyMatch(note -> note.startsWith("obey revision="));
+    assertThat(notes(node)).anyMatch(note -> note.matches("[A-Z].*: .*revision=.*"));
   }
 
   @Test

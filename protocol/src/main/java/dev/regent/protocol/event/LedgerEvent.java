@@ -167,7 +167,7 @@ public sealed interface LedgerEvent {
   /** Who belongs to the database changes, or who votes; the primary stays as it is (M11). */
   sealed interface OfMembers extends LedgerEvent {}
 
-  /** The nodes of the formation's files, before the first change of them (M8). */
+  /** The nodes of the configuration, before they first change (M8) or at new addresses (M19). */
   record MembersRecorded(List<Member> members) implements OfMembers {}
 
   /** A person added a node; it has no vote yet, and nobody counts on it (M8). */

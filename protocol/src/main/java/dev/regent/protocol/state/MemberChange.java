@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 
 /**
  * How the nodes of a database change while it runs: M1, M8, M9. Only under a serving primary, so
@@ -23,11 +24,20 @@ final class MemberChange {
 
   /** From here on the ledger names the nodes, and not the files. */
   static DatabaseState recorded(DatabaseState state, LedgerEvent.MembersRecorded recorded) {
-    Invariants.require(state.members().isEmpty(), "the members are recorded once");
+    Invariants.require(
+        state.members().stream().allMatch(known -> isOnlyMoved(known, recorded.members())),
+        "the members are recorded once, and later only their addresses (M19)");
     List<NodeId> nodes = recorded.members().stream().map(Member::node).toList();
     Invariants.require(
         nodes.containsAll(state.voters().nodes()), "every voter is a member, in " + nodes);
     return state.with(sorted(recorded.members()));
+  }
+
+  private static boolean isOnlyMoved(List<Member> before, List<Member> after) {
+    return !before.equals(after)
+        && before.size() == after.size()
+        && IntStream.range(0, before.size())
+            .allMatch(i -> before.get(i).at(after.get(i)).equals(after.get(i)));
   }
 
   static DatabaseState added(DatabaseState state, LedgerEvent.NodeAdded added) {

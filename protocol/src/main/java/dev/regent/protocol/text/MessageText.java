@@ -1,6 +1,7 @@
 package dev.regent.protocol.text;
 
 import java.util.Collection;
+import java.util.Locale;
 import java.util.stream.Collectors;
 
 /** Prepares text of unknown origin and size for messages, the status and the history. */
@@ -38,6 +39,20 @@ public final class MessageText {
             .collect(Collectors.joining(separator));
     int rest = items.size() - ITEMS_NAMED;
     return rest > 0 ? "%s%sand %d more".formatted(named, separator, rest) : named;
+  }
+
+  /** Names a case of a sealed type for a log line, as in "primary-granted". */
+  public static String kind(Object value) {
+    return hyphenated(value.getClass().getSimpleName().replaceAll("(?<=[a-z])(?=[A-Z])", "_"));
+  }
+
+  /** Names a constant for a log line, as in "postgres-down". */
+  public static String name(Enum<?> constant) {
+    return hyphenated(constant.name());
+  }
+
+  private static String hyphenated(String name) {
+    return name.replace('_', '-').toLowerCase(Locale.ROOT);
   }
 
   /** Whether the text has no unpaired surrogate, which UTF-8 cannot represent. */

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.report.NodeReport;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class MessageTextTest {
@@ -70,6 +72,14 @@ class MessageTextTest {
       assertThat(shown.getBytes(StandardCharsets.UTF_8).length)
           .isLessThanOrEqualTo(Limit.MESSAGE_BYTES);
     }
+  }
+
+  @Test
+  void durationsHaveOrdinaryUnits() {
+    assertThat(
+            LongStream.of(0, 250, 3400, 90_000, 300_000, 305_000, 9_000_000)
+                .mapToObj(millis -> DurationFormat.of(Duration.ofMillis(millis))))
+        .containsExactly("0 ms", "250 ms", "3.4 s", "90 s", "5 min", "5 min 5 s", "2 h 30 min");
   }
 
   @Test

@@ -74,7 +74,7 @@ final class MemberTexts {
   private static EventText of(LedgerEvent.MembersRecorded recorded) {
     return EventText.general(
         "members-recorded",
-        "the members change for the first time",
+        "the members changed for the first time, or moved to new addresses",
         "the ledger names them from here on, whatever the nodes' files say: "
             + Words.list(recorded.members().stream().map(Member::node).toList()));
   }

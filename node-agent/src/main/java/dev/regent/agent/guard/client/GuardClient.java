@@ -5,6 +5,8 @@ import dev.regent.agent.guard.core.GuardCommand;
 import dev.regent.agent.guard.wire.FromGuard;
 import dev.regent.protocol.Session;
 import dev.regent.protocol.Token;
+import dev.regent.protocol.text.DurationFormat;
+import dev.regent.protocol.text.MessageText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -140,7 +142,11 @@ public final class GuardClient extends CommandedGuard {
     } catch (IOException | ExecutionException broken) {
       lose("the guard is gone or serves a newer daemon: " + broken.getMessage());
     } catch (TimeoutException silent) {
-      lose("the guard did not answer " + command + " within " + deadline);
+      lose(
+          "the guard did not answer "
+              + MessageText.kind(command)
+              + " within "
+              + DurationFormat.of(deadline));
     }
     throw new GuardLost(listeners.reason());
   }

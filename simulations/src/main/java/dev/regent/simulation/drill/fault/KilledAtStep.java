@@ -28,17 +28,17 @@ record KilledAtStep(Step step, Part part) implements Fault {
 
   /** A step of a failover, of the old primary's return and of the way back to redundancy. */
   enum Step {
-    REVOKED("committed revision=\\S+ PrimaryRevoked\\["),
-    CUT("start job=Cut\\["),
-    GRANTED("committed revision=\\S+ PrimaryGranted\\["),
+    REVOKED("committed revision=\\S+ event=primary-revoked\\b"),
+    CUT("start job=cut\\b"),
+    GRANTED("committed revision=\\S+ event=primary-granted\\b"),
     LEASED("lease held token="),
-    PROMOTING("start job=Promote\\["),
-    PROMOTED("committed revision=\\S+ Promoted\\["),
-    OPENING("start job=Open\\["),
-    CHECKPOINT("start job=Checkpoint\\["),
-    FOLLOWING("start job=Follow\\["),
-    SYNC_PLANNED("committed revision=\\S+ SyncPlanned\\["),
-    SYNC_SET("committed revision=\\S+ SyncSetChanged\\[");
+    PROMOTING("start job=promote\\b"),
+    PROMOTED("committed revision=\\S+ event=promoted\\b"),
+    OPENING("start job=open\\b"),
+    CHECKPOINT("start job=checkpoint\\b"),
+    FOLLOWING("start job=follow\\b"),
+    SYNC_PLANNED("committed revision=\\S+ event=sync-planned\\b"),
+    SYNC_SET("committed revision=\\S+ event=sync-set-changed\\b");
 
     private final String pattern;
 

@@ -1,0 +1,51 @@
+package dev.regent.controller.voter;
+
+import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.text.MessageText;
+
+/** Describes a ledger event in one line of the log. {@code regent history} has the details. */
+final class EventLog {
+  private EventLog() {}
+
+  static String describe(LedgerEvent event) {
+    return "event=" + MessageText.kind(event) + details(event);
+  }
+
+  private static String details(LedgerEvent event) {
+    return switch (event) {
+      case LedgerEvent.PrimaryGranted granted ->
+          " node=%s timeline=%s reason=%s"
+              .formatted(
+                  granted.holder().node(), granted.timeline(), MessageText.name(granted.reason()));
+      case LedgerEvent.Promoted promoted ->
+          " token=%s timeline=%s lsn=%s"
+              .formatted(promoted.token(), promoted.timeline(), promoted.endOfRecovery());
+      case LedgerEvent.PrimaryRevoked revoked ->
+          " token=%s reason=%s".formatted(revoked.token(), MessageText.name(revoked.reason()));
+      case LedgerEvent.PrimaryFenced(var token, var by) -> " token=%s by=%s".formatted(token, by);
+      case LedgerEvent.SwitchoverStarted started ->
+          " target=%s by=%s".formatted(started.target(), started.by());
+      case LedgerEvent.SwitchoverAborted(var reason) -> ": " + reason;
+      case LedgerEvent.SyncSetChanged(var sync, var reason) ->
+          " standbys=%s required=%d reason=%s"
+              .formatted(sync.members(), sync.confirmations(), MessageText.name(reason));
+      case LedgerEvent.Genesis _,
+          LedgerEvent.LeaderElected _,
+          LedgerEvent.BootstrapStarted _,
+          LedgerEvent.RestartPlanned _,
+          LedgerEvent.SyncPlanned _,
+          LedgerEvent.VoterReplaced _,
+          LedgerEvent.Paused _,
+          LedgerEvent.ResumeRequested _,
+          LedgerEvent.Resumed _,
+          LedgerEvent.ModeOrdered _,
+          LedgerEvent.ModeRelaxed _,
+          LedgerEvent.OfMembers _,
+          LedgerEvent.OfSettings _,
+          LedgerEvent.OfSchedule _,
+          LedgerEvent.SiteChanged _,
+          LedgerEvent.HookRan _ ->
+          "";
+    };
+  }
+}

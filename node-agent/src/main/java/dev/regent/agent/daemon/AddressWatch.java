@@ -1,0 +1,110 @@
+package dev.regent.agent.daemon;
+
+import dev.regent.config.settings.CellSettings;
+import dev.regent.config.settings.NodeSettings;
+import dev.regent.controller.actor.CellSystem;
+import dev.regent.controller.task.Periodic;
+import dev.regent.controller.voter.VoterState;
+import dev.regent.protocol.DatabaseName;
+import dev.regent.protocol.Member;
+import dev.regent.protocol.NodeId;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Warns when this node listens at an address at which the other nodes do not look for it. */
+final class AddressWatch {
+  static final String WARNING = "node-address";
+
+  private static final Logger LOG = LoggerFactory.getLogger(AddressWatch.class);
+  private static final Duration INTERVAL = Duration.ofSeconds(10);
+
+  private final CellSettings cell;
+  private final NodeId self;
+  private final CellSystem system;
+  private final Map<DatabaseName, String> warned = new HashMap<>();
+  private Optional<String> loopback = Optional.empty();
+  private boolean isResolved;
+
+  AddressWatch(CellSettings cell, NodeId self, CellSystem system) {
+    this.cell = cell;
+    this.self = self;
+    this.system = system;
+  }
+
+  /** Checks on a thread of its own, because a name server may be slow. */
+  void start() {
+    Periodic.start("addresses", INTERVAL, this::check);
+  }
+
+  private void check() {
+    // The daemon bound its ports when it started, so a later change of the name changes nothing.
+    if (!isResolved) {
+      List<String> hosts = cell.nodes().stream().map(NodeSettings::host).toList();
+      loopback = loopback(cell.node(self).orElseThrow().host(), hosts, AddressWatch::resolve);
+      isResolved = true;
+    }
+    cell.databases().forEach(database -> check(database.name()));
+  }
+
+  /** A warning is repeated, because a voter that restarts forgets it. */
+  private void check(DatabaseName database) {
+    Optional<String> found =
+        loopback.or(() -> system.view(database).state().flatMap(AddressWatch::moved));
+    Optional<String> before = Optional.ofNullable(warned.remove(database));
+    found.ifPresent(message -> warned.put(database, message));
+    if (!found.equals(before)) {
+      LOG.warn("warning={} {}", WARNING, found.orElse("is over"));
+    }
+    if (found.isPresent() || before.isPresent()) {
+      system.tell(database, WARNING, found);
+    }
+  }
+
+  /** Explains that {@code own} is a loopback address although another node is on the network. */
+  static Optional<String> loopback(
+      String own, List<String> hosts, Function<String, Optional<InetAddress>> resolver) {
+    return resolver
+        .apply(own)
+        .filter(InetAddress::isLoopbackAddress)
+        .filter(_ ->
+            hosts.stream()
+                .flatMap(host -> resolver.apply(host).stream())
+                .anyMatch(address -> !address.isLoopbackAddress()))
+        .map(address ->
+            ("this node's host %s resolves to the loopback address %s, which the other nodes cannot"
+                    + " reach; put the machine's real address into /etc/hosts or into the cluster"
+                    + " configuration, and restart Regent")
+                .formatted(own, address.getHostAddress()));
+  }
+
+  private static Optional<String> moved(VoterState voter) {
+    return voter
+        .replica()
+        .state()
+        .filter(voter.setup()::hasMoved)
+        .flatMap(state -> state.member(voter.setup().self()))
+        .map(Member::cluster)
+        .map(
+            ("the ledger has the address %s for this node, and the cluster configuration has"
+                    + " another; the ledger adopts new addresses once a majority of the voters has"
+                    + " moved, but a single node has to be removed and added again")
+                ::formatted);
+  }
+
+  private static Optional<InetAddress> resolve(String host) {
+    try {
+      return Optional.of(InetAddress.getByName(host));
+    } catch (UnknownHostException _) {
+      // The warning host-names reports a name that is not found.
+      return Optional.empty();
+    }
+  }
+}

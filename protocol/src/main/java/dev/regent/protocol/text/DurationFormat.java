@@ -1,0 +1,29 @@
+package dev.regent.protocol.text;
+
+import java.time.Duration;
+
+/** Writes durations for messages and logs, in place of Java's {@code PT3.4S}. */
+public final class DurationFormat {
+  private static final Duration TWO_MINUTES = Duration.ofMinutes(2);
+  private static final Duration TWO_HOURS = Duration.ofHours(2);
+
+  private DurationFormat() {}
+
+  /** For example "250 ms", "3.4 s", "5 min" or "2 h 30 min". Smaller parts are dropped. */
+  public static String of(Duration time) {
+    if (time.toSeconds() < 1) {
+      return time.toMillis() + " ms";
+    }
+    if (time.compareTo(TWO_MINUTES) < 0) {
+      int tenths = time.toMillisPart() / 100;
+      return time.toSeconds() + (tenths == 0 ? "" : "." + tenths) + " s";
+    }
+    return time.compareTo(TWO_HOURS) < 0
+        ? time.toMinutes() + " min" + part(time.toSecondsPart(), "s")
+        : time.toHours() + " h" + part(time.toMinutesPart(), "min");
+  }
+
+  private static String part(int count, String unit) {
+    return count == 0 ? "" : " " + count + " " + unit;
+  }
+}
