@@ -34,6 +34,7 @@ final class FollowingSlots {
   private final ServerContext server;
   private final AnchorPace pace;
   private final AheadConsumers ahead;
+  private final IdleSlots idle;
   private final HeldSession toOwn;
   private final HeldSession toPrimary;
   private final AtomicBoolean busy = new AtomicBoolean();
@@ -57,6 +58,7 @@ final class FollowingSlots {
     this.server = server;
     this.pace = new AnchorPace(server);
     this.ahead = new AheadConsumers(server);
+    this.idle = new IdleSlots(server.waits(), server.warnings());
     this.toOwn = new HeldSession(server.sessions());
     this.toPrimary = new HeldSession(server.sessions());
   }
@@ -85,8 +87,10 @@ final class FollowingSlots {
       SqlSession own = toOwn.to(server.sessions().own());
       hasLogical = LogicalAnchor.isPossible(own);
       if (own.isTrue("SELECT pg_is_in_recovery()")) {
+        idle.update(IdleSlots.of(own, SlotNotes.read(server.layout()).slots()));
         asStandby(own);
       } else {
+        idle.update(IdleSlots.of(own, List.of()));
         asPrimary(own);
       }
     } catch (JobFailed | IOException notNow) {
@@ -163,7 +167,7 @@ final class FollowingSlots {
     missing.clear();
     tell("slots-missing", List.of());
     ahead.forget();
-    Optional<Peer> primary = primary();
+    Optional<Peer> primary = primary(server);
     if (primary.isEmpty()) {
       return;
     }
@@ -197,7 +201,8 @@ final class FollowingSlots {
     }
   }
 
-  private Optional<Peer> primary() throws IOException {
+  /** Returns the primary of a standby, unless the standby follows nothing. */
+  static Optional<Peer> primary(ServerContext server) throws IOException {
     String conninfo = server.config().dynamic().conninfo();
     if (conninfo.isEmpty()) {
       return Optional.empty();
@@ -251,6 +256,10 @@ final class FollowingSlots {
   private static void followPhysical(SqlSession own, List<UserSlot> theirs) throws JobFailed {
     for (UserSlot slot : theirs) {
       if (!slot.isLogical()) {
+        // A new slot keeps WAL from the last restartpoint on, which must not be too late.
+        if (own.isTrue("SELECT redo_lsn <= ? FROM pg_control_checkpoint()", slot.position())) {
+          Slots.dropIfHoldingVacuum(own, slot.name());
+        }
         Slots.ensure(own, slot.name());
         own.run(
             "SELECT pg_replication_slot_advance(slot_name,"

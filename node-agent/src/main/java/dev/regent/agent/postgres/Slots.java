@@ -38,6 +38,9 @@ final class Slots {
     for (Peer peer : server.peers().now()) {
       String slot = PostgresSettings.slotOf(peer.node());
       try {
+        if (inRecovery) {
+          dropIfHoldingVacuum(session, slot);
+        }
         ensure(session, slot);
         if (inRecovery) {
           advance(session, slot);
@@ -92,6 +95,19 @@ final class Slots {
     if (found.isEmpty()) {
       session.run("SELECT pg_create_physical_replication_slot(?, true)", slot);
     }
+  }
+
+  /**
+   * On a standby, drops an inactive physical slot that still has the {@code xmin} of its last
+   * consumer, so that it can be created again without one. Advancing a slot does not clear its
+   * {@code xmin}, and {@code hot_standby_feedback} would pass it on to the primary for ever.
+   */
+  static void dropIfHoldingVacuum(SqlSession standby, String slot) throws JobFailed {
+    standby.run(
+        "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots"
+            + " WHERE slot_name = ? AND slot_type = 'physical' AND NOT active"
+            + " AND coalesce(xmin, catalog_xmin) IS NOT NULL AND pg_is_in_recovery()",
+        slot);
   }
 
   /** On a primary, for a standby that has all before {@code reached} and no walsender there. */

@@ -151,6 +151,38 @@ class FollowingSlotsTest {
     }
   }
 
+  @Test
+  void anOldPrimarysIdleSlotsDoNotHoldBackVacuum() throws Exception {
+    try (TestCluster cluster = new TestCluster("a", "b")) {
+      TestNode a = cluster.get(0);
+      TestNode b = cluster.get(1);
+      a.becomeFirstPrimary();
+      b.follow(a, Remedy.NONE);
+      try (Connection admin = b.admin()) {
+        admin.createStatement().execute("ALTER SYSTEM SET hot_standby_feedback = on");
+      }
+      b.must(new Job.Reload(b.next()));
+      String held = "SELECT count(xmin) || ' of ' || count(*) FROM pg_replication_slots";
+      until(() -> a.query(held).equals("1 of 1"), a, b, "the slot of b has an xmin");
+      a.query("SELECT pg_create_physical_replication_slot('abandoned', true)");
+      b.cut();
+      a.insert(1);
+      try (Sessions sessions = new Sessions(a.settings)) {
+        until(
+            () -> IdleSlots.of(sessions.working(), List.of()).size() == 2, a, b, "two idle slots");
+        assertThat(IdleSlots.of(sessions.working(), List.of()))
+            .map(slot -> slot.name() + " " + slot.holdsVacuum())
+            .containsExactly("abandoned false", "regent_b true");
+      }
+      a.query("SELECT pg_drop_replication_slot('abandoned')");
+
+      a.must(new Job.Kill());
+      a.must(new Job.Start());
+
+      until(() -> a.query(held).equals("0 of 1"), a, b, "the slot is there without an xmin");
+    }
+  }
+
   private static TestCluster cluster() throws IOException {
     return new TestCluster(Programs.chosen(), "logical", List.of("a", "b"));
   }
