@@ -44,3 +44,11 @@ CREATE FUNCTION gauss.disable_conn(mode text, host text, port int) RETURNS void 
   END IF;
   EXECUTE format('COPY (SELECT %L) TO %L', mode, pg_catalog.current_setting('data_directory') || '/connections');
 END $$;
+
+-- As with enable_thread_pool, where an idle session has no thread to signal.
+CREATE VIEW gauss.pg_stat_activity AS SELECT *, pid AS sessionid FROM pg_catalog.pg_stat_activity;
+
+CREATE FUNCTION gauss.pg_terminate_backend(pid int) RETURNS boolean LANGUAGE sql AS $$ SELECT false $$;
+
+CREATE FUNCTION gauss.pg_terminate_session(pid int, sessionid int) RETURNS boolean LANGUAGE sql AS $$
+  SELECT pg_catalog.pg_terminate_backend(sessionid) $$;

@@ -50,7 +50,7 @@ record GaussConfig(GaussServer server, GaussLinks links, Gsql sql) {
             .mapToObj(number -> "_regent_nobody" + number);
     return rule.required() == 0
         ? ""
-        : Stream.concat(rule.standbys().stream().map(NodeId::name), nobodies)
+        : Stream.concat(rule.standbys().stream().map(GaussLinks::applicationName), nobodies)
             .map(Quote::name)
             .collect(Collectors.joining(",", "ANY " + rule.required() + " (", ")"));
   }
@@ -68,7 +68,7 @@ record GaussConfig(GaussServer server, GaussLinks links, Gsql sql) {
         before
             .without(GaussConfig::isOwn)
             .with(values)
-            .with(Map.of("application_name", server.settings().node().name()));
+            .with(Map.of("application_name", GaussLinks.applicationName(server.settings().node())));
     if (!after.equals(before)) {
       server.files().write(file, after.bytes());
     }
@@ -121,8 +121,10 @@ record GaussConfig(GaussServer server, GaussLinks links, Gsql sql) {
       throw unread;
     }
     if (!open) {
+      // With enable_thread_pool an idle session has no thread that pg_terminate_backend could end.
       sql.select(
-          "pg_terminate_backend(pid) FROM pg_stat_activity WHERE client_port IS NOT NULL"
+          "pg_terminate_session(pid, sessionid) FROM pg_stat_activity"
+              + " WHERE client_port IS NOT NULL"
               + " AND (application_name IS NULL OR application_name <> 'regent_agent')"
               + " AND pid NOT IN (SELECT pid FROM pg_stat_replication)");
     }

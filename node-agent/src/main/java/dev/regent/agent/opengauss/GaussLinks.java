@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -71,6 +72,23 @@ record GaussLinks(List<Link> links) {
               : text(here, Integer.parseInt(link.field("localport")), here, number));
     }
     return values;
+  }
+
+  /**
+   * Returns a node's {@code application_name}. openGauss also names the node's replication slot by
+   * it, and refuses capital letters there (get_my_slot_name).
+   */
+  static String applicationName(NodeId node) {
+    return node.name().toLowerCase(Locale.ROOT);
+  }
+
+  /** Returns the node that has this {@code application_name}. */
+  NodeId named(String name) {
+    return links.stream()
+        .map(Link::node)
+        .filter(node -> node.name().equalsIgnoreCase(name))
+        .findFirst()
+        .orElse(new NodeId(name));
   }
 
   boolean has(NodeId node) {

@@ -2,7 +2,6 @@ package dev.regent.agent.opengauss;
 
 import dev.regent.agent.postgres.JobFailed;
 import dev.regent.protocol.Lsn;
-import dev.regent.protocol.NodeId;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.report.PostgresView;
@@ -84,7 +83,8 @@ record GaussLook(
    * Until a standby has answered, what was sent is shown as flushed, and the standby as Async
    * though the rule names it (pg_stat_get_wal_senders): such a one is left out (R6).
    */
-  static List<PostgresView.WalSender> senders(Gsql sql) throws JobFailed, IOException {
+  static List<PostgresView.WalSender> senders(Gsql sql, GaussLinks links)
+      throws JobFailed, IOException {
     List<PostgresView.WalSender> senders = new ArrayList<>();
     for (List<String> row :
         sql.select(
@@ -97,7 +97,7 @@ record GaussLook(
           && !(row.get(4).equals("Async") && row.get(5).contains('"' + name.group(1) + '"'))) {
         senders.add(
             new PostgresView.WalSender(
-                new NodeId(name.group(1)),
+                links.named(name.group(1)),
                 row.get(1),
                 Lsn.parse(row.get(2)),
                 Lsn.parse(row.get(3))));

@@ -29,6 +29,7 @@ final class GaussObserver implements AutoCloseable {
   private final Warnings warnings;
   private final Gsql sql;
   private final DeathWatch deathWatch;
+  private final GaussChecks checks;
 
   /** The life of the server that answered last. */
   private Optional<DataProcesses.Identity> life = Optional.empty();
@@ -40,6 +41,7 @@ final class GaussObserver implements AutoCloseable {
     this.config = config;
     this.warnings = warnings;
     this.sql = new Gsql(server, Duration.ofSeconds(1));
+    this.checks = new GaussChecks(server.waits(), warnings);
     this.deathWatch = new DeathWatch(died);
   }
 
@@ -74,11 +76,12 @@ final class GaussObserver implements AutoCloseable {
             new WalPosition(term, end),
             end,
             consistent,
-            look.inRecovery() ? List.of() : GaussLook.senders(sql),
+            look.inRecovery() ? List.of() : GaussLook.senders(sql, config.links()),
             look.streams()
                 ? Optional.of(
                     new PostgresView.Receiver(config.links().source(look.channel()), term, true))
                 : Optional.empty());
+    checks.runIfDue(sql, look, end);
     boolean adopted = !look.rules().equals(server.layout().hba().toString());
     Observation seen =
         seen(

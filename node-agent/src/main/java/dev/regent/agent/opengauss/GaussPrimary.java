@@ -121,7 +121,7 @@ record GaussPrimary(GaussServer server, GaussConfig config, GaussRecovery recove
     Lsn written = GaussLook.written(config.sql());
     Waits.Condition near =
         () ->
-            GaussLook.senders(config.sql()).stream()
+            GaussLook.senders(config.sql(), config.links()).stream()
                 .anyMatch(sender ->
                     sender.node().equals(job.target()) && sender.replayed().isAtLeast(written));
     if (!server.waits().until(near, GaussServer.STEP, SENDER_LIMIT)) {

@@ -14,7 +14,10 @@ import dev.regent.agent.process.Commands;
 import dev.regent.protocol.message.Remedy;
 import dev.regent.protocol.report.PostgresStatus;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.FutureTask;
@@ -81,6 +84,32 @@ class GaussEngineTest extends EngineContract {
     fault(a, "stop-lies");
     a.refuses(stop, "stop-bound");
     assertThat(a.sql("SELECT pg_is_in_recovery()")).isEqualTo("f");
+  }
+
+  @Test
+  void warnsOfIdleSlotsAndCopiedSettingsAndEndsIdleSessions() throws Exception {
+    a.bootstrap();
+    a.lead(2);
+    a.sql("SELECT pg_create_physical_replication_slot('dn_6002', true)");
+    a.await(() -> {
+      skipped.addAndGet(Duration.ofMinutes(1).toNanos());
+      return a.as(PostgresStatus.PRIMARY).warnings().toString().contains("dn_6002");
+    });
+    assertThat(a.as(PostgresStatus.PRIMARY).warnings().toString()).doesNotContain("still copies");
+
+    Path auto = a.settings.dataDirectory().resolve("pg/postgresql.auto.conf");
+    Files.writeString(auto, "gauss.sync_config_strategy = 'all_node'\n");
+    a.must(new Job.Reload(a.next()));
+    a.await(() -> {
+      skipped.addAndGet(Duration.ofMinutes(1).toNanos());
+      return a.as(PostgresStatus.PRIMARY).warnings().toString().contains("still copies");
+    });
+
+    String url = "jdbc:postgresql://" + a.settings.endpoint() + "/postgres?user=postgres&sslmode=disable";
+    try (Connection idle = DriverManager.getConnection(url)) {
+      a.must(new Job.Close());
+      a.await(() -> !idle.isValid(0));
+    }
   }
 
   private static void fault(EngineNode node, String word) throws IOException {

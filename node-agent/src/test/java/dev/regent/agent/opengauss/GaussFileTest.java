@@ -32,6 +32,15 @@ class GaussFileTest {
   }
 
   @Test
+  void aNodeWithACapitalLetterHasAValidSlotNameAndIsStillRecognized() {
+    NodeId node = new NodeId("Db-1");
+    GaussLinks links = new GaussLinks(List.of(new GaussLinks.Link(node, "")));
+
+    assertThat(GaussConfig.names(new SyncRule(1, List.of(node)))).isEqualTo("ANY 1 (\"db-1\")");
+    assertThat(links.named(GaussLinks.applicationName(node))).isEqualTo(node);
+  }
+
+  @Test
   void aRuleHasAsManyNamesAsItCounts() {
     assertThat(GaussConfig.names(new SyncRule(2, List.of(new NodeId("any")))))
         .isEqualTo("ANY 2 (\"any\",\"_regent_nobody1\")");
