@@ -32,8 +32,8 @@ final class RestartCommand extends Asking {
                 "restart",
                 """
                 Restart the standbys one at a time, switch over, and then restart the old primary.
-                No data is lost, and writes stop only during the switchover. If the command is
-                interrupted, run it again.
+                Writes stop only during the switchover. No data is lost, except that unlogged
+                tables are emptied. If the command is interrupted, run it again.
                 """,
                 Shared.with(NODE, PENDING, Change.AT, Change.DRY_RUN, LIMIT))
             .withExamples("regent restart --pending"),
@@ -107,7 +107,10 @@ final class RestartCommand extends Asking {
       Arguments arguments = outcome.request().arguments();
       if (arguments.has(Change.DRY_RUN.name())) {
         return outcome.end(
-            Outcome.End.POSSIBLE, "dry run, nothing was changed; the command would " + text(steps));
+            Outcome.End.POSSIBLE,
+            "dry run, nothing was changed; the command would "
+                + text(steps)
+                + unloggedNotice(steps));
       }
       JsonText body = new JsonText().text("by", outcome.request().terminal().person());
       if (step.verb().equals("restart")) {
@@ -180,6 +183,15 @@ final class RestartCommand extends Asking {
           ? Goal.TASK.judge(new Json(Map.of()), Optional.of(step.node()), now)
           : Goal.OTHER_PRIMARY.judge(
               new Json(Map.of("primary", step.node())), Optional.empty(), now);
+    }
+
+    /** The primary comes back through recovery, or is replaced by a standby. */
+    private String unloggedNotice(List<Step> steps) {
+      Optional<String> primary =
+          outcome.request().nodes().read(path).map(read -> read.json().shown("primary"));
+      return steps.stream().anyMatch(step -> primary.equals(Optional.of(step.node())))
+          ? ", which empties any unlogged tables"
+          : "";
     }
 
     private static String text(List<Step> steps) {

@@ -1,6 +1,7 @@
 package dev.regent.agent.postgres;
 
 import dev.regent.protocol.Lsn;
+import dev.regent.protocol.TimelineId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +31,25 @@ record ArchivedSoFar(ServerContext server) {
     String last = primary.value(QUERY);
     if (SEGMENT.matcher(last).matches()) {
       server.files().replaceIfDifferent(server.layout().archivedNote(), last + "\n");
+    } else if (!server.files().exists(server.layout().archivedNote())) {
+      noteBeforeOldestWaiting(primary);
+    }
+  }
+
+  /** A primary that has archived nothing on its timeline still needs a successor to catch up. */
+  private void noteBeforeOldestWaiting(SqlSession primary) throws JobFailed, IOException {
+    for (List<String> row :
+        primary.rows(
+            "SELECT least(min(left(name, 24)), pg_walfile_name(pg_current_wal_lsn()))"
+                + " FROM pg_ls_archive_statusdir() WHERE name ~ '^[0-9A-F]{24}[.]ready$'"
+                + " HAVING current_setting('archive_mode') = 'on'")) {
+      WalFiles wal = new WalFiles(server.layout().wal(), FlushPosition.segmentBytes(primary));
+      long before = endOfNext(row.getFirst(), wal.segmentBytes()).value() - 3 * wal.segmentBytes();
+      server
+          .files()
+          .replaceIfDifferent(
+              server.layout().archivedNote(),
+              wal.segmentName(TimelineId.NONE, new Lsn(before)) + "\n");
     }
   }
 

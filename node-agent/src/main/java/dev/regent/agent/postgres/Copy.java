@@ -98,6 +98,8 @@ record Copy(ServerContext server, Directory directory) {
 
   private void copy(UpstreamServer upstream, Path side, List<String> slot, long bytes)
       throws JobFailed, IOException {
+    // pg_basebackup needs one WAL sender for the files and one for the WAL.
+    WalSenderLimit.makeRoom(upstream.session(), 2);
     List<String> command = command(upstream, side);
     command.addAll(slot);
     List<Path> places = new ArrayList<>(outside());

@@ -26,6 +26,9 @@ record Following(ServerContext server, Optional<Upstream> through) {
 
   /** Waits as long as there is progress, in what is received or in what is replayed. */
   void await(UpstreamServer upstream) throws JobFailed, IOException {
+    if (through.isEmpty()) {
+      WalSenderLimit.makeRoomFor(upstream.session(), server.settings().node());
+    }
     Lsn target = upstream.flushed();
     boolean follows =
         server

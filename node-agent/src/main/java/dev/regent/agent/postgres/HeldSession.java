@@ -20,7 +20,7 @@ final class HeldSession implements AutoCloseable {
   SqlSession to(Endpoint endpoint) throws JobFailed {
     if (!to.equals(Optional.of(endpoint)) || held.filter(SqlSession::answers).isEmpty()) {
       close();
-      held = Optional.of(sessions.in(endpoint, "postgres"));
+      held = Optional.of(sessions.ordinary(endpoint));
       to = Optional.of(endpoint);
     }
     return held.orElseThrow();

@@ -81,17 +81,17 @@ final class Sessions implements AutoCloseable {
 
   /** A new backend of the own server: it has read whatever settings the postmaster has read. */
   SqlSession fresh() throws JobFailed {
-    return open(own(), new Properties());
+    return in(own(), "postgres");
   }
 
   /** For a question beside the job that runs, also when clients took every connection. */
   SqlSession beside() throws JobFailed {
-    return open(own(), walSender());
+    return fresh();
   }
 
   /** A session of a peer's server. */
   SqlSession remote(Endpoint endpoint) throws JobFailed {
-    return open(endpoint, walSender());
+    return replication(endpoint);
   }
 
   void dropObserving() {
@@ -111,7 +111,7 @@ final class Sessions implements AutoCloseable {
   }
 
   private SqlSession usable(Optional<SqlSession> held) throws JobFailed {
-    return held.isPresent() && !held.get().isBroken() ? held.get() : open(own(), walSender());
+    return held.isPresent() && !held.get().isBroken() ? held.get() : replication(own());
   }
 
   /** Where this agent reaches its own server. */
@@ -147,7 +147,7 @@ final class Sessions implements AutoCloseable {
     }
   }
 
-  /** An ordinary session of a server, in one of its databases. */
+  /** A session in one database. It uses a WAL sender if clients have taken all connections. */
   SqlSession in(Endpoint endpoint, String database) throws JobFailed {
     if (database.indexOf(SqlSession.UNREADABLE) >= 0) {
       throw JobFailed.stop(
@@ -155,11 +155,36 @@ final class Sessions implements AutoCloseable {
           "Regent cannot connect to database %s, because its name is not valid UTF-8; rename it"
               .formatted(Quote.forMessage(database)));
     }
-    return open(endpoint, database, new Properties());
+    try {
+      return open(endpoint, database, new Properties());
+    } catch (JobFailed.Sql refused) {
+      requireFull(refused);
+      return open(endpoint, database, walSender());
+    }
   }
 
-  private SqlSession open(Endpoint endpoint, Properties properties) throws JobFailed {
-    return open(endpoint, "postgres", properties);
+  /** A session that may be held for long, and so must not take a WAL sender from a standby. */
+  SqlSession ordinary(Endpoint endpoint) throws JobFailed {
+    return open(endpoint, "postgres", new Properties());
+  }
+
+  /** Opens a WAL sender session, if necessary in place of another client's. */
+  private SqlSession replication(Endpoint endpoint) throws JobFailed {
+    try {
+      return open(endpoint, "postgres", walSender());
+    } catch (JobFailed.Sql refused) {
+      requireFull(refused);
+      try (SqlSession ordinary = ordinary(endpoint)) {
+        WalSenderLimit.makeRoom(ordinary, 1);
+      }
+      return open(endpoint, "postgres", walSender());
+    }
+  }
+
+  private static void requireFull(JobFailed.Sql refused) throws JobFailed {
+    if (!refused.state().equals(JobFailed.Sql.TOO_MANY_CONNECTIONS)) {
+      throw refused;
+    }
   }
 
   private SqlSession open(Endpoint endpoint, String database, Properties properties)

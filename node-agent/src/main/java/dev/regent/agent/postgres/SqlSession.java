@@ -122,15 +122,34 @@ final class SqlSession implements AutoCloseable {
   /** Runs a statement that may take long. The usual deadline applies again afterwards. */
   void runWithin(Duration limit, @CompileTimeConstant String template, Object... values)
       throws JobFailed {
-    run("SET statement_timeout = ?", limit.toMillis());
-    answerWithin(limit.plus(Sessions.ANSWER));
+    extendDeadline(limit);
     try {
       run(template, values);
     } finally {
-      if (!isBroken()) {
-        answerWithin(Sessions.ANSWER);
-        run("RESET statement_timeout");
-      }
+      restoreDeadline();
+    }
+  }
+
+  /** The same for a query with one value. */
+  String valueWithin(Duration limit, @CompileTimeConstant String template, Object... values)
+      throws JobFailed {
+    extendDeadline(limit);
+    try {
+      return value(template, values);
+    } finally {
+      restoreDeadline();
+    }
+  }
+
+  private void extendDeadline(Duration limit) throws JobFailed {
+    run("SET statement_timeout = ?", limit.toMillis());
+    answerWithin(limit.plus(Sessions.ANSWER));
+  }
+
+  private void restoreDeadline() throws JobFailed {
+    if (!isBroken()) {
+      answerWithin(Sessions.ANSWER);
+      run("RESET statement_timeout");
     }
   }
 

@@ -1,8 +1,10 @@
 package dev.regent.agent.postgres;
 
-import dev.regent.agent.sql.Quote;
-import dev.regent.agent.sql.Sql;
+import dev.regent.agent.postgres.MachineNeeds.Finding;
+import dev.regent.agent.postgres.MachineNeeds.Kind;
+import dev.regent.agent.postgres.PostgresSettings.Peer;
 import dev.regent.protocol.report.NodeReport.Warning;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,9 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out whether a standby's machine has what the databases need beside their files: locales and
- * the libraries of extensions. Replication does not bring them, and a standby without them follows
- * as any other; clients would find out after it was promoted.
+ * Warns when a standby's machine lacks what the databases need ({@link MachineNeeds}). Such a
+ * standby replicates like any other, so clients would only find out after its promotion.
  *
  * <p>Works on a thread of its own with sessions of its own: no look waits for it.
  */
@@ -24,29 +25,16 @@ final class StandbyNeeds {
   private static final Duration FIRST = Duration.ofSeconds(5);
   private static final Duration PACE = Duration.ofMinutes(2);
 
-  private static final String DATABASES =
-      "SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2 ORDER BY datname";
-
-  /** As the loader finds them: the name as it is, or with the usual ending. */
-  private static final String LIBRARIES =
-      "SELECT probin FROM (SELECT DISTINCT probin, replace(probin, '$libdir', setting) AS file"
-          + " FROM pg_proc, pg_config WHERE name = 'PKGLIBDIR'"
-          + " AND (probin LIKE '$libdir/%' OR probin LIKE '/%')) AS used"
-          + " WHERE (pg_stat_file(file, true)).size IS NULL"
-          + " AND (pg_stat_file(file || '.so', true)).size IS NULL ORDER BY probin";
-
-  private static final String COLLATIONS =
-      "SELECT DISTINCT quote_ident(nspname) || '.' || quote_ident(collname), used.oid"
-          + " FROM pg_attribute JOIN pg_collation AS used ON used.oid = attcollation"
-          + " JOIN pg_namespace AS place ON place.oid = collnamespace"
-          + " WHERE collname NOT IN ('default', 'C', 'POSIX') AND attrelid >= 16384";
-
   private final ServerContext server;
   private final AtomicBoolean busy = new AtomicBoolean();
   private volatile boolean lacking;
-  private boolean standby;
+  private volatile boolean standby;
   private Optional<Long> due = Optional.empty();
   private Duration pause = FIRST;
+  private long lastRound;
+
+  /** What the databases lacked when they were last checked. Free space is checked more often. */
+  private volatile List<Finding> ofDatabases = List.of();
 
   StandbyNeeds(ServerContext server) {
     this.server = server;
@@ -58,18 +46,27 @@ final class StandbyNeeds {
       standby = isStandby;
       due = Optional.of(server.waits().now());
       pause = FIRST;
+      lastRound = due.get();
     } else if ((standby || lacking)
-        && server.waits().passed(due.get(), pause)
+        && server.waits().passed(lastRound, FIRST)
         && busy.compareAndSet(false, true)) {
-      due = Optional.of(server.waits().now());
-      pause = PACE;
-      Thread.ofVirtual().name("needs").start(this::round);
+      lastRound = server.waits().now();
+      boolean all = server.waits().passed(due.get(), pause);
+      if (all) {
+        due = Optional.of(lastRound);
+        pause = PACE;
+      }
+      Thread.ofVirtual().name("needs").start(() -> round(all));
     }
   }
 
-  private void round() {
+  private void round(boolean all) {
     try {
-      List<String> missing = missing();
+      if (all) {
+        ofDatabases = missing();
+      }
+      List<Finding> missing = new ArrayList<>(ofDatabases);
+      new VolumeCheck(server.layout()).finding().ifPresent(missing::addFirst);
       lacking = !missing.isEmpty();
       server
           .warnings()
@@ -78,65 +75,28 @@ final class StandbyNeeds {
               missing.isEmpty()
                   ? Optional.empty()
                   : Optional.of(
-                      "this machine lacks what the database uses, so clients are refused here once"
-                          + " it is the primary; install it: "
-                          + Quote.forMessage(String.join("; ", missing))));
-    } catch (JobFailed notNow) {
-      LOG.info("needs not looked at now reason={}", notNow.getMessage());
+                      "This node could not serve clients correctly as the primary."
+                          + " Its machine lacks "
+                          + MachineNeeds.describe(missing)
+                          + "."));
+    } catch (JobFailed | IOException notNow) {
+      LOG.info("Libraries and locales were not checked: {}", notNow.getMessage());
     } finally {
       busy.set(false);
     }
   }
 
-  private List<String> missing() throws JobFailed {
-    List<String> databases = new ArrayList<>();
-    try (SqlSession session = server.sessions().fresh()) {
-      session.rows(DATABASES).forEach(row -> databases.add(row.getFirst()));
-    }
-    List<String> missing = new ArrayList<>();
-    for (String database : databases) {
-      if (database.indexOf(SqlSession.UNREADABLE) < 0) {
-        missing.addAll(missingIn(database));
-      } else {
-        LOG.info(
-            "Database {} is not checked: its name is not valid UTF-8.", Quote.forMessage(database));
-      }
-    }
+  /** A collation version that the primary has too makes nothing worse after a promotion. */
+  private List<Finding> missing() throws JobFailed, IOException {
+    List<Finding> found = new MachineNeeds(server.sessions(), server.sessions().own()).findings();
+    List<Finding> missing =
+        new ArrayList<>(found.stream().filter(one -> one.kind() == Kind.MISSING).toList());
+    List<Finding> versions = found.stream().filter(one -> one.kind() != Kind.MISSING).toList();
+    Optional<Peer> primary = standby ? FollowingSlots.primary(server) : Optional.empty();
+    missing.addAll(
+        primary.isPresent()
+            ? new MachineNeeds(server.sessions(), primary.get().endpoint()).unshared(versions)
+            : versions.stream().filter(one -> one.kind() == Kind.OTHER_VERSION).toList());
     return missing;
-  }
-
-  private List<String> missingIn(String database) throws JobFailed {
-    List<String> missing = new ArrayList<>();
-    try (SqlSession session = server.sessions().in(server.sessions().own(), database)) {
-      for (List<String> row : session.rows(LIBRARIES)) {
-        missing.add("library %s (database %s)".formatted(row.getFirst(), database));
-      }
-      for (List<String> row : session.rows(COLLATIONS)) {
-        if (!works(session, row.get(1))) {
-          missing.add("locale of collation %s (database %s)".formatted(row.getFirst(), database));
-        }
-      }
-    } catch (JobFailed.Sql refused) {
-      if (!refused.state().equals(JobFailed.Sql.INTERNAL_ERROR)) {
-        throw refused;
-      }
-      missing.add("locale of database %s (%s)".formatted(database, refused.getMessage()));
-    }
-    return missing;
-  }
-
-  private static boolean works(SqlSession session, String oid) throws JobFailed {
-    try {
-      // The server supplies the name, which need not be valid UTF-8.
-      Sql compare =
-          Sql.of("BEGIN EXECUTE ? || ?::oid::regcollation; END", "SELECT 'a' < 'b' COLLATE ", oid);
-      session.run("DO ?", compare.text());
-      return true;
-    } catch (JobFailed.Sql refused) {
-      if (session.isBroken()) {
-        throw refused;
-      }
-      return false;
-    }
   }
 }

@@ -3,9 +3,15 @@ package dev.regent.agent.postgres;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.guard.Guard;
+import dev.regent.agent.postgres.MachineNeeds.Finding;
+import dev.regent.agent.postgres.PostgresSettings.Peer;
 import dev.regent.agent.process.Libc;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The orderly stop of a switchover (R3).
@@ -14,11 +20,13 @@ import java.time.Duration;
  * tells where the record starts, and the record's own length where it ends. It is the last record
  * of the old primary, so a target with {@code flushed >= end} has every byte of it.
  *
- * <p><b>Failure modes.</b> {@code target-lags}, {@code target-silent}: nothing was done. {@code
- * stop-bound}: the server is still stopping, closed to clients. {@code stopped-immediately}: it was
- * killed after the bound; what the target lacks is not known.
+ * <p><b>Failure modes.</b> {@code target-unfit}, {@code archiver-behind}, {@code target-lags},
+ * {@code target-silent}: the primary keeps serving. {@code stop-bound}: the server is still
+ * stopping, closed to clients. {@code stopped-immediately}: it was killed after the bound; what the
+ * target lacks is not known.
  */
 record Switchover(ServerContext server, PgBouncers pgbouncers) {
+  private static final Logger LOG = LoggerFactory.getLogger(Switchover.class);
   private static final Duration CHECKPOINT_LIMIT = Duration.ofMinutes(5);
   private static final Duration QUICK_CHECKPOINT = Duration.ofMillis(200);
   private static final int CHECKPOINTS_MAX = 3;
@@ -46,7 +54,20 @@ record Switchover(ServerContext server, PgBouncers pgbouncers) {
   private void prepareUnlessStopping(Job.StopForSwitchover job) throws JobFailed, IOException {
     try {
       server.requireWritable();
+      Optional<Peer> target =
+          server.peers().now().stream()
+              .filter(peer -> peer.node().equals(job.target()))
+              .findFirst();
+      if (target.isPresent()) {
+        requireTargetAble(target.get());
+      }
       checkpointWhileMuchIsDirty();
+      ArchiverPause archiver = new ArchiverPause(server);
+      // A target at the other site would not write the remaining segments to this site's archive.
+      if (archiver.drain(job) && target.isPresent()) {
+        checkpointWhileMuchIsDirty();
+        archiver.pause(job);
+      }
       requireTargetNear(job);
       pgbouncers.pause();
       turnAway(job);
@@ -54,6 +75,28 @@ record Switchover(ServerContext server, PgBouncers pgbouncers) {
       if (!failed.state().equals(JobFailed.Sql.CANNOT_CONNECT_NOW)) {
         throw failed;
       }
+    }
+  }
+
+  /** What this machine lacks too is no reason to stay here. */
+  private void requireTargetAble(Peer target) throws JobFailed {
+    List<Finding> lacking;
+    try {
+      lacking =
+          new MachineNeeds(server.sessions(), server.sessions().own())
+              .unshared(new MachineNeeds(server.sessions(), target.endpoint()).findings());
+    } catch (JobFailed unknown) {
+      // Whether the target is alive is decided by its replication, which is checked next.
+      LOG.warn(
+          "Libraries and locales on {} were not checked: {}", target.node(), unknown.getMessage());
+      return;
+    }
+    if (!lacking.isEmpty()) {
+      throw JobFailed.retry(
+          "target-unfit",
+          "%s could not serve clients correctly. Its machine lacks %s. Install that, or promote it"
+                  .formatted(target.node(), MachineNeeds.describe(lacking))
+              + " anyway with regent failover and then run REINDEX where a collation differs.");
     }
   }
 

@@ -62,6 +62,8 @@ class RestartCommandTest {
     Cli.Run run = Cli.run("restart", "--pending", "--dry-run", "--url", node.url());
 
     assertThat(run.out()).contains("would restart PostgreSQL on b (");
+    assertThat(Cli.run("restart", "--dry-run", "--url", node.url()).out())
+        .contains("empties any unlogged tables");
     assertThat(node.commands()).isEmpty();
     assertThat(Cli.run("restart", "--pending", "--node", "b", "--url", node.url()).code())
         .isEqualTo(ExitCodes.USAGE);

@@ -105,7 +105,8 @@ class GaussEngineTest extends EngineContract {
       return a.as(PostgresStatus.PRIMARY).warnings().toString().contains("still copies");
     });
 
-    String url = "jdbc:postgresql://" + a.settings.endpoint() + "/postgres?user=postgres&sslmode=disable";
+    String url =
+        "jdbc:postgresql://" + a.settings.endpoint() + "/postgres?user=postgres&sslmode=disable";
     try (Connection idle = DriverManager.getConnection(url)) {
       a.must(new Job.Close());
       a.await(() -> !idle.isValid(0));

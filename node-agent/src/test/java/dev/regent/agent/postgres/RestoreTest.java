@@ -3,6 +3,7 @@ package dev.regent.agent.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.agent.engine.Job;
+import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.os.PostgresFiles;
 import dev.regent.agent.os.TestFiles;
 import dev.regent.protocol.Lsn;
@@ -75,6 +76,37 @@ class RestoreTest {
       b.await(view -> Files.exists(archive.resolve(last)) && notedBy(b).isEmpty());
 
       assertThat(restored(a, backup, archive)).isEqualTo("false 4");
+    }
+  }
+
+  @Test
+  void aSlowArchiverLeavesTheLastSegmentOfASwitchoverToTheNewPrimary() throws Exception {
+    try (TestCluster cluster = new TestCluster("a", "b")) {
+      TestNode a = cluster.get(0);
+      TestNode b = cluster.get(1);
+      Path archive = ReservedTimelinesTest.archiving(a, "on");
+      lead(a, 2);
+      b.follow(a, Remedy.NONE);
+      Path backup = a.root.resolve("backup");
+      backUp(a, backup);
+      write(a, "CREATE TABLE rows AS SELECT 1 AS id");
+      a.query("SELECT pg_stat_reset_shared('archiver')");
+      TestNode.await(() -> !notedBy(b).isEmpty(), "a note, although no segment counts as archived");
+      write(a, "ALTER SYSTEM SET archive_command = 'sleep 1; cp %%p %s/%%f'".formatted(archive));
+      a.must(new Job.Reload(a.next()));
+
+      Lsn end =
+          a.must(new Job.StopForSwitchover(b.id, TestNode.LIMIT, false), JobResult.Stopped.class)
+              .shutdownCheckpointEnd();
+
+      String last = "%08X%016X".formatted(2, (end.value() >> 24) - 1);
+      assertThat(archive.resolve(last)).doesNotExist();
+      b.cut();
+      lead(b, 3);
+      write(b, "INSERT INTO rows VALUES (2)");
+      String next = b.query("SELECT pg_walfile_name(pg_switch_wal())");
+      b.await(view -> Files.exists(archive.resolve(next)) && Files.exists(archive.resolve(last)));
+      assertThat(restored(a, backup, archive)).isEqualTo("false 2");
     }
   }
 

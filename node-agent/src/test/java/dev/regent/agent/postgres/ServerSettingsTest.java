@@ -118,9 +118,7 @@ class ServerSettingsTest {
       assertThat(bad).extracting(Bad::name).containsAll(fixed.keySet());
       try (SqlSession fresh = new Sessions(a.settings).fresh()) {
         for (Map.Entry<String, String> one : fixed.entrySet()) {
-          assertThat(
-                  fresh.value(
-                      "SELECT setting FROM pg_settings WHERE name = '%s'".formatted(one.getKey())))
+          assertThat(fresh.value("SELECT setting FROM pg_settings WHERE name = ?", one.getKey()))
               .as(one.getKey())
               .isEqualTo(one.getValue());
         }

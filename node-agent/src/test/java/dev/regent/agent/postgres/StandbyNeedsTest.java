@@ -2,6 +2,8 @@ package dev.regent.agent.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.agent.engine.Job;
+import dev.regent.agent.engine.JobResult;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.message.Remedy;
 import dev.regent.protocol.report.NodeReport.Warning;
@@ -55,6 +57,39 @@ class StandbyNeedsTest {
       b.promote(3);
 
       TestNode.await(() -> b.observe().warnings().isEmpty(), "no warning of the new primary");
+    }
+  }
+
+  /** The standby's replay is paused, so that the two servers record different versions. */
+  @Test
+  void aSwitchoverChecksTheCollationVersionsOfItsTargetAfresh() throws Exception {
+    try (TestCluster cluster = new TestCluster("a", "b")) {
+      TestNode a = cluster.get(0);
+      TestNode b = cluster.get(1);
+      a.becomeFirstPrimary();
+      String update = "UPDATE pg_collation SET collversion = %s WHERE collname = 'sorted'";
+      run(
+          a,
+          "CREATE COLLATION sorted (locale = 'C')",
+          "CREATE TABLE words (w text COLLATE sorted)",
+          update.formatted("'2.17'"));
+      b.follow(a, Remedy.NONE);
+      try (Sessions sessions = new Sessions(a.settings)) {
+        List<MachineNeeds.Finding> found = new MachineNeeds(sessions, b.endpoint).findings();
+        assertThat(MachineNeeds.describe(found))
+            .contains("version 2.17 of collation public.sorted");
+        assertThat(new MachineNeeds(sessions, a.endpoint).unshared(found)).isEmpty();
+      }
+      b.query("SELECT pg_wal_replay_pause()");
+      run(a, update.formatted("NULL"));
+
+      JobResult result = a.run(new Job.StopForSwitchover(b.id, TestNode.LIMIT, false));
+
+      assertThat(result.toString())
+          .contains("target-unfit", "version 2.17 of collation public.sorted");
+      a.insert(1);
+      TestNode.await(
+          () -> b.observe().warnings().toString().contains("public.sorted"), "a warning of b");
     }
   }
 
