@@ -1,6 +1,9 @@
 package dev.regent.agent.cli;
 
+import dev.regent.agent.os.Account;
+import dev.regent.agent.os.TestFiles;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.regent.agent.postgres.TestCluster;
 import java.io.IOException;
@@ -107,6 +110,21 @@ class DoctorCommandTest {
   }
 
   @Test
+  void aStateDirectoryAndAHookThatPostgresControlsAreReported() throws IOException {
+    assumeThat(Account.isRoot()).as("only root acts for another user").isTrue();
+    assertThat(doctor().out()).doesNotContain("ownership");
+    Path hook = Files.createFile(TestFiles.makeDirectory(directory.resolve("state")).resolve("hook"));
+    Files.writeString(
+        directory.resolve("node.conf"),
+        "regent.node.pre-promote = \"%s\"".formatted(hook),
+        StandardOpenOption.APPEND);
+
+    assertThat(doctor().out())
+        .containsPattern("(?m)^look +ownership +the user postgres can change .*/state")
+        .containsPattern("(?m)^ok +hook +.*/state/hook runs as postgres");
+  }
+
+  @Test
   void withoutAConfigurationItSaysWhereOneIsExpected() {
     Cli.Run run = Cli.run("doctor");
 
@@ -124,12 +142,14 @@ class DoctorCommandTest {
   }
 
   private void install(String version) throws IOException {
-    Path programs = Files.createDirectory(directory.resolve("bin"));
+    TestFiles.chmod(directory, "rwxr-xr-x");
+Path programs = TestFiles.chmod(Files.createDirectory(directory.resolve("bin")), "rwxr-xr-x");
     for (String name :
         List.of("initdb", "pg_basebackup", "pg_controldata", "pg_ctl", "pg_rewind", "postgres")) {
       Path program = programs.resolve(name);
-      Files.writeString(program, "#!/bin/sh\necho 'postgres (PostgreSQL) " + version + "'\n");
-      Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
+      // As root it prints nothing: the binaries may belong to PostgreSQL's user.
+Files.writeString(program, "#!/bin/sh\n[ $(id -u) != 0 ] || exit\necho 'postgres (PostgreSQL) " + version + "'\n");
+      TestFiles.chmod(program, "rwxr-xr-x");
     }
   }
 
