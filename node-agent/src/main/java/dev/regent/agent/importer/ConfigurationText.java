@@ -106,6 +106,11 @@ record ConfigurationText(
     add(node, "watchdog.device", member.file().text("watchdog.device"));
     add(node, "pre-promote", member.program(PatroniMember.PRE_PROMOTE));
     add(node, "on-role-change", member.program(PatroniMember.ON_ROLE_CHANGE));
+    // The user postgres can usually edit Patroni's file, so its programs must not run as root.
+    boolean hasHook =
+        member.program(PatroniMember.PRE_PROMOTE).isPresent()
+            || member.program(PatroniMember.ON_ROLE_CHANGE).isPresent();
+    add(node, "hook-user", Optional.of("postgres").filter(_ -> hasHook));
     List<String> settings = new ArrayList<>();
     member
         .parameters()

@@ -13,8 +13,7 @@ import java.util.Map;
 final class KeyFates {
   private static final String DCS = PatroniFile.DCS + ".";
   private static final String NOT_KNOWN = "Regent does not know this key. Check its spelling.";
-  private static final String RUNS_AS =
-      "; it runs as the owner of its file, and as root only if root alone can change it";
+  private static final String RUNS_AS = "; it runs as the user postgres (hook-user)";
   private static final Map<String, KeyFate> KNOWN = new HashMap<>();
 
   static {

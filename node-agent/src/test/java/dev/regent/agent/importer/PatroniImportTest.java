@@ -58,6 +58,7 @@ class PatroniImportTest {
     assertThat(database.dataNodes()).allMatch(node -> node.endpoint().port() == 5433);
     assertThat(database.mode().name()).isEqualTo("AVAILABILITY");
     assertThat(loaded.local().hooks().onRoleChange()).contains("/usr/local/bin/moved");
+assertThat(loaded.local().hooks().user()).contains("postgres");
     var postgres = loaded.local().postgres().getFirst();
     assertThat(postgres.dataDirectory()).isEqualTo("/srv/pg data");
     assertThat(postgres.binDirectory()).contains("/usr/lib/postgresql/17/bin");
@@ -73,7 +74,7 @@ class PatroniImportTest {
     assertThat(fate(read, "postgresql.callbacks.on_role_change")).contains(KeyFate.Kind.IMPORTED);
     assertThat(read.fates())
         .filteredOn(fate -> fate.path().endsWith("on_role_change"))
-        .allMatch(fate -> fate.text().contains("runs as the owner of its file"));
+        .allMatch(fate -> fate.text().contains("runs as the user postgres"));
     assertThat(fate(read, "postgresql.paramters.jit")).contains(KeyFate.Kind.UNKNOWN);
     assertThat(fate(read, "tags.nosync")).contains(KeyFate.Kind.MANUAL);
     assertThat(fate(read, "tags.nofailover")).contains(KeyFate.Kind.UNNEEDED);
