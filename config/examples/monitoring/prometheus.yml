@@ -1,4 +1,4 @@
-# Prometheus, for one cell. Put in the addresses of its nodes: all of them, the witness too.
+# Prometheus configuration for one cluster. List all of its nodes, including the witness.
 global:
   scrape_interval: 15s
 

@@ -1,7 +1,7 @@
-# Alerts of Regent for Prometheus; each has a section of its name in docs/monitoring.md.
+# Prometheus alerts for Regent. docs/monitoring.md has a section for each.
 #
-# severity page: writes stand still, or may soon; wake somebody. ticket: mend it in the daytime.
-# Every node tells of its whole database, so a rule takes the best or the worst word, never the sum.
+# Severity "page" means that writes have probably stopped; "ticket" can wait for working hours.
+# Every node reports on the whole database, so the rules aggregate with min or max, never with sum.
 groups:
   - name: regent
     rules:
@@ -11,8 +11,8 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "{{ $labels.database }}: no node takes writes"
-          description: "A failover takes some 4 s, so this one waits for something. `regent status` says for what, and what to do."
+          summary: "{{ $labels.database }}: no reachable node is a writable primary"
+          description: "This has lasted longer than a normal failover. `regent status` shows what Regent is waiting for."
           runbook: docs/monitoring.md#regentnoprimary
 
       - alert: RegentNoMajority
@@ -21,9 +21,19 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: "{{ $labels.database }}: no majority of the nodes is in touch"
-          description: "Nothing can be decided, and a primary stops when its lease ends. Bring one more node back, or the network between them."
+          summary: "{{ $labels.database }}: too few voters can reach each other"
+          description: "Regent cannot fail over, and the primary stops when its lease expires, unless failover is paused. Bring back another voter, or repair the network."
           runbook: docs/monitoring.md#regentnomajority
+
+      - alert: RegentClusterDown
+        expr: max by (job) (up{job="regent"}) == 0
+        for: 30s
+        labels:
+          severity: page
+        annotations:
+          summary: "No Regent node is responding"
+          description: "All daemons are down, or Prometheus cannot reach them. The other alerts have no data and cannot fire."
+          runbook: docs/monitoring.md#regentclusterdown
 
       - alert: RegentNodeSilent
         expr: up{job="regent"} == 0
@@ -31,8 +41,8 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "{{ $labels.instance }}: the daemon does not answer"
-          description: "Look at the machine, then at `systemctl status regent`. Until it is back, one more failure may stop writes."
+          summary: "{{ $labels.instance }}: the Regent daemon is not responding"
+          description: "Check the machine and `systemctl status regent`. Until the node is back, one more failure may stop writes."
           runbook: docs/monitoring.md#regentnodesilent
 
       - alert: RegentNotRedundant
@@ -42,7 +52,7 @@ groups:
           severity: ticket
         annotations:
           summary: "{{ $labels.database }}: one more failure may stop writes"
-          description: "`regent status` lists under \"not redundant\" what is missing. Restart no machine until it is mended."
+          description: "`regent status` lists the reasons. Do not restart any node until they are fixed."
           runbook: docs/monitoring.md#regentnotredundant
 
       - alert: RegentFailover
@@ -50,8 +60,8 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "{{ $labels.database }}: the primary was replaced ({{ $labels.reason }})"
-          description: "Writes go on. `regent history` says what happened; find out why before it happens again."
+          summary: "{{ $labels.database }}: the primary lost its role ({{ $labels.reason }})"
+          description: "`regent status` shows whether a new primary is serving, and `regent history` shows what happened."
           runbook: docs/monitoring.md#regentfailover
 
       - alert: RegentPaused
@@ -60,8 +70,8 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "{{ $labels.database }}: role changes are paused for an hour"
-          description: "A primary that dies is not replaced. If the work is done: `regent resume`."
+          summary: "{{ $labels.database }}: automatic failover has been paused for an hour"
+          description: "A failed primary would not be replaced. If the maintenance is finished, run `regent resume`."
           runbook: docs/monitoring.md#regentpaused
 
       - alert: RegentLeaseLate
@@ -72,7 +82,7 @@ groups:
           severity: ticket
         annotations:
           summary: "{{ $labels.database }}: the primary renews its lease late"
-          description: "If it gets later, a standby takes over. Look for a starved processor, a slow disk or lost packets on the primary's machine."
+          description: "Longer delays cause a failover. Look for an overloaded CPU, a slow disk or packet loss on the primary."
           runbook: docs/monitoring.md#regentleaselate
 
       - alert: RegentStandbyBehind
@@ -84,7 +94,7 @@ groups:
           severity: ticket
         annotations:
           summary: "{{ $labels.member }} has {{ $value | humanize1024 }}B of {{ $labels.database }} to replay"
-          description: "A failover to it takes as long as that replay. Look for a long report on it, a paused replay or a slow disk."
+          description: "A failover to this standby must wait for that replay. Look for a long-running query, paused replay or a slow disk."
           runbook: docs/monitoring.md#regentstandbybehind
 
       - alert: RegentNodeProblem
@@ -93,8 +103,8 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "{{ $labels.member }} cannot do what it was told for {{ $labels.database }}"
-          description: "`regent status` prints the problem and what to do; PostgreSQL's own words are in its log."
+          summary: "{{ $labels.member }} cannot carry out its instruction for {{ $labels.database }}"
+          description: "`regent status` shows the problem and what to do. PostgreSQL's log may have more detail."
           runbook: docs/monitoring.md#regentnodeproblem
 
       - alert: RegentWarning
@@ -104,5 +114,5 @@ groups:
           severity: ticket
         annotations:
           summary: "{{ $labels.member }}, {{ $labels.database }}: {{ $labels.code }}"
-          description: "Nothing failed yet. `regent explain {{ $labels.code }}` says what it means and how to mend it."
+          description: "Nothing has failed yet. `regent explain {{ $labels.code }}` explains the warning and how to fix it."
           runbook: docs/monitoring.md#regentwarning

@@ -26,8 +26,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: ticket, database: orders, reason: silent}
             exp_annotations:
-              summary: "orders: the primary was replaced (silent)"
-              description: "Writes go on. `regent history` says what happened; find out why before it happens again."
+              summary: "orders: the primary lost its role (silent)"
+              description: "`regent status` shows whether a new primary is serving, and `regent history` shows what happened."
               runbook: docs/monitoring.md#regentfailover
 
   # Nobody writes, and one of three daemons is silent: one page, one ticket.
@@ -46,8 +46,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: page, database: orders}
             exp_annotations:
-              summary: "orders: no node takes writes"
-              description: "A failover takes some 4 s, so this one waits for something. `regent status` says for what, and what to do."
+              summary: "orders: no reachable node is a writable primary"
+              description: "This has lasted longer than a normal failover. `regent status` shows what Regent is waiting for."
               runbook: docs/monitoring.md#regentnoprimary
       - alertname: RegentNoMajority
         eval_time: 3m
@@ -58,8 +58,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: ticket, job: regent, instance: "10.0.0.1:7480"}
             exp_annotations:
-              summary: "10.0.0.1:7480: the daemon does not answer"
-              description: "Look at the machine, then at `systemctl status regent`. Until it is back, one more failure may stop writes."
+              summary: "10.0.0.1:7480: the Regent daemon is not responding"
+              description: "Check the machine and `systemctl status regent`. Until the node is back, one more failure may stop writes."
               runbook: docs/monitoring.md#regentnodesilent
 
   # One voter that is cut off hears no renewals; the others do.
@@ -81,5 +81,24 @@ tests:
           - exp_labels: {severity: ticket, database: orders}
             exp_annotations:
               summary: "orders: the primary renews its lease late"
-              description: "If it gets later, a standby takes over. Look for a starved processor, a slow disk or lost packets on the primary's machine."
+              description: "Longer delays cause a failover. Look for an overloaded CPU, a slow disk or packet loss on the primary."
               runbook: docs/monitoring.md#regentleaselate
+
+  - name: all nodes are down
+    interval: 15s
+    input_series:
+      - series: 'up{job="regent",instance="10.0.0.1:7480"}'
+        values: 0x20
+      - series: 'up{job="regent",instance="10.0.0.2:7480"}'
+        values: 1x8 0x11
+    alert_rule_test:
+      - alertname: RegentClusterDown
+        eval_time: 2m
+      - alertname: RegentClusterDown
+        eval_time: 4m
+        exp_alerts:
+          - exp_labels: {severity: page, job: regent}
+            exp_annotations:
+              summary: "No Regent node is responding"
+              description: "All daemons are down, or Prometheus cannot reach them. The other alerts have no data and cannot fire."
+              runbook: docs/monitoring.md#regentclusterdown

@@ -40,7 +40,7 @@ final class BodyFields {
   }
 
   Optional<NodeId> optionalNode(String name) {
-    return text(name, NODE, "a node's name as text").map(NodeId::new);
+    return text(name, NODE, "a node name").map(NodeId::new);
   }
 
   NodeId node(String name) {
@@ -151,13 +151,14 @@ final class BodyFields {
     if (field(name).isEmpty()) {
       problems.add("field %s is missing".formatted(name));
     }
-    return parsed(name, Revision::parse, "a revision as text, as 3.18").orElse(Revision.NONE);
+    return parsed(name, Revision::parse, "a revision as a string, such as 3.18")
+        .orElse(Revision.NONE);
   }
 
   /** Who asks; in the ledger for good. */
   String by() {
     return caller.signed(
-        text("by", BY, "1 to 100 characters that name a person").orElse("somebody over HTTP"));
+        text("by", BY, "a name of 1 to 100 characters on one line").orElse("somebody over HTTP"));
   }
 
   /** What is wrong, unknown fields included; to be asked when all fields were taken. */

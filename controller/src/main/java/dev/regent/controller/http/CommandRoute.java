@@ -99,7 +99,7 @@ final class CommandRoute {
     return Reply.error(
         415,
         "invalid",
-        "the Content-Type of a command is application/json, got: %s; with curl: %s"
+        "the Content-Type of a command must be application/json, got: %s; with curl: %s"
             .formatted(
                 request.entity().getContentType(), "-H 'Content-Type: application/json' -d '{}'"));
   }
@@ -124,7 +124,8 @@ final class CommandRoute {
     Optional<String> key = request.getHeader("Idempotency-Key").map(HttpHeader::value);
     if (key.isPresent() && !key.get().matches("\\p{Graph}{1,255}")) {
       return done(
-          Reply.error(400, "invalid", "an Idempotency-Key is 1 to 255 visible ASCII characters"));
+          Reply.error(
+              400, "invalid", "an Idempotency-Key must have 1 to 255 visible ASCII characters"));
     }
     String whole = Needed.segments(request) + new String(body, StandardCharsets.UTF_8);
     Command given =
@@ -186,7 +187,7 @@ final class CommandRoute {
     return Reply.error(
         500,
         "internal",
-        "this node failed, and whether the command was carried out is not known; see %s/history"
+        "an internal error occurred, and the command may or may not have run; see %s/history"
                 .formatted(DatabaseRoutes.BASE + "/" + database)
             + " and this node's log");
   }
@@ -200,12 +201,13 @@ final class CommandRoute {
     return Reply.error(
         503,
         "outcome-unknown",
-        "no answer within %d ms (%s): the command may still be carried out; look at %s before"
+        ("the command was not confirmed within %d ms (%s), but may still be carried"
+                    + " out; check %s before")
                 .formatted(
                     options.commandTimeout().toMillis(),
                     quorum,
                     DatabaseRoutes.BASE + "/" + database + "/history")
-            + " giving it again");
+            + " sending it again");
   }
 
   private static CompletionStage<HttpResponse> done(HttpResponse response) {

@@ -11,6 +11,7 @@ import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.message.CommandResult;
 import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.report.ServerInfo;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -38,6 +39,9 @@ public interface DatabaseAccess {
 
   /** The last report of this node's own agent and when it was made; empty on a witness. */
   Optional<Observations.Heard<NodeReport>> localReport(DatabaseName database);
+
+  /** Facts about the local PostgreSQL server; empty on a witness, and while they are unknown. */
+  Optional<ServerInfo> serverInfo(DatabaseName database);
 
   /**
    * Gives a command to this node's voter, which brings it to the leader; refused at once while

@@ -137,12 +137,13 @@ final class DatabaseRoutes {
     if (!limit.matches("[0-9]{1,4}") || !isAllowed(Integer.parseInt(limit))) {
       return done(
           invalid(
-              "limit is a number from 1 to %d, got: %s"
+              "limit must be a number from 1 to %d, got: %s"
                   .formatted(HISTORY_MAX, Words.excerpt(limit))));
     }
     Optional<String> from = request.getUri().query().get("from");
     if (from.isPresent() && from.flatMap(Revision::parse).isEmpty()) {
-      return done(invalid("from is a revision, as 3.18, got: " + Words.excerpt(from.get())));
+      return done(
+          invalid("from must be a revision, such as 3.18, got: " + Words.excerpt(from.get())));
     }
     Revision first = from.flatMap(Revision::parse).orElse(voter.get().replica().acceptedRevision());
     return new HistoryBody(history, database)
@@ -167,7 +168,8 @@ final class DatabaseRoutes {
     Optional<String> last = request.getHeader("Last-Event-ID").map(HttpHeader::value);
     if (last.isPresent() && last.flatMap(Revision::parse).isEmpty()) {
       return done(
-          invalid("Last-Event-ID is a revision, as 3.18, got: " + Words.excerpt(last.get())));
+          invalid(
+              "Last-Event-ID must be a revision, such as 3.18, got: " + Words.excerpt(last.get())));
     }
     EventFeed feed = new EventFeed(access, history, database, last.flatMap(Revision::parse));
     BooleanSupplier isAllowed = () -> options.door().caller(request).may(Needed.by(request));
@@ -181,13 +183,15 @@ final class DatabaseRoutes {
     Optional<Revision> newest =
         access.view(database).map(voter -> voter.replica().acceptedRevision());
     if (wanted.isEmpty()) {
-      return done(invalid("an operation is a revision, as 3.18, got: " + Words.excerpt(id)));
+      return done(
+          invalid("the operation must be a revision, such as 3.18, got: " + Words.excerpt(id)));
     }
     if (newest.isEmpty()) {
       return done(down(access, database));
     }
     String unknown =
-        "%s is not among this node's last %d entries; ask the leader, or read the history"
+        ("operation %s is not among this node's last %d entries; try another node, or"
+                + " read the history")
             .formatted(id, HISTORY_MAX);
     return history
         .query(database, queries -> queries.operation(wanted.get(), newest.get()))
@@ -240,7 +244,8 @@ final class DatabaseRoutes {
     return Reply.error(
         503,
         "down",
-        "this node's replica of %s is down: %s; ask again in a second, or another node"
+        ("this node's copy of the ledger of %s is unavailable: %s; try again in a"
+                + " second, or use another node")
             .formatted(database, access.downReason(database)));
   }
 

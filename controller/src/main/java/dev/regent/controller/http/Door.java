@@ -139,9 +139,9 @@ public sealed interface Door {
       case Plain(var commands) ->
           forbidden(
               403,
-              "the cell is secured, so this port answers health checks and metrics only; the rest"
+              "the cluster is secured, so this port serves only health checks and metrics; the rest"
                   + " is"
-                  + " at https://%s, for root on a machine of the cell and who has a token"
+                  + " at https://%s, for root on a cluster node and for clients with an API token"
                       .formatted(commands));
       case Keyed _ ->
           caller
@@ -149,12 +149,14 @@ public sealed interface Door {
               .map(proof ->
                   forbidden(
                       403,
-                      "%s is not enough for this: it takes the role %s".formatted(proof, role)))
+                      "%s is not enough for this request, which requires the role %s"
+                          .formatted(proof, role)))
               .orElseGet(() ->
                   forbidden(
                           401,
-                          "no key of a node and no known token was shown: ask as root on a machine"
-                              + " of the cell, or with a token whose role is "
+                          "the request has no node key and no valid API token; run it"
+                              + " as root on a node"
+                              + " of the cluster, or use a token with the role "
                               + role)
                       .addHeader(RawHeader.create("WWW-Authenticate", "Bearer")));
     };

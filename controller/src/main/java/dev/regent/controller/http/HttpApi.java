@@ -88,7 +88,7 @@ final class HttpApi implements Function<HttpRequest, CompletionStage<HttpRespons
     }
     LOG.error(
         "request failed method={} uri={}", request.method().name(), request.getUri(), failure);
-    return Reply.error(500, "internal", "this node failed to answer; see its log");
+    return Reply.error(500, "internal", "an internal error occurred; see this node's log");
   }
 
   private void discardBody(HttpRequest request) {

@@ -148,7 +148,8 @@ final class PatroniCommands {
         .flatMap(state -> state.phase().lastHolder())
         .map(holder ->
             primary(before.voter()).filter(holder.node()::equals).isPresent()
-                ? text(503, "%s stayed the primary; its history says why".formatted(holder.node()))
+                ? text(
+                    503, "%s stayed the primary; regent history shows why".formatted(holder.node()))
                 : text(200, "Successfully %s over to \"%s\"".formatted(what, holder.node())));
   }
 
@@ -191,7 +192,7 @@ final class PatroniCommands {
                 .orElseGet(() ->
                     text(
                         503,
-                        "status unknown: ordered as %s, and not done within %d s; see %s/%s/history"
+                        "status unknown: operation %s did not finish within %d s; see %s/%s/history"
                             .formatted(
                                 revision, PATIENCE.toSeconds(), DatabaseRoutes.BASE, database))));
   }

@@ -81,7 +81,8 @@ final class PatroniRoutes {
                 request,
                 (database, node) ->
                     probe
-                        .map(which -> done(health(which, request.getUri().query().toMap(), node)))
+                        .map(which ->
+                            done(health(which, request.getUri().query().toMap(), database, node)))
                         .orElseGet(() -> information(path, database, node)));
     return request.method().name().equals("OPTIONS")
         ? answer.thenApply(response -> response.withEntity(HttpEntities.EMPTY))
@@ -114,13 +115,15 @@ final class PatroniRoutes {
     };
   }
 
-  private HttpResponse health(Probe probe, Map<String, String> query, Local node) {
+  private HttpResponse health(
+      Probe probe, Map<String, String> query, DatabaseName database, Local node) {
     return switch (Filter.parse(query)) {
       case Filter.Parsed.Bad bad -> Reply.error(400, "invalid", bad.message());
       case Filter.Parsed.Good good ->
           Reply.json(
               Health.isPassed(probe, good.filter(), node) ? 200 : 503,
-              PatroniView.of(node, options.version()));
+              PatroniView.of(
+                  node, options.version(), access.serverInfo(database), memory.quorumAt(node)));
     };
   }
 

@@ -94,7 +94,7 @@ final class Reply {
     return error(
             405,
             "method-not-allowed",
-            "%s answers %s only".formatted(path, String.join(", ", allowed)))
+            "%s supports only %s".formatted(path, String.join(", ", allowed)))
         .addHeader(RawHeader.create("Allow", String.join(", ", allowed)));
   }
 

@@ -36,7 +36,7 @@ final class SiteCheck {
     Optional<String> origin = request.getHeader("Origin").map(HttpHeader::value);
     Optional<Host> host = request.getHeader(Host.class).filter(one -> !one.host().isEmpty());
     if (origin.isPresent() && !isOfThisSite(origin.get(), host)) {
-      return done(Optional.of("commands are not taken from web pages of " + origin.get()));
+      return done(Optional.of("commands are not accepted from web pages of " + origin.get()));
     }
     if (host.isEmpty() || isSafe(host.get().host())) {
       return done(Optional.empty());
@@ -76,7 +76,8 @@ final class SiteCheck {
   }
 
   private static String foreign(String name) {
-    return ("commands are not taken under the name %s, which may be a web page's; use an address of"
+    return ("commands are not accepted for the host name %s, which another web site could"
+            + " control; use an IP address of"
             + " this node, or add the name to regent.node.http-names in its configuration")
         .formatted(name);
   }

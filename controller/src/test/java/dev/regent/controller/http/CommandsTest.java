@@ -125,7 +125,7 @@ class CommandsTest {
     assertThat(answer.code()).isEqualTo(503);
     assertThat(answer.json().get("error").asText()).isEqualTo("outcome-unknown");
     assertThat(answer.json().get("message").asText())
-        .contains("700 ms", "w leads term 3", "/api/v1/databases/orders/history");
+        .contains("700 ms", "w is the coordinator in term 3", "/api/v1/databases/orders/history");
   }
 
   @Test
@@ -142,8 +142,8 @@ class CommandsTest {
         "switchover | {\"tagret\":\"b\"} | field tagret is not known here; known: at, by, dryRun,"
             + " immediate, target",
         "switchover | {\"acceptDataLoss\":true} | field acceptDataLoss is not known",
-        "switchover | {\"target\":\"B 1\"} | field target must be a node's name",
-        "switchover | {\"target\":7} | field target must be a node's name as text, got: 7",
+        "switchover | {\"target\":\"B 1\"} | field target must be a node name",
+        "switchover | {\"target\":7} | field target must be a node name, got: 7",
         "switchover | {\"immediate\":\"yes\"} | field immediate must be true or false",
         "failover | {\"by\":\"\"} | field by must be",
         "failover | {\"by\":\"a\\nb\"} | field by must be",

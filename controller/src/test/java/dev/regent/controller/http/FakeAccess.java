@@ -12,6 +12,7 @@ import dev.regent.protocol.Revision;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.message.CommandResult;
 import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.report.ServerInfo;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +41,7 @@ final class FakeAccess implements DatabaseAccess {
 
   final AtomicInteger stops = new AtomicInteger();
   volatile Optional<String> stopRefusal = Optional.empty();
+  volatile Optional<ServerInfo> serverInfo = Optional.empty();
 
   final Measures measures = new Measures();
   final List<Command> asked = new ArrayList<>();
@@ -139,5 +141,10 @@ final class FakeAccess implements DatabaseAccess {
   @Override
   public Measures measures(DatabaseName database) {
     return measures;
+  }
+
+  @Override
+  public Optional<ServerInfo> serverInfo(DatabaseName database) {
+    return serverInfo;
   }
 }

@@ -77,7 +77,7 @@ class HistoryTest {
             "primary on timeline 3 from 0/5000000; each write is confirmed by 1 of b"),
         Arguments.of(revoke(RevokeReason.SILENT), "primary-revoked a", "token 2.9"),
         Arguments.of(
-            new LedgerEvent.PrimaryFenced(Samples.TOKEN, "ann"), "primary-fenced a", "as off"),
+            new LedgerEvent.PrimaryFenced(Samples.TOKEN, "ann"), "primary-fenced a", "powered off"),
         Arguments.of(
             new LedgerEvent.SwitchoverStarted(Samples.B, false, "ann"),
             "switchover-started b",
@@ -85,7 +85,7 @@ class HistoryTest {
         Arguments.of(
             new LedgerEvent.SwitchoverAborted("a did not stop in 5 s"),
             "switchover-aborted a",
-            "given up"));
+            "is aborted"));
   }
 
   static Stream<Arguments> aboutTheRest() {
@@ -95,7 +95,9 @@ class HistoryTest {
             "genesis null",
             "formation f00d of a, b, w"),
         Arguments.of(
-            new LedgerEvent.LeaderElected(Samples.W), "leader-elected w", "decides in term 3"),
+            new LedgerEvent.LeaderElected(Samples.W),
+            "leader-elected w",
+            "is the coordinator in term 3"),
         Arguments.of(new LedgerEvent.BootstrapStarted(Samples.A), "bootstrap-started a", "creates"),
         Arguments.of(
             new LedgerEvent.SyncPlanned(new SyncRule(1, List.of(Samples.B)), SYNC),
@@ -104,7 +106,7 @@ class HistoryTest {
         Arguments.of(
             new LedgerEvent.SyncSetChanged(SyncSet.ALONE, SyncReason.STANDBY_LOST),
             "sync-set-changed null",
-            "alone"),
+            "do not wait"),
         Arguments.of(
             new LedgerEvent.VoterReplaced(Samples.voter(Samples.W)), "voter-replaced w", "again"),
         Arguments.of(new LedgerEvent.Paused("ann"), "paused a", "until resume"),
@@ -232,7 +234,8 @@ class HistoryTest {
 
     assertThat(server.get("/history").body())
         .isEqualTo(
-            "[[2,83886080,\"a majority of voters saw no lease renewal for the suspect time\","
+            "[[2,83886080,\"the primary did not renew its lease with a majority of"
+                + " voters in time\","
                 + "\"2026-01-02T03:04:05.678Z\",\"b\"]]");
   }
 

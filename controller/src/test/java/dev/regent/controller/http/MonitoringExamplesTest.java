@@ -68,6 +68,16 @@ class MonitoringExamplesTest {
   }
 
   @Test
+  void everyMetricIsDocumented() throws IOException {
+    try (RunningServer server = new RunningServer()) {
+      server.access.become(Samples.primary(), Reports.primary(), 100);
+
+      assertThat(Files.readString(Path.of("../docs/http-api.md")))
+          .contains(found("# TYPE (\\w+)", server.get("/metrics").body()));
+    }
+  }
+
+  @Test
   void everyAlertHasASectionThatItNames() throws IOException {
     List<String> alerts = found("- alert: (\\w+)", Files.readString(ALERTS));
     List<String> runbooks = found("runbook: docs/monitoring.md#(\\w+)", Files.readString(ALERTS));

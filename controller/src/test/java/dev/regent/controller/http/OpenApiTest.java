@@ -124,7 +124,7 @@ class OpenApiTest {
             body.isMissingNode() ? "" : "application/json");
 
     if (operation.method().equals("DELETE")) {
-      assertThat(answer.body()).isEqualTo("none is scheduled");
+      assertThat(answer.body()).isEqualTo("no such command is scheduled");
       return; // SteeringTest takes one back.
     }
     assertThat(answer.code()).as(answer.body()).isIn(200, 202, 503);

@@ -58,7 +58,7 @@ class StatusTest {
         .isEqualTo("3.17 3 2.9 2 f00d 7300000000000000001");
     assertThat(text(status, "quorum", "redundant", "paused", "target", "revokeReason", "vip"))
         .isEqualTo("true true false null null null");
-    assertThat(status.get("quorumReason").asText()).isEqualTo("w leads term 3");
+    assertThat(status.get("quorumReason").asText()).isEqualTo("w is the coordinator in term 3");
     assertThat(status.get("sync"))
         .isEqualTo(
             RunningServer.json(
@@ -89,7 +89,7 @@ class StatusTest {
             four, ProtectionMode.AVAILABILITY, Duration.ofSeconds(4), Samples.healthyBoard()));
 
     assertThat(server.get("/api/v1/databases/orders").json().get("problems").toString())
-        .contains("4 voters survive no more losses than 3; give one more node a vote, or take one");
+        .contains("4 voters tolerate no more failures than 3; give one more node a vote");
   }
 
   @Test
@@ -284,17 +284,22 @@ class StatusTest {
   static Stream<Arguments> quorums() {
     Phase phase = Samples.PRIMARY_ON_A;
     return Stream.of(
-        Arguments.of(Samples.following(Optional.of(Samples.W), 1000), true, "w leads term 3"),
         Arguments.of(
-            Samples.following(Optional.of(Samples.W), 1001), false, "w was last heard 1001 ms ago"),
-        Arguments.of(Samples.following(Optional.empty(), 0), false, "no leader is known"),
-        Arguments.of(Samples.leading(phase, Samples.B), true, "this node leads term 3"),
-        Arguments.of(Samples.leading(phase), false, "only 1 of 3 voters answer; silent: b, w"),
+            Samples.following(Optional.of(Samples.W), 1000),
+            true,
+            "w is the coordinator in term 3"),
+        Arguments.of(
+            Samples.following(Optional.of(Samples.W), 1001), false, "w was last seen 1001 ms ago"),
+        Arguments.of(Samples.following(Optional.empty(), 0), false, "no coordinator is known"),
+        Arguments.of(
+            Samples.leading(phase, Samples.B), true, "this node is the coordinator in term 3"),
+        Arguments.of(
+            Samples.leading(phase), false, "only 1 of 3 voters respond; not responding: b, w"),
         Arguments.of(new Leadership.Asking(new Term(4), List.of(), Samples.NOW), false, "term 4"),
         Arguments.of(
             new Leadership.Candidate(new Term(4), List.of(), false, Samples.NOW),
             false,
-            "stands for term 4"));
+            "a candidate in term 4"));
   }
 
   @ParameterizedTest
@@ -322,7 +327,7 @@ class StatusTest {
     JsonNode status = server.get("/api/v1/databases/orders").json();
 
     assertThat(text(status, "phase", "quorum", "primary")).isEqualTo("unformed false null");
-    assertThat(status.get("quorumReason").asText()).contains("not heard: w, b");
+    assertThat(status.get("quorumReason").asText()).contains("waiting for: w, b");
   }
 
   @Test
@@ -343,7 +348,7 @@ class StatusTest {
                 "{\"answeredBy\":\"a\",\"version\":\"1.2.3\",\"nodes\":{"
                     + "\"a\":\"http://10.0.0.1:7480\",\"b\":\"http://db2.example.org:7480\","
                     + "\"w\":\"http://10.0.0.3:7480\"},\"databases\":[{\"name\":\"orders\",\"quorum\":true,\"quorumReason\":\"w"
-                    + " leads term 3\",\"mode\":\"availability\","
+                    + " is the coordinator in term 3\",\"mode\":\"availability\","
                     + "\"phase\":\"primary\",\"primary\":\"a\",\"leader\":\"w\","
                     + "\"redundant\":true,\"paused\":false}]}"));
   }

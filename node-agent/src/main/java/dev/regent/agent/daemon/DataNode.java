@@ -31,6 +31,7 @@ import dev.regent.controller.http.view.ReadersSeat;
 import dev.regent.controller.role.Observations;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.report.ServerInfo;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -248,6 +249,10 @@ final class DataNode implements AutoCloseable {
   /** Empty in a cell without an authority. */
   Optional<SignedSettings> signedSettings() {
     return postgres().flatMap(PostgresEngine::signedSettings);
+  }
+
+  Optional<ServerInfo> serverInfo() {
+    return postgres().flatMap(PostgresEngine::serverInfo);
   }
 
   /** Whether PostgreSQL was running when this daemon took the guard over. */

@@ -20,6 +20,7 @@ import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.message.CommandResult;
 import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.report.ServerInfo;
 import dev.regent.protocol.state.DatabaseState;
 import java.io.IOException;
 import java.time.Duration;
@@ -82,6 +83,11 @@ final class NodeAccess implements DatabaseAccess {
   @Override
   public Optional<Observations.Heard<NodeReport>> localReport(DatabaseName database) {
     return dataNode(database).flatMap(DataNode::report);
+  }
+
+  @Override
+  public Optional<ServerInfo> serverInfo(DatabaseName database) {
+    return dataNode(database).flatMap(DataNode::serverInfo);
   }
 
   private Optional<DataNode> dataNode(DatabaseName database) {

@@ -8,6 +8,7 @@ import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.report.PostgresView;
+import dev.regent.protocol.report.ServerInfo;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -31,6 +32,7 @@ final class Observer {
   private final Slots slots;
   private final Archiving archiving;
   private final LookQuery query;
+  private final ServerInfoQuery info;
   private final DeathWatch deathWatch;
   private final NewSessions newSessions;
   private final LoginRepair logins;
@@ -54,10 +56,15 @@ final class Observer {
     this.slots = new Slots(server);
     this.archiving = new Archiving(server);
     this.query = new LookQuery(server.peers());
+    this.info = new ServerInfoQuery(server.waits());
     this.deathWatch = new DeathWatch(changed);
     this.newSessions = new NewSessions(server);
     this.logins = logins;
     this.changed = changed;
+  }
+
+  Optional<ServerInfo> serverInfo() {
+    return info.latest();
   }
 
   void close() {
@@ -132,6 +139,7 @@ final class Observer {
 
   private void drop() {
     server.sessions().dropObserving();
+    info.forget();
     sessionIsNew = true;
   }
 
@@ -151,6 +159,7 @@ final class Observer {
     WalPosition flushed = flushed(session, look);
     slots.maintainSometimes(session, look.inRecovery());
     archiving.lookSometimes(session, look.inRecovery());
+    info.runIfDue(session);
     return new PostgresView(
         status(look),
         ControlFile.systemIdOf(server.files(), server.layout().data()),

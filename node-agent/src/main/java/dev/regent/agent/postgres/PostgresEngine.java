@@ -12,6 +12,7 @@ import dev.regent.agent.guard.Guard;
 import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.report.PostgresStatus;
+import dev.regent.protocol.report.ServerInfo;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -122,6 +123,11 @@ public final class PostgresEngine implements ManagedEngine {
   /** Empty in a cell without an authority. */
   public Optional<SignedSettings> signedSettings() {
     return shared.signed();
+  }
+
+  /** What the last observations learned for monitoring tools; never blocks. */
+  public Optional<ServerInfo> serverInfo() {
+    return observer.serverInfo();
   }
 
   /** A new one, for its caller to close. */

@@ -11,6 +11,7 @@ import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.message.Remedy;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.report.PostgresView;
+import dev.regent.protocol.report.ServerInfo;
 import java.sql.Connection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -42,6 +43,11 @@ class StandbyTest {
       Lsn written = a.view().flushed().lsn();
       b.await(v -> v.flushed().lsn().isAtLeast(written));
       assertThat(a.query("SELECT count(*) FROM pg_replication_slots WHERE active")).isEqualTo("1");
+      b.query("SELECT pg_wal_replay_pause()");
+      b.await(_ -> b.engine.serverInfo().filter(ServerInfo::replayPaused).isPresent());
+      assertThat(b.engine.serverInfo().orElseThrow().version())
+          .hasToString(b.query("SHOW server_version_num"));
+      b.query("SELECT pg_wal_replay_resume()");
       b.follow(a, Remedy.NONE);
     }
   }

@@ -13,11 +13,15 @@ record TransitionWords(Transition transition) {
 
   private static final Pattern SYNC =
       Pattern.compile("each write is confirmed by ([0-9]{1,4}) of (" + NAMES + ")");
-  private static final Pattern ALONE = Pattern.compile("it confirms writes alone");
+  // The alternatives are the wording of older releases, whose histories can be replayed too.
+  private static final Pattern ALONE =
+      Pattern.compile("commits do not wait for a standby|it confirms writes alone");
   private static final Pattern FOUNDERS = Pattern.compile("formation \\S+ of (" + NAMES + ")");
   private static final Pattern CONSIDERED = Pattern.compile("(" + NAME + ") at TL[0-9]");
-  private static final Pattern PREFERRED = Pattern.compile("; (" + NAME + ") is to follow");
-  private static final Pattern MODE = Pattern.compile("^mode ([a-z]+) with ");
+  private static final Pattern PREFERRED =
+      Pattern.compile("; (" + NAME + ") is (?:the preferred successor|to follow)");
+  private static final Pattern MODE =
+      Pattern.compile("^(?:requested replication mode:|mode) ([a-z]+)");
   private static final Pattern STOPPING = Pattern.compile("^(" + NAME + ") is to stop so that");
 
   /** Who confirms writes from now on; empty when the transition does not say. */

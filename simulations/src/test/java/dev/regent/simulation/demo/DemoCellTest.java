@@ -140,7 +140,7 @@ class DemoCellTest {
       browser.await("#answer", first + " is the primary");
       browser.await("#answer", "Any one machine may fail now");
       browser.click("#cell", "Make %s the primary".formatted(second));
-      browser.await("#plan", "Nothing that was acknowledged is lost");
+      browser.await("#plan", "No acknowledged write is lost");
       browser.click("#plan", "Make %s the primary".formatted(second));
       browser.await("#answer", second + " is the primary");
       browser.await("#changes", second.name());

@@ -123,7 +123,7 @@ class SecuringIT {
         StandardOpenOption.APPEND);
     try (Browser browser =
         Browser.open(directory.resolve("browser"), cell.plan().withKeys().api(node))) {
-      browser.await("body", "This cell asks who you are");
+      browser.await("body", "Sign in to this cluster");
       // Again and again, since the node reads its file every few seconds.
       browser.value(
           """
@@ -210,7 +210,7 @@ class SecuringIT {
   }
 
   private void goBack() throws IOException {
-    assertThat(regent("pause")).contains("until resume");
+    assertThat(regent("pause")).contains("failover is paused");
     // These nodes share one cell.conf; SecuringFilesTest looks at each machine's cell.conf.open.
     new ClusterFiles(cell.plan()).write();
     cell.nodes().forEach(node -> cell.restart(node, DAEMON));

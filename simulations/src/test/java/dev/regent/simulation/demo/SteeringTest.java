@@ -134,8 +134,8 @@ class SteeringTest {
   void aSilentPrimaryIsFencedAndThePageSaysThatItIsGone(@TempDir Path profile) throws Exception {
     assumeTrue(Browser.isHere(), "chromium is needed");
     try (Browser browser = Browser.open(profile, url(WITNESS, "/ui/cells.html"))) {
-      browser.await("#cells", "Any one machine may fail");
-      browser.await("#cells tbody tr", "No node answers");
+      browser.await("#cells", "Redundant");
+      browser.await("#cells tbody tr", "No node responds");
       Signals.killNode(cell, primary);
       awaitHistory("fence-program succeeded");
       browser.await("#cells", "One more failure may stop writes");
@@ -163,11 +163,11 @@ class SteeringTest {
       browser.await("#plan", "the situation changed meanwhile");
       assertThat(browser.value(isDisabled)).isEqualTo("true");
 
-      browser.click("#plan", "Cancel");
+      browser.click("#plan", "Close");
       browser.await("#answer", "Any one machine may fail now");
       browser.click("#cell", "Make %s the primary".formatted(primary));
       Signals.killNode(cell, WITNESS);
-      browser.await("#plan", "the node that served this page is silent");
+      browser.await("#plan", "the node that served this page is not responding");
       assertThat(browser.value(isDisabled)).isEqualTo("true");
       browser.await("#answer", standby + " is the primary");
     } finally {
@@ -187,11 +187,11 @@ class SteeringTest {
 
     CommandAnswer pause = cell.ask(primary, "pause", Map.of("at", at, "by", "<i>ann</i>"));
     try (Browser browser = Browser.open(profile, url(WITNESS, "/ui/"))) {
-      browser.await("#later", "asked by <i>ann</i>");
+      browser.await("#later", "requested by <i>ann</i>");
       browser.value("document.querySelector('#settings').open = true");
       browser.await("#settings", "witness, votes");
-      browser.click("#later", "Take it back");
-      browser.click("#plan", "Take it back");
+      browser.click("#later", "Cancel command");
+      browser.click("#plan", "Cancel command");
       awaitState(pause, "cancelled");
     }
   }

@@ -27,14 +27,14 @@ final class ChangeMetrics {
     writePhases(text, samples);
     text.head(
         "regent_last_redundant_timestamp_seconds",
-        "When this node last found that one more failure would be survived.");
+        "Time of the last scrape of this node at which the database was redundant.");
     values(
         text,
         "regent_last_redundant_timestamp_seconds",
         samples,
         sample -> sample.redundantAt().map(at -> at.toEpochMilli() / MILLIS));
     text.head(
-        "regent_lease_left_seconds", "Until the lease runs out that this voter gave the primary.");
+        "regent_lease_left_seconds", "Time until this voter's lease grant to the primary expires.");
     values(
         text,
         "regent_lease_left_seconds",
@@ -42,7 +42,7 @@ final class ChangeMetrics {
         sample -> slot(sample).map(slot -> slot.remainingMillis() / MILLIS));
     text.head(
         "regent_lease_renewal_age_seconds",
-        "Since the primary last renewed its lease at this voter.");
+        "Time since the primary last renewed its lease with this voter.");
     values(
         text,
         "regent_lease_renewal_age_seconds",
@@ -61,7 +61,7 @@ final class ChangeMetrics {
 
   private static void writeReasons(Exposition text, List<Sample> samples) {
     String name = "regent_primary_revocations_total";
-    text.head(name, "counter", "Primaries that lost the right to write, by the reason.");
+    text.head(name, "counter", "Number of times that a primary's role was revoked, by reason.");
     for (Sample sample : samples) {
       sample
           .counted()
@@ -76,7 +76,10 @@ final class ChangeMetrics {
 
   private static void writePhases(Exposition text, List<Sample> samples) {
     String name = "regent_change_phase_seconds";
-    text.head(name, "summary", "How long each phase of a change of the primary lasted.");
+    text.head(
+        name,
+        "summary",
+        "Time in each phase of a failover or switchover, excluding failure detection.");
     for (Sample sample : samples) {
       sample
           .counted()

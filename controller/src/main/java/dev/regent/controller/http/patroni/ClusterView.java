@@ -28,6 +28,7 @@ public record ClusterView(
    *
    * @param timeline 0 when nobody knows it: tools look at it whatever the state is
    * @param lag what it has not replayed, in bytes, or "unknown", as the others are
+   * @param lsn the position to which {@code lag} refers
    */
   @JsonInclude(JsonInclude.Include.NON_ABSENT)
   public record Member(
@@ -39,6 +40,7 @@ public record ClusterView(
       Optional<Integer> port,
       int timeline,
       Optional<Object> lag,
+      Optional<String> lsn,
       @JsonProperty("receive_lag") Optional<Object> receiveLag,
       @JsonProperty("receive_lsn") Optional<String> receiveLsn,
       @JsonProperty("replay_lag") Optional<Object> replayLag,
@@ -81,6 +83,7 @@ public record ClusterView(
         node.endpoint().map(text -> Integer.parseInt(text.substring(text.lastIndexOf(':') + 1))),
         node.timeline().or(() -> status.timeline().filter(known -> leader)).orElse(0),
         ofReplica(leader, node.replayLagBytes()),
+        ofReplica(leader, node.replayed()).map(Object::toString),
         ofReplica(leader, node.lagBytes()),
         ofReplica(leader, node.flushed()).map(Object::toString),
         ofReplica(leader, node.replayLagBytes()),
@@ -102,8 +105,11 @@ public record ClusterView(
   }
 
   private static SyncRole replicaRole(NodeView node, StatusView status) {
+    boolean isRelaxing = status.sync().orderedMode().filter("performance"::equals).isPresent();
     return SyncRole.of(
-        node.syncMember(), status.sync().members().size(), status.sync().confirmations());
+        node.syncMember() && !isRelaxing,
+        status.sync().members().size(),
+        status.sync().confirmations());
   }
 
   private static String state(NodeView node) {

@@ -134,6 +134,7 @@ public record Local(
     return voter
         .replica()
         .state()
+        .filter(state -> !state.isRelaxing())
         .map(DatabaseState::sync)
         .map(
             sync -> SyncRole.of(sync.contains(self()), sync.members().size(), sync.confirmations()))

@@ -16,12 +16,12 @@ final class MeasuredMetrics {
 
   /** {@code measures} are by the labels of their database. */
   static void write(Exposition text, Map<String, Measures> measures) {
-    text.head(JOURNAL, "histogram", "Until an event of the ledger was on disk here.");
+    text.head(JOURNAL, "histogram", "Time to write a ledger event to this node's disk.");
     measures.forEach((labels, one) -> histogram(text, JOURNAL, labels, one.journal().counts()));
-    text.head(RENEWAL, "histogram", "Until a majority renewed the lease that is held here.");
+    text.head(RENEWAL, "histogram", "Time for the primary to renew its lease with a majority.");
     measures.forEach((labels, one) -> histogram(text, RENEWAL, labels, one.renewals().counts()));
     text.head(
-        FENCES, "counter", "How often the agent here killed its server to end its right to write.");
+        FENCES, "counter", "Number of times that this node killed PostgreSQL to fence itself.");
     measures.forEach((labels, one) -> text.sample(FENCES, labels, Optional.of(one.fences().sum())));
   }
 

@@ -40,58 +40,70 @@ public final class Metrics {
 
   private static final List<Gauge> GAUGES =
       List.of(
-          flag("regent_quorum", "This node is part of a majority.", s -> s.status().quorum()),
+          flag(
+              "regent_quorum",
+              "1 if this node is in contact with a majority of voters.",
+              s -> s.status().quorum()),
           flag(
               "regent_leader",
-              "This node's replica leads the ledger.",
+              "1 if this node is the coordinator, which need not be the primary.",
               s -> s.status().leader().filter(s.status().answeredBy()::equals).isPresent()),
-          gauge("regent_term", "The newest term seen.", s -> Optional.of(s.status().term())),
+          gauge(
+              "regent_term",
+              "The highest coordinator election term that this node has seen.",
+              s -> Optional.of(s.status().term())),
           flag(
               "regent_redundant",
-              "One more failure would be survived.",
+              "1 if all standbys and voters are healthy, so that a failover is possible.",
               s -> s.status().redundant()),
           flag(
               "regent_standby_site",
-              "The other site has the primary.",
+              "1 if this site is a standby of the other site.",
               s -> s.status().phase().equals("standby")),
-          flag("regent_paused", "Role changes are paused.", s -> s.status().paused()),
+          flag("regent_paused", "1 if automatic failover is paused.", s -> s.status().paused()),
           flag(
               "regent_settled",
-              "There is a primary, and no change of it is under way.",
+              "1 if the ledger names a primary, with no change or pause in progress.",
               s -> s.status().phase().equals("primary")),
           gauge(
               "regent_sync_members",
-              "Members of the synchronous set.",
+              "Number of standbys in the synchronous set.",
               s -> Optional.of(s.status().sync().members().size())),
           gauge(
               "regent_sync_confirmations",
-              "How many members confirm each write.",
+              "Number of synchronous standbys that each commit waits for.",
               s -> Optional.of(s.status().sync().confirmations())),
-          flag("regent_postgres_running", "PostgreSQL answers here.", s -> s.local().isRunning()),
+          flag(
+              "regent_postgres_running",
+              "1 if PostgreSQL on this node responds.",
+              s -> s.local().isRunning()),
           flag(
               "regent_primary",
-              "PostgreSQL here is the writable, open primary.",
+              "1 if PostgreSQL on this node is the primary and accepts clients.",
               s -> s.local().isPrimary()),
-          flag("regent_replica", "PostgreSQL here is an open standby.", s -> s.local().isReplica()),
+          flag(
+              "regent_replica",
+              "1 if PostgreSQL on this node is a standby and accepts clients.",
+              s -> s.local().isReplica()),
           flag(
               "regent_lease_live",
-              "The lease is held here.",
+              "1 if this node holds the lease.",
               s -> s.local().fresh().flatMap(NodeReport::lease).isPresent()),
           gauge(
               "regent_agent_report_age_seconds",
-              "Since the last report of the agent here.",
+              "Time since this node's agent last reported.",
               s -> s.local().age().map(age -> age.toMillis() / 1000.0)),
           gauge(
               "regent_postgres_timeline",
-              "PostgreSQL's timeline here.",
+              "PostgreSQL's timeline on this node.",
               s -> s.postgres().map(view -> view.flushed().timeline().number())),
           gauge(
               "regent_wal_received_bytes",
-              "End of the WAL that is on disk here.",
+              "LSN up to which WAL is on this node's disk.",
               s -> s.lsn(view -> view.rank().lsn())),
           gauge(
               "regent_wal_replayed_bytes",
-              "End of the WAL that is replayed here.",
+              "LSN up to which this node has replayed WAL.",
               s -> s.lsn(PostgresView::replayed)));
 
   private static final List<MemberGauge> MEMBER_GAUGES =
@@ -104,19 +116,19 @@ public final class Metrics {
               NodeView::replayLagBytes),
           new MemberGauge(
               "regent_apply_delay_seconds",
-              "How late a data node applies WAL by order.",
+              "Configured apply delay of a standby.",
               node -> node.endpoint().map(_ -> node.delayMs().orElse(0L) / 1000)),
           new MemberGauge(
               "regent_copy_left_bytes",
-              "What a copy that is being made on a data node still lacks.",
+              "Estimated bytes that a running base backup still has to copy.",
               node -> node.copy().map(copy -> Math.max(0, copy.totalBytes() - copy.doneBytes()))),
           new MemberGauge(
               "regent_node_problem",
-              "An agent cannot do what it was told.",
+              "1 if a data node cannot carry out its current instruction.",
               node -> node.reportAgeMs().map(age -> node.problem().isPresent() ? 1L : 0L)),
           new MemberGauge(
               "regent_node_warnings",
-              "What a person should mend on a data node though nothing failed yet.",
+              "Number of warnings on a data node.",
               node -> node.reportAgeMs().map(age -> (long) node.warnings().size())));
 
   private final Exposition text = new Exposition();
@@ -139,9 +151,10 @@ public final class Metrics {
             .map(node -> new Sample(node, StatusViews.of(node.voter(), node.now())))
             .toList();
     Metrics metrics = new Metrics();
-    metrics.text.head("regent_info", "What runs here.");
+    metrics.text.head("regent_info", "The Regent version of this node.");
     metrics.text.sample("regent_info", Exposition.label("version", version), Optional.of(1));
-    metrics.text.head("regent_machine_info", "Differs from machine to machine, but for clones.");
+    metrics.text.head(
+        "regent_machine_info", "Identifies the machine; only cloned machines share a value.");
     nodes.stream()
         .limit(1)
         .map(node -> machineLabel(node.voter().setup().machine()))
@@ -187,7 +200,7 @@ public final class Metrics {
 
   /** One sample for each, as long as it is there. */
   private void writeWarnings(List<Sample> samples) {
-    text.head("regent_node_warning", "One thing to mend on a data node, by its code.");
+    text.head("regent_node_warning", "1 for each current warning on a data node, by its code.");
     for (Sample sample : samples) {
       for (NodeView node : sample.status().nodes()) {
         for (StatusView.WarningView warning : node.warnings()) {

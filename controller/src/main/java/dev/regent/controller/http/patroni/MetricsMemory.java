@@ -1,5 +1,6 @@
 package dev.regent.controller.http.patroni;
 
+import dev.regent.controller.http.view.Quorum;
 import dev.regent.protocol.DatabaseName;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -7,11 +8,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** What {@code /metrics} knows from one request to the next; any thread may use it. */
+/** What the monitoring routes remember between requests. Any thread may use it. */
 public final class MetricsMemory {
   private final InstantSource wall;
 
   private final Map<DatabaseName, Instant> redundantAt = new ConcurrentHashMap<>();
+
+  private final Map<DatabaseName, Instant> quorumAt = new ConcurrentHashMap<>();
 
   public MetricsMemory(InstantSource wall) {
     this.wall = wall;
@@ -23,5 +26,14 @@ public final class MetricsMemory {
       redundantAt.put(database, wall.instant());
     }
     return Optional.ofNullable(redundantAt.get(database));
+  }
+
+  /** When a request last found this node in a majority; the epoch if none has yet. */
+  public Instant quorumAt(Local node) {
+    DatabaseName database = node.voter().setup().database().name();
+    if (Quorum.of(node.voter(), node.now()).held()) {
+      quorumAt.put(database, wall.instant());
+    }
+    return quorumAt.getOrDefault(database, Instant.EPOCH);
   }
 }

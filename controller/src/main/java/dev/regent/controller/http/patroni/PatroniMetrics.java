@@ -22,22 +22,28 @@ final class PatroniMetrics {
       List.of(
           new Gauge(
               "patroni_version",
-              "Release of Patroni that the paths and fields are of, two digits a part.",
+              "The Patroni version whose API Regent follows, with two digits for each part.",
               local -> Optional.of(padded(PatroniView.SPOKEN))),
-          flag("patroni_postgres_running", "PostgreSQL answers here.", Local::isRunning),
-          flag("patroni_primary", "PostgreSQL here is the writable primary.", Local::isPrimary),
-          flag("patroni_master", "As patroni_primary.", Local::isPrimary),
+          flag(
+              "patroni_postgres_running",
+              "1 if PostgreSQL on this node responds.",
+              Local::isRunning),
+          flag("patroni_primary", "1 if this node is the writable primary.", Local::isPrimary),
+          flag("patroni_master", "The same as patroni_primary.", Local::isPrimary),
           flag("patroni_standby_leader", "Always 0.", local -> false),
-          flag("patroni_replica", "PostgreSQL here is an open standby.", Local::isReplica),
+          flag(
+              "patroni_replica",
+              "1 if this node is a standby that accepts clients.",
+              Local::isReplica),
           flag(
               "patroni_sync_standby",
-              "Every acknowledged write is on this standby.",
+              "1 if every commit waits for this standby.",
               local -> local.isReplica() && local.syncRole() == SyncRole.SYNC_STANDBY),
           flag(
               "patroni_quorum_standby",
-              "Writes wait for a number of standbys that this one is among.",
+              "1 if this standby is in the synchronous set.",
               local -> local.isReplica() && local.isSynchronous()),
-          flag("patroni_postgres_streaming", "The standby here streams.", Local::isStreaming),
+          flag("patroni_postgres_streaming", "1 if this standby is streaming.", Local::isStreaming),
           position("patroni_xlog_location", Local::isPrimary, view -> view.flushed().lsn().value()),
           position(
               "patroni_xlog_received_location",
@@ -47,18 +53,18 @@ final class PatroniMetrics {
               "patroni_xlog_replayed_location", Local::isReplica, view -> view.replayed().value()),
           new Gauge(
               "patroni_postgres_timeline",
-              "PostgreSQL's timeline here.",
+              "PostgreSQL's timeline on this node.",
               local ->
                   postgres(local).map(view -> view.flushed().timeline()).map(TimelineId::number)),
           flag(
               "patroni_cluster_unlocked",
-              "This node is part of no majority.",
+              "1 if this node is not in contact with a majority of voters.",
               local -> !Quorum.of(local.voter(), local.now()).held()),
           flag(
               "patroni_pending_restart",
-              "Settings wait for a restart of PostgreSQL here.",
+              "1 if changed settings need a restart of PostgreSQL on this node.",
               Local::isRestartPending),
-          flag("patroni_is_paused", "Role changes are paused.", Local::isPaused));
+          flag("patroni_is_paused", "1 if automatic failover is paused.", Local::isPaused));
 
   private PatroniMetrics() {}
 
@@ -87,7 +93,7 @@ final class PatroniMetrics {
       String name, Predicate<Local> role, Function<PostgresView, Long> position) {
     return new Gauge(
         name,
-        "Position in the WAL in bytes; 0 in the other role.",
+        "WAL position in bytes, or 0 if it does not apply to this node's role.",
         local ->
             postgres(local)
                 .filter(view -> role.test(local))

@@ -173,7 +173,9 @@ public final class PatroniOrders {
             .filter(one -> which.test(one.command()))
             .<Command>map(one -> new Command.Cancel(one.operation(), by))
             .toList();
-    return all.isEmpty() ? new Parsed.Bad(404, "none is scheduled") : new Parsed.Good(all);
+    return all.isEmpty()
+        ? new Parsed.Bad(404, "no such command is scheduled")
+        : new Parsed.Good(all);
   }
 
   private static Parsed good(Command command) {

@@ -2,12 +2,19 @@ package dev.regent.controller.http.patroni;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import dev.regent.controller.http.view.Quorum;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.report.PostgresView;
+import dev.regent.protocol.report.ServerInfo;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -24,6 +31,8 @@ import java.util.SortedMap;
 public record PatroniView(
     String state,
     String role,
+    @JsonProperty("server_version") Optional<Integer> serverVersion,
+    @JsonProperty("postmaster_start_time") Optional<String> startTime,
     Optional<Xlog> xlog,
     Optional<Integer> timeline,
     @JsonProperty("replication_state") Optional<String> replicationState,
@@ -34,6 +43,7 @@ public record PatroniView(
     Optional<Boolean> pause,
     @JsonProperty("pending_restart") Optional<Boolean> pendingRestart,
     @JsonProperty("database_system_identifier") Optional<String> systemId,
+    @JsonProperty("dcs_last_seen") long quorumAt,
     Optional<SortedMap<String, Object>> tags,
     Product patroni,
     Build regent) {
@@ -43,12 +53,20 @@ public record PatroniView(
    */
   static final String SPOKEN = "4.1.0";
 
-  /** Where the server is: {@code location} on a primary, the others on a standby. */
+  private static final DateTimeFormatter TIMESTAMP =
+      DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSSSSSxxx").withZone(ZoneOffset.UTC);
+
+  /**
+   * Where the server is: {@code location} on a primary, the others on a standby. As in Patroni,
+   * {@code replayed_timestamp} is null until a transaction has been replayed.
+   */
   @JsonInclude(JsonInclude.Include.NON_ABSENT)
   public record Xlog(
       Optional<Long> location,
       @JsonProperty("received_location") Optional<Long> received,
-      @JsonProperty("replayed_location") Optional<Long> replayed) {}
+      @JsonProperty("replayed_location") Optional<Long> replayed,
+      @JsonProperty("replayed_timestamp") Optional<JsonNode> replayedAt,
+      Optional<Boolean> paused) {}
 
   /** A standby that streams from this primary. */
   public record Replication(
@@ -63,13 +81,17 @@ public record PatroniView(
   public record Build(String version) {}
 
   /** This node's body. */
-  public static PatroniView of(Local node, String version) {
+  public static PatroniView of(
+      Local node, String version, Optional<ServerInfo> server, Instant quorumAt) {
+    Optional<ServerInfo> info = server.filter(_ -> node.isRunning());
     Optional<PostgresView> postgres = node.fresh().map(NodeReport::postgres);
     boolean primary = node.isPrimary();
     return new PatroniView(
         state(postgres.map(PostgresView::status)),
         role(node, primary),
-        postgres.filter(view -> view.status().answers()).map(PatroniView::xlog),
+        info.map(ServerInfo::version),
+        info.map(ServerInfo::startedAt).map(TIMESTAMP::format),
+        postgres.filter(view -> view.status().answers()).map(view -> xlog(view, info)),
         postgres
             .map(view -> view.flushed().timeline())
             .filter(timeline -> !timeline.equals(TimelineId.NONE))
@@ -82,6 +104,7 @@ public record PatroniView(
         flag(node.isPaused()),
         flag(node.isRestartPending()),
         postgres.flatMap(PostgresView::systemId).map(Object::toString),
+        quorumAt.getEpochSecond(),
         node.tags(),
         new Product(SPOKEN, node.voter().setup().database().name().name(), node.self().name()),
         new Build(version));
@@ -112,11 +135,27 @@ public record PatroniView(
     };
   }
 
-  private static Xlog xlog(PostgresView view) {
+  private static Xlog xlog(PostgresView view, Optional<ServerInfo> info) {
     if (view.status().isOutOfRecovery()) {
-      return new Xlog(known(view.flushed().lsn()), Optional.empty(), Optional.empty());
+      return new Xlog(
+          known(view.flushed().lsn()),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty());
     }
-    return new Xlog(Optional.empty(), known(view.rank().lsn()), known(view.replayed()));
+    return new Xlog(
+        Optional.empty(),
+        known(view.rank().lsn()),
+        known(view.replayed()),
+        info.map(PatroniView::replayedAt),
+        info.map(ServerInfo::replayPaused));
+  }
+
+  private static JsonNode replayedAt(ServerInfo info) {
+    return info.lastReplayed()
+        .<JsonNode>map(at -> TextNode.valueOf(TIMESTAMP.format(at)))
+        .orElse(NullNode.getInstance());
   }
 
   private static Optional<Long> known(Lsn lsn) {

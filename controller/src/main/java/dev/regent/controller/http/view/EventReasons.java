@@ -10,39 +10,40 @@ public final class EventReasons {
 
   public static String of(RevokeReason reason) {
     return switch (reason) {
-      case SILENT -> "a majority of voters saw no lease renewal for the suspect time";
-      case POSTGRES_DOWN -> "its own agent says that PostgreSQL died or was stopped";
-      case POSTGRES_UNRESPONSIVE -> "its own agent says that PostgreSQL does not answer";
-      case POSTGRES_STALLED -> "its own agent says that its WAL does not reach the disk";
-      case SESSION_ENDED -> "the session that held the token ended: its node started anew";
-      case LEASE_LOST -> "it released its lease or fenced itself";
-      case SWITCHOVER -> "a switchover: it stopped and the target has its last WAL";
-      case SWITCHOVER_ABORTED -> "a switchover was given up after it was authorised";
-      case OPERATOR -> "an operator asked for a failover";
-      case PROMOTION_FAILED ->
-          "it was granted but could not be promoted, or not as soon as another";
+      case SILENT -> "the primary did not renew its lease with a majority of voters in time";
+      case POSTGRES_DOWN -> "PostgreSQL crashed or was stopped on the primary";
+      case POSTGRES_UNRESPONSIVE -> "PostgreSQL on the primary stopped responding";
+      case POSTGRES_STALLED -> "the primary could not write WAL to disk";
+      case SESSION_ENDED -> "the Regent daemon or the machine of the primary restarted";
+      case LEASE_LOST -> "the primary released its lease or fenced itself";
+      case SWITCHOVER -> "the primary stopped for a switchover, and the target has all of its WAL";
+      case SWITCHOVER_ABORTED -> "the switchover was aborted after the primary was told to stop";
+      case OPERATOR -> "an operator forced a failover";
+      case PROMOTION_FAILED -> "the chosen standby could not be promoted in time";
     };
   }
 
   public static String of(GrantReason reason) {
     return switch (reason) {
-      case FIRST -> "it is the first primary: it bootstrapped or has the highest position";
-      case BEST_CANDIDATE ->
-          "it is the best of enough candidates that surely hold every acknowledged write";
-      case LAST_PROMOTED -> "it was promoted last with its directory intact, so it holds all";
-      case CHOSEN -> "an operator chose it, and it surely holds every acknowledged write";
-      case WITHIN_LAG -> "it is behind by no more than the permitted lag (performance mode)";
-      case DATA_LOSS_ACCEPTED -> "a named person accepted the loss of acknowledged writes";
+      case FIRST -> "it is the first primary: it initialized the database or has the highest LSN";
+      case BEST_CANDIDATE -> "it is the best candidate, and it has every acknowledged write";
+      case LAST_PROMOTED ->
+          "it was the last primary and its data directory is intact, so it has all data";
+      case CHOSEN -> "an operator chose it, and it meets the requirements of the replication mode";
+      case WITHIN_LAG -> "its replication lag is within max-lag (performance mode)";
+      case DATA_LOSS_ACCEPTED -> "an operator accepted the loss of acknowledged writes";
     };
   }
 
   public static String of(SyncReason reason) {
     return switch (reason) {
       case JOINED -> "a standby caught up";
-      case STANDBY_LOST -> "standbys were lost and a majority agreed to go on with fewer";
-      case REMOVED -> "a person removes a node from the database";
-      case SET_ASIDE -> "a person sets a standby aside, for a restart or for longer";
-      case LEAVES_FOR_REBUILD -> "a member leaves so that its directory may be rebuilt";
+      case STANDBY_LOST ->
+          "a synchronous standby was lost, and a majority agreed to continue without it";
+      case REMOVED -> "an operator is removing a node";
+      case SET_ASIDE -> "an operator excluded a standby, for a restart or for longer";
+      case LEAVES_FOR_REBUILD ->
+          "a standby leaves the synchronous set to be rewound or reinitialized";
     };
   }
 }

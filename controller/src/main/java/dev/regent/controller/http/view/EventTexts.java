@@ -50,8 +50,8 @@ final class EventTexts {
     return EventText.about(
         "leader-elected",
         elected.leader(),
-        "no leader was heard, or the last one handed over; a majority promised it the term",
-        "%s decides in term %s".formatted(elected.leader(), entry.revision().term()));
+        "a majority elected it, because there was no coordinator or the last one stepped down",
+        "%s is the coordinator in term %s".formatted(elected.leader(), entry.revision().term()));
   }
 
   private static EventText of(LedgerEvent.BootstrapStarted started) {
@@ -65,7 +65,7 @@ final class EventTexts {
   private static EventText of(LedgerEvent.RestartPlanned planned) {
     return EventText.general(
         "restart-planned",
-        "PostgreSQL died under a living agent, and it is to go on where it was",
+        "PostgreSQL failed while its Regent daemon kept running",
         "restarted in place onto timeline " + planned.timeline());
   }
 
@@ -73,14 +73,14 @@ final class EventTexts {
     return EventText.general(
         "primary-fenced",
         fenced.by() + " confirmed that it is off",
-        "the holder of token %s counts as off".formatted(fenced.token()));
+        "the primary with fencing token %s is treated as powered off".formatted(fenced.token()));
   }
 
   private static EventText of(LedgerEvent.SwitchoverAborted aborted) {
     return EventText.general(
         "switchover-aborted",
         aborted.reason(),
-        "the switchover is given up; the old primary is to be granted again");
+        "the switchover is aborted; the old primary keeps its role");
   }
 
   private static EventText of(LedgerEvent.Resumed resumed) {
@@ -118,7 +118,7 @@ final class EventTexts {
 
   private static String loss(long bytes) {
     if (bytes == Long.MAX_VALUE) {
-      return "; nobody knows how much WAL may be lost";
+      return "; an unknown amount of WAL may be lost";
     }
     return bytes == 0 ? "" : "; up to %d bytes of WAL may be lost".formatted(bytes);
   }
@@ -133,8 +133,11 @@ final class EventTexts {
 
   private static EventText of(LedgerEvent.PrimaryRevoked revoked) {
     String details =
-        "token %s is not renewed any more".formatted(revoked.token())
-            + revoked.preferred().map(node -> "; " + node + " is to follow").orElse("")
+        "the lease of fencing token %s is no longer renewed".formatted(revoked.token())
+            + revoked
+                .preferred()
+                .map(node -> "; " + node + " is the preferred successor")
+                .orElse("")
             + (revoked.acceptDataLoss() ? "; the loss of acknowledged writes is accepted" : "");
     return EventText.general("primary-revoked", EventReasons.of(revoked.reason()), details)
         .because(revoked.reason());
@@ -155,8 +158,8 @@ final class EventTexts {
   private static EventText of(LedgerEvent.SyncPlanned planned) {
     return EventText.general(
         "sync-planned",
-        "PostgreSQL is to wait for more before the ledger promises more",
-        "PostgreSQL runs %s; then %s"
+        "PostgreSQL must enforce the new synchronous set before a failover can rely on it",
+        "synchronous_standby_names becomes %s; after that, %s"
             .formatted(StatusViews.rule(planned.rule()), sync(planned.target())));
   }
 
@@ -170,7 +173,7 @@ final class EventTexts {
     return EventText.about(
         "voter-replaced",
         successor.node(),
-        "its journal was lost and is known to be gone for good",
+        "its old journal is permanently lost",
         "%s votes again with journal %s".formatted(successor.node(), successor.incarnation()));
   }
 
@@ -180,7 +183,7 @@ final class EventTexts {
             .running()
             .map(running -> "the PostgreSQL of %s ran before Regent".formatted(running.node()))
             .orElseGet(() -> "asked by " + paused.by());
-    return EventText.general("paused", why, "no automatic role change until resume")
+    return EventText.general("paused", why, "automatic failover is paused until resume")
         .concerning(PhaseView.of(phase).primary());
   }
 
@@ -189,7 +192,7 @@ final class EventTexts {
     return EventText.about(
         "resume-requested",
         node,
-        "the pause ends; it runs the only writable PostgreSQL, or was promoted last",
+        "the pause ends, and this node runs the only writable PostgreSQL or was the last primary",
         "%s takes the lease at %s on timeline %s"
             .formatted(node, requested.position(), requested.timeline()));
   }
@@ -198,15 +201,15 @@ final class EventTexts {
     return EventText.general(
         "mode-ordered",
         "asked by " + ordered.by(),
-        "mode %s with %d confirmations is wanted"
+        "requested replication mode: %s; synchronous standbys: %d"
             .formatted(Words.of(ordered.mode()), ordered.confirmations()));
   }
 
   private static EventText of(LedgerEvent.ModeRelaxed relaxed) {
     return EventText.general(
         "mode-relaxed",
-        "PostgreSQL waits for no standby any more",
-        "performance is in force; what was acknowledged up to %s is still not to be lost"
+        "commits no longer wait for a standby",
+        "performance mode is in force; writes acknowledged up to %s remain protected"
             .formatted(relaxed.reached()));
   }
 
@@ -227,7 +230,7 @@ final class EventTexts {
 
   private static String sync(SyncSet sync) {
     return sync.isAlone()
-        ? "it confirms writes alone"
+        ? "commits do not wait for a standby"
         : "each write is confirmed by %d of %s"
             .formatted(sync.confirmations(), Words.list(sync.members()));
   }

@@ -46,25 +46,26 @@ final class Holding {
 
   private static String text(Reason reason) {
     return switch (reason) {
-      case STEADY -> "nothing is to be done";
+      case STEADY -> "there is nothing to do";
       case WAITING_FOR_ALL_DATA_NODES ->
           "the first primary is chosen when every data node has reported";
-      case SYSTEM_IDS_DIFFER -> "the data nodes hold different databases; remove the wrong ones";
+      case SYSTEM_IDS_DIFFER ->
+          "the data nodes have different system identifiers; move the wrong data"
+              + " directories away";
       case WAITING_FOR_RECOVERY -> "a data directory has not recovered to a consistent state yet";
       case WAITING_FOR_RUNNING_PRIMARY ->
-          "a running database is to be taken over, and not exactly one PostgreSQL is writable;"
+          "to adopt a running database, exactly one PostgreSQL server must be writable;"
               + " start the primary as before, and stop any second one";
       case BOOTSTRAPPING -> "the database is being created";
       case PROMOTING -> "the new primary has not reported its promotion yet";
-      case WAITING_FOR_SLOTS ->
-          "the old primary may still be writable until its lease has run out at a majority";
+      case WAITING_FOR_SLOTS -> "the old primary may still be writable until its lease has expired";
       case WAITING_FOR_CANDIDATES ->
-          "not enough members of the synchronous set answered to be sure of every write";
-      case CANDIDATES_LAG -> "every candidate lacks more than the permitted lag";
+          "too few synchronous standbys responded to find one that has every acknowledged write";
+      case CANDIDATES_LAG -> "the replication lag of every standby exceeds max-lag";
       case SWITCHING_OVER ->
           "the old primary has not stopped yet, or the target has not received its last WAL";
-      case WAITING_FOR_LAST_WAL -> "no node here has all that the other site wrote";
-      case PAUSED -> "paused: resume goes on";
+      case WAITING_FOR_LAST_WAL -> "no node at this site has received all WAL of the other site";
+      case PAUSED -> "automatic failover is paused; run regent resume to continue";
       case RESUMING -> "the primary has not taken its lease and armed its guard yet";
     };
   }

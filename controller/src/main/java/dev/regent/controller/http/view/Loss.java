@@ -48,7 +48,8 @@ final class Loss {
             .filter(node -> !survivors.contains(node))
             .toList();
     return Optional.of(
-        ("%s may lack acknowledged writes, so nobody is promoted; bring back %s, or, if that is not"
+        ("%s may lack acknowledged writes, so no standby is promoted; bring back %s,"
+                + " or, if that is not"
                 + " possible, accept the loss: regent failover --accept-data-loss")
             .formatted(Words.list(survivors), Words.list(missing)));
   }

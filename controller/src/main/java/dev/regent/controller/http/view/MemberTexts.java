@@ -16,41 +16,51 @@ final class MemberTexts {
     return switch (change) {
       case LedgerEvent.MembersRecorded recorded -> of(recorded);
       case LedgerEvent.NodeAdded(var member, var by) -> ordered("node-added", member, by);
-      case LedgerEvent.VoteOrdered(var node, var votes, var by) ->
-          about(
-              "vote-ordered", node, "asked by " + by, votes ? "is to vote" : "is to vote no more");
+      case LedgerEvent.VoteOrdered order -> of(order);
       case LedgerEvent.NodeLeaving(var node, var by) ->
-          about("node-leaving", node, "asked by " + by, "is not to be counted on any more");
+          about("node-leaving", node, "asked by " + by, "is being removed");
       case LedgerEvent.NodeRemoved(var node) ->
           about(
-              "node-removed", node, "nobody counts on it any more", "is gone; its data stay there");
+              "node-removed",
+              node,
+              "the cluster no longer depends on it",
+              "was removed; its data directory is kept");
       case LedgerEvent.VoterAdded(var voter) ->
           about(
               "voter-added",
               voter.node(),
-              "it is to vote and has the whole ledger",
+              "it was given a vote and has the current ledger",
               "votes with journal " + voter.incarnation());
       case LedgerEvent.VotersSettled() ->
           EventText.general(
               "voters-settled",
-              "the newest voter votes and gives leases",
-              "it counts for every majority from here on");
+              "the newest voter now votes and grants leases",
+              "it counts toward every majority from now on");
       case LedgerEvent.VoterRemoved(var node) ->
-          about("voter-removed", node, "it is to vote no more", "counts for no majority any more");
-      case LedgerEvent.NodeTagged tagged ->
           about(
-              "node-tagged",
-              tagged.node(),
-              "asked by " + tagged.by(),
-              "has priority %d%s".formatted(tagged.priority(), tags(tagged.tags())));
+              "voter-removed",
+              node,
+              "its vote was taken away",
+              "no longer counts toward a majority");
+      case LedgerEvent.NodeTagged tagged -> of(tagged);
       case LedgerEvent.TaskOrdered(var nodes, var kind, var source, var by) ->
           EventText.general(
               "task-ordered",
               "asked by " + by,
               "PostgreSQL on %s %s".formatted(Words.list(nodes), toDo(kind, source)));
       case LedgerEvent.TaskEnded(var node) ->
-          about("task-ended", node, "its agent says so", "did what was ordered");
+          about("task-ended", node, "its agent reported completion", "finished its task");
     };
+  }
+
+  private static EventText of(LedgerEvent.NodeTagged tagged) {
+    String what = "has priority %d%s".formatted(tagged.priority(), tags(tagged.tags()));
+    return about("node-tagged", tagged.node(), "asked by " + tagged.by(), what);
+  }
+
+  private static EventText of(LedgerEvent.VoteOrdered order) {
+    String what = order.votes() ? "will vote" : "will no longer vote";
+    return about("vote-ordered", order.node(), "asked by " + order.by(), what);
   }
 
   private static String tags(NodeTags tags) {
@@ -59,11 +69,11 @@ final class MemberTexts {
 
   private static String toDo(NodeTask.Kind kind, Optional<NodeId> source) {
     return switch (kind) {
-      case RESTART -> "restarts, as soon as no commit waits for it";
+      case RESTART -> "restarts as soon as no commit waits for it";
       case COPY ->
-          "is copied anew from %s; what is there is kept"
+          "is reinitialized from %s; the old data directory is kept"
               .formatted(source.map(NodeId::name).orElse("the primary"));
-      case RELOAD -> "reads its configuration files";
+      case RELOAD -> "reloads its configuration files";
     };
   }
 
@@ -75,7 +85,7 @@ final class MemberTexts {
     return EventText.general(
         "members-recorded",
         "the members changed for the first time, or moved to new addresses",
-        "the ledger names them from here on, whatever the nodes' files say: "
+        "the ledger now lists the members, and overrides the configuration files: "
             + Words.list(recorded.members().stream().map(Member::node).toList()));
   }
 

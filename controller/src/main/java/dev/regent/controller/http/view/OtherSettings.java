@@ -20,7 +20,7 @@ final class OtherSettings {
     boolean ordered = replica.state().flatMap(DatabaseState::order).isPresent();
     if (replica.mode(mode) != mode && !ordered) {
       differences.add(
-          "%s: mode is %s in its file; the database was formed with %s, and that stays in force"
+          "%s: mode is %s in its file, but %s is in force; change it with regent set-mode"
               .formatted(self, Words.of(mode), Words.of(replica.mode(mode))));
     }
     Duration ttl = voter.setup().lease().ttl();

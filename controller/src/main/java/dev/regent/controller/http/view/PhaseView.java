@@ -44,7 +44,7 @@ public record PhaseView(
     Optional<NodeId> holder = phase.lastHolder().map(Session::node);
     Optional<NodeId> nobody = Optional.empty();
     return switch (phase) {
-      case Phase.Vacant() -> new Roles("vacant", nobody, nobody, "no node was ever made primary");
+      case Phase.Vacant() -> new Roles("vacant", nobody, nobody, "no primary has been chosen yet");
       case Phase.Standby _ ->
           new Roles("standby", nobody, nobody, "this site is a standby of the other one");
       case Phase.Bootstrapping(var node) ->
@@ -61,7 +61,7 @@ public record PhaseView(
               "paused",
               paused.primary(),
               nobody,
-              "paused: nothing is decided automatically until resume");
+              "paused: there is no automatic failover until you run regent resume");
       case Phase.Resuming resuming ->
           new Roles(
               "resuming",
@@ -72,7 +72,7 @@ public record PhaseView(
   }
 
   private static String text(Phase.Granted granted) {
-    return "%s is %s onto timeline %s"
+    return "%s is being %s onto timeline %s"
         .formatted(
             granted.holder().node(),
             granted.inPlace() ? "restarted in place" : "promoted",
@@ -80,17 +80,17 @@ public record PhaseView(
   }
 
   private static String text(Phase.SwitchingOver switching) {
-    return "%s stops so that %s takes over"
+    return "%s is stopping so that %s can take over"
         .formatted(switching.holder().node(), switching.target());
   }
 
   private static String text(Phase.Revoked revoked) {
-    return "%s lost the right to write: %s; %s"
+    return "%s is no longer the primary: %s; %s"
         .formatted(
             revoked.holder().node(),
             EventReasons.of(revoked.reason()),
             revoked.fenced()
-                ? "it is confirmed off, a successor is chosen"
-                : "a successor follows when it is certain that it cannot write");
+                ? "it is confirmed to be off, and a new primary is being chosen"
+                : "a standby can be promoted once its lease has ended");
   }
 }

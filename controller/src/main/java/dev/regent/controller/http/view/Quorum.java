@@ -29,10 +29,13 @@ public record Quorum(boolean held, String reason) {
       case Leadership.Asking asking ->
           new Quorum(
               false,
-              "no leader is heard; this node asks whether a majority would elect it for term "
+              "no coordinator is reachable; this node is looking for a majority to"
+                  + " elect it in term "
                   + asking.term());
       case Leadership.Candidate candidate ->
-          new Quorum(false, "no leader is heard; this node stands for term " + candidate.term());
+          new Quorum(
+              false,
+              "no coordinator is reachable; this node is a candidate in term " + candidate.term());
       case Leadership.Leading leading -> of(voter, leading, now);
     };
   }
@@ -40,7 +43,7 @@ public record Quorum(boolean held, String reason) {
   private static String unformed(VoterState voter, MonotonicTime now) {
     NodeId self = voter.setup().self();
     if (!voter.setup().order().contains(self)) {
-      return "this node is none of the database's yet: regent add-node --node " + self;
+      return "this node is not a member yet; add it with: regent add-node --node " + self;
     }
     List<NodeId> missing =
         voter.setup().others().stream()
@@ -49,14 +52,14 @@ public record Quorum(boolean held, String reason) {
               return hello == null || !hello.isWithin(patience(voter).multipliedBy(2), now);
             })
             .toList();
-    return "the voters have not formed the database yet; not heard: "
+    return "the cluster has not formed yet; waiting for: "
         + Words.list(missing)
-        + " (all of them must be up once)";
+        + " (all voters must be up together once)";
   }
 
   private static Quorum of(VoterState voter, Leadership.Following following, MonotonicTime now) {
     if (following.leader().isEmpty()) {
-      return new Quorum(false, "no leader is known since term " + following.term());
+      return new Quorum(false, "no coordinator is known since term " + following.term());
     }
     NodeId leader = following.leader().get();
     Duration silence = now.since(following.heardAt());
@@ -64,8 +67,8 @@ public record Quorum(boolean held, String reason) {
     return new Quorum(
         heard,
         heard
-            ? "%s leads term %s".formatted(leader, following.term())
-            : "the leader %s was last heard %d ms ago".formatted(leader, silence.toMillis()));
+            ? "%s is the coordinator in term %s".formatted(leader, following.term())
+            : "the coordinator %s was last seen %d ms ago".formatted(leader, silence.toMillis()));
   }
 
   private static Quorum of(VoterState voter, Leadership.Leading leading, MonotonicTime now) {
@@ -79,14 +82,17 @@ public record Quorum(boolean held, String reason) {
     if (!state.voters().isMajority((Voter named) -> !silent.contains(named.node()))) {
       return new Quorum(
           false,
-          "this node leads term %s but only %d of %d voters answer; silent: %s"
+          ("this node is the coordinator in term %s, but only %d of %d voters respond;"
+                  + " not responding: %s")
               .formatted(
                   leading.term(), answering, state.voters().nodes().size(), Words.list(silent)));
     }
     return leading.active()
-        ? new Quorum(true, "this node leads term " + leading.term())
+        ? new Quorum(true, "this node is the coordinator in term " + leading.term())
         : new Quorum(
-            false, "this node won term %s and commits its first entry".formatted(leading.term()));
+            false,
+            ("this node was elected coordinator in term %s and is committing its first" + " entry")
+                .formatted(leading.term()));
   }
 
   private static boolean isInContact(

@@ -37,7 +37,7 @@ final class Redundancy {
       return Stream.concat(apart, ofVoters(nodes, voters)).toList();
     }
     if (state.isEmpty() || !(state.get().phase() instanceof Phase.Primary primary)) {
-      return List.of("there is no settled primary");
+      return List.of("no primary is serving under automatic failover");
     }
     String primaryNode = primary.holder().node().name();
     List<String> missing = new ArrayList<>();
@@ -107,7 +107,8 @@ final class Redundancy {
                   node.node(), node.follows().map(it -> it + " or " + primary).orElse(primary)));
     }
     if (node.warnings().stream().anyMatch(one -> one.code().equals(Warning.CANNOT_SERVE))) {
-      return Optional.of("standby %s could not serve clients".formatted(node.node()));
+      return Optional.of(
+          "standby %s could not serve clients if it were promoted".formatted(node.node()));
     }
     return state.mode().isSynchronous() && !node.syncMember() && tags.mayConfirm()
         ? Optional.of("standby %s is not in the synchronous set yet".formatted(node.node()))
@@ -141,7 +142,7 @@ final class Redundancy {
     int wanted = state.wantedConfirmations(voter.setup().database().confirmations());
     return state.mode().isSynchronous() && state.sync().confirmations() < wanted
         ? Optional.of(
-            "writes wait for %d confirmations of the wanted %d"
+            "commits wait for %d of the %d required synchronous standbys"
                 .formatted(state.sync().confirmations(), wanted))
         : Optional.empty();
   }

@@ -24,9 +24,9 @@ final class SettingsTexts {
               "asked by " + by,
               rules
                   .map(text ->
-                      "%d lines of access rules count on all data nodes"
+                      "%d lines of pg_hba.conf rules apply on all data nodes"
                           .formatted(text.lines().count()))
-                  .orElse("each data node's own pg_hba.conf counts again"));
+                  .orElse("each data node uses its own pg_hba.conf again"));
     };
   }
 
@@ -36,7 +36,7 @@ final class SettingsTexts {
         .set()
         .forEach((name, value) ->
             parts.add("%s = '%s'".formatted(name, ServerSettings.shown(name, value))));
-    changed.reset().forEach(name -> parts.add(name + " as each data node has it"));
+    changed.reset().forEach(name -> parts.add(name + " reset to each node's own value"));
     StringJoiner text = new StringJoiner(", ", "on all data nodes: ", "");
     int shown = 0;
     while (shown < parts.size() && text.length() + parts.get(shown).length() <= MAX_CHARACTERS) {

@@ -99,7 +99,7 @@ public final class StatusViews {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        "the voters have not all met yet");
+        "the cluster forms once all voters are up");
   }
 
   private static boolean isPaused(Optional<DatabaseState> state) {
@@ -163,7 +163,8 @@ public final class StatusViews {
                 .allMatch(member -> member.votes() == state.voters().of(member.node()).isPresent()))
         .map(state -> state.voters().voters().size())
         .map(voters ->
-            "%d voters survive no more losses than %d; give one more node a vote, or take one"
+            ("%d voters tolerate no more failures than %d; give one more node a vote,"
+                    + " or take one away")
                 .formatted(voters, voters - 1));
   }
 

@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /** A point in time as clients write it. */
 public final class TimeText {
-  public static final String ALLOWED = "a time with its zone, as 2027-01-31T02:00+01:00";
+  public static final String ALLOWED = "a time with its zone, such as 2027-01-31T02:00+01:00";
 
   private TimeText() {}
 

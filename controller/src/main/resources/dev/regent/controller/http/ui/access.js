@@ -1,4 +1,4 @@
-// Asking a node. In a secured cell it answers only who shows a token, which this page keeps in its
+// Asking a node. In a secured cluster it answers only who shows a token, which this page keeps in its
 // memory alone: another tab, or the next visit, asks for it again.
 
 import { el, show } from './dom.js';
@@ -30,8 +30,8 @@ function given(place, again) {
   return new Promise((use) => {
     const field = el('input', { type: 'password', id: 'token', autocomplete: 'off', required: true });
     show(place,
-      el('h1', {}, 'This cell asks who you are'),
-      el('p', { class: again ? 'odd' : null, role: again ? 'alert' : null }, again ? 'No node knows that token.' : 'An administrator makes a token for you with: regent token NAME --role ROLE'));
+      el('h1', {}, 'Sign in to this cluster'),
+      el('p', { class: again ? 'odd' : null, role: again ? 'alert' : null }, again ? 'This token is not valid.' : 'An administrator can create an API token with: regent token NAME --role ROLE'));
     place.append(el('form', { submit: (event) => { event.preventDefault(); use(field.value.trim()); } },
       el('div', { class: 'row' }, el('label', {}, 'Your token ', field), el('button', {}, 'Enter'))));
     field.focus();

@@ -5,30 +5,45 @@ import { list } from './words.js';
 const SILENT_MS = 3400;
 const OLD_MS = 1500;
 
-/** For each node: whether it can be rebooted, and what comes of it. */
-export function reboot(status) {
-  const standbys = status.nodes.filter((node) => node.role === 'standby').map((node) => node.node);
-  return status.nodes.map((node) => ({ node: node.node, ...judged(status, node, standbys) }));
+/** Where a commit is stored by the time the client is told that it succeeded. */
+export function durability({ mode, primary, sync }) {
+  if (mode === 'performance' || sync.orderedMode === 'performance' || sync.confirmations === 0) {
+    return 'Replication is asynchronous, so a failover can lose the most recent commits.';
+  }
+  const standbys = sync.members.filter((node) => node !== primary);
+  return sync.confirmations >= standbys.length
+    ? `Every acknowledged write is on ${list([primary, ...standbys])}.`
+    : `Every acknowledged write is on ${primary} and on at least ${sync.confirmations} of ${list(standbys)}.`;
 }
 
-function judged(status, node, standbys) {
+/** Protection mode never lets the primary commit alone. */
+export const blocksWithoutOneStandby = ({ mode, sync }) => mode === 'protection' && sync.members.length <= 1;
+
+/** For each node: whether it can be rebooted, and what comes of it. */
+export function reboot(status) {
+  return status.nodes.map((node) => ({ node: node.node, ...judged(status, node) }));
+}
+
+function judged(status, node) {
   const voter = status.voters.find((one) => one.node === node.node);
   const gone = node.role === 'witness' ? voter?.contactAgeMs > SILENT_MS : !node.reportFresh;
   if (gone && status.primary !== node.node && status.quorum) {
-    return { safe: true, why: 'It is silent already. A reboot may bring it back.' };
+    return { safe: true, why: 'It is already unreachable. A reboot may bring it back.' };
   }
-  if (!status.quorum) return { safe: false, why: `${status.answeredBy} does not hear the others. Ask the page of another node.` };
-  if (status.paused) return { safe: false, why: 'Role changes are paused: nobody would take over. Resume first.' };
+  if (!status.quorum) return { safe: false, why: `${status.answeredBy} cannot reach a majority. Open this page on another node.` };
+  if (status.paused) return { safe: false, why: 'Automatic failover is paused, so no standby would take over. Resume it first.' };
   if (!status.redundant) {
     return { safe: false, why: `Wait: ${status.notRedundantBecause.join('; ')}.` };
   }
-  if (node.role === 'primary') {
-    return { safe: true, why: `It hands over to node ${list(standbys)} as it goes down. Writes pause for about half a second.` };
+  if (status.upstream) return { safe: true, why: 'Writes go to the other site and do not wait for this node.' };
+  if (node.role === 'witness') return { safe: true, why: 'Clients notice nothing.' };
+  if (blocksWithoutOneStandby(status) && (node.syncMember || node.role === 'primary')) {
+    return { safe: false, why: 'In protection mode, commits would wait until this node is back.' };
   }
-  if (status.upstream) return { safe: true, why: 'Writes go to the other site, and do not wait for it.' };
-  return node.role === 'witness'
-    ? { safe: true, why: 'Clients notice nothing.' }
-    : { safe: true, why: 'Writes may pause for up to a second, then go on.' };
+  if (node.role === 'primary') {
+    return { safe: true, why: 'It switches over to a standby as it shuts down. Sessions end, and writes pause briefly.' };
+  }
+  return { safe: true, why: node.syncMember ? 'Its read-only sessions end, and commits may pause briefly.' : 'Its read-only sessions end. Writes are not affected.' };
 }
 
 /** How long the primary may write without asking again: until a majority's slots are free. */
@@ -46,11 +61,11 @@ export function leaseLeft(status) {
 export function obstacles(status, target) {
   const node = status.nodes.find((one) => one.node === target);
   const against = [];
-  if (!status.quorum) against.push('this node knows no majority');
-  if (status.phase !== 'primary') against.push(`a change is under way: ${status.phaseText}`);
-  if (!node?.reportFresh) against.push(`${target} is silent`);
+  if (!status.quorum) against.push('this node cannot reach a majority');
+  if (status.phase !== 'primary') against.push(`a change is in progress: ${status.phaseText}`);
+  if (!node?.reportFresh) against.push(`${target} is not responding`);
   else if (!node.streaming) against.push(`${target} does not stream from ${status.primary}`);
-  if (node?.delayMs) against.push(`${target} applies WAL late, by order`);
+  if (node?.delayMs) against.push(`${target} is a delayed standby`);
   if (status.sync.members.length > 0 && !node?.syncMember) against.push(`${target} may lack acknowledged writes`);
   return against;
 }

@@ -1,4 +1,4 @@
-// The page of all cells: a line for each database, the worst first.
+// The page of all clusters: a line for each database, the worst first.
 
 import { enter } from './access.js';
 import { el, show } from './dom.js';
@@ -6,12 +6,12 @@ import { time } from './words.js';
 
 const PACE_MS = 3000;
 const STATES = {
-  'no-answer': ['alarm', 'No node answers'],
+  'no-answer': ['alarm', 'No node responds'],
   'no-majority': ['alarm', 'No majority'],
-  'no-primary': ['alarm', 'No primary answers'],
-  paused: ['odd', 'Role changes are paused'],
+  'no-primary': ['alarm', 'No primary responds'],
+  paused: ['odd', 'Automatic failover is paused'],
   'not-redundant': ['odd', 'One more failure may stop writes'],
-  redundant: ['quiet', 'Any one machine may fail'],
+  redundant: ['quiet', 'Redundant'],
 };
 
 const byId = (id) => document.getElementById(id);
@@ -23,14 +23,14 @@ function line({ cell, database, state, primary, page, silent }) {
     el('th', { scope: 'row' }, cell),
     el('td', {}, page ? el('a', { href: `${page}?database=${encodeURIComponent(database)}` }, database) : '–'),
     el('td', {}, primary ?? '–'),
-    el('td', { class: colour }, words, silent.length ? [el('br'), el('small', {}, `silent: ${silent.join(', ')}`)] : null));
+    el('td', { class: colour }, words, silent.length ? [el('br'), el('small', {}, `not responding: ${silent.join(', ')}`)] : null));
 }
 
 function draw(rows) {
   const unwell = rows.filter((row) => row.state !== 'redundant').length;
   show(byId('answer'), el('h1', {}, unwell ? `${unwell} of ${rows.length} ${unwell === 1 ? 'needs' : 'need'} attention` : 'Every database is redundant'));
   show(byId('cells'),
-    el('thead', {}, el('tr', {}, ['Cell', 'Database', 'Primary', 'State'].map((name) => el('th', { scope: 'col' }, name)))),
+    el('thead', {}, el('tr', {}, ['Cluster', 'Database', 'Primary', 'State'].map((name) => el('th', { scope: 'col' }, name)))),
     el('tbody', {}, rows.toSorted((one, other) => rank(one) - rank(other)).map(line)));
   byId('alone').hidden = rows.some((row) => row.cell !== rows[0].cell);
   show(byId('link'), `as ${location.host} saw it at ${time(new Date())}`);
@@ -41,7 +41,7 @@ async function look() {
     if (!document.hidden) draw((await (await enter('/api/v1/cells', byId('answer'))).json()).cells);
     byId('stale').hidden = true;
   } catch {
-    show(byId('stale'), `${location.host} does not answer. What you see is old.`);
+    show(byId('stale'), `${location.host} is not responding. The page is out of date.`);
     byId('stale').hidden = false;
   }
   setTimeout(look, PACE_MS);

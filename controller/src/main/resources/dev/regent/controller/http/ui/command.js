@@ -14,35 +14,35 @@ const PLANS = {
     go: named`Make ${target} the primary`,
     body: { target },
     steps: [
-      named`${status.primary} finishes what it is writing and stops PostgreSQL in order.`,
-      named`${target} takes over once it has everything. Nothing that was acknowledged is lost.`,
-      [status.vip ? named`${host(status.vip)} moves to ${target}. ` : '', 'Sessions end and clients connect anew; writes pause for about half a second.'],
+      named`${status.primary} shuts PostgreSQL down cleanly. Open transactions are rolled back.`,
+      named`${target} is promoted once it has received all WAL. No acknowledged write is lost.`,
+      [status.vip ? named`${host(status.vip)} moves to ${target}. ` : '', 'Clients must reconnect, and writes pause until the promotion is complete.'],
       named`If ${status.primary} does not stop in time, it stays the primary.`,
     ],
     against: obstacles(status, target),
   }),
   pause: (status) => ({
-    title: 'Pause automatic role changes?',
+    title: 'Pause automatic failover?',
     go: 'Pause',
     body: {},
     steps: [
       `${status.primary ?? 'The primary'} keeps serving, and nothing is changed now.`,
-      'Until somebody resumes, a primary that dies is not replaced: writes stop until a person acts.',
+      'Until failover is resumed, a failed primary is not replaced, and writes stop until an operator acts.',
     ],
-    against: status.quorum ? [] : ['this node knows no majority'],
+    against: status.quorum ? [] : ['this node cannot reach a majority'],
   }),
   cancel: (status, operation) => ({
-    title: 'Take the scheduled command back?',
-    go: 'Take it back',
+    title: 'Cancel the scheduled command?',
+    go: 'Cancel command',
     body: { operation },
     steps: [`Operation ${operation} will not be carried out.`],
     against: [],
   }),
   resume: () => ({
-    title: 'Resume automatic role changes?',
+    title: 'Resume automatic failover?',
     go: 'Resume',
     body: {},
-    steps: ['The node that is writable keeps the role of primary and takes its lease again.', 'From then on a primary that dies is replaced.'],
+    steps: ['The node that is writable keeps the role of primary and takes its lease again.', 'From then on, a failed primary is replaced.'],
     against: [],
   }),
 };
@@ -71,7 +71,7 @@ export class Commands {
     // Only advice: the leader judges the command itself once more.
     const open = this.#open;
     const said = await this.#send(verb, { ...PLANS[verb](status, target).body, dryRun: true });
-    open.said ??= said && `A dry run says: ${said}`;
+    open.said ??= said && `The dry run was refused: ${said}`;
     this.refresh();
   }
 
@@ -85,7 +85,7 @@ export class Commands {
     const status = this.#status();
     const moved = status.primary !== open.primary || status.paused !== open.paused;
     const plan = PLANS[open.verb](status, open.target);
-    const against = this.#live.atHome ? plan.against : ['the node that served this page is silent, and others take no commands from it; open the page of another one'];
+    const against = this.#live.atHome ? plan.against : ['the node that served this page is not responding; open the page on another node'];
     if (moved) against.splice(0, Infinity, `the situation changed meanwhile: ${status.phaseText}`);
     show(this.#dialog,
       el('h2', { id: 'plan-title' }, plan.title),
@@ -95,7 +95,7 @@ export class Commands {
       el('label', {}, 'Your name, for the history ', el('input', { id: 'by', autocomplete: 'name', maxlength: 60, value: localStorage.getItem(NAME_KEY) ?? '' })),
       el('div', { class: 'row' },
         el('button', { type: 'button', id: 'go', disabled: against.length > 0 || open.busy, click: () => this.#give(plan) }, open.busy ? 'Asking…' : plan.go),
-        el('button', { type: 'button', class: 'quiet', click: () => this.#dialog.close() }, 'Cancel')));
+        el('button', { type: 'button', class: 'quiet', click: () => this.#dialog.close() }, 'Close')));
   }
 
   async #give(plan) {
@@ -124,7 +124,7 @@ export class Commands {
       });
       return answer.ok ? null : (await answer.json()).message;
     } catch {
-      return body.dryRun ? null : 'No answer: it may still be carried out. Look at the history before you ask again.';
+      return body.dryRun ? null : 'The node did not respond, but the command may still run. Check the history before you try again.';
     }
   }
 }

@@ -1,7 +1,7 @@
 // The page: what arrives is kept here, and drawn from here.
 
 import { enter, isSecured } from './access.js';
-import { reboot } from './advice.js';
+import { blocksWithoutOneStandby, durability, reboot } from './advice.js';
 import { Commands } from './command.js';
 import { el, named, show } from './dom.js';
 import { Live } from './live.js';
@@ -9,14 +9,14 @@ import { picture } from './picture.js';
 import { changesList, entriesTable } from './record.js';
 import { readParameters, settingsTable } from './settings.js';
 import { sight, heardOf } from './sight.js';
-import { changes, course, History, told, total } from './story.js';
-import { dayOf, list, sentence, span, time } from './words.js';
+import { changes, course, duration, History, told } from './story.js';
+import { dayOf, sentence, time } from './words.js';
 
 const HISTORY_FIRST = 200;
 
 const byId = (id) => document.getElementById(id);
 const history = new History();
-const state = { status: null, views: {}, lease: 0, suspectMs: 0, older: null, parameters: [] };
+const state = { status: null, views: {}, lease: 0, older: null, parameters: [] };
 let live;
 let commands;
 
@@ -50,7 +50,7 @@ function answer(status) {
   const settled = status.phase === 'primary' || status.phase === 'paused';
   const lines = [el('h1', {}, headline(status))];
   if (!status.quorum) {
-    lines.push(el('p', { class: 'odd' }, ...named`${status.answeredBy} is cut off from the others, so this may be old: `, sentence(status.quorumReason)));
+    lines.push(el('p', { class: 'odd' }, ...named`${status.answeredBy} cannot reach a majority, so this page may be out of date: `, sentence(status.quorumReason)));
   } else if (!settled) {
     lines.push(el('p', {}, sentence(status.phaseText)));
     if (status.waitingForText) lines.push(el('p', { class: 'odd' }, `Waiting: ${sentence(status.waitingForText)}`));
@@ -60,22 +60,22 @@ function answer(status) {
   const last = all.find((change) => change.to === status.primary) ?? all[0];
   if (last) {
     const at = last.steps.promoted ?? last.steps.begun;
-    const steps = last.kind === 'first' ? null : course(last, state.suspectMs);
-    lines.push(el('p', {}, `Since ${time(at)} ${dayOf(at)}. `, told(last), steps ? ` Nobody could write for ${span(total(steps))}.` : ''));
+    const steps = last.kind === 'first' ? null : course(last);
+    lines.push(el('p', {}, `Since ${time(at)} ${dayOf(at)}. `, told(last), steps ? ` ${duration(last, steps)}` : ''));
   }
   if (status.quorum) lines.push(el('p', { class: status.redundant ? 'quiet' : 'odd' }, safety(status)));
   return lines;
 }
 
 const HEADLINES = {
-  unformed: () => 'The nodes have not met yet',
+  unformed: () => 'The cluster has not formed yet',
   vacant: () => 'There is no primary yet',
-  bootstrapping: ({ target }) => named`${target} creates the database`,
-  granted: ({ target }) => named`${target} becomes the primary`,
-  'switching-over': ({ primary, target }) => named`${primary} hands over to ${target}`,
+  bootstrapping: ({ target }) => named`${target} is initializing the database`,
+  granted: ({ target }) => named`${target} is being promoted`,
+  'switching-over': ({ primary, target }) => named`Switching over from ${primary} to ${target}`,
   standby: ({ upstream }) => (upstream ? named`${upstream} is the primary, at the other site` : 'This site has no primary'),
-  revoked: () => 'Nobody takes writes now',
-  resuming: ({ target }) => named`${target} becomes the primary again`,
+  revoked: () => 'Failover in progress',
+  resuming: ({ target }) => named`${target} is resuming as the primary`,
 };
 
 function headline(status) {
@@ -85,23 +85,25 @@ function headline(status) {
 }
 
 function safety(status) {
-  if (status.paused) return 'Role changes are paused: if the primary dies now, nobody takes over.';
+  if (status.paused) return 'Automatic failover is paused: if the primary fails now, no standby takes over.';
   if (!status.redundant) return `One more failure may stop writes: ${status.notRedundantBecause.join('; ')}.`;
-  const kept = status.sync.members;
-  const where = kept.length ? `Every acknowledged write is on ${list([status.primary, ...kept.filter((one) => one !== status.primary)])}. ` : '';
-  return `${where}Any one machine may fail now.`;
+  if (status.upstream) return 'All nodes here follow the other site.';
+  const failure = blocksWithoutOneStandby(status)
+    ? 'If a data node fails, commits wait until it is back.'
+    : 'Any one machine may fail now.';
+  return `${durability(status)} ${failure}`;
 }
 
 function steer(status) {
   return status.paused
-    ? [el('p', { class: 'odd' }, 'Paused. A primary that dies is not replaced.'), commands.button('resume', 'Resume…')]
-    : [el('p', {}, 'On. A primary that dies is replaced.'), commands.button('pause', 'Pause…', null, true)];
+    ? [el('p', { class: 'odd' }, 'Paused. A failed primary is not replaced.'), commands.button('resume', 'Resume…')]
+    : [el('p', {}, 'On. A failed primary is replaced.'), commands.button('pause', 'Pause…', null, true)];
 }
 
 function scheduled({ operation, at, command, node, by }) {
   return el('li', {},
-    el('span', {}, el('b', {}, command, node ? ` ${command === 'switchover' ? 'to' : 'of'} ${node}` : ''), ` at ${time(new Date(at))} ${dayOf(new Date(at))}, asked by ${by}`),
-    commands.button('cancel', 'Take it back…', operation, true));
+    el('span', {}, el('b', {}, command, node ? ` ${command === 'switchover' ? 'to' : 'of'} ${node}` : ''), ` at ${time(new Date(at))} ${dayOf(new Date(at))}, requested by ${by}`),
+    commands.button('cancel', 'Cancel command…', operation, true));
 }
 
 async function readSettings() {
@@ -115,7 +117,7 @@ function drawSight() {
 
 function drawHistory() {
   const all = history.all();
-  show(byId('changes'), changesList(changes(all), state.suspectMs));
+  show(byId('changes'), changesList(changes(all)));
   if (byId('log').open) show(byId('entries'), entriesTable(all));
   byId('older').hidden = !state.older;
   draw();
@@ -123,7 +125,6 @@ function drawHistory() {
 
 async function readHistory(from) {
   const page = await live.history(HISTORY_FIRST, from);
-  state.suspectMs = page.cell?.suspectTimeMs ?? state.suspectMs;
   state.older = page.missing ? null : page.next;
   if (from) history.add(page.entries);
   else history.replace(page.entries);
@@ -145,15 +146,15 @@ const on = {
     drawHistory();
   },
   down({ message }) {
-    stale(`This node does not know the database at the moment: ${message}. What you see is old.`);
+    stale(`This node cannot read its ledger: ${message}. The page is out of date.`);
   },
   link(up, base) {
     const node = new URL(base).host;
-    const home = live.atHome ? '' : ' (its own node is silent, so no buttons work)';
+    const home = live.atHome ? '' : ' (buttons are disabled until the node that served this page responds)';
     byId('link').className = up ? 'up' : 'lost';
     show(byId('link'), up ? `live from ${node}${home}` : `no answer from ${node}`);
     if (up) readHistory(); // A page that was hidden missed what came meanwhile.
-    else stale(`${node} does not answer since ${time(new Date())}. What you see is old; the other nodes are being asked.`);
+    else stale(`${node} is not responding (checked at ${time(new Date())}). The page is out of date while it tries the other nodes.`);
   },
   views(views) {
     state.views = views;
@@ -182,4 +183,4 @@ async function start() {
   live.start();
 }
 
-start().catch((failure) => stale(`This node does not answer: ${failure.message}. Load the page again, or ask another node.`));
+start().catch((failure) => stale(`This node does not answer: ${failure.message}. Reload the page, or open it on another node.`));

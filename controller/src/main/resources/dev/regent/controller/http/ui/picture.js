@@ -12,7 +12,7 @@ export function picture(status, { lease, command, heard }) {
   const witnesses = status.nodes.filter((node) => node.role === 'witness');
   return [
     el('div', { class: `lines ${serves ? 'fed' : ''} ${streams ? 'copied' : ''}`, style: `--bays: ${data.length}` },
-      el('p', { class: 'address' }, el('b', {}, status.vip ? host(status.vip) : 'clients'), status.vip ? ' leads clients to the primary' : ' find the primary by themselves'),
+      el('p', { class: 'address' }, el('b', {}, status.vip ? host(status.vip) : 'clients'), status.vip ? ' is the virtual IP of the primary' : ' find the primary themselves'),
       el('ul', { class: 'bays' }, data.map((node) => bay(status, node, { lease, command })))),
     el('ul', { class: 'witnesses' }, witnesses.map((node) => witness(status, node, heard))),
   ];
@@ -37,9 +37,9 @@ function bay(status, node, tools) {
 
 /** What it is to the ledger, and, when that differs, to itself. */
 function role(status, node) {
-  if (!node.reportFresh) return node.reportAgeMs === null ? 'never heard' : 'silent';
+  if (!node.reportFresh) return node.reportAgeMs === null ? 'never seen' : 'not responding';
   if (node.node === status.primary) return 'primary';
-  if (node.node === status.target) return 'becomes primary';
+  if (node.node === status.target) return 'being promoted';
   return node.postgres === 'standby' ? 'standby' : `standby, PostgreSQL is ${node.postgres}`;
 }
 
@@ -52,14 +52,14 @@ function facts(status, node, lease) {
   } else {
     const behind = node.lagBytes;
     if (node.copy && node.reportFresh) rows.push(['copied', `${node.copy.percent} %${node.copy.leftMs ? `, ${span(node.copy.leftMs)} left` : ''}`, true]);
-    rows.push(['confirms writes', node.syncMember ? 'yes' : 'no', false]);
-    rows.push(['behind', behind === null ? 'not known' : bytes(behind), false]);
+    rows.push(['synchronous', node.syncMember ? 'yes' : 'no', false]);
+    rows.push(['lag', behind === null ? 'unknown' : bytes(behind), false]);
     if (node.streaming && node.streamsFrom !== status.primary) rows.push(['streams from', node.streamsFrom, false]);
-    if (node.delayMs) rows.push(['applies WAL', `${span(node.delayMs)} late, by order`, false]);
+    if (node.delayMs) rows.push(['apply delay', span(node.delayMs), false]);
     else if (node.backlogBytes > 1e6) rows.push(['to replay', `${bytes(node.backlogBytes)}${node.backlogMs ? `, ${span(node.backlogMs)}` : ''}`, true]);
   }
-  rows.push(['last heard', node.reportAgeMs === null ? 'never' : `${span(node.reportAgeMs)} ago`, !node.reportFresh]);
-  if (node.node === status.readersAt) rows.push(['readers come to', host(status.readersVip), false]);
+  rows.push(['last report', node.reportAgeMs === null ? 'never' : `${span(node.reportAgeMs)} ago`, !node.reportFresh]);
+  if (node.node === status.readersAt) rows.push(['read-only address', host(status.readersVip), false]);
   if (node.endpoint) rows.push(['PostgreSQL', node.endpoint, false]);
   return rows.map(([name, value, odd]) => [el('dt', {}, name), el('dd', { class: odd ? 'odd' : null }, value)]);
 }
@@ -81,7 +81,7 @@ function feed(closed) {
 
 function wal(status, node, primary) {
   const streams = node.streaming && node.reportFresh;
-  const label = primary && node.reportFresh ? 'sends its WAL' : streams ? `${bytes(node.lagBytes ?? 0)} behind` : 'receives no WAL';
+  const label = primary && node.reportFresh ? 'sends WAL' : streams ? (node.lagBytes === null ? 'streaming' : `${bytes(node.lagBytes)} behind`) : 'not streaming';
   return el('div', { class: 'wal' },
     el('svg', { viewBox: '0 0 40 40', 'aria-hidden': 'true' },
       el('path', { d: primary || streams ? 'M20 0V40' : 'M20 0V8M20 32V40' }),
@@ -94,6 +94,6 @@ function witness(status, node, heard) {
   const age = voter?.contactAgeMs ?? heard(node.node);
   const silent = age === null || age > 3400;
   return el('li', { class: `node witness ${silent ? 'silent' : 'calm'}` },
-    el('h3', {}, node.node, ' ', el('small', {}, silent ? 'witness, silent' : 'witness')),
-    el('p', {}, voter?.leader ? 'Decides now, with a majority behind it. Holds no data.' : 'Votes. Holds no data.'));
+    el('h3', {}, node.node, ' ', el('small', {}, silent ? 'witness, not responding' : 'witness')),
+    el('p', {}, voter?.leader ? 'Votes and is the current coordinator. Holds no data.' : 'Votes. Holds no data.'));
 }

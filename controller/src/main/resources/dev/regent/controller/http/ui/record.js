@@ -1,18 +1,18 @@
 // The history as a reader sees it: the changes of the primary first, every entry below.
 
 import { el } from './dom.js';
-import { course, told, total } from './story.js';
+import { course, duration, told } from './story.js';
 import { dayOf, span, time } from './words.js';
 
 const SHOWN = 8;
 
-export function changesList(changes, suspectMs) {
-  if (changes.length === 0) return [el('li', {}, 'Nothing yet.')];
+export function changesList(changes) {
+  if (changes.length === 0) return [el('li', {}, 'No changes yet.')];
   return changes.slice(0, SHOWN).map((change) => {
-    const steps = course(change, suspectMs);
+    const steps = course(change);
     return el('li', { class: steps ? null : 'now' },
       when(change.steps.begun),
-      el('div', {}, el('p', {}, told(change)), change.kind === 'first' ? null : steps ? bar(steps) : el('p', {}, 'Under way.')));
+      el('div', {}, el('p', {}, told(change)), change.kind === 'first' ? null : steps ? bar(change, steps) : el('p', {}, 'In progress.')));
   });
 }
 
@@ -21,16 +21,17 @@ function when(date) {
 }
 
 /** What the time went into, to scale. */
-function bar(steps) {
+function bar(change, steps) {
   return el('div', { class: 'course' },
     el('div', { class: 'bar', 'aria-hidden': 'true' }, steps.map((step) => el('i', { class: step.name, style: `flex-grow: ${step.millis}` }))),
-    el('p', {}, `No writes for ${span(total(steps))}: `, steps.map((step, place) =>
+    el('p', {}, duration(change, steps)),
+    el('p', {}, steps.map((step, place) =>
       [place ? ', ' : '', el('i', { class: `key ${step.name}` }), `${span(step.millis)} ${step.what}`])));
 }
 
 export function entriesTable(entries) {
   return [
-    el('thead', {}, el('tr', {}, ['Time', 'What', 'Why'].map((name) => el('th', { scope: 'col' }, name)))),
+    el('thead', {}, el('tr', {}, ['Time', 'Event', 'Cause'].map((name) => el('th', { scope: 'col' }, name)))),
     el('tbody', {}, entries.toReversed().map((entry) =>
       el('tr', {},
         el('td', {}, when(new Date(entry.at))),

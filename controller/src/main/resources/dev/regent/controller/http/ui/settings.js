@@ -8,7 +8,7 @@ export async function readParameters(url) {
   try {
     const body = await (await ask(url)).json();
     const rows = Object.entries(body.parameters ?? { PostgreSQL: body.message });
-    return rows.length ? rows : [['PostgreSQL', "as each node's own files say"]];
+    return rows.length ? rows : [['PostgreSQL', "no shared settings; each node uses its own files"]];
   } catch {
     return [['PostgreSQL', 'no answer']];
   }
@@ -23,7 +23,7 @@ export function settingsTable(status, parameters) {
   ].join(', ');
   const rows = [
     ['mode', status.mode],
-    ['confirmations', `${status.sync.wantedConfirmations}`],
+    ['synchronous standbys', `${status.sync.wantedConfirmations}`],
     ...status.nodes.map((node) => [`node ${node.node}`, member(node)]),
     ...parameters,
   ];

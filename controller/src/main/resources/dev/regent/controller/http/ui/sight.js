@@ -26,23 +26,23 @@ export function sight(status, told, page) {
   const nodes = status.nodes.map((one) => one.node);
   return [
     el('table', { class: 'sight' },
-      el('thead', {}, el('tr', {}, el('td'), nodes.map((node) => el('th', { scope: 'col' }, node)), el('th', { scope: 'col' }, 'says the primary is'))),
+      el('thead', {}, el('tr', {}, el('td'), nodes.map((node) => el('th', { scope: 'col' }, node)), el('th', { scope: 'col' }, 'primary'))),
       el('tbody', {}, nodes.map((node) =>
         el('tr', {}, el('th', { scope: 'row' }, page(node) ? el('a', { href: page(node) }, node) : node), ...row(node, nodes, views[node]))))),
-    el('p', { class: 'quiet' }, 'Each row is one node: how long ago it heard the others.'),
+    el('p', { class: 'quiet' }, 'Each row shows how long ago that node last heard from the others.'),
   ];
 }
 
 function row(node, nodes, view) {
-  if (view === undefined) return [el('td', { colspan: nodes.length + 1, class: 'quiet' }, 'being asked')];
-  if (!view) return [el('td', { colspan: nodes.length + 1, class: 'odd' }, 'does not answer this browser')];
+  if (view === undefined) return [el('td', { colspan: nodes.length + 1, class: 'quiet' }, 'waiting for a response')];
+  if (!view) return [el('td', { colspan: nodes.length + 1, class: 'odd' }, 'not reachable from this browser')];
   return [
     ...nodes.map((other) => {
       if (other === node) return el('td', { class: 'self' }, '·');
       const millis = age(view, other);
-      if (millis === null) return el('td', { class: 'quiet', title: 'Only the deciding node hears everybody' }, '–');
+      if (millis === null) return el('td', { class: 'quiet', title: 'Only the coordinator hears from every node' }, '–');
       return el('td', { class: millis > SILENT_MS ? 'odd' : null }, millis > SILENT_MS ? `silent ${span(millis)}` : span(millis));
     }),
-    el('td', {}, view.quorum ? view.primary ?? 'nobody now' : el('span', { class: 'odd' }, 'cut off')),
+    el('td', {}, view.quorum ? view.primary ?? 'none' : el('span', { class: 'odd' }, 'no majority')),
   ];
 }

@@ -1,7 +1,7 @@
-// Makes stories of the ledger's entries: what each change of the primary was, why, and how long it took.
+// Groups the ledger's entries into changes of the primary, each with its cause and duration.
 
 import { named } from './dom.js';
-import { sentence } from './words.js';
+import { sentence, span } from './words.js';
 
 /** The entries by revision, oldest first; one that comes again replaces itself. */
 export class History {
@@ -56,7 +56,8 @@ export function changes(entries) {
     if (entry.event === 'primary-revoked') {
       open.from = entry.node ?? open.from;
       if (!open.steps.revoked) open.steps.revoked = at;
-      if (open.kind === 'restart') Object.assign(open, { kind: 'failover', why: entry.why, reason: entry.reason });
+      const interrupted = open.kind === 'switchover' && !entry.reason.startsWith('switchover');
+      if (open.kind === 'restart' || interrupted) Object.assign(open, { kind: 'failover', why: entry.why, reason: entry.reason });
     } else if (entry.event === 'primary-granted') {
       open.steps.granted = at;
       open.chosen = entry.why;
@@ -87,47 +88,54 @@ function begun(entry, primary) {
 }
 
 /**
- * The steps of a change with their lengths; nothing while it lasts.
+ * The steps of a finished change with their durations, or null while it is in progress.
  *
- * @param suspectMs silence after which the voters give a primary up: by then it had lasted that long
+ * The ledger records when Regent acted, not when clients lost service: a failure stays unrecorded
+ * for as long as no majority is running. So these durations must never be called an outage.
  */
-export function course(change, suspectMs) {
+export function course(change) {
   const { begun, revoked, granted, promoted, ended } = change.steps;
   if (!promoted && !ended) return null;
   const steps = [
-    ['noticed', 'until its silence was certain', change.reason === 'silent' ? suspectMs : 0],
-    ['stopped', 'until it had stopped', (revoked ?? ended ?? begun) - begun],
-    ['certain', 'until the old primary could surely write no more', granted && revoked ? granted - revoked : 0],
-    ['promoted', 'until the new primary served', promoted && granted ? promoted - granted : 0],
+    ['stopped', change.kind === 'switchover' ? 'stopping the old primary' : 'trying to restart it', (revoked ?? ended ?? begun) - begun],
+    ['certain', 'fencing the old primary and choosing a new one', granted && revoked ? granted - revoked : 0],
+    ['promoted', change.kind === 'restart' ? 'restarting' : 'promoting', promoted ? promoted - (granted ?? begun) : 0],
   ];
   return steps.map(([name, what, millis]) => ({ name, what, millis })).filter((step) => step.millis > 0);
 }
 
-/** How long nobody could write, as the ledger saw it. */
-export const total = (steps) => steps.reduce((sum, step) => sum + step.millis, 0);
+/** How long a finished change took, as a sentence. */
+export function duration(change, steps) {
+  const total = span(steps.reduce((sum, step) => sum + step.millis, 0));
+  if (change.aborted) return `The attempt took ${total}.`;
+  if (change.kind === 'switchover') return `The switchover took ${total}.`;
+  if (change.kind === 'granted') return `The promotion took ${total}.`;
+  if (change.reason === 'operator') return `The failover took ${total}.`;
+  return `Recovery took ${total} after the failure was detected. The outage began earlier, with the failure itself.`;
+}
 
-/** What happened, in the words of whoever tells it in the morning. */
+/** What happened, as a sentence. */
 export function told(change) {
   const { kind, from, to, target, aborted, reason, why } = change;
-  if (aborted) return [...named`The switchover from ${from} to ${target} was given up: `, sentence(aborted)];
+  if (aborted) return [...named`The switchover from ${from} to ${target} was aborted: `, sentence(aborted)];
   if (kind === 'switchover') {
-    return [...(to ? named`${to} took over from ${from} in order, ` : named`${from} hands over to ${target}, `), sentence(why)];
+    return [...(to ? named`${to} took over from ${from} in a switchover, ` : named`${from} is switching over to ${target}, `), sentence(why)];
   }
-  if (kind === 'first') return to ? named`${to} became the first primary.` : ['The first primary is being made.'];
-  if (kind === 'granted') return to ? named`${to} became the primary.` : ['A new primary is being made.'];
-  if (kind === 'restart') return to ? named`PostgreSQL died on ${from} and was restarted there.` : named`PostgreSQL died on ${from} and is being restarted.`;
+  if (kind === 'first') return to ? named`${to} became the first primary.` : ['The first primary is being set up.'];
+  if (kind === 'granted') return to ? named`${to} became the primary.` : ['A new primary is being promoted.'];
+  if (kind === 'restart') return to ? named`PostgreSQL failed on ${from} and was restarted there.` : named`PostgreSQL failed on ${from} and is being restarted.`;
   const cause = CAUSES[reason]?.(from) ?? [...named`${from} lost its role: `, sentence(why)];
-  if (!to) return [...cause, ' A successor is sought.'];
-  return [...cause, ...(to === from ? [' It was made primary again.'] : named` Then ${to} took over.`)];
+  if (!to) return [...cause, ' No new primary is serving yet.'];
+  return [...cause, ...(to === from ? [' It then became the primary again.'] : named` Then ${to} took over.`)];
 }
 
 const CAUSES = {
-  silent: (node) => named`${node} fell silent: its machine or its network was gone, or it hung.`,
-  'postgres-down': (node) => named`PostgreSQL died or was stopped on ${node}.`,
-  'postgres-unresponsive': (node) => named`PostgreSQL did not answer any more on ${node}.`,
-  'postgres-stalled': (node) => named`${node} could not write to its disk any more.`,
-  'session-ended': (node) => named`The daemon of ${node} ended and started anew.`,
-  'lease-lost': (node) => named`${node} gave up its right to write.`,
-  operator: (node) => named`Somebody asked for a failover away from ${node}.`,
+  silent: (node) => named`${node} stopped responding: its machine was down, hung or unreachable.`,
+  'postgres-down': (node) => named`PostgreSQL crashed or was stopped on ${node}.`,
+  'postgres-unresponsive': (node) => named`PostgreSQL stopped responding on ${node}.`,
+  'postgres-stalled': (node) => named`${node} could no longer write WAL to disk.`,
+  'session-ended': (node) => named`The Regent daemon on ${node} restarted.`,
+  'lease-lost': (node) => named`${node} lost its lease.`,
+  operator: (node) => named`An operator forced a failover from ${node}.`,
   'promotion-failed': (node) => named`${node} could not be promoted.`,
 };

@@ -1,0 +1,65 @@
+package dev.regent.controller.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.regent.controller.http.ui.PageFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the live page's own modules to check what they claim about outages and durability. */
+class PageSentencesTest {
+  private static final Path NODE = Path.of("/usr/bin/node");
+  private static final String SCRIPT =
+      """
+      import { durability, reboot } from './advice.js';
+      import { changes, course, duration } from './story.js';
+
+      const status = (mode, confirmations, members) => ({
+        mode, primary: 'a', quorum: true, redundant: true, voters: [],
+        sync: { confirmations, members },
+        nodes: [{ node: 'b', role: 'standby', reportFresh: true, syncMember: true }],
+      });
+      console.log(durability(status('availability', 1, ['b', 'c'])));
+      console.log(durability(status('availability', 2, ['b', 'c'])));
+      console.log(durability(status('performance', 0, [])));
+      console.log(reboot(status('protection', 1, ['b']))[0].why);
+
+      // All nodes were down for four minutes, of which the ledger has no record.
+      const [change] = changes([
+        { event: 'primary-revoked', reason: 'silent', at: '2026-01-02T03:04:00.000Z' },
+        { event: 'primary-granted', at: '2026-01-02T03:04:00.100Z' },
+        { event: 'promoted', at: '2026-01-02T03:04:00.500Z' },
+      ]);
+      console.log(duration(change, course(change)));
+      """;
+
+  @Test
+  void thePageClaimsNoMoreThanTheLedgerKnows(@TempDir Path directory)
+      throws IOException, InterruptedException {
+    assumeTrue(Files.isExecutable(NODE), "Debian's package nodejs is needed");
+    for (String module : List.of("advice.js", "story.js", "words.js", "dom.js")) {
+      Files.write(directory.resolve(module), PageFile.of(module).orElseThrow().content());
+    }
+    Files.writeString(directory.resolve("package.json"), "{\"type\": \"module\"}");
+    Path script = Files.writeString(directory.resolve("check.js"), SCRIPT);
+
+    Process node =
+        new ProcessBuilder(NODE.toString(), script.toString()).redirectErrorStream(true).start();
+
+    assertThat(new String(node.getInputStream().readAllBytes(), StandardCharsets.UTF_8).lines())
+        .containsExactly(
+            "Every acknowledged write is on a and on at least 1 of b and c.",
+            "Every acknowledged write is on a, b and c.",
+            "Replication is asynchronous, so a failover can lose the most recent commits.",
+            "In protection mode, commits would wait until this node is back.",
+            "Recovery took 0.5 s after the failure was detected."
+                + " The outage began earlier, with the failure itself.");
+    assertThat(node.waitFor()).isZero();
+  }
+}
