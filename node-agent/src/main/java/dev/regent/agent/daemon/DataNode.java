@@ -29,6 +29,7 @@ import dev.regent.config.settings.VipSettings;
 import dev.regent.controller.actor.CellSystem;
 import dev.regent.controller.http.view.ReadersSeat;
 import dev.regent.controller.role.Observations;
+import dev.regent.controller.task.Periodic;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.ServerInfo;
@@ -96,6 +97,7 @@ final class DataNode implements AutoCloseable {
               .map(unit -> unit.inOwnScope(plain, database.name()))
               .orElse(plain);
       server.requireNoStranger();
+      server.exposure().ifPresent(warning -> LOG.warn("{}", warning));
       GuardClient guard =
           GuardLauncher.attach(
               guardSettings, LOG::info, new DownReport(database, start.cell(), start.clock()::now));
@@ -209,10 +211,7 @@ final class DataNode implements AutoCloseable {
    */
   void expireKept(Duration retention) {
     housekeeping.add(
-        Thread.ofPlatform()
-            .daemon()
-            .name("kept-" + database.name())
-            .start(() -> expireKeptHourly(retention)));
+        Periodic.start("kept-" + database.name(), EXPIRY_INTERVAL, () -> deleteExpired(retention)));
   }
 
   private void watch(VipSettings vip, BootClock clock) {
@@ -226,18 +225,11 @@ final class DataNode implements AutoCloseable {
     housekeeping.add(watch.start());
   }
 
-  private void expireKeptHourly(Duration retention) {
+  private void deleteExpired(Duration retention) {
     try {
-      while (true) {
-        try {
-          engine.expireKept(retention, Instant.now());
-        } catch (IOException | UncheckedIOException e) {
-          LOG.warn("what was kept of {} is not deleted: {}", database.name(), e.getMessage());
-        }
-        Thread.sleep(EXPIRY_INTERVAL);
-      }
-    } catch (InterruptedException closed) {
-      Thread.currentThread().interrupt();
+      engine.expireKept(retention, Instant.now());
+    } catch (IOException | UncheckedIOException e) {
+      LOG.warn("An old data directory of {} was not deleted: {}", database.name(), e.getMessage());
     }
   }
 
