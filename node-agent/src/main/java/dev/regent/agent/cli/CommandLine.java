@@ -1,5 +1,7 @@
 package dev.regent.agent.cli;
 
+import dev.regent.agent.cli.syntax.HelpText;
+import dev.regent.agent.cli.syntax.SpellingSuggestions;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -77,7 +79,7 @@ final class CommandLine {
         .err()
         .println(
             "regent: unknown command %s%s; regent help lists the commands"
-                .formatted(name, Similar.suggestion(name, known)));
+                .formatted(name, SpellingSuggestions.suggestion(name, known)));
     return ExitCodes.USAGE;
   }
 }

@@ -1,5 +1,6 @@
 package dev.regent.agent.cli;
 
+import dev.regent.agent.cli.syntax.CommonOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,7 +48,7 @@ final class Manual {
     }
     page.append(".SH \"EXIT STATUS\"\n").append(CommandLine.EXIT_CODES).append('\n');
     page.append(".SH FILES\n");
-    page.append(".TP\n.I %s\nThe node's configuration.\n".formatted(Shared.USUAL));
+    page.append(".TP\n.I %s\nThe node's configuration.\n".formatted(CommonOptions.USUAL));
     page.append(".TP\n.I /usr/share/doc/regent\nThe complete manual.\n");
     return page.toString();
   }

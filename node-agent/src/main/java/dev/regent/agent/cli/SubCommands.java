@@ -1,5 +1,33 @@
 package dev.regent.agent.cli;
 
+import dev.regent.agent.cli.command.Confirmation;
+import dev.regent.agent.cli.command.Prompt;
+import dev.regent.agent.cli.command.change.ChangeCommand;
+import dev.regent.agent.cli.command.change.ChangeCommands;
+import dev.regent.agent.cli.command.change.ChangeDefinition;
+import dev.regent.agent.cli.command.change.RestartCommand;
+import dev.regent.agent.cli.command.change.StartCommand;
+import dev.regent.agent.cli.command.change.StopCommand;
+import dev.regent.agent.cli.command.migrate.AdoptCommand;
+import dev.regent.agent.cli.command.migrate.ImportCommand;
+import dev.regent.agent.cli.command.migrate.ReleaseCommand;
+import dev.regent.agent.cli.command.node.DoctorCommand;
+import dev.regent.agent.cli.command.node.NodeCommand;
+import dev.regent.agent.cli.command.node.UpgradeCommand;
+import dev.regent.agent.cli.command.node.VersionCommand;
+import dev.regent.agent.cli.command.settings.SettingsCommands;
+import dev.regent.agent.cli.command.setup.InviteCommand;
+import dev.regent.agent.cli.command.setup.KeyCommand;
+import dev.regent.agent.cli.command.setup.SecurityCommand;
+import dev.regent.agent.cli.command.setup.SetupCommand;
+import dev.regent.agent.cli.command.setup.TokenCommand;
+import dev.regent.agent.cli.command.status.ClustersCommand;
+import dev.regent.agent.cli.command.status.ExplainCommand;
+import dev.regent.agent.cli.command.status.HistoryCommand;
+import dev.regent.agent.cli.command.status.StatusCommand;
+import dev.regent.agent.cli.command.status.TopologyCommand;
+import dev.regent.agent.cli.command.status.WatchCommand;
+import dev.regent.agent.cli.terminal.TtyKeyboard;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -8,7 +36,7 @@ import java.util.ServiceLoader;
 import java.util.stream.Stream;
 
 /** The built-in commands, grouped by task, and the commands that other modules add. */
-final class SubCommands {
+public final class SubCommands {
   /** Commands of earlier releases that still work, with their current names. */
   private static final Map<String, String> FORMER_NAMES = Map.of("cells", "clusters");
 
@@ -25,7 +53,7 @@ final class SubCommands {
     }
   }
 
-  static SubCommands all() {
+  public static SubCommands all() {
     return new SubCommands(Stream.concat(everydayTasks(), occasionalTasks()).toList());
   }
 
@@ -33,7 +61,7 @@ final class SubCommands {
     return Stream.of(
         Section.of(
             "Set up and run",
-            new SetupCommand(Answers.ofProcess(), Path.of("/")),
+            new SetupCommand(Prompt.ofProcess(), Path.of("/")),
             new DoctorCommand(),
             new NodeCommand(),
             new UpgradeCommand(),
@@ -41,16 +69,16 @@ final class SubCommands {
         Section.of(
             "Monitor",
             new StatusCommand(),
-            new WatchCommand(TerminalKeys::open),
+            new WatchCommand(TtyKeyboard::open),
             new TopologyCommand(),
             new HistoryCommand(),
             new ExplainCommand(),
-            new CellsCommand()),
+            new ClustersCommand()),
         Section.of(
             "Switch over and maintain",
             change(ChangeCommands.SWITCHOVER),
             new RestartCommand(),
-            new StopCommand(Consent.ofProcess()),
+            new StopCommand(Confirmation.ofProcess()),
             new StartCommand(),
             change(ChangeCommands.RELOAD),
             change(ChangeCommands.PAUSE),
@@ -59,7 +87,7 @@ final class SubCommands {
         Section.of(
             "Configure",
             SettingsCommands.parameters(),
-            SettingsCommands.accessRules(Consent.ofProcess()),
+            SettingsCommands.accessRules(Confirmation.ofProcess()),
             change(ChangeCommands.SET_MODE),
             change(ChangeCommands.SET_NODE)));
   }
@@ -81,18 +109,18 @@ final class SubCommands {
             change(ChangeCommands.CONFIRM_VOTER_GONE)),
         Section.of(
             "Secure",
-            new SecurityCommand(Answers.ofProcess()),
+            new SecurityCommand(Prompt.ofProcess()),
             new KeyCommand(),
             new TokenCommand()),
         Section.of("Migrate", new AdoptCommand(), new ImportCommand(), new ReleaseCommand()));
   }
 
-  private static SubCommand change(Change change) {
-    return new ChangeCommand(change, Consent.ofProcess());
+  private static SubCommand change(ChangeDefinition change) {
+    return new ChangeCommand(change, Confirmation.ofProcess());
   }
 
   /** Looks in other modules only for a name that is not built in, because that takes time. */
-  Optional<SubCommand> find(String name) {
+  public Optional<SubCommand> find(String name) {
     return named(commands(builtIn), FORMER_NAMES.getOrDefault(name, name))
         .or(() -> named(others(), name));
   }

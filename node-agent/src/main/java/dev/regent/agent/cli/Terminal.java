@@ -2,6 +2,8 @@ package dev.regent.agent.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.regent.agent.cli.terminal.EscapingStream;
+import dev.regent.agent.cli.terminal.Text;
 import java.io.Console;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -31,7 +33,7 @@ public record Terminal(
   private static final String HOME_AND_CLEAR = "\033[H\033[2J";
 
   /** Returns the terminal of this process. */
-  static Terminal ofProcess() {
+  public static Terminal ofProcess() {
     boolean interactive = isTerminal();
     return new Terminal(
         lossless(System.out, interactive),
@@ -52,7 +54,7 @@ public record Terminal(
   }
 
   /** Returns the same terminal with output that no name or message can take control of. */
-  Terminal escaping() {
+  public Terminal escaping() {
     return new Terminal(
         EscapingStream.around(out),
         EscapingStream.around(err),
@@ -63,16 +65,16 @@ public record Terminal(
   }
 
   /** Prints lines, in colour if this terminal has colours. */
-  void print(Text text) {
+  public void print(Text text) {
     EscapingStream.behind(out).print(text.render(colour()));
   }
 
   /** Prints a valid JSON document on one line. Outside its strings, line breaks mean nothing. */
-  void printJson(String json) {
+  public void printJson(String json) {
     out.println(json.strip().replace('\r', ' ').replace('\n', ' '));
   }
 
-  void clearScreen() {
+  public void clearScreen() {
     EscapingStream.behind(out).print(HOME_AND_CLEAR);
   }
 
@@ -84,7 +86,7 @@ public record Terminal(
   }
 
   /** How wide a table may be: {@code COLUMNS}, or 80 on a terminal. A script gets every column. */
-  int columns() {
+  public int columns() {
     String said = environment.getOrDefault("COLUMNS", "");
     if (!interactive) {
       return Integer.MAX_VALUE;
@@ -98,24 +100,24 @@ public record Terminal(
   }
 
   /** Returns the same terminal with another standard output. */
-  Terminal printingTo(PrintStream other) {
+  public Terminal printingTo(PrintStream other) {
     return new Terminal(other, err, interactive, environment, directory, nanoTime);
   }
 
   /** Returns the same terminal with one more environment variable. */
-  Terminal with(String variable, String value) {
+  public Terminal with(String variable, String value) {
     Map<String, String> more = new HashMap<>(environment);
     more.put(variable, value);
     return new Terminal(out, err, interactive, more, directory, nanoTime);
   }
 
   /** Returns the path of a file in the user's own configuration directory. */
-  Path personal(String name) {
+  public Path personal(String name) {
     return Path.of(environment.getOrDefault("HOME", "/"), ".config", "regent", name);
   }
 
   /** Returns the user and host that the history records, such as {@code ann@db1}. */
-  String person() {
+  public String person() {
     String name = System.getProperty("user.name", "unknown-user") + "@" + host();
     return name.replaceAll("\\p{Cntrl}", "?").substring(0, Math.min(100, name.length()));
   }

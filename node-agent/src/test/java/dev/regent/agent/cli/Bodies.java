@@ -4,10 +4,10 @@ import java.util.Arrays;
 import java.util.stream.Collectors;
 
 /** Answers as nodes give them. */
-final class Bodies {
+public final class Bodies {
   private Bodies() {}
 
-  static String databases(String... names) {
+  public static String databases(String... names) {
     return "{\"answeredBy\":\"a\",\"databases\":["
         + Arrays.stream(names)
             .map(name ->
@@ -20,20 +20,20 @@ final class Bodies {
         + "]}";
   }
 
-  static String error(String error, String message) {
+  public static String error(String error, String message) {
     return "{\"error\":\"%s\",\"message\":\"%s\"}".formatted(error, message);
   }
 
-  static String accepted(String revision) {
+  public static String accepted(String revision) {
     return "{\"accepted\":true,\"revision\":\"%s\"}".formatted(revision);
   }
 
   /** A healthy database with {@code primary} serving under {@code token}. */
-  static String serving(String primary, String revision, String token) {
+  public static String serving(String primary, String revision, String token) {
     return status("primary", primary, revision, token);
   }
 
-  static String status(String phase, String primary, String revision, String token) {
+  public static String status(String phase, String primary, String revision, String token) {
     String other = primary.equals("a") ? "b" : "a";
     String named = phase.equals("primary") || phase.equals("paused") ? "'" + primary + "'" : "null";
     return """

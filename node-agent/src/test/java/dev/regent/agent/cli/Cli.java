@@ -12,27 +12,27 @@ import java.util.function.LongSupplier;
 import java.util.function.ToIntFunction;
 
 /** Runs the program within the test. Every run fails if its output contains Java notation. */
-final class Cli {
+public final class Cli {
   private Cli() {}
 
   /** What a run printed, and its exit code. */
-  record Run(int code, String out, String err) {}
+  public record Run(int code, String out, String err) {}
 
-  static Run run(String... words) {
+  public static Run run(String... words) {
     return run(Map.of(), Path.of("/nonexistent"), words);
   }
 
-  static Run run(Map<String, String> environment, Path directory, String... words) {
+  public static Run run(Map<String, String> environment, Path directory, String... words) {
     return run(System::nanoTime, environment, directory, words);
   }
 
   /** A run that has no other clock than this. */
-  static Run run(LongSupplier nanoTime, String... words) {
+  public static Run run(LongSupplier nanoTime, String... words) {
     return run(nanoTime, Map.of(), Path.of("/nonexistent"), words);
   }
 
   /** Runs a command that the test has constructed, with environment variables. */
-  static Run run(
+  public static Run run(
       SubCommand command, Map<String, String> environment, Path directory, String... words) {
     return capture(
         System::nanoTime,
@@ -42,7 +42,7 @@ final class Cli {
   }
 
   /** One command, which was made for the test. */
-  static Run run(SubCommand command, Path directory, String... words) {
+  public static Run run(SubCommand command, Path directory, String... words) {
     return capture(
         System::nanoTime, Map.of(), directory, terminal -> command.run(List.of(words), terminal));
   }

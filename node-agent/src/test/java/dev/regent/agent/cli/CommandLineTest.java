@@ -3,6 +3,12 @@ package dev.regent.agent.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.regent.agent.cli.client.JsonObject;
+import dev.regent.agent.cli.client.NodeAddresses;
+import dev.regent.agent.cli.terminal.Colour;
+import dev.regent.agent.cli.terminal.Styled;
+import dev.regent.agent.cli.terminal.Table;
+import dev.regent.agent.cli.terminal.Units;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,7 +58,7 @@ class CommandLineTest {
   void theVersionIsPrinted() {
     assertThat(Cli.run("version").out()).startsWith("regent ");
     assertThat(Cli.run("--version").out()).startsWith("regent ");
-    assertThat(Json.parse(Cli.run("version", "--json").out())).isPresent();
+    assertThat(JsonObject.parse(Cli.run("version", "--json").out())).isPresent();
     assertThat(Cli.run("version", "--short").code()).isEqualTo(ExitCodes.USAGE);
   }
 
@@ -88,7 +94,7 @@ class CommandLineTest {
   @Test
   void rootIgnoresADemoFileOfAnotherUser() throws IOException {
     assumeTrue("root".equals(System.getProperty("user.name")), "only root can give a file away");
-    Path urls = directory.resolve(Addresses.DEMO);
+    Path urls = directory.resolve(NodeAddresses.DEMO);
     Files.createDirectories(urls.getParent());
     Files.writeString(urls, "\n");
     Files.setAttribute(urls, "unix:uid", 65534);
@@ -102,7 +108,7 @@ class CommandLineTest {
   @Test
   void nodesAreTakenFromARunningDemo() throws IOException {
     try (ScriptedNode node = new ScriptedNode().withOrders(Bodies.serving("a", "3.17", "2.9"))) {
-      Path urls = directory.resolve(Addresses.DEMO);
+      Path urls = directory.resolve(NodeAddresses.DEMO);
       Files.createDirectories(urls.getParent());
       Files.writeString(urls, ScriptedNode.deadUrl() + "\n" + node.url() + "\n");
 
@@ -142,30 +148,30 @@ class CommandLineTest {
   @ParameterizedTest
   @CsvSource({"0,0 B", "1023,1023 B", "1024,1.0 kB", "1572864,1.5 MB", "5368709120,5.0 GB"})
   void sizesAreReadable(long bytes, String text) {
-    assertThat(Amounts.bytes(bytes)).isEqualTo(text);
+    assertThat(Units.bytes(bytes)).isEqualTo(text);
   }
 
   @ParameterizedTest
   @CsvSource({"90,0.1 s", "9999,10.0 s", "10000,10 s", "119999,119 s", "120000,2 min"})
   void timesAreReadable(long millis, String text) {
-    assertThat(Amounts.time(millis)).isEqualTo(text);
+    assertThat(Units.time(millis)).isEqualTo(text);
   }
 
   @Test
   void durationsHaveUnits() {
-    assertThat(Amounts.duration("30")).contains(Duration.ofSeconds(30));
-    assertThat(Amounts.duration("500ms")).contains(Duration.ofMillis(500));
-    assertThat(Amounts.duration("2m")).contains(Duration.ofMinutes(2));
-    assertThat(Amounts.duration("30min")).contains(Duration.ofMinutes(30));
-    assertThat(Amounts.duration("1h")).contains(Duration.ofHours(1));
+    assertThat(Units.duration("30")).contains(Duration.ofSeconds(30));
+    assertThat(Units.duration("500ms")).contains(Duration.ofMillis(500));
+    assertThat(Units.duration("2m")).contains(Duration.ofMinutes(2));
+    assertThat(Units.duration("30min")).contains(Duration.ofMinutes(30));
+    assertThat(Units.duration("1h")).contains(Duration.ofHours(1));
     assertThat(List.of("", "0", "-1s", "1 fortnight"))
-        .allMatch(bad -> Amounts.duration(bad).isEmpty());
+        .allMatch(bad -> Units.duration(bad).isEmpty());
   }
 
   @Test
   void coloursDoNotMoveColumns() {
     Table table = Table.withHeader("A", "B");
-    table.row(List.of(new Styled("x", Ink.BAD), Styled.plain("y")));
+    table.row(List.of(new Styled("x", Colour.BAD), Styled.plain("y")));
     table.row("longer", "z");
 
     assertThat(table.text(true).lines())

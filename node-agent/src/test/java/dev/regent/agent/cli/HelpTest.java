@@ -2,6 +2,11 @@ package dev.regent.agent.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.agent.cli.command.CommandGroup;
+import dev.regent.agent.cli.command.ParsedCommand;
+import dev.regent.agent.cli.syntax.CommonOptions;
+import dev.regent.agent.cli.syntax.Option;
+import dev.regent.agent.cli.syntax.Syntax;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +34,7 @@ class HelpTest {
     assertThat(Files.readString(MANUAL))
         .as("run this test with -Dregent.update-docs=true")
         .isEqualTo(expected);
-    Shared.with()
+    CommonOptions.with()
         .forEach(option -> assertThat(introduction).contains("| `" + option.form() + "` |"));
   }
 

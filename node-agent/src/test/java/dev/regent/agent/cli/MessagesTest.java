@@ -2,6 +2,8 @@ package dev.regent.agent.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.agent.cli.command.status.Explanations;
+import dev.regent.agent.cli.terminal.Styled;
 import dev.regent.agent.process.Failure;
 import java.io.IOException;
 import java.net.UnknownHostException;

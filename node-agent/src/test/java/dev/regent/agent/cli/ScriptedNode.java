@@ -22,7 +22,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.SSLContext;
 
 /** A real HTTP server that answers each path with what a test says, one after the other. */
-final class ScriptedNode implements AutoCloseable {
+public final class ScriptedNode implements AutoCloseable {
   private static final List<Closeable> TAKEN = new CopyOnWriteArrayList<>();
 
   private final HttpServer server;
@@ -33,7 +33,7 @@ final class ScriptedNode implements AutoCloseable {
   /** A code and a body; code 0 breaks the connection off. */
   record Answer(int code, String body) {}
 
-  ScriptedNode() {
+  public ScriptedNode() {
     try {
       server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     } catch (IOException e) {
@@ -43,7 +43,7 @@ final class ScriptedNode implements AutoCloseable {
   }
 
   /** By TLS. */
-  ScriptedNode(SSLContext tls) {
+  public ScriptedNode(SSLContext tls) {
     try {
       HttpsServer secured =
           HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -60,29 +60,29 @@ final class ScriptedNode implements AutoCloseable {
     server.start();
   }
 
-  String url() {
+  public String url() {
     return "http://127.0.0.1:" + server.getAddress().getPort();
   }
 
   /** What those who asked showed of themselves. */
-  synchronized List<String> passes() {
+  public synchronized List<String> passes() {
     return List.copyOf(passes);
   }
 
   /** The last answer of a path stays. */
-  ScriptedNode on(String path, int code, String body) {
+  public ScriptedNode on(String path, int code, String body) {
     answers.computeIfAbsent(path, key -> new ArrayDeque<>()).add(new Answer(code, body));
     return this;
   }
 
   /** From now on a path has this answer, whatever was said before. */
-  ScriptedNode only(String path, String body) {
+  public ScriptedNode only(String path, String body) {
     answers.remove(path);
     return on(path, 200, body);
   }
 
   /** A database "orders" and its statuses, one for each time it is asked. */
-  ScriptedNode withOrders(String... statuses) {
+  public ScriptedNode withOrders(String... statuses) {
     on("GET /api/v1/databases", 200, Bodies.databases("orders"));
     for (String status : statuses) {
       on("GET /api/v1/databases/orders", 200, status);
@@ -91,7 +91,7 @@ final class ScriptedNode implements AutoCloseable {
   }
 
   /** The same, said by the leader, whom others are not preferred to. */
-  ScriptedNode leadingOrders(String... statuses) {
+  public ScriptedNode leadingOrders(String... statuses) {
     on("GET /api/v1/databases", 200, saidByTheLeader(Bodies.databases("orders")));
     for (String status : statuses) {
       on("GET /api/v1/databases/orders", 200, saidByTheLeader(status));
@@ -103,12 +103,12 @@ final class ScriptedNode implements AutoCloseable {
     return body.replace("\"answeredBy\":\"a\"", "\"answeredBy\":\"w\"");
   }
 
-  ScriptedNode onCommand(String verb, int code, String body) {
+  public ScriptedNode onCommand(String verb, int code, String body) {
     return on("POST /api/v1/databases/orders/" + verb, code, body);
   }
 
   /** The requests that change something, with their bodies. */
-  synchronized List<String> commands() {
+  public synchronized List<String> commands() {
     return requests.stream().filter(request -> request.startsWith("POST")).toList();
   }
 
@@ -142,7 +142,7 @@ final class ScriptedNode implements AutoCloseable {
   }
 
   /** An address that refuses every connection, and stays taken so that nobody comes to listen. */
-  static String deadUrl() {
+  public static String deadUrl() {
     try {
       Socket bound = new Socket();
       bound.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
@@ -154,7 +154,7 @@ final class ScriptedNode implements AutoCloseable {
   }
 
   /** An address that takes connections and never answers, as a frozen node. */
-  static String frozenUrl() {
+  public static String frozenUrl() {
     try {
       ServerSocket deaf = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
       TAKEN.add(deaf);

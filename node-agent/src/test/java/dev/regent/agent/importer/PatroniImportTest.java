@@ -58,7 +58,7 @@ class PatroniImportTest {
     assertThat(database.dataNodes()).allMatch(node -> node.endpoint().port() == 5433);
     assertThat(database.mode().name()).isEqualTo("AVAILABILITY");
     assertThat(loaded.local().hooks().onRoleChange()).contains("/usr/local/bin/moved");
-assertThat(loaded.local().hooks().user()).contains("postgres");
+    assertThat(loaded.local().hooks().user()).contains("postgres");
     var postgres = loaded.local().postgres().getFirst();
     assertThat(postgres.dataDirectory()).isEqualTo("/srv/pg data");
     assertThat(postgres.binDirectory()).contains("/usr/lib/postgresql/17/bin");

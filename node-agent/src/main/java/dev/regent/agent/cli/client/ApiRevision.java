@@ -1,0 +1,34 @@
+package dev.regent.agent.cli.client;
+
+import java.util.Comparator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** A place in the ledger as the API writes it, {@code term.index}; the start when not readable. */
+public record ApiRevision(long term, long index) implements Comparable<ApiRevision> {
+  private static final Pattern FORM = Pattern.compile("([0-9]{1,18})\\.([0-9]{1,18})");
+  private static final Comparator<ApiRevision> ORDER =
+      Comparator.comparingLong(ApiRevision::term).thenComparingLong(ApiRevision::index);
+
+  /** Of an answer's field {@code revision}. */
+  public static ApiRevision of(JsonObject answer) {
+    Matcher matcher = FORM.matcher(answer.shown("revision"));
+    return matcher.matches()
+        ? new ApiRevision(Long.parseLong(matcher.group(1)), Long.parseLong(matcher.group(2)))
+        : new ApiRevision(0, 0);
+  }
+
+  @Override
+  public int compareTo(ApiRevision other) {
+    return ORDER.compare(this, other);
+  }
+
+  public boolean isAtLeast(ApiRevision other) {
+    return compareTo(other) >= 0;
+  }
+
+  @Override
+  public String toString() {
+    return term + "." + index;
+  }
+}

@@ -1,0 +1,198 @@
+package dev.regent.agent.cli.client;
+
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Asks all nodes at once and takes the leader's answer, or, where that does not come soon, another
+ * one that has a majority. Remembers who gave it: the next question goes there first, and to the
+ * others when it is not answered soon.
+ */
+public final class ClusterClient {
+  public static final String BASE = "/api/v1/databases";
+  private static final Duration HEAD_START = Duration.ofMillis(300);
+
+  /** A node that can be reached answers in a few milliseconds. */
+  private static final Duration AT_ONCE = Duration.ofMillis(500);
+
+  private static final Comparator<Read> KNOWS_MORE =
+      Comparator.comparing(Read::quorum)
+          .thenComparing(Read::isFinal)
+          .thenComparing(read -> ApiRevision.of(read.json()));
+
+  private final HttpTransport http;
+  private final List<URI> named;
+  private final List<URI> order;
+  private final List<String> failures = new ArrayList<>();
+  private Optional<URI> preferred = Optional.empty();
+
+  /** Who gave no answer to the last question before it was answered. */
+  private List<URI> late = List.of();
+
+  public ClusterClient(HttpTransport http, List<URI> named) {
+    this.http = http;
+    this.named = List.copyOf(named);
+    this.order = new ArrayList<>(named);
+  }
+
+  /** What was read, and whether the node that said it is part of a majority. */
+  public record Read(URI node, String body, JsonObject json, boolean quorum) {
+    /**
+     * Nobody knows more: it has a majority, and is the leader or says nothing that only he knows.
+     */
+    boolean isFinal() {
+      List<JsonObject> databases = json.objects("databases");
+      JsonObject about = databases.size() == 1 ? databases.getFirst() : json;
+      return quorum
+          && about
+              .text("leader")
+              .filter(leader -> !leader.equals(json.shown("answeredBy")))
+              .isEmpty();
+    }
+  }
+
+  /**
+   * Prefers the leader, who knows most, then any node with a majority, then the one whose ledger is
+   * newest; empty when none answered: see {@link #failures}.
+   */
+  public Optional<Read> read(String path) {
+    failures.clear();
+    ParallelRequest race = new ParallelRequest(http, path, order);
+    preferred.ifPresentOrElse(race::start, race::startAll);
+    Optional<Read> best = Optional.empty();
+    while (!race.open().isEmpty()) {
+      boolean allAsked = race.hasAskedAll();
+      Optional<NodeReply> reply =
+          allAsked && !isEnough(best, race.open())
+              ? race.next()
+              : race.next(allAsked ? AT_ONCE : HEAD_START);
+      if (reply.isEmpty() && allAsked) {
+        break;
+      }
+      best = better(best, reply.flatMap(this::read));
+      if (best.filter(Read::isFinal).isPresent()) {
+        break;
+      }
+      race.startAll();
+    }
+    late = race.unheard();
+    best.filter(Read::quorum).map(Read::node).ifPresent(this::prefer);
+    return best;
+  }
+
+  /** Whether the others are worth no more than a moment. */
+  private boolean isEnough(Optional<Read> best, List<URI> open) {
+    return best.isPresent() && (best.get().quorum() || late.containsAll(open));
+  }
+
+  private static Optional<Read> better(Optional<Read> one, Optional<Read> other) {
+    return one.isPresent() && other.isPresent()
+        ? Optional.of(KNOWS_MORE.compare(one.get(), other.get()) >= 0 ? one.get() : other.get())
+        : one.or(() -> other);
+  }
+
+  /**
+   * What each node says for itself, as they were named; who gave no answer is in {@link #failures}.
+   */
+  public List<Read> readAll(String path) {
+    return readAll(path, ParallelRequest::next);
+  }
+
+  /** The same of those that answer at once. */
+  public List<Read> readSoon(String path) {
+    return readAll(path, race -> race.next(AT_ONCE));
+  }
+
+  private List<Read> readAll(String path, Function<ParallelRequest, Optional<NodeReply>> next) {
+    failures.clear();
+    ParallelRequest race = new ParallelRequest(http, path, order);
+    race.startAll();
+    List<Read> answers = new ArrayList<>();
+    boolean going = true;
+    while (going && !race.open().isEmpty()) {
+      Optional<NodeReply> reply = next.apply(race);
+      reply.flatMap(this::read).ifPresent(answers::add);
+      going = reply.isPresent();
+    }
+    answers.sort(Comparator.comparingInt(read -> named.indexOf(read.node())));
+    return List.copyOf(answers);
+  }
+
+  private Optional<Read> read(NodeReply reply) {
+    if (reply instanceof NodeReply.Answered answered && answered.code() == 200) {
+      Optional<JsonObject> json = JsonObject.parse(answered.body());
+      if (json.isPresent()) {
+        return Optional.of(
+            new Read(answered.node(), answered.body(), json.get(), hasQuorum(json.get())));
+      }
+    }
+    failures.add(failure(reply));
+    return Optional.empty();
+  }
+
+  /** The list of databases has a quorum for each of them. */
+  private static boolean hasQuorum(JsonObject json) {
+    List<JsonObject> databases = json.objects("databases");
+    return json.is("quorum")
+        || (!databases.isEmpty() && databases.stream().allMatch(one -> one.is("quorum")));
+  }
+
+  /**
+   * Gives a command to the first node that can take it. Goes on to the next one only when nothing
+   * was done: the node was not reached, or it knows no majority.
+   */
+  public NodeReply command(String path, String json) {
+    failures.clear();
+    Optional<NodeReply> last = Optional.empty();
+    for (URI node : List.copyOf(order)) {
+      NodeReply reply = http.post(node, path, json);
+      if (!isUndone(reply)) {
+        prefer(node);
+        return reply;
+      }
+      failures.add(failure(reply));
+      boolean better = reply instanceof NodeReply.Answered || last.isEmpty();
+      last = better ? Optional.of(reply) : last;
+    }
+    return last.orElseThrow();
+  }
+
+  private static boolean isUndone(NodeReply reply) {
+    return switch (reply) {
+      case NodeReply.Unreachable unreachable -> true;
+      case NodeReply.Silent silent -> false;
+      case NodeReply.Answered answered ->
+          answered.code() == 503 && List.of("no-quorum", "down").contains(answered.error());
+    };
+  }
+
+  /** Asks only this one of the nodes. */
+  public ClusterClient only(URI node) {
+    return new ClusterClient(http, List.of(node));
+  }
+
+  /** Why each node gave no good answer the last time. */
+  public List<String> failures() {
+    return List.copyOf(failures);
+  }
+
+  private void prefer(URI node) {
+    preferred = Optional.of(node);
+    order.remove(node);
+    order.addFirst(node);
+  }
+
+  private static String failure(NodeReply reply) {
+    return switch (reply) {
+      case NodeReply.Unreachable(var node, var why) -> "%s: %s".formatted(node, why);
+      case NodeReply.Silent(var node, var why) -> "%s: no answer: %s".formatted(node, why);
+      case NodeReply.Answered answered ->
+          "%s: HTTP %d: %s".formatted(answered.node(), answered.code(), answered.message());
+    };
+  }
+}

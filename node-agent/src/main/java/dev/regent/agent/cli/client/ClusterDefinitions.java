@@ -1,0 +1,87 @@
+package dev.regent.agent.cli.client;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigUtil;
+import dev.regent.agent.cli.Terminal;
+import dev.regent.agent.cli.syntax.InputFile;
+import dev.regent.agent.process.Failure;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** The user's definitions of clusters, by the names that {@code --cluster} accepts. */
+public final class ClusterDefinitions {
+  public static final String FILE = "clusters.conf";
+
+  /** The name of the file in earlier releases. It is read if the current one does not exist. */
+  private static final String FORMER_FILE = "cells.conf";
+
+  private static final List<String> KEYS = List.of("url", "config", "token-file");
+
+  private ClusterDefinitions() {}
+
+  /** How one cluster is reached: by {@code url} or by {@code config}. */
+  public record Context(Optional<String> url, Optional<Path> config, Optional<Path> tokenFile) {}
+
+  /**
+   * Reads all definitions. There is at least one.
+   *
+   * @throws ConfigException with file, line and what was expected
+   */
+  public static SortedMap<String, Context> read(Terminal terminal) {
+    Path file =
+        Stream.of(FILE, FORMER_FILE)
+            .map(terminal::personal)
+            .filter(Files::exists)
+            .findFirst()
+            .orElseGet(() -> terminal.personal(FILE));
+    requireSmall(file);
+    Config all = ConfigFactory.parseFile(file.toFile()).resolve();
+    SortedMap<String, Context> cells = new TreeMap<>();
+    for (String name : all.root().keySet()) {
+      cells.put(name, context(file, name, all.getConfig(ConfigUtil.joinPath(name))));
+    }
+    if (cells.isEmpty()) {
+      throw new ConfigException.Generic(
+          file
+              + " defines no cluster; add a line such as: shop { url ="
+              + " \"10.0.0.1:7480,10.0.0.2:7480\" }");
+    }
+    return cells;
+  }
+
+  private static void requireSmall(Path file) {
+    try {
+      if (Files.exists(file)) {
+        var _ = InputFile.bytes(file);
+      }
+    } catch (IOException unusable) {
+      throw new ConfigException.Generic(Failure.describe(unusable), unusable);
+    }
+  }
+
+  private static Context context(Path file, String name, Config cell) {
+    if (!KEYS.containsAll(cell.root().keySet()) || cell.hasPath("url") == cell.hasPath("config")) {
+      throw new ConfigException.BadValue(
+          cell.origin(),
+          name,
+          "expected either url, or config with an optional token-file; got: "
+              + String.join(", ", cell.root().keySet()));
+    }
+    return new Context(
+        text(cell, "url"),
+        text(cell, "config").map(file::resolveSibling),
+        text(cell, "token-file").map(file::resolveSibling));
+  }
+
+  private static Optional<String> text(Config cell, String key) {
+    return cell.hasPath(key) ? Optional.of(cell.getString(key)) : Optional.empty();
+  }
+}

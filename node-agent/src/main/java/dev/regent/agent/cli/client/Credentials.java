@@ -1,0 +1,78 @@
+package dev.regent.agent.cli.client;
+
+import dev.regent.agent.cli.Terminal;
+import dev.regent.agent.cli.syntax.InputFile;
+import dev.regent.agent.daemon.NodeKey;
+import dev.regent.config.load.LoadResult;
+import dev.regent.config.settings.NodeRole;
+import dev.regent.config.settings.NodeSettings;
+import dev.regent.controller.tls.MemberTls;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import javax.net.ssl.SSLSocketFactory;
+
+/**
+ * With what somebody commands a secured cell: the key of this machine, which root alone can read, a
+ * token, or both.
+ */
+record Credentials(Optional<MemberTls> key, Optional<String> token) {
+  /** Names the file that holds the token. */
+  static final String ENVIRONMENT = "REGENT_TOKEN_FILE";
+
+  /**
+   * What there is.
+   *
+   * @throws IOException with a sentence for people, when there is nothing that can be used
+   */
+  static Credentials find(LoadResult.Loaded settings, Terminal terminal) throws IOException {
+    Optional<String> token = token(terminal);
+    boolean isRoots = Files.isReadable(NodeKey.file(settings.local()));
+    if (!isRoots && token.isEmpty()) {
+      throw new IOException(
+          "the cluster is secured; run the command as root on one of its nodes, or save an API"
+              + " token in ~/.config/regent/token or in the file that "
+              + ENVIRONMENT
+              + " names (an administrator creates one with regent token)");
+    }
+    // A data node's key may do everything.
+    boolean needsToken = !isRoots || settings.local().postgres().isEmpty();
+    return new Credentials(
+        isRoots ? NodeKey.tls(settings, (who, key) -> {}) : Optional.empty(),
+        token.filter(_ -> needsToken));
+  }
+
+  private static Optional<String> token(Terminal terminal) throws IOException {
+    Map<String, String> environment = terminal.environment();
+    String named = environment.getOrDefault(ENVIRONMENT, "");
+    if (!named.isEmpty()) {
+      return Optional.of(InputFile.token(terminal.directory().resolve(named)));
+    }
+    Path usual = terminal.personal("token");
+    return Files.exists(usual) ? Optional.of(InputFile.token(usual)) : Optional.empty();
+  }
+
+  /**
+   * How to speak to each node, by its address; each is known by its key. A witness is shown no
+   * token: stolen, it could use that.
+   */
+  Map<URI, SSLSocketFactory> ways(LoadResult.Loaded settings) {
+    Map<URI, SSLSocketFactory> ways = new LinkedHashMap<>();
+    for (NodeSettings node : settings.cell().nodes()) {
+      if (token.isPresent() && node.role() == NodeRole.WITNESS) {
+        continue;
+      }
+      ways.put(
+          URI.create("https://" + node.httpsEndpoint()),
+          key.map(own -> own.socketsTo(node.id()))
+              .orElseGet(() ->
+                  MemberTls.visiting(
+                      settings.cell().security().orElseThrow().key(node.id()).orElseThrow())));
+    }
+    return ways;
+  }
+}

@@ -1,0 +1,64 @@
+package dev.regent.agent.cli.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.regent.agent.cli.syntax.Arguments;
+import dev.regent.agent.cli.syntax.CommonOptions;
+import dev.regent.agent.cli.syntax.SpellingSuggestions;
+import java.net.URLEncoder;
+import java.util.List;
+import java.util.Optional;
+
+/** Which database of the nodes a command is about. */
+public final class DatabaseSelection {
+  private DatabaseSelection() {}
+
+  /** The choice, or why there is none. */
+  public sealed interface Made {
+    /** Its path in the API. */
+    record One(String name) implements Made {
+      public String path() {
+        return ClusterClient.BASE + "/" + URLEncoder.encode(name, UTF_8);
+      }
+    }
+
+    /** Several, and none was named. */
+    record Several(ClusterClient.Read list) implements Made {
+      public List<String> names() {
+        return DatabaseSelection.names(list);
+      }
+    }
+
+    /** There is no such database. */
+    record Unknown(String message) implements Made {}
+
+    /** No node answered. */
+    record NoAnswer(List<String> failures) implements Made {}
+  }
+
+  public static Made of(Arguments arguments, ClusterClient nodes) {
+    Optional<ClusterClient.Read> list = nodes.read(ClusterClient.BASE);
+    if (list.isEmpty()) {
+      return new Made.NoAnswer(nodes.failures());
+    }
+    List<String> names = names(list.get());
+    Optional<String> wanted = arguments.value(CommonOptions.DATABASE.name());
+    if (wanted.isPresent()) {
+      return names.contains(wanted.get())
+          ? new Made.One(wanted.get())
+          : new Made.Unknown(
+              "unknown database cluster %s%s; available: %s"
+                  .formatted(
+                      wanted.get(),
+                      SpellingSuggestions.suggestion(wanted.get(), names),
+                      String.join(", ", names)));
+    }
+    return names.size() == 1 ? new Made.One(names.getFirst()) : new Made.Several(list.get());
+  }
+
+  private static List<String> names(ClusterClient.Read list) {
+    return list.json().objects("databases").stream()
+        .flatMap(database -> database.text("name").stream())
+        .toList();
+  }
+}

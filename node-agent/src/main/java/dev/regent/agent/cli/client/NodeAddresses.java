@@ -1,0 +1,196 @@
+package dev.regent.agent.cli.client;
+
+import com.typesafe.config.ConfigException;
+import dev.regent.agent.cli.Terminal;
+import dev.regent.agent.cli.syntax.Arguments;
+import dev.regent.agent.cli.syntax.CommonOptions;
+import dev.regent.agent.cli.syntax.InputFile;
+import dev.regent.agent.process.Failure;
+import dev.regent.config.load.ConfigLoader;
+import dev.regent.config.load.HttpAddresses;
+import dev.regent.config.load.LoadResult;
+import dev.regent.config.settings.NodeSettings;
+import dev.regent.protocol.Endpoint;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLSocketFactory;
+
+/** Determines which nodes a command contacts. */
+public final class NodeAddresses {
+  /** Where a running demo writes the addresses of its nodes, one a line. */
+  public static final Path DEMO = Path.of(".regent", "demo", "urls");
+
+  static final String ENVIRONMENT = "REGENT_URL";
+  private static final String DEFAULT = "http://127.0.0.1:7480";
+
+  private NodeAddresses() {}
+
+  /** The addresses to contact, or the reason why they are unknown. */
+  public sealed interface Found {
+    /** At least one node, in the order in which they are tried. */
+    record Good(List<URI> nodes, HttpTransport http) implements Found {}
+
+    /** The options or the configuration are invalid. */
+    record Bad(String message) implements Found {}
+  }
+
+  public static Found of(Arguments arguments, Terminal terminal) {
+    List<String> urls = arguments.all(CommonOptions.URL.name());
+    Optional<String> config = arguments.value(CommonOptions.CONFIG.name());
+    String environment = terminal.environment().getOrDefault(ENVIRONMENT, "");
+    if (!urls.isEmpty() && config.isPresent()) {
+      return new Found.Bad("--url and --config cannot be used together");
+    }
+    Optional<String> cell = arguments.value(CommonOptions.CLUSTER.name());
+    if (cell.isPresent()) {
+      return urls.isEmpty() && config.isEmpty()
+          ? named(cell.get(), terminal)
+          : new Found.Bad("--cluster cannot be used together with --url or --config");
+    }
+    if (!urls.isEmpty()) {
+      return parse("--url", urls);
+    }
+    if (config.isPresent()) {
+      return configured("--config", terminal.directory().resolve(config.get()), terminal);
+    }
+    return environment.isBlank() ? here(terminal) : parse(ENVIRONMENT, List.of(environment));
+  }
+
+  /** Returns the nodes of a cluster that the user has defined. */
+  public static Found of(String name, ClusterDefinitions.Context cell, Terminal terminal) {
+    String source = "cluster " + name;
+    Terminal with =
+        cell.tokenFile()
+            .map(file -> terminal.with(Credentials.ENVIRONMENT, file.toString()))
+            .orElse(terminal);
+    return cell.config()
+        .map(file -> configured(source, file, with))
+        .orElseGet(() -> parse(source, cell.url().stream().toList()));
+  }
+
+  private static Found named(String name, Terminal terminal) {
+    try {
+      Map<String, ClusterDefinitions.Context> cells = ClusterDefinitions.read(terminal);
+      return Optional.ofNullable(cells.get(name))
+          .map(cell -> of(name, cell, terminal))
+          .orElseGet(() ->
+              new Found.Bad(
+                  "unknown cluster %s; the defined clusters are: %s"
+                      .formatted(name, String.join(", ", cells.keySet()))));
+    } catch (ConfigException wrong) {
+      return new Found.Bad(String.valueOf(wrong.getMessage()));
+    }
+  }
+
+  /** A demo that runs in this folder, or the cell that this machine is a node of. */
+  private static Found here(Terminal terminal) {
+    Path demo = terminal.directory().resolve(DEMO);
+    if (isOwnOrRoots(demo)) {
+      return listed(demo);
+    }
+    return CommonOptions.usualConfiguration(terminal)
+        .map(file -> configured(file.toString(), file, terminal))
+        .orElseGet(() -> parse("the default", List.of(DEFAULT)));
+  }
+
+  /** Another user's file must not redirect a command that is run in that user's directory. */
+  private static boolean isOwnOrRoots(Path file) {
+    try {
+      String owner = Files.getOwner(file, LinkOption.NOFOLLOW_LINKS).getName();
+      return owner.equals("root") || owner.equals(System.getProperty("user.name"));
+    } catch (IOException missing) {
+      return false;
+    }
+  }
+
+  public static Found configured(String source, Path file, Terminal terminal) {
+    return HttpAddresses.read(file)
+        .map(NodeAddresses::open)
+        .orElseGet(() -> whole(source, file, terminal));
+  }
+
+  private static Found open(List<Endpoint> nodes) {
+    return new Found.Good(
+        nodes.stream().map(node -> URI.create("http://" + node)).toList(), HttpTransport.open());
+  }
+
+  /** Loads the whole configuration, which is slower but reports every problem in it. */
+  private static Found whole(String source, Path file, Terminal terminal) {
+    return switch (ConfigLoader.load(file)) {
+      case LoadResult.Invalid invalid ->
+          new Found.Bad("cannot use %s:\n%s".formatted(source, invalid.message()));
+      case LoadResult.Loaded loaded -> nodes(source, loaded, terminal);
+    };
+  }
+
+  private static Found nodes(String source, LoadResult.Loaded settings, Terminal terminal) {
+    if (settings.cell().security().isEmpty()) {
+      return open(settings.cell().nodes().stream().map(NodeSettings::httpEndpoint).toList());
+    }
+    try {
+      Credentials pass = Credentials.find(settings, terminal);
+      Map<URI, SSLSocketFactory> ways = pass.ways(settings);
+      return new Found.Good(List.copyOf(ways.keySet()), HttpTransport.secured(ways, pass.token()));
+    } catch (IOException nothing) {
+      return new Found.Bad(
+          "cannot contact the nodes of %s: %s".formatted(source, Failure.describe(nothing)));
+    }
+  }
+
+  private static Found listed(Path file) {
+    try {
+      return parse(file.toString(), List.of(InputFile.text(file)));
+    } catch (IOException unreadable) {
+      return new Found.Bad(Failure.describe(unreadable));
+    }
+  }
+
+  private static Found parse(String source, List<String> texts) {
+    List<URI> nodes = new ArrayList<>();
+    List<String> words =
+        texts.stream()
+            .flatMap(text -> Stream.of(text.split("[,\\s]+")))
+            .filter(word -> !word.isEmpty())
+            .toList();
+    for (String word : words) {
+      Optional<URI> node = node(word);
+      if (node.isEmpty()) {
+        return new Found.Bad(
+            "%s must list nodes as http://HOST:PORT, got: %s".formatted(source, word));
+      }
+      nodes.add(node.get());
+    }
+    return nodes.isEmpty()
+        ? new Found.Bad("%s lists no node; expected http://HOST:PORT".formatted(source))
+        : new Found.Good(List.copyOf(nodes), HttpTransport.open());
+  }
+
+  /** Parses the address of a node; the scheme is optional. */
+  public static Optional<URI> node(String word) {
+    try {
+      URI uri = new URI(word.contains("://") ? word : "http://" + word);
+      boolean whole =
+          List.of("http", "https").contains(uri.getScheme())
+              && uri.getHost() != null
+              && uri.getPort() > 0
+              && uri.getPort() < 65536
+              && List.of("", "/").contains(uri.getPath())
+              && uri.getQuery() == null
+              && uri.getUserInfo() == null;
+      return whole
+          ? Optional.of(URI.create(uri.getScheme() + "://" + uri.getAuthority()))
+          : Optional.empty();
+    } catch (URISyntaxException malformed) {
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,51 @@
+package dev.regent.agent.cli.command;
+
+import dev.regent.agent.cli.SubCommand;
+import dev.regent.agent.cli.Terminal;
+import dev.regent.agent.cli.syntax.CommonOptions;
+import dev.regent.agent.cli.syntax.HelpText;
+import dev.regent.agent.cli.syntax.Option;
+import dev.regent.agent.cli.syntax.SpellingSuggestions;
+import dev.regent.agent.cli.syntax.Syntax;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** A command with subcommands, such as {@code regent settings show}. */
+public record CommandGroup(String name, String summary, List<DatabaseCommand> parts)
+    implements SubCommand {
+  @Override
+  public String usage() {
+    List<Syntax> all = parts.stream().map(DatabaseCommand::syntax).toList();
+    List<Option> options =
+        all.stream().flatMap(part -> part.options().stream()).distinct().toList();
+    List<String> examples = all.stream().flatMap(part -> part.examples().stream()).toList();
+    return ("Usage:\n"
+            + all.stream().map(CommandGroup::form).collect(Collectors.joining("\n"))
+            + HelpText.optionsAndExamples(options, examples))
+        .stripTrailing();
+  }
+
+  private static String form(Syntax part) {
+    return "  " + part.synopsis() + "\n" + HelpText.description(part.description(), 6);
+  }
+
+  @Override
+  public int run(List<String> arguments, Terminal terminal) {
+    List<String> words = parts.stream().map(this::word).toList();
+    String word = arguments.isEmpty() ? "" : arguments.getFirst();
+    Optional<DatabaseCommand> part =
+        parts.stream().filter(one -> word(one).equals(word)).findFirst();
+    if (part.isEmpty()) {
+      String got =
+          word.isEmpty() ? "" : ", got: " + word + SpellingSuggestions.suggestion(word, words);
+      return CommonOptions.usageError(
+          name, "expected one of " + String.join(", ", words) + got, terminal.escaping());
+    }
+    return part.get().run(arguments.subList(1, arguments.size()), terminal);
+  }
+
+  private String word(DatabaseCommand part) {
+    return part.name().substring(name.length() + 1);
+  }
+}

@@ -1,0 +1,46 @@
+package dev.regent.agent.cli.command;
+
+import dev.regent.agent.cli.command.change.ChangeDefinition;
+import dev.regent.agent.process.ProcessStat;
+import java.io.Console;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Decides whether a user is asked to confirm a disruptive command.
+ *
+ * @param person empty unless the command was typed at a prompt, so that a script never waits
+ */
+public record Confirmation(Supplier<Optional<Prompt>> person) {
+  public static final Confirmation GIVEN = new Confirmation(Optional::empty);
+
+  public static final String DECLINED = "the command was not confirmed, so nothing was changed";
+
+  /** Returns the user who typed the command, unless an option says not to ask. */
+  public Optional<Prompt> personToAsk(DatabaseCommand.Request request) {
+    return request.json() || request.arguments().has(ChangeDefinition.YES.name())
+        ? Optional.empty()
+        : person.get();
+  }
+
+  public static Confirmation ofProcess() {
+    return new Confirmation(() -> isTyped() ? Optional.of(Prompt.ofProcess()) : Optional.empty());
+  }
+
+  /** A script has a terminal too, but only a shell's prompt makes a job of a single command. */
+  private static boolean isTyped() {
+    return ProcessStat.read(ProcessHandle.current().pid())
+            .map(Confirmation::outsideSudo)
+            .filter(ProcessStat::foregroundJob)
+            .isPresent()
+        && Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
+  }
+
+  /** sudo makes a job of whatever it runs. */
+  private static ProcessStat outsideSudo(ProcessStat process) {
+    return ProcessStat.read(process.parent())
+        .filter(parent -> parent.command().equals("sudo"))
+        .map(Confirmation::outsideSudo)
+        .orElse(process);
+  }
+}

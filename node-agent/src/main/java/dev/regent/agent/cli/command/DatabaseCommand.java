@@ -1,0 +1,79 @@
+package dev.regent.agent.cli.command;
+
+import dev.regent.agent.cli.ExitCodes;
+import dev.regent.agent.cli.Terminal;
+import dev.regent.agent.cli.client.ClusterClient;
+import dev.regent.agent.cli.client.DatabaseSelection;
+import dev.regent.agent.cli.client.JsonObject;
+import dev.regent.agent.cli.client.NodeAddresses;
+import dev.regent.agent.cli.syntax.Arguments;
+import dev.regent.agent.cli.syntax.CommonOptions;
+import dev.regent.agent.cli.syntax.Syntax;
+import dev.regent.agent.cli.terminal.Text;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** The way to a database that most commands share: options, nodes, database. */
+public abstract class DatabaseCommand extends ParsedCommand {
+  protected DatabaseCommand(Syntax syntax, String summary) {
+    super(syntax, summary);
+  }
+
+  /** What a command works with. */
+  public record Request(Arguments arguments, ClusterClient nodes, Terminal terminal) {
+    public boolean json() {
+      return arguments.has(CommonOptions.JSON.name());
+    }
+  }
+
+  /** Does the work on the database that was chosen. */
+  protected abstract int run(Request request, DatabaseSelection.Made.One database);
+
+  /** Several databases, and none named: most commands refuse to guess. */
+  protected int runOnSeveral(Request request, DatabaseSelection.Made.Several several) {
+    return usageError(
+        "there are several database clusters; select one with --database: "
+            + String.join(", ", several.names()),
+        request.terminal());
+  }
+
+  /** Prints what {@code text} makes of the status; gives the exit code. */
+  protected final int showStatus(
+      Request request, DatabaseSelection.Made.One database, Function<JsonObject, Text> text) {
+    Optional<ClusterClient.Read> status = request.nodes().read(database.path());
+    if (status.isEmpty()) {
+      return noAnswer(request.nodes().failures(), request.terminal());
+    }
+    request.terminal().print(text.apply(status.get().json()));
+    return status.get().quorum() ? ExitCodes.OK : ExitCodes.NO_ANSWER;
+  }
+
+  /** Empty when the arguments make sense. */
+  protected String problem(Arguments arguments) {
+    return "";
+  }
+
+  @Override
+  public final int run(Arguments arguments, Terminal terminal) {
+    String problem = problem(arguments);
+    return problem.isEmpty() ? resolve(arguments, terminal) : usageError(problem, terminal);
+  }
+
+  private int resolve(Arguments arguments, Terminal terminal) {
+    return switch (NodeAddresses.of(arguments, terminal)) {
+      case NodeAddresses.Found.Bad bad -> usageError(bad.message(), terminal);
+      case NodeAddresses.Found.Good good ->
+          choose(new Request(arguments, new ClusterClient(good.http(), good.nodes()), terminal));
+    };
+  }
+
+  private int choose(Request request) {
+    return switch (DatabaseSelection.of(request.arguments(), request.nodes())) {
+      case DatabaseSelection.Made.One one -> run(request, one);
+      case DatabaseSelection.Made.Several several -> runOnSeveral(request, several);
+      case DatabaseSelection.Made.Unknown unknown ->
+          usageError(unknown.message(), request.terminal());
+      case DatabaseSelection.Made.NoAnswer(var failures) -> noAnswer(failures, request.terminal());
+    };
+  }
+}

@@ -1,0 +1,67 @@
+package dev.regent.agent.cli.command;
+
+import dev.regent.agent.cli.Terminal;
+import dev.regent.agent.cli.command.node.NodeCommand;
+import dev.regent.agent.cli.syntax.Arguments;
+import dev.regent.agent.cli.syntax.CommonOptions;
+import dev.regent.agent.daemon.LocalServer;
+import dev.regent.config.load.ConfigLoader;
+import dev.regent.config.load.LoadResult;
+import dev.regent.config.settings.LocalPostgres;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** Which of this machine's servers a command is about. */
+public final class LocalServers {
+  private LocalServers() {}
+
+  /** The server, or why that is not known. */
+  public sealed interface Found {
+    /** Of this node's configuration. */
+    record Good(LocalServer server) implements Found {}
+
+    /** One sentence. */
+    record Bad(String message) implements Found {}
+  }
+
+  public static Found of(Arguments arguments, Terminal terminal) {
+    return of(arguments, terminal, arguments.value(CommonOptions.DATABASE.name()));
+  }
+
+  public static Found of(Arguments arguments, Terminal terminal, Optional<String> database) {
+    Optional<Path> file = NodeCommand.configuration(arguments, terminal);
+    if (file.isEmpty()) {
+      return new Found.Bad(NodeCommand.NO_CONFIGURATION);
+    }
+    return switch (ConfigLoader.load(file.get().toAbsolutePath())) {
+      case LoadResult.Invalid invalid -> new Found.Bad(CommonOptions.invalid(file.get(), invalid));
+      case LoadResult.Loaded loaded -> of(loaded, database);
+    };
+  }
+
+  private static Found of(LoadResult.Loaded settings, Optional<String> database) {
+    List<LocalPostgres> servers = settings.local().postgres();
+    List<String> names = servers.stream().map(server -> server.database().name()).toList();
+    List<LocalPostgres> chosen =
+        servers.stream()
+            .filter(server -> database.isEmpty() || server.database().name().equals(database.get()))
+            .toList();
+    if (chosen.size() != 1) {
+      return new Found.Bad(
+          names.isEmpty()
+              ? "this node has no PostgreSQL; run the command on a data node"
+              : "select one of this node's database clusters with --database: "
+                  + String.join(", ", names));
+    }
+    LocalPostgres server = chosen.getFirst();
+    return new Found.Good(
+        new LocalServer(
+            settings,
+            settings.cell().databases().stream()
+                .filter(one -> one.name().equals(server.database()))
+                .findFirst()
+                .orElseThrow(),
+            server));
+  }
+}

@@ -1,0 +1,99 @@
+package dev.regent.agent.cli.command.change;
+
+import dev.regent.agent.cli.client.ApiRevision;
+import dev.regent.agent.cli.client.ClusterClient;
+import dev.regent.agent.cli.client.DatabaseSelection;
+import dev.regent.agent.cli.client.JsonObject;
+import dev.regent.agent.cli.client.NodeReply;
+import dev.regent.agent.cli.command.Confirmation;
+import dev.regent.agent.cli.command.DatabaseCommand;
+import dev.regent.agent.cli.command.Prompt;
+import dev.regent.agent.cli.command.change.OutcomeReporter.End;
+import dev.regent.agent.cli.syntax.Arguments;
+import dev.regent.agent.cli.terminal.Units;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+
+/** Gives a command and, unless told not to, waits until it is finished. */
+public final class ChangeCommand extends DatabaseCommand {
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  private final ChangeDefinition change;
+  private final Confirmation consent;
+
+  public ChangeCommand(ChangeDefinition change, Confirmation consent) {
+    super(change.syntax(), change.summary());
+    this.change = change;
+    this.consent = consent;
+  }
+
+  @Override
+  protected String problem(Arguments arguments) {
+    return change.problem(arguments).orElse("");
+  }
+
+  @Override
+  protected int run(Request request, DatabaseSelection.Made.One database) {
+    boolean dryRun = request.arguments().has(ChangeDefinition.DRY_RUN.name());
+    if (!dryRun && isDeclined(request, database)) {
+      return new OutcomeReporter(change.name(), database.name(), request)
+          .end(End.REFUSED, Confirmation.DECLINED);
+    }
+    JsonObject before =
+        request
+            .nodes()
+            .read(database.path())
+            .map(ClusterClient.Read::json)
+            .orElseGet(() -> new JsonObject(Map.of()));
+    OutcomeReporter outcome = new OutcomeReporter(change.name(), database.name(), request);
+    String body = change.body(request.arguments(), request.terminal().person(), dryRun);
+    return new CommandCall(outcome, database.path() + "/" + change.name(), body)
+        .give(revision -> accepted(outcome, database, revision, before));
+  }
+
+  /** Shows the plan to whoever typed the command, and asks. */
+  private boolean isDeclined(Request request, DatabaseSelection.Made.One database) {
+    Optional<Prompt> person = change.asksFirst() ? consent.personToAsk(request) : Optional.empty();
+    if (person.isEmpty()) {
+      return false;
+    }
+    request.terminal().out().println(database.name() + ": " + plan(request, database));
+    return !person
+        .get()
+        .confirm(
+            "Open sessions on the primary will be disconnected. Continue?", request.terminal());
+  }
+
+  private String plan(Request request, DatabaseSelection.Made.One database) {
+    String body = change.body(request.arguments(), request.terminal().person(), true);
+    return request.nodes().command(database.path() + "/" + change.name(), body)
+            instanceof NodeReply.Answered answer
+        ? JsonObject.parse(answer.body())
+            .flatMap(json -> json.text("details"))
+            .orElseGet(() -> "the dry run was refused: " + answer.message())
+        : "no node answered the dry run";
+  }
+
+  private int accepted(
+      OutcomeReporter outcome,
+      DatabaseSelection.Made.One database,
+      ApiRevision revision,
+      JsonObject before) {
+    Arguments arguments = outcome.request().arguments();
+    Optional<Instant> at = ScheduledTime.of(arguments);
+    if (at.isPresent()) {
+      return ScheduledTime.scheduled(outcome, at.get(), revision);
+    }
+    if (arguments.has(ChangeDefinition.NO_WAIT.name())
+        || change.goal() == CompletionCondition.NONE) {
+      return outcome.end(End.ACCEPTED, "accepted at revision " + revision);
+    }
+    Duration timeout =
+        arguments.value(ChangeDefinition.TIMEOUT.name()).flatMap(Units::duration).orElse(TIMEOUT);
+    Optional<String> target = change.target(arguments);
+    return new CompletionWaiter(outcome, database.path(), timeout)
+        .until(revision, now -> change.goal().judge(before, target, now));
+  }
+}

@@ -1,0 +1,58 @@
+package dev.regent.agent.cli.command.change;
+
+import dev.regent.agent.cli.client.ApiRevision;
+import dev.regent.agent.cli.client.ClusterClient;
+import dev.regent.agent.cli.client.JsonObject;
+import dev.regent.agent.cli.client.NodeReply;
+import dev.regent.agent.cli.command.change.OutcomeReporter.End;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToIntFunction;
+
+/** Gives one command to the nodes, and tells how it was taken. */
+public record CommandCall(OutcomeReporter outcome, String path, String body) {
+  /**
+   * Gives the exit code.
+   *
+   * @param accepted what comes after it was committed, from that revision on
+   */
+  public int give(ToIntFunction<ApiRevision> accepted) {
+    ClusterClient nodes = outcome.request().nodes();
+    return switch (nodes.command(path, body)) {
+      case NodeReply.Unreachable _ ->
+          outcome.end(End.UNREACHABLE, String.join("; ", nodes.failures()));
+      case NodeReply.Silent(var node, var why) ->
+          outcome.end(
+              End.UNKNOWN,
+              ("%s did not answer (%s); the command may have been"
+                      + " carried out, so check regent history")
+                  .formatted(node, why));
+      case NodeReply.Answered answered when answered.code() == 202 -> {
+        ApiRevision revision = ApiRevision.of(json(answered));
+        outcome.accepted(revision.toString());
+        yield accepted.applyAsInt(revision);
+      }
+      case NodeReply.Answered answered when answered.code() == 200 ->
+          outcome.end(
+              End.POSSIBLE,
+              "dry run, nothing was changed; the command would succeed: "
+                  + json(answered).shown("details"));
+      case NodeReply.Answered answered -> refused(answered);
+    };
+  }
+
+  private static JsonObject json(NodeReply.Answered answered) {
+    return JsonObject.parse(answered.body()).orElseGet(() -> new JsonObject(Map.of()));
+  }
+
+  private int refused(NodeReply.Answered answered) {
+    outcome.error(answered.error());
+    List<String> failures = outcome.request().nodes().failures();
+    return switch (answered.error()) {
+      case "no-quorum", "down" -> outcome.end(End.NO_QUORUM, String.join("; ", failures));
+      case String _ when answered.isRefused() -> outcome.end(End.REFUSED, answered.message());
+      default ->
+          outcome.end(End.UNKNOWN, "HTTP %d: %s".formatted(answered.code(), answered.message()));
+    };
+  }
+}

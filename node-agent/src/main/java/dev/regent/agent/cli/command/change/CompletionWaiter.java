@@ -1,0 +1,133 @@
+package dev.regent.agent.cli.command.change;
+
+import dev.regent.agent.cli.client.ApiRevision;
+import dev.regent.agent.cli.client.ClusterClient;
+import dev.regent.agent.cli.client.JsonObject;
+import dev.regent.agent.cli.command.status.StatusText;
+import dev.regent.agent.cli.terminal.Units;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.ToIntFunction;
+
+/** Watches a database until a change is finished. */
+public final class CompletionWaiter {
+  private static final Duration PAUSE = Duration.ofMillis(100);
+
+  /** In an ordinary change every phase is shorter, and nobody needs to know what it waits for. */
+  private static final Duration LONG = Duration.ofSeconds(2);
+
+  private final OutcomeReporter outcome;
+  private final String path;
+  private final Duration timeout;
+  private String phase = "";
+  private Duration phaseSince = Duration.ZERO;
+  private String told = "";
+  private Duration copiesToldAt = Duration.ZERO;
+
+  /** What only a person can decide, as the nodes say it; empty when there is nothing. */
+  private String choice = "";
+
+  CompletionWaiter(OutcomeReporter outcome, String path, Duration timeout) {
+    this.outcome = outcome;
+    this.path = path;
+    this.timeout = timeout;
+  }
+
+  /** Polls until the judgement is final or the time is over; gives the exit code. */
+  int until(ApiRevision accepted, Function<JsonObject, CompletionCondition.Progress> judgement) {
+    return until(accepted, judgement, text -> outcome.end(OutcomeReporter.End.DONE, text));
+  }
+
+  /**
+   * The same where more is to come.
+   *
+   * @param reached goes on once it is finished as wished
+   */
+  int until(
+      ApiRevision accepted,
+      Function<JsonObject, CompletionCondition.Progress> judgement,
+      ToIntFunction<String> reached) {
+    boolean answered = false;
+    while (outcome.elapsed().compareTo(timeout) < 0) {
+      Optional<ClusterClient.Read> read = outcome.request().nodes().read(path);
+      answered = read.isPresent();
+      Optional<JsonObject> now =
+          read.map(ClusterClient.Read::json)
+              .filter(status -> ApiRevision.of(status).isAtLeast(accepted));
+      now.ifPresent(this::tell);
+      now.ifPresent(this::tellCopies);
+      Optional<Integer> code = now.map(judgement).flatMap(progress -> end(progress, reached));
+      if (code.isPresent()) {
+        return code.get();
+      }
+      if (!pause()) {
+        return outcome.end(
+            OutcomeReporter.End.UNKNOWN,
+            "waiting was interrupted, but the change continues; see regent status");
+      }
+    }
+    return answered
+        ? outcome.end(
+            OutcomeReporter.End.TIMEOUT,
+            "not finished within %s, but the change continues; see regent status%s"
+                .formatted(Units.time(timeout.toMillis()), choice.isEmpty() ? "" : "; " + choice))
+        : outcome.end(
+            OutcomeReporter.End.UNKNOWN,
+            "the command was accepted, but the nodes have stopped answering: "
+                + String.join("; ", outcome.request().nodes().failures()));
+  }
+
+  private Optional<Integer> end(
+      CompletionCondition.Progress progress, ToIntFunction<String> reached) {
+    return switch (progress) {
+      case CompletionCondition.Progress.Going going -> Optional.empty();
+      case CompletionCondition.Progress.Reached(var text) -> Optional.of(reached.applyAsInt(text));
+      case CompletionCondition.Progress.Missed(var text) ->
+          Optional.of(outcome.end(OutcomeReporter.End.FAILED, text));
+    };
+  }
+
+  /** A line for each phase, and one more for what keeps it, if that lasts. */
+  private void tell(JsonObject status) {
+    if (!status.shown("phaseText").equals(phase)) {
+      phase = status.shown("phaseText");
+      phaseSince = outcome.elapsed();
+    }
+    choice =
+        status.texts("mayLackWrites").isEmpty()
+            ? ""
+            : status.texts("problems").stream().findFirst().orElse("");
+    boolean lasts = outcome.elapsed().minus(phaseSince).compareTo(LONG) >= 0;
+    String why = choice.isEmpty() && lasts ? status.text("waitingForText").orElse("") : choice;
+    String text = phase + (why.isEmpty() ? "" : " (" + why + ")");
+    if (!text.equals(told)) {
+      told = text;
+      outcome.step(status.shown("phase"), text);
+    }
+  }
+
+  private void tellCopies(JsonObject status) {
+    if (outcome.elapsed().minus(copiesToldAt).compareTo(LONG) < 0) {
+      return;
+    }
+    copiesToldAt = outcome.elapsed();
+    for (JsonObject node : status.objects("nodes")) {
+      node.object("copy")
+          .filter(_ -> node.is("reportFresh"))
+          .map(copy -> node.shown("node") + " is " + StatusText.copying(copy))
+          .ifPresent(text -> outcome.step(status.shown("phase"), text));
+    }
+  }
+
+  /** Returns whether to go on: not when the person interrupts. */
+  public static boolean pause() {
+    try {
+      Thread.sleep(PAUSE);
+      return true;
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+}

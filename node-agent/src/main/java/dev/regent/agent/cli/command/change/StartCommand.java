@@ -1,0 +1,60 @@
+package dev.regent.agent.cli.command.change;
+
+import dev.regent.agent.cli.client.ApiRevision;
+import dev.regent.agent.cli.client.ClusterClient;
+import dev.regent.agent.cli.client.DatabaseSelection;
+import dev.regent.agent.cli.client.JsonBuilder;
+import dev.regent.agent.cli.client.JsonObject;
+import dev.regent.agent.cli.command.DatabaseCommand;
+import dev.regent.agent.cli.syntax.Arguments;
+import dev.regent.agent.cli.syntax.CommonOptions;
+import dev.regent.agent.cli.syntax.Syntax;
+import java.util.Optional;
+
+/**
+ * {@code regent start}: ends the pause of {@code regent stop}. The last primary then starts as the
+ * primary (H6), and the standbys follow it.
+ */
+public final class StartCommand extends DatabaseCommand {
+  public StartCommand() {
+    super(
+        new Syntax(
+                "start",
+                """
+                Start PostgreSQL on every data node after regent stop, and wait until the primary
+                accepts writes. The daemons must be running.
+                """,
+                CommonOptions.with(StopCommand.LIMIT))
+            .withExamples("regent start"),
+        "Start PostgreSQL on all nodes after regent stop");
+  }
+
+  @Override
+  protected String problem(Arguments arguments) {
+    return ChangeDefinition.timeoutProblem(arguments).orElse("");
+  }
+
+  @Override
+  protected int run(Request request, DatabaseSelection.Made.One database) {
+    Optional<JsonObject> status =
+        request.nodes().read(database.path()).map(ClusterClient.Read::json);
+    if (status.isEmpty()) {
+      return noAnswer(request.nodes().failures(), request.terminal());
+    }
+    OutcomeReporter outcome = new OutcomeReporter(name(), database.name(), request);
+    CompletionWaiter wait =
+        new CompletionWaiter(outcome, database.path(), StopCommand.timeout(request.arguments()));
+    JsonObject before = status.get();
+    if (!before.is("paused")) {
+      return awaitPrimary(wait, ApiRevision.of(before), before);
+    }
+    String body = new JsonBuilder().text("by", request.terminal().person()).end();
+    return new CommandCall(outcome, database.path() + "/resume", body)
+        .give(revision -> awaitPrimary(wait, revision, before));
+  }
+
+  private static int awaitPrimary(CompletionWaiter wait, ApiRevision from, JsonObject before) {
+    return wait.until(
+        from, now -> CompletionCondition.PRIMARY.judge(before, Optional.empty(), now));
+  }
+}

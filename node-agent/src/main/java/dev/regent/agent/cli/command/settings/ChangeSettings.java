@@ -1,0 +1,56 @@
+package dev.regent.agent.cli.command.settings;
+
+import dev.regent.agent.cli.Terminal;
+import dev.regent.agent.cli.client.DatabaseSelection;
+import dev.regent.agent.cli.client.JsonBuilder;
+import dev.regent.agent.cli.command.DatabaseCommand;
+import dev.regent.agent.cli.command.change.ChangeDefinition;
+import dev.regent.agent.cli.command.change.CommandCall;
+import dev.regent.agent.cli.command.change.OutcomeReporter;
+import dev.regent.agent.cli.syntax.Syntax;
+import java.util.List;
+
+/** Changes PostgreSQL's settings on all data nodes as the command line says. */
+final class ChangeSettings extends DatabaseCommand {
+  private final SettingsPart part;
+  private final Reader reader;
+
+  ChangeSettings(Syntax syntax, SettingsPart part, Reader reader) {
+    super(syntax, "");
+    this.part = part;
+    this.reader = reader;
+  }
+
+  /** Makes a command's body of the words that were typed. */
+  interface Reader {
+    SettingsText.Body read(List<String> words, Terminal terminal);
+  }
+
+  @Override
+  protected int run(Request request, DatabaseSelection.Made.One database) {
+    List<String> words = request.arguments().all(Syntax.OPERANDS);
+    return switch (reader.read(words, request.terminal())) {
+      case SettingsText.Body.Bad(var problem) -> usageError(problem, request.terminal());
+      case SettingsText.Body.Good(var json) ->
+          send(
+              new OutcomeReporter(name(), database.name(), request),
+              database.path() + part.path(),
+              json);
+    };
+  }
+
+  /** Gives the command and tells how it was taken. */
+  static int send(OutcomeReporter outcome, String path, JsonBuilder json) {
+    Request request = outcome.request();
+    if (request.arguments().has(ChangeDefinition.DRY_RUN.name())) {
+      json.flag("dryRun", true);
+    }
+    String body = json.text("by", request.terminal().person()).end();
+    return new CommandCall(outcome, path, body)
+        .give(revision ->
+            outcome.end(
+                OutcomeReporter.End.DONE,
+                "stored at revision %s; regent settings diff lists changes that need a restart"
+                    .formatted(revision)));
+  }
+}

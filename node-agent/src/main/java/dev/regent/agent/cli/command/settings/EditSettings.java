@@ -1,0 +1,29 @@
+package dev.regent.agent.cli.command.settings;
+
+import dev.regent.agent.cli.client.DatabaseSelection;
+import dev.regent.agent.cli.client.JsonObject;
+import dev.regent.agent.cli.command.change.OutcomeReporter;
+import dev.regent.agent.cli.syntax.Syntax;
+import java.util.Map;
+
+/** {@code regent settings edit}. */
+final class EditSettings extends EditCommand {
+  EditSettings(Syntax syntax) {
+    super(syntax, SettingsPart.PARAMETERS);
+  }
+
+  @Override
+  Edit prepare(Request request, DatabaseSelection.Made.One database, JsonObject settings) {
+    Map<String, String> before = SettingsText.parameters(settings);
+    String path = database.path() + SettingsPart.PARAMETERS.path();
+    return new Edit(
+        SettingsText.file(before),
+        saved ->
+            switch (SettingsText.changed(before, saved)) {
+              case SettingsText.Body.Bad(var problem) -> failed(problem, request.terminal());
+              case SettingsText.Body.Good(var json) ->
+                  ChangeSettings.send(
+                      new OutcomeReporter(name(), database.name(), request), path, json);
+            });
+  }
+}

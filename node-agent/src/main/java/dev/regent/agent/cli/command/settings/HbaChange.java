@@ -1,0 +1,87 @@
+package dev.regent.agent.cli.command.settings;
+
+import dev.regent.agent.cli.client.DatabaseSelection;
+import dev.regent.agent.cli.client.JsonBuilder;
+import dev.regent.agent.cli.client.JsonObject;
+import dev.regent.agent.cli.command.Confirmation;
+import dev.regent.agent.cli.command.DatabaseCommand;
+import dev.regent.agent.cli.command.LocalServers;
+import dev.regent.agent.cli.command.change.ChangeDefinition;
+import dev.regent.agent.cli.command.change.OutcomeReporter;
+import dev.regent.agent.daemon.LocalServer;
+import dev.regent.agent.postgres.RulesInForce;
+import dev.regent.agent.postgres.SuperuserAccess;
+import dev.regent.config.postgres.FileSyntaxException;
+import dev.regent.config.settings.EngineKind;
+import dev.regent.config.settings.LocalPostgres;
+import java.io.IOException;
+import java.util.Optional;
+
+/** Replaces the cluster's {@code pg_hba.conf} rules, with a check against locking out postgres. */
+record HbaChange(
+    String command,
+    DatabaseCommand.Request request,
+    DatabaseSelection.Made.One database,
+    Confirmation consent) {
+  private static final String LOCKOUT =
+      "warning: with these rules, the superuser postgres may no longer be able"
+          + " to log in through the Unix socket, as psql and pg_dump do; to keep"
+          + " that access, start with the rule: local all postgres peer";
+
+  String path() {
+    return database.path() + SettingsPart.ACCESS_RULES.path();
+  }
+
+  /** Returns the cluster's rules or, if it has none, those of this machine's data node. */
+  Optional<String> rulesInForce(JsonObject settings) throws IOException {
+    if (settings.text("accessRules").isPresent()) {
+      return Optional.of(SettingsPart.ACCESS_RULES.text(settings));
+    }
+    Optional<LocalPostgres> server = localServer();
+    try {
+      return server.isPresent() ? RulesInForce.of(server.get()) : Optional.empty();
+    } catch (FileSyntaxException invalid) {
+      throw new IOException("this node's pg_hba.conf, " + invalid.getMessage(), invalid);
+    }
+  }
+
+  /** The options may select another cluster than the one that this machine belongs to. */
+  private Optional<LocalPostgres> localServer() {
+    return LocalServers.of(request.arguments(), request.terminal(), Optional.of(database.name()))
+                instanceof LocalServers.Found.Good(LocalServer local)
+            && local.postgres().engine() == EngineKind.POSTGRESQL
+            && isMember(local)
+        ? Optional.of(local.postgres())
+        : Optional.empty();
+  }
+
+  private boolean isMember(LocalServer local) {
+    var self = local.settings().local().self();
+    Optional<String> endpoint =
+        local.database().dataNode(self).map(node -> node.endpoint().toString());
+    return request.nodes().read(database.path()).stream()
+        .flatMap(status -> status.json().objects("nodes").stream())
+        .anyMatch(node ->
+            node.shown("node").equals(self.name()) && node.text("endpoint").equals(endpoint));
+  }
+
+  /** Sends the rules unless the user declines a lockout, and returns the exit code. */
+  int send(Optional<String> before, String after) {
+    boolean declined =
+        SuperuserAccess.isRemoved(before.orElse(SuperuserAccess.INITIAL_RULES), after)
+            && isLockoutDeclined();
+    OutcomeReporter outcome = new OutcomeReporter(command, database.name(), request);
+    return declined
+        ? outcome.end(OutcomeReporter.End.REFUSED, Confirmation.DECLINED)
+        : ChangeSettings.send(outcome, path(), new JsonBuilder().text("rules", after));
+  }
+
+  private boolean isLockoutDeclined() {
+    request.terminal().err().println(LOCKOUT);
+    return !request.arguments().has(ChangeDefinition.DRY_RUN.name())
+        && consent
+            .personToAsk(request)
+            .filter(person -> !person.confirm("Apply the rules anyway?", request.terminal()))
+            .isPresent();
+  }
+}

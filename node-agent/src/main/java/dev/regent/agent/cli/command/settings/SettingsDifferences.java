@@ -1,0 +1,52 @@
+package dev.regent.agent.cli.command.settings;
+
+import dev.regent.agent.cli.ExitCodes;
+import dev.regent.agent.cli.client.ClusterClient;
+import dev.regent.agent.cli.client.DatabaseSelection;
+import dev.regent.agent.cli.client.JsonBuilder;
+import dev.regent.agent.cli.command.DatabaseCommand;
+import dev.regent.agent.cli.syntax.CommonOptions;
+import dev.regent.agent.cli.syntax.Syntax;
+import java.util.List;
+import java.util.Optional;
+
+/** {@code regent settings diff}: where something else is in force than what was set, and why. */
+final class SettingsDifferences extends DatabaseCommand {
+  private static final List<String> CODES = List.of("pending-restart", "settings", "pg-hba");
+
+  SettingsDifferences() {
+    super(
+        new Syntax(
+                "settings diff",
+                """
+                List the nodes on which the cluster's settings or rules are not in effect, and the
+                reasons, such as a pending restart or a value that Regent cannot allow.
+                """,
+                CommonOptions.with())
+            .withExamples("regent settings diff"),
+        "");
+  }
+
+  @Override
+  protected int run(Request request, DatabaseSelection.Made.One database) {
+    Optional<ClusterClient.Read> status = request.nodes().read(database.path());
+    if (status.isEmpty()) {
+      return noAnswer(request.nodes().failures(), request.terminal());
+    }
+    List<String> lines =
+        status.get().json().objects("nodes").stream()
+            .flatMap(node ->
+                node.objects("warnings").stream()
+                    .filter(warning -> CODES.contains(warning.shown("code")))
+                    .map(warning -> node.shown("node") + ": " + warning.shown("message")))
+            .toList();
+    if (request.json()) {
+      request.terminal().out().println(new JsonBuilder().texts("differences", lines).end());
+    } else if (lines.isEmpty()) {
+      request.terminal().out().println("All data nodes use the cluster's settings.");
+    } else {
+      lines.forEach(request.terminal().out()::println);
+    }
+    return ExitCodes.OK;
+  }
+}

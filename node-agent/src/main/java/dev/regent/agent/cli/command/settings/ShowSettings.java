@@ -1,0 +1,38 @@
+package dev.regent.agent.cli.command.settings;
+
+import dev.regent.agent.cli.ExitCodes;
+import dev.regent.agent.cli.client.ClusterClient;
+import dev.regent.agent.cli.client.DatabaseSelection;
+import dev.regent.agent.cli.command.DatabaseCommand;
+import dev.regent.agent.cli.syntax.Syntax;
+import java.util.Optional;
+
+/** Prints what the ledger has of PostgreSQL's settings. */
+final class ShowSettings extends DatabaseCommand {
+  private final SettingsPart part;
+
+  ShowSettings(Syntax syntax, SettingsPart part) {
+    super(syntax, "");
+    this.part = part;
+  }
+
+  @Override
+  protected int run(Request request, DatabaseSelection.Made.One database) {
+    Optional<ClusterClient.Read> read = request.nodes().read(database.path() + part.path());
+    if (read.isEmpty()) {
+      return noAnswer(request.nodes().failures(), request.terminal());
+    }
+    String text = part.text(read.get().json());
+    if (request.json()) {
+      request.terminal().printJson(read.get().body());
+    } else if (text.isEmpty()) {
+      request
+          .terminal()
+          .err()
+          .println("Nothing is set for the cluster, so each data node uses its own files.");
+    } else {
+      request.terminal().out().print(text.replace("\r\n", "\n"));
+    }
+    return read.get().quorum() ? ExitCodes.OK : ExitCodes.NO_ANSWER;
+  }
+}

@@ -1,0 +1,103 @@
+package dev.regent.agent.cli.command.setup;
+
+import dev.regent.agent.cli.ExitCodes;
+import dev.regent.agent.cli.SubCommands;
+import dev.regent.agent.cli.Terminal;
+import dev.regent.agent.cli.client.ClusterClient;
+import dev.regent.agent.cli.client.NodeAddresses;
+import dev.regent.agent.cli.command.change.CompletionWaiter;
+import dev.regent.agent.setup.Securing;
+import dev.regent.agent.setup.SetupRefused;
+import dev.regent.config.settings.CellSettings;
+import dev.regent.config.settings.DatabaseSettings;
+import dev.regent.protocol.DatabaseName;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A pause of all databases of a cell, for a restart of all its daemons. Those that a person paused
+ * stay so.
+ */
+final class ClusterPause implements Securing.Pause {
+  private static final Duration LIMIT = Duration.ofMinutes(10);
+
+  private final Path file;
+  private final CellSettings cell;
+  private final Terminal terminal;
+  private final List<DatabaseName> held = new ArrayList<>();
+  private final List<DatabaseName> paused = new ArrayList<>();
+
+  ClusterPause(Path file, CellSettings cell, Terminal terminal) {
+    this.file = file;
+    this.cell = cell;
+    this.terminal = terminal;
+  }
+
+  @Override
+  public void begin() throws SetupRefused {
+    for (DatabaseSettings database : cell.databases()) {
+      if (nodes().read(path(database.name())).filter(read -> read.json().is("paused")).isEmpty()) {
+        give("pause", database.name());
+        paused.add(database.name());
+      }
+      held.add(database.name());
+      awaitAll(database.name());
+    }
+  }
+
+  /** Resumes once all nodes are heard, by whatever the file says by now. */
+  void end() throws SetupRefused {
+    for (DatabaseName database : held) {
+      awaitAll(database);
+      if (paused.contains(database)) {
+        give("resume", database);
+      }
+    }
+  }
+
+  private void awaitAll(DatabaseName database) throws SetupRefused {
+    ClusterClient nodes = nodes();
+    long end = terminal.nanoTime().getAsLong() + LIMIT.toNanos();
+    while (!areAllPaused(nodes.readAll(path(database)))) {
+      if (terminal.nanoTime().getAsLong() > end || !CompletionWaiter.pause()) {
+        throw new SetupRefused(
+            ("%s remains paused because a node does not answer; run"
+                    + " regent doctor on that node, then regent resume")
+                .formatted(database));
+      }
+    }
+  }
+
+  private static boolean areAllPaused(List<ClusterClient.Read> answers) {
+    return !answers.isEmpty()
+        && answers.stream()
+            .allMatch(read ->
+                read.quorum()
+                    && read.json().objects("nodes").size() <= answers.size()
+                    && read.json().objects("nodes").stream()
+                        .allMatch(node ->
+                            node.shown("role").equals("witness")
+                                || (node.is("reportFresh") && node.is("agentPaused"))));
+  }
+
+  private static String path(DatabaseName database) {
+    return ClusterClient.BASE + "/" + database;
+  }
+
+  private ClusterClient nodes() throws SetupRefused {
+    return switch (NodeAddresses.configured(file.toString(), file, terminal)) {
+      case NodeAddresses.Found.Good good -> new ClusterClient(good.http(), good.nodes());
+      case NodeAddresses.Found.Bad bad -> throw new SetupRefused(bad.message());
+    };
+  }
+
+  private void give(String command, DatabaseName database) throws SetupRefused {
+    List<String> words = List.of("--config", file.toString(), "--database", database.name());
+    if (SubCommands.all().find(command).orElseThrow().run(words, terminal) != ExitCodes.OK) {
+      throw new SetupRefused(
+          "regent %s failed for %s; see regent status".formatted(command, database));
+    }
+  }
+}

@@ -1,0 +1,335 @@
+package dev.regent.agent.cli.command.setup;
+
+import dev.regent.agent.cli.ExitCodes;
+import dev.regent.agent.cli.Terminal;
+import dev.regent.agent.cli.client.ClusterClient;
+import dev.regent.agent.cli.client.NodeAddresses;
+import dev.regent.agent.cli.command.ParsedCommand;
+import dev.regent.agent.cli.command.Prompt;
+import dev.regent.agent.cli.command.node.NodeCommand;
+import dev.regent.agent.cli.syntax.Arguments;
+import dev.regent.agent.cli.syntax.CommonOptions;
+import dev.regent.agent.cli.syntax.InputFile;
+import dev.regent.agent.cli.syntax.Option;
+import dev.regent.agent.cli.syntax.Syntax;
+import dev.regent.agent.doctor.DistributionCluster;
+import dev.regent.agent.process.Failure;
+import dev.regent.agent.setup.FirstMachine;
+import dev.regent.agent.setup.JoinToken;
+import dev.regent.agent.setup.JoiningMachine;
+import dev.regent.agent.setup.MachineService;
+import dev.regent.agent.setup.OwnMachine;
+import dev.regent.agent.setup.SetupFiles;
+import dev.regent.agent.setup.SetupRefused;
+import dev.regent.config.settings.NodeRole;
+import dev.regent.config.settings.Texts;
+import dev.regent.protocol.DatabaseName;
+import dev.regent.protocol.Invariants;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Pattern;
+
+/** {@code regent setup}: creates a secured cluster of three machines. */
+public final class SetupCommand extends ParsedCommand {
+
+  private static final Path STATE = Path.of("/var/lib/regent");
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final int POSTGRESQL = 5432;
+  private static final String NONE = "none";
+  private static final Pattern VIP = Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}/\\d{1,2}");
+
+  private static final Option JOIN =
+      Option.value("--join", "HOST", "Join the machine on which regent setup is waiting.");
+  private static final Option DATABASE =
+      Option.value(
+          "--database",
+          "NAME",
+          "Give the database cluster this name. Used on the first machine only.");
+  private static final Option VIP_OPTION =
+      Option.value(
+          "--vip",
+          "ADDRESS",
+          "Keep this virtual IP address on the primary, such as"
+              + " 10.0.0.100/24. Use none if clients list both data nodes.");
+  static final Option TOKEN =
+      Option.value(
+          "--token-file",
+          "FILE",
+          "Read the join token from this file instead of prompting for it.");
+  private static final Option NAME =
+      Option.value("--name", "NODE", "Give this node a name. The default is the host name.");
+  private static final Option HOST =
+      Option.value("--host", "ADDRESS", "Use this address of the machine, if it has several.");
+  private static final Option DATA =
+      Option.value(
+          "--data-directory",
+          "DIRECTORY",
+          "Store the data in this directory, which must be empty or missing."
+              + " The default is /var/lib/postgresql/regent/DATABASE.");
+  private static final Option PROGRAMS =
+      Option.value(
+          "--bin-directory",
+          "DIRECTORY",
+          "Use the PostgreSQL binaries in this directory. The default"
+              + " is the newest version from Debian's packages.");
+  private static final Option YES =
+      Option.flag("--yes", "Disable the distribution's own PostgreSQL server without asking.");
+
+  private final Prompt answers;
+  private final Path root;
+
+  /** {@code root} is where the machine's own files are: {@code /}. */
+  public SetupCommand(Prompt answers, Path root) {
+    super(
+        new Syntax(
+                "setup",
+                """
+                Create a secured cluster of two data nodes and a witness. Run the command on the
+                first data node, which prints the commands to run on the other two machines. No
+                machine writes anything until all three have joined, and then they start together.
+                The command prompts for required values that you do not give as options.
+
+                The command exits with 1 if the setup fails, and then leaves nothing behind.
+                """,
+                List.of(
+                    DATABASE,
+                    VIP_OPTION,
+                    JOIN,
+                    TOKEN,
+                    NAME,
+                    HOST,
+                    DATA,
+                    PROGRAMS,
+                    YES,
+                    NodeCommand.CONFIG))
+            .withExamples(
+                "regent setup --database orders --vip 10.0.0.100/24",
+                "regent setup --join 10.0.0.1"),
+        "Create a secured cluster of three machines");
+    this.answers = answers;
+    this.root = root;
+  }
+
+  @Override
+  protected int run(Arguments arguments, Terminal terminal) {
+    try {
+      MachineService service = new MachineService(root);
+      SetupFiles files = files(arguments, terminal);
+      OwnMachine own =
+          new OwnMachine(
+              OwnMachine.name(arguments.value(NAME.name())),
+              arguments.value(PROGRAMS.name()).map(Path::of),
+              arguments.value(DATA.name()).map(Path::of));
+      if (arguments.has(JOIN.name())) {
+        join(own, files, arguments, terminal);
+      } else {
+        first(own, files, arguments, terminal);
+      }
+      return start(service, files, terminal);
+    } catch (Prompt.Missing missing) {
+      return usageError(String.valueOf(missing.getMessage()), terminal);
+    } catch (AccessDeniedException denied) {
+      terminal
+          .err()
+          .printf(
+              "regent setup: permission denied for %s; run the command as root%n",
+              denied.getFile());
+      return ExitCodes.FAILED;
+    } catch (SetupRefused | IOException refused) {
+      terminal.err().println("regent setup: " + Failure.describe(refused));
+      return ExitCodes.FAILED;
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+      return ExitCodes.FAILED;
+    }
+  }
+
+  private SetupFiles files(Arguments arguments, Terminal terminal) {
+    Path node =
+        terminal
+            .directory()
+            .resolve(arguments.value(NodeCommand.CONFIG.name()).orElse(CommonOptions.USUAL));
+    boolean isUsual = !arguments.has(NodeCommand.CONFIG.name());
+    Path state = isUsual ? STATE : node.resolveSibling("state").toAbsolutePath();
+    return new SetupFiles(node, state, root, List.of());
+  }
+
+  private void first(OwnMachine own, SetupFiles files, Arguments arguments, Terminal terminal)
+      throws SetupRefused, IOException, InterruptedException, Prompt.Missing {
+    DatabaseName database = database(arguments, terminal);
+    Optional<String> vip = vip(arguments, terminal);
+    InetAddress address = address(arguments, terminal);
+    List<DistributionCluster> others = displaced(arguments, terminal);
+    new FirstMachine(own, files.displacing(others), database, vip, terminal.out()::println)
+        .run(address, tokens -> show(address, tokens, terminal));
+  }
+
+  private DatabaseName database(Arguments arguments, Terminal terminal) throws Prompt.Missing {
+    String name = answers.of(arguments, DATABASE, "Name of the database cluster:", terminal);
+    try {
+      return new DatabaseName(name);
+    } catch (Invariants.InvariantViolation notOne) {
+      throw new Prompt.Missing(String.valueOf(notOne.getMessage()));
+    }
+  }
+
+  private Optional<String> vip(Arguments arguments, Terminal terminal) throws Prompt.Missing {
+    String address =
+        answers.of(
+            arguments,
+            VIP_OPTION,
+            "Virtual IP address for the primary, such as 10.0.0.100/24, or none:",
+            terminal);
+    if (!address.equals(NONE) && !(VIP.matcher(address).matches() && Texts.isVip(address))) {
+      throw new Prompt.Missing(
+          "%s must be an IPv4 address with a prefix length, such as 10.0.0.100/24, or none; got: %s"
+              .formatted(VIP_OPTION.name(), address));
+    }
+    return Optional.of(address).filter(given -> !given.equals(NONE));
+  }
+
+  private InetAddress address(Arguments arguments, Terminal terminal)
+      throws IOException, Prompt.Missing {
+    List<InetAddress> own = OwnMachine.addresses();
+    if (own.size() == 1 && !arguments.has(HOST.name())) {
+      return own.getFirst();
+    }
+    String known = String.join(", ", own.stream().map(InetAddress::getHostAddress).toList());
+    return ownAddress(
+        answers.of(
+            arguments,
+            HOST,
+            "Address at which the other nodes reach this machine (one of %s):".formatted(known),
+            terminal));
+  }
+
+  private static InetAddress ownAddress(String host) throws IOException, Prompt.Missing {
+    InetAddress address = InetAddress.getByName(host);
+    if (!address.isLoopbackAddress() && NetworkInterface.getByInetAddress(address) == null) {
+      throw new Prompt.Missing(host + " is not an address of this machine; ip address lists them");
+    }
+    return address;
+  }
+
+  private void join(OwnMachine own, SetupFiles files, Arguments arguments, Terminal terminal)
+      throws SetupRefused, IOException, Prompt.Missing {
+    String first = arguments.value(JOIN.name()).orElseThrow();
+    JoinToken token = token(first, answers, arguments, terminal);
+    List<DistributionCluster> others =
+        token.role() == NodeRole.DATA ? displaced(arguments, terminal) : List.of();
+    Optional<String> host = arguments.value(HOST.name());
+    new JoiningMachine(own, files.displacing(others), terminal.out()::println)
+        .join(
+            first,
+            token,
+            host.isPresent() ? Optional.of(ownAddress(host.get())) : Optional.empty());
+  }
+
+  /** Two servers cannot have one port, and only Regent may start its own. */
+  private List<DistributionCluster> displaced(Arguments arguments, Terminal terminal)
+      throws SetupRefused, Prompt.Missing {
+    List<DistributionCluster> others = DistributionCluster.startedOn(POSTGRESQL, root);
+    for (DistributionCluster other : others) {
+      String question =
+          ("This machine starts its own PostgreSQL on port %d (%s). Stop"
+                  + " and disable that server? Its data is kept. [y/n]")
+              .formatted(POSTGRESQL, other.configuration());
+      if (!arguments.has(YES.name()) && !answers.ask(question, terminal).equalsIgnoreCase("y")) {
+        throw new SetupRefused(
+            "nothing was changed. To take over the running server instead, see regent help adopt");
+      }
+    }
+    return others;
+  }
+
+  private static void show(InetAddress address, List<JoinToken> tokens, Terminal terminal) {
+    String command = "regent setup --join " + address.getHostAddress();
+    terminal.out().println();
+    for (JoinToken token : tokens) {
+      boolean data = token.role() == NodeRole.DATA;
+      terminal
+          .out()
+          .printf(
+              "%s%n  %s%nand paste this join token:%n  %s%n%n",
+              data ? "On the second data node, run:" : "On the witness, run:",
+              command,
+              token.text());
+    }
+    terminal
+        .out()
+        .println(
+            "Keep the data-node token secret: it grants access"
+                + " to all data. Waiting for both machines.");
+    terminal.out().flush();
+  }
+
+  private static int start(MachineService service, SetupFiles files, Terminal terminal)
+      throws IOException {
+    if (!service.start()) {
+      terminal
+          .out()
+          .printf(
+              "Set up. This machine has no systemd, so run this"
+                  + " command under a supervisor that restarts it:%n"
+                  + "  regent node --config %s%n",
+              files.node());
+      return ExitCodes.OK;
+    }
+    terminal.out().println("The daemon has started. Waiting for a primary.");
+    terminal
+        .out()
+        .println(
+            awaitPrimary(files.node(), terminal)
+                .map(
+                    ("%s is the primary. Check the cluster with regent"
+                            + " status, and admit clients with regent hba edit.")
+                        ::formatted)
+                .orElse(
+                    "There is no primary yet. Run regent explain to"
+                        + " see what the cluster is waiting for."));
+    return ExitCodes.OK;
+  }
+
+  private static Optional<String> awaitPrimary(Path file, Terminal terminal) {
+    Optional<String> primary = Optional.empty();
+    if (NodeAddresses.configured(file.toString(), file, terminal)
+        instanceof NodeAddresses.Found.Good found) {
+      ClusterClient nodes = new ClusterClient(found.http(), found.nodes());
+      long end = terminal.nanoTime().getAsLong() + PATIENCE.toNanos();
+      while (primary.isEmpty() && terminal.nanoTime().getAsLong() < end) {
+        // Each question costs the daemons a handshake, while they are busy starting.
+        LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
+        primary =
+            nodes.read(ClusterClient.BASE).stream()
+                .flatMap(read -> read.json().objects("databases").stream())
+                .flatMap(one -> one.text("primary").stream())
+                .findFirst();
+      }
+    }
+    return primary;
+  }
+
+  static JoinToken token(String first, Prompt answers, Arguments arguments, Terminal terminal)
+      throws IOException, Prompt.Missing {
+    Optional<String> file = arguments.value(TOKEN.name());
+    String text =
+        file.isPresent()
+            ? InputFile.token(terminal.directory().resolve(file.get()))
+            : answers.ask(
+                "Paste the join token that %s printed for this machine:".formatted(first),
+                terminal);
+    return JoinToken.parse(text)
+        .orElseThrow(() ->
+            new Prompt.Missing(
+                ("the join token is invalid; copy the whole line that %s"
+                        + " printed, which starts with data- or witness-")
+                    .formatted(first)));
+  }
+}

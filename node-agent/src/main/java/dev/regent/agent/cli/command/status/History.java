@@ -1,0 +1,142 @@
+package dev.regent.agent.cli.command.status;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import dev.regent.agent.cli.client.ClusterClient;
+import dev.regent.agent.cli.client.JsonObject;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.net.URLEncoder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The transitions that all nodes together know. A node that was down has gaps; each gap is filled
+ * by whoever has the entry that is missing, so that no fork comes in between.
+ *
+ * @param pages as nodes said them, newest first; the first one's is the majority's
+ */
+record History(List<ClusterClient.Read> pages) {
+  private static final JsonFactory FACTORY = new JsonFactory();
+  private static final String ENTRIES = "entries";
+
+  /** At most {@code limit} transitions; empty when no node answered. */
+  static Optional<History> read(ClusterClient nodes, String path, int limit) {
+    Optional<ClusterClient.Read> newest = nodes.read("%s?limit=%d".formatted(path, limit));
+    if (newest.isEmpty()) {
+      return Optional.empty();
+    }
+    List<ClusterClient.Read> pages = new ArrayList<>(List.of(newest.get()));
+    Optional<ClusterClient.Read> last = newest;
+    while (last.isPresent()) {
+      int known = pages.stream().mapToInt(page -> entries(page).size()).sum();
+      last = known < limit ? before(nodes, path, last.get(), limit - known) : Optional.empty();
+      last.ifPresent(pages::add);
+    }
+    return Optional.of(new History(List.copyOf(pages)));
+  }
+
+  /** What came before a page that ends at a gap, by the node that has most of it. */
+  private static Optional<ClusterClient.Read> before(
+      ClusterClient nodes, String path, ClusterClient.Read page, int limit) {
+    Optional<String> next = page.json().text("next").filter(revision -> page.json().is("missing"));
+    return next.flatMap(revision ->
+        nodes
+            .readAll(
+                "%s?limit=%d&from=%s".formatted(path, limit, URLEncoder.encode(revision, UTF_8)))
+            .stream()
+            .filter(read ->
+                entries(read).stream()
+                    .findFirst()
+                    .filter(entry -> entry.shown("revision").equals(revision))
+                    .isPresent())
+            .reduce((one, other) -> entries(other).size() > entries(one).size() ? other : one));
+  }
+
+  private static List<JsonObject> entries(ClusterClient.Read page) {
+    return page.json().objects(ENTRIES);
+  }
+
+  List<JsonObject> entries() {
+    return pages.stream().flatMap(page -> entries(page).stream()).toList();
+  }
+
+  /** The majority's word on itself. */
+  ClusterClient.Read newest() {
+    return pages.getFirst();
+  }
+
+  /** Nobody who answers knows what came before. */
+  boolean isMissing() {
+    return pages.getLast().json().is("missing");
+  }
+
+  /** In the form of one node's answer. */
+  String json() {
+    return pages.size() == 1 ? newest().body() : joined();
+  }
+
+  private String joined() {
+    StringWriter text = new StringWriter();
+    try (JsonGenerator to = FACTORY.createGenerator(text);
+        JsonParser first = FACTORY.createParser(newest().body())) {
+      first.nextToken();
+      to.writeStartObject();
+      while (first.nextToken() == JsonToken.FIELD_NAME) {
+        copy(first, to);
+      }
+      to.writeEndObject();
+    } catch (IOException impossible) {
+      throw new UncheckedIOException("was read as JSON before", impossible);
+    }
+    return text.toString();
+  }
+
+  private void copy(JsonParser field, JsonGenerator to) throws IOException {
+    String name = field.currentName();
+    to.writeFieldName(name);
+    field.nextToken();
+    switch (name) {
+      case ENTRIES -> {
+        field.skipChildren();
+        to.writeStartArray();
+        for (ClusterClient.Read page : pages) {
+          copyEntries(page, to);
+        }
+        to.writeEndArray();
+      }
+      case "missing" -> to.writeBoolean(isMissing());
+      case "next" -> writeNext(to);
+      default -> to.copyCurrentStructure(field);
+    }
+  }
+
+  private void writeNext(JsonGenerator to) throws IOException {
+    Optional<String> next = pages.getLast().json().text("next");
+    if (next.isPresent()) {
+      to.writeString(next.get());
+    } else {
+      to.writeNull();
+    }
+  }
+
+  private static void copyEntries(ClusterClient.Read page, JsonGenerator to) throws IOException {
+    try (JsonParser from = FACTORY.createParser(page.body())) {
+      from.nextToken();
+      while (from.nextToken() == JsonToken.FIELD_NAME) {
+        boolean found = from.currentName().equals(ENTRIES);
+        from.nextToken();
+        while (found && from.nextToken() == JsonToken.START_OBJECT) {
+          to.copyCurrentStructure(from);
+        }
+        from.skipChildren();
+      }
+    }
+  }
+}

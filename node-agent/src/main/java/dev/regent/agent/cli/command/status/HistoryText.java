@@ -1,0 +1,61 @@
+package dev.regent.agent.cli.command.status;
+
+import dev.regent.agent.cli.client.JsonObject;
+import dev.regent.agent.cli.syntax.HelpText;
+import dev.regent.agent.cli.terminal.Colour;
+import dev.regent.agent.cli.terminal.Printable;
+import dev.regent.agent.cli.terminal.Styled;
+import dev.regent.agent.cli.terminal.Table;
+import dev.regent.agent.cli.terminal.Text;
+import java.util.List;
+
+/** The transitions for people: what and when in columns, why below it. */
+final class HistoryText {
+  private static final int INDENT = 4;
+
+  private HistoryText() {}
+
+  static Text of(History history) {
+    Table table = Table.withHeader("AT (UTC)", "REVISION", "EVENT", "NODE");
+    for (JsonObject entry : history.entries()) {
+      table.row(
+          List.of(
+              Styled.plain(at(entry.shown("at"))),
+              Styled.plain(entry.shown("revision")),
+              new Styled(entry.shown("event"), ink(entry.shown("event"))),
+              Styled.plain(entry.shown("node"))));
+      lines(entry.shown("why")).forEach(table::row);
+      lines(entry.shown("details")).forEach(table::row);
+    }
+    Text text = table.lines();
+    if (history.isMissing()) {
+      text.line("Older events are not stored on any of the nodes that answered.");
+    }
+    if (!history.newest().quorum()) {
+      text.line(
+          "NO QUORUM: %s. Newer events may be missing."
+              .formatted(history.newest().json().shown("quorumReason")));
+    }
+    return text;
+  }
+
+  private static List<String> lines(String text) {
+    return HelpText.wrap(Printable.line(text), INDENT);
+  }
+
+  /** The first entry of a ledger is identical on every voter, so it has no time. */
+  private static String at(String iso) {
+    return iso.startsWith("1970-")
+        ? "-"
+        : iso.replace('T', ' ').replace("Z", "").replaceFirst("(\\.\\d{3})\\d+", "$1");
+  }
+
+  private static Colour ink(String event) {
+    return switch (event) {
+      case "promoted", "resumed" -> Colour.GOOD;
+      case "primary-revoked", "primary-fenced", "switchover-aborted" -> Colour.BAD;
+      case "paused" -> Colour.WARN;
+      default -> Colour.PLAIN;
+    };
+  }
+}

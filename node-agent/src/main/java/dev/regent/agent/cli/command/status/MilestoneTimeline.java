@@ -1,0 +1,115 @@
+package dev.regent.agent.cli.command.status;
+
+import dev.regent.agent.cli.client.JsonObject;
+import dev.regent.agent.cli.terminal.Styled;
+import dev.regent.agent.cli.terminal.Table;
+import dev.regent.agent.cli.terminal.Text;
+import dev.regent.controller.http.view.TimeText;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
+/**
+ * What each node told of the last changes of the primary, put together: one list for each change,
+ * in the order of time by the nodes' wall clocks.
+ */
+record MilestoneTimeline(List<Change> changes) {
+  private static final String OPENED = "opened";
+  private static final String PROMOTED = "promoted";
+  private static final Set<String> BEGINNINGS =
+      Set.of("suspected", "switchover-started", "restart-planned");
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+  /** One change, from what began it until clients could come in. */
+  record Change(List<Step> steps) {
+    /** From the first step to the opening, or to the last step where it never came to that. */
+    Duration length() {
+      Instant end =
+          steps.stream()
+              .filter(step -> step.milestone().equals(OPENED))
+              .findFirst()
+              .orElse(steps.getLast())
+              .at();
+      return Duration.between(steps.getFirst().at(), end);
+    }
+
+    private boolean isPromoted() {
+      return steps.stream().anyMatch(step -> step.milestone().equals(PROMOTED));
+    }
+  }
+
+  /** One milestone, and who told it. */
+  record Step(Instant at, String milestone, String node, String about) {}
+
+  /** From the bodies of {@code GET .../milestones} of the nodes that answered. */
+  static MilestoneTimeline of(List<JsonObject> nodes) {
+    List<Step> steps = new ArrayList<>();
+    for (JsonObject node : nodes) {
+      for (JsonObject line : node.objects("milestones")) {
+        TimeText.parse(line.shown("at"))
+            .ifPresent(at ->
+                steps.add(
+                    new Step(
+                        at,
+                        line.shown("milestone"),
+                        node.shown("answeredBy"),
+                        line.shown("about"))));
+      }
+    }
+    steps.sort(Comparator.comparing(Step::at));
+    List<Change> changes = new ArrayList<>();
+    for (Step step : steps) {
+      boolean begins =
+          changes.isEmpty()
+              || (BEGINNINGS.contains(step.milestone()) && changes.getLast().isPromoted());
+      if (begins) {
+        changes.add(new Change(new ArrayList<>()));
+      }
+      changes.getLast().steps().add(step);
+    }
+    return new MilestoneTimeline(List.copyOf(changes));
+  }
+
+  /** The newest first, at most so many. */
+  MilestoneTimeline newest(int count) {
+    List<Change> newest = changes.subList(Math.max(0, changes.size() - count), changes.size());
+    return new MilestoneTimeline(List.copyOf(newest.reversed()));
+  }
+
+  /** A table for each change. */
+  Text text() {
+    Text text = new Text();
+    for (Change change : changes) {
+      text.line(change.length().toMillis() + " ms").add(table(change).lines()).blankLine();
+    }
+    return text;
+  }
+
+  private static Table table(Change change) {
+    Table table = Table.withHeader("AT (UTC)", "STEP MS", "ALL MS", "MILESTONE", "NODE", "ABOUT");
+    Instant before = change.steps().getFirst().at();
+    for (Step step : change.steps()) {
+      table.row(
+          List.of(
+              Styled.plain(TIME.format(step.at())),
+              Styled.plain(millis(before, step.at())),
+              Styled.plain(millis(change.steps().getFirst().at(), step.at())),
+              Styled.plain(step.milestone()),
+              Styled.plain(step.node()),
+              Styled.plain(step.about())));
+      before = step.at();
+    }
+    return table;
+  }
+
+  private static String millis(Instant from, Instant to) {
+    return String.format(Locale.ROOT, "%.1f", Duration.between(from, to).toNanos() / 1e6);
+  }
+}

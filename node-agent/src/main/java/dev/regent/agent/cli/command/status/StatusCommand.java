@@ -1,0 +1,110 @@
+package dev.regent.agent.cli.command.status;
+
+import dev.regent.agent.cli.ExitCodes;
+import dev.regent.agent.cli.Terminal;
+import dev.regent.agent.cli.client.ClusterClient;
+import dev.regent.agent.cli.client.DatabaseSelection;
+import dev.regent.agent.cli.client.JsonObject;
+import dev.regent.agent.cli.command.DatabaseCommand;
+import dev.regent.agent.cli.syntax.CommonOptions;
+import dev.regent.agent.cli.syntax.Syntax;
+import dev.regent.agent.cli.terminal.Table;
+import dev.regent.agent.cli.terminal.Text;
+import java.net.URI;
+import java.util.List;
+import java.util.Optional;
+
+/** {@code regent status}. */
+public final class StatusCommand extends DatabaseCommand {
+  private static final String OPEN =
+      "open: this cluster is not secured, so anyone who can reach its ports can control it; see"
+          + " regent help security";
+
+  public StatusCommand() {
+    super(
+        new Syntax(
+                "status",
+                """
+                Show which node is the primary, the state of each node, and whether the cluster is
+                redundant, which means that it would survive another failure. If there are several
+                database clusters and you select none, show one line for each.
+
+                On a terminal, columns are omitted so that the table fits into 80 characters, or
+                into COLUMNS if that is set. Output to a pipe has all columns.
+                """,
+                CommonOptions.with())
+            .withExamples("regent status"),
+        "Show the primary and the state of each node");
+  }
+
+  @Override
+  protected int run(Request request, DatabaseSelection.Made.One database) {
+    Optional<ClusterClient.Read> status = request.nodes().read(database.path());
+    if (status.isEmpty()) {
+      return noAnswer(request.nodes().failures(), request.terminal());
+    }
+    if (request.json()) {
+      request.terminal().printJson(status.get().body());
+    } else {
+      List<String> ailing = ailing(request.nodes(), database, status.get().json());
+      Text text = new StatusText(status.get().json(), ailing).text(request.terminal().columns());
+      print(text, status.get(), request.terminal());
+    }
+    return code(status.get());
+  }
+
+  /** Only an open cluster serves its status over plain HTTP. On loopback that needs no warning. */
+  static boolean isOpen(URI node) {
+    return "http".equals(node.getScheme()) && !node.getHost().matches("127\\..*|localhost");
+  }
+
+  /** Asks reachable voters why their replica is down, which the other nodes cannot know. */
+  private static List<String> ailing(
+      ClusterClient nodes, DatabaseSelection.Made.One database, JsonObject status) {
+    if (status.is("redundant")) {
+      return List.of();
+    }
+    List<String> voters =
+        status.objects("voters").stream().map(voter -> voter.shown("node")).toList();
+    return nodes.readSoon(ClusterClient.BASE).stream()
+        .map(ClusterClient.Read::json)
+        .filter(told -> voters.contains(told.shown("answeredBy")))
+        .flatMap(told ->
+            told.objects("databases").stream()
+                .filter(one -> one.shown("name").equals(database.name()))
+                .filter(one -> one.shown("phase").equals("unknown"))
+                .map(one -> told.shown("answeredBy") + ": " + one.shown("quorumReason")))
+        .toList();
+  }
+
+  @Override
+  protected int runOnSeveral(Request request, DatabaseSelection.Made.Several several) {
+    Table table =
+        Table.withHeader(
+            "DATABASE", "PHASE", "PRIMARY", "REDUNDANT", "QUORUM", "MODE", "COORDINATOR");
+    for (JsonObject one : several.list().json().objects("databases")) {
+      table.row(
+          one.shown("name"),
+          one.shown("phase"),
+          one.is("quorum") ? one.shown("primary") : "unknown",
+          one.is("redundant") ? "yes" : "no",
+          one.is("quorum") ? "yes" : "no",
+          one.shown("mode"),
+          one.shown("leader"));
+    }
+    if (request.json()) {
+      request.terminal().printJson(several.list().body());
+    } else {
+      print(table.lines(), several.list(), request.terminal());
+    }
+    return code(several.list());
+  }
+
+  private static void print(Text text, ClusterClient.Read read, Terminal terminal) {
+    terminal.print(isOpen(read.node()) ? text.blankLine().line(OPEN) : text);
+  }
+
+  private static int code(ClusterClient.Read read) {
+    return read.quorum() ? ExitCodes.OK : ExitCodes.NO_ANSWER;
+  }
+}

@@ -1,0 +1,282 @@
+package dev.regent.agent.cli.command.status;
+
+import dev.regent.agent.cli.client.JsonObject;
+import dev.regent.agent.cli.terminal.Colour;
+import dev.regent.agent.cli.terminal.Styled;
+import dev.regent.agent.cli.terminal.Table;
+import dev.regent.agent.cli.terminal.Text;
+import dev.regent.agent.cli.terminal.Units;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Formats the status of a database cluster. Stale information is always marked as stale. */
+public final class StatusText {
+  /** Voters report their lease grants to the coordinator with every heartbeat. */
+  private static final long OLD_MILLIS = 3_000;
+
+  private static final long BACKLOG_SHOWN_BYTES = 16L << 20;
+
+  private final JsonObject status;
+  private final List<String> ailing;
+
+  /**
+   * A text for {@code status}.
+   *
+   * @param ailing the reasons that voters give for their replicas being down
+   */
+  StatusText(JsonObject status, List<String> ailing) {
+    this.status = status;
+    this.ailing = List.copyOf(ailing);
+  }
+
+  /** Returns the whole status. The table of nodes drops columns to fit into {@code columns}. */
+  public Text text(int columns) {
+    Table nodes = nodes().within(columns, "ENDPOINT", "LSN", "LEASE", "TL", "LAST SEEN");
+    return headline()
+        .add(facts())
+        .blankLine()
+        .add(nodes.lines())
+        .blankLine()
+        .add(voters().lines())
+        .add(remarks());
+  }
+
+  Text headline() {
+    Styled name = new Styled(status.shown("name"), Colour.BOLD);
+    if (!status.is("quorum")) {
+      return new Text()
+          .line(
+              name,
+              Styled.plain(": "),
+              new Styled("no quorum, so the current primary is unknown", Colour.BAD));
+    }
+    return new Text()
+        .line(
+            name,
+            Styled.plain(": %s%s, ".formatted(status.shown("phaseText"), silence())),
+            status.is("redundant")
+                ? new Styled("redundant", Colour.GOOD)
+                : new Styled("not redundant", Colour.WARN));
+  }
+
+  /** The ledger still names a primary for a while after that node has failed. */
+  private String silence() {
+    boolean silent =
+        status.shown("phase").equals("primary")
+            && status.objects("nodes").stream()
+                .anyMatch(node ->
+                    node.text("node").equals(status.text("primary")) && !node.is("reportFresh"));
+    return silent ? " but is not reporting" : "";
+  }
+
+  private Text facts() {
+    Table table = Table.withoutHeader();
+    table.row("  replication mode", status.shown("mode"));
+    table.row("  synchronous standbys", sync());
+    table.row("  timeline", status.shown("timeline"));
+    table.row(
+        "  phase",
+        "%s (ledger revision %s, fencing token %s)"
+            .formatted(status.shown("phase"), status.shown("revision"), status.shown("token")));
+    table.row(
+        "  coordinator",
+        "%s (this status was answered by %s)"
+            .formatted(status.text("leader").orElse("none"), status.shown("answeredBy")));
+    return table.lines();
+  }
+
+  private String sync() {
+    String rule = status.object("sync").flatMap(sync -> sync.text("rule")).orElse("");
+    return rule.isEmpty() ? "none" : rule;
+  }
+
+  private Table nodes() {
+    Table table =
+        Table.withHeader(
+            "NODE",
+            "ROLE",
+            "POSTGRESQL",
+            "TL",
+            "LSN",
+            "LAG",
+            "SYNC",
+            "LEASE",
+            "LAST SEEN",
+            "ENDPOINT");
+    for (JsonObject node : status.objects("nodes")) {
+      if (!node.shown("role").equals("witness")) {
+        table.row(node(node));
+      }
+    }
+    return table;
+  }
+
+  /** Returns the node's role, its options and its current task. */
+  private String role(JsonObject node) {
+    List<String> words = new ArrayList<>(List.of(node.shown("role")));
+    if (node.text("node").equals(status.text("readersAt"))) {
+      words.add("for readers");
+    }
+    words.addAll(node.texts("tags"));
+    node.text("task").ifPresent(words::add);
+    return String.join(", ", words);
+  }
+
+  private List<Styled> node(JsonObject node) {
+    boolean primary = node.shown("role").equals("primary");
+    return List.of(
+        Styled.plain(node.shown("node")),
+        new Styled(role(node), primary ? Colour.BOLD : Colour.PLAIN),
+        postgres(node),
+        Styled.plain(node.shown("timeline")),
+        Styled.plain(node.shown("flushed")),
+        Styled.plain(primary ? "-" : lag(node)),
+        Styled.plain(node.is("syncMember") ? "yes" : "-"),
+        Styled.plain(lease(node)),
+        Styled.plain(node.number("reportAgeMs").map(Units::ago).orElse("never")),
+        Styled.plain(node.shown("endpoint")));
+  }
+
+  static String lag(JsonObject node) {
+    return node.number("lagBytes")
+        .filter(_ -> node.is("reportFresh"))
+        .map(Units::bytes)
+        .orElse("-");
+  }
+
+  /** Whether a silent node still holds what it held is not known; it ends by itself. */
+  private static String lease(JsonObject node) {
+    if (node.text("leaseToken").isEmpty()) {
+      return "-";
+    }
+    return node.is("reportFresh") ? "held" : "was held";
+  }
+
+  /** How far a node's {@code copy} is. */
+  public static String copying(JsonObject copy) {
+    return "copying, %s %%%s"
+        .formatted(
+            copy.shown("percent"),
+            copy.number("leftMs").map(Units::time).map(" (%s left)"::formatted).orElse(""));
+  }
+
+  static Styled postgres(JsonObject node) {
+    if (!node.is("reportFresh")) {
+      return new Styled("not reporting (was %s)".formatted(node.shown("postgres")), Colour.BAD);
+    }
+    Optional<JsonObject> copy = node.object("copy");
+    if (copy.isPresent()) {
+      return new Styled(copying(copy.get()), Colour.WARN);
+    }
+    return switch (node.shown("postgres")) {
+      case "primary" ->
+          node.is("writable") && node.is("open")
+              ? new Styled("writable", Colour.GOOD)
+              : new Styled(
+                  node.is("agentPaused") ? "writable (paused)" : "not accepting clients",
+                  Colour.WARN);
+      case "standby" -> standby(node);
+      case "starting" -> new Styled("starting", Colour.WARN);
+      default -> new Styled(node.shown("postgres"), Colour.BAD);
+    };
+  }
+
+  /**
+   * With what it has left to replay, if that would delay a promotion. A delayed one has always
+   * some, and may receive nothing until it has applied that.
+   */
+  private static Styled standby(JsonObject node) {
+    boolean streams = node.is("streaming");
+    boolean isDelayed = node.number("delayMs").isPresent();
+    String text =
+        streams ? "streaming from " + node.shown("streamsFrom") : "standby, not streaming";
+    Optional<String> backlog =
+        node.number("backlogBytes")
+            .filter(bytes -> bytes > BACKLOG_SHOWN_BYTES && !isDelayed)
+            .map(bytes ->
+                ", %s to replay (%s)"
+                    .formatted(
+                        Units.bytes(bytes),
+                        node.number("backlogMs").map(Units::time).orElse("time unknown")));
+    boolean isWell = (streams || isDelayed) && backlog.isEmpty();
+    return new Styled(text + backlog.orElse(""), isWell ? Colour.GOOD : Colour.WARN);
+  }
+
+  private Table voters() {
+    Table table = Table.withHeader("VOTER", "ROLE", "LAST CONTACT", "REVISION", "LEASE GRANT");
+    for (JsonObject voter : status.objects("voters")) {
+      table.row(
+          voter.shown("node"),
+          (voter.is("witness") ? "witness" : "data") + (voter.is("leader") ? ", coordinator" : ""),
+          contact(voter),
+          voter.shown("acceptedRevision"),
+          voter.object("slot").filter(_ -> isTold(voter)).map(StatusText::slot).orElse("-"));
+    }
+    return table;
+  }
+
+  /** Only the coordinator has current lease grants of other voters. */
+  private boolean isTold(JsonObject voter) {
+    return isSelf(voter) || status.text("leader").equals(status.text("answeredBy"));
+  }
+
+  private boolean isSelf(JsonObject voter) {
+    return voter.text("node").equals(status.text("answeredBy"));
+  }
+
+  private String contact(JsonObject voter) {
+    return isSelf(voter) ? "this node" : voter.number("contactAgeMs").map(Units::ago).orElse("-");
+  }
+
+  private static String slot(JsonObject slot) {
+    long age = slot.number("ageMs").orElse(0L);
+    if (age > OLD_MILLIS) {
+      return "no report for " + Units.time(age);
+    }
+    long remaining = slot.number("remainingMs").orElse(0L) - age;
+    return slot.is("free") || remaining <= 0
+        ? "free"
+        : "%s for %s".formatted(slot.text("token").orElse("unknown token"), Units.time(remaining));
+  }
+
+  Text remarks() {
+    Text text = new Text();
+    if (!status.is("quorum")) {
+      text.blankLine()
+          .line(new Styled("NO QUORUM: " + status.shown("quorumReason"), Colour.BAD))
+          .line(
+              "This is the last state that node %s knew (%s). It may be out of date."
+                  .formatted(status.shown("answeredBy"), status.shown("phaseText")));
+    }
+    lines(text, "waiting", status.text("waitingForText").stream().toList());
+    lines(
+        text,
+        "scheduled",
+        status.objects("scheduled").stream().map(StatusText::scheduled).toList());
+    lines(text, "not redundant", status.texts("notRedundantBecause"));
+    lines(
+        text,
+        "problem",
+        Stream.concat(status.texts("problems").stream(), ailing.stream()).toList());
+    return text;
+  }
+
+  private static String scheduled(JsonObject one) {
+    return "%s%s at %s, operation %s, by %s"
+        .formatted(
+            one.shown("command"),
+            one.text("node").map(" (%s)"::formatted).orElse(""),
+            one.shown("at"),
+            one.shown("operation"),
+            one.shown("by"));
+  }
+
+  private static void lines(Text text, String label, List<String> lines) {
+    if (!lines.isEmpty()) {
+      text.blankLine();
+    }
+    lines.forEach(line -> text.labelled(label, line));
+  }
+}

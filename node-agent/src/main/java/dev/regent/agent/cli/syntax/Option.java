@@ -1,0 +1,30 @@
+package dev.regent.agent.cli.syntax;
+
+import java.util.Optional;
+
+/**
+ * An option that a command knows.
+ *
+ * @param name with its dashes, as {@code --target}
+ * @param value what stands for its value in the usage; empty for a flag
+ * @param repeatable whether it may be given more than once
+ */
+public record Option(String name, Optional<String> value, boolean repeatable, String help) {
+
+  public static Option flag(String name, String help) {
+    return new Option(name, Optional.empty(), false, help);
+  }
+
+  public static Option value(String name, String value, String help) {
+    return new Option(name, Optional.of(value), false, help);
+  }
+
+  public static Option values(String name, String value, String help) {
+    return new Option(name, Optional.of(value), true, help);
+  }
+
+  /** As in the usage: {@code --target NODE}. */
+  public String form() {
+    return name + value.map(text -> " " + text).orElse("");
+  }
+}

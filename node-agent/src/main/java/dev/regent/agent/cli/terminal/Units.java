@@ -1,0 +1,42 @@
+package dev.regent.agent.cli.terminal;
+
+import dev.regent.config.settings.DurationText;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/** Times and sizes as people write them. */
+public final class Units {
+  private static final List<String> UNITS = List.of("B", "kB", "MB", "GB", "TB", "PB", "EB");
+
+  private Units() {}
+
+  /** Parses a positive duration. A number without a unit counts in seconds. */
+  public static Optional<Duration> duration(String text) {
+    return DurationText.parse(text, ChronoUnit.SECONDS).filter(Duration::isPositive);
+  }
+
+  /** {@code 0.1 s}, {@code 12 s}, {@code 3 min}. */
+  public static String time(long millis) {
+    if (millis < 10_000) {
+      return String.format(Locale.ROOT, "%.1f s", millis / 1000.0);
+    }
+    return millis < 120_000 ? millis / 1000 + " s" : millis / 60_000 + " min";
+  }
+
+  public static String ago(long millis) {
+    return time(millis) + " ago";
+  }
+
+  /** {@code 0 B}, {@code 1.5 kB}; a unit is 1024 of the one before, as in PostgreSQL. */
+  public static String bytes(long bytes) {
+    if (bytes < 1024) {
+      return bytes + " B";
+    }
+    int unit = (63 - Long.numberOfLeadingZeros(bytes)) / 10;
+    return String.format(
+        Locale.ROOT, "%.1f %s", bytes / (double) (1L << (unit * 10)), UNITS.get(unit));
+  }
+}

@@ -1,0 +1,78 @@
+package dev.regent.agent.cli.command.setup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.agent.cli.Cli;
+import dev.regent.agent.cli.ExitCodes;
+import dev.regent.agent.cli.command.Prompt;
+import dev.regent.agent.setup.MachineService;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What is said to a person who answers wrongly, before anything is done. */
+class SetupCommandTest {
+  private static final String NOT_HERE = "--host=203.0.113.77";
+
+  @TempDir Path directory;
+
+  private Cli.Run run(String input, String... words) {
+    return Cli.run(
+        new SetupCommand(new Prompt(new BufferedReader(new StringReader(input))), directory),
+        directory,
+        Stream.concat(Stream.of("--config=node.conf"), Stream.of(words)).toArray(String[]::new));
+  }
+
+  private void assertRefused(String why, String input, String... words) {
+    Cli.Run run = run(input, words);
+    assertThat(run.err()).contains(why);
+    assertThat(run.code()).isEqualTo(ExitCodes.USAGE);
+    assertThat(directory).isEmptyDirectory();
+  }
+
+  @Test
+  void whereNobodyAnswersTheOptionIsNamed() {
+    assertRefused("--database NAME is required", "", "--name=a");
+    assertRefused("--vip ADDRESS is required", "orders\n", "--name=a");
+  }
+
+  @Test
+  void wrongAnswersAreToldWithWhatIsExpected() {
+    assertRefused("database name", "my orders!\n", "--name=a");
+    assertRefused("as 10.0.0.100/24, or none; got: 10.0.0.100", "orders\n10.0.0.100\n", "--name=a");
+    assertRefused("or none; got: 10.0.0.300/24", "orders\n10.0.0.300/24\n", "--name=a", NOT_HERE);
+    assertRefused("203.0.113.77 is not an address of this", "orders\nnone\n", "--name=a", NOT_HERE);
+    assertRefused("the join token is invalid", "4f2k\n", "--name=b", "--join=127.0.0.1");
+  }
+
+  @Test
+  void withoutSystemdTheServiceIsLeftToThePerson() throws IOException {
+    assertThat(new MachineService(directory).restart()).isFalse();
+  }
+
+  @Test
+  void aHostsNameThatCannotBeANodesAsksForAnother() {
+    Cli.Run run = run("", "--name=1st", "--database=orders");
+    assertThat(run.code()).isEqualTo(ExitCodes.FAILED);
+    assertThat(run.err()).contains("1st", "--name");
+  }
+
+  @Test
+  void theMachinesOwnPostgresGoesOnWhenItComesToNothing() throws IOException {
+    Path units = directory.resolve("etc/systemd/system/multi-user.target.wants");
+    Files.createFile(Files.createDirectories(units).resolve("postgresql.service"));
+    Path cluster = Files.createDirectories(directory.resolve("etc/postgresql/0/test"));
+    Files.writeString(cluster.resolve("postgresql.conf"), "port = 5432");
+    Path start = Files.writeString(cluster.resolve("start.conf"), "auto");
+    String[] words = {"--name=a", "--host=127.0.0.1", "--data-directory=" + cluster};
+
+    assertThat(run("orders\nnone\nperhaps\n", words).err()).contains("nothing was changed");
+    assertThat(run("orders\nnone\ny\n", words).err()).contains("test is not empty");
+    assertThat(start).hasContent("auto");
+  }
+}

@@ -1,0 +1,258 @@
+package dev.regent.agent.cli.command.status;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.agent.cli.Bodies;
+import dev.regent.agent.cli.Cli;
+import dev.regent.agent.cli.ExitCodes;
+import dev.regent.agent.cli.ScriptedNode;
+import dev.regent.agent.cli.client.JsonObject;
+import java.net.URI;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class StatusCommandTest {
+  private static final String SERVING = Bodies.serving("a", "3.17", "2.9");
+  private static final String NOT_REDUNDANT =
+      SERVING.replace("\"redundant\":true", "\"redundant\":false");
+  private static final String MINORITY =
+      SERVING
+          .replace("\"quorum\":true", "\"quorum\":false")
+          .replace("w leads term 3", "no leader is known since term 3");
+
+  private final ScriptedNode node = new ScriptedNode();
+
+  @AfterEach
+  void stop() {
+    node.close();
+  }
+
+  @Test
+  void aHealthyDatabaseIsShownInTables() {
+    node.withOrders(SERVING);
+
+    Cli.Run run = Cli.run("status", "--url", node.url());
+
+    assertThat(run.err()).isEmpty();
+    assertThat(run.code()).isEqualTo(ExitCodes.OK);
+    assertThat(run.out())
+        .isEqualTo(
+            """
+            orders: a is primary, redundant
+              replication mode      availability
+              synchronous standbys  ANY 1 (b)
+              timeline              2
+              phase                 primary (ledger revision 3.17, fencing token 2.9)
+              coordinator           w (this status was answered by a)
+
+            NODE  ROLE     POSTGRESQL        TL  LSN        LAG     SYNC  LEASE  LAST SEEN  ENDPOINT
+            a     primary  writable          2   0/5000000  -       -     held   0.1 s ago  db1:5432
+            b     standby  streaming from a  2   0/4FFF000  4.0 kB  yes   -      0.1 s ago  db2:5432
+
+            VOTER  ROLE                  LAST CONTACT  REVISION  LEASE GRANT
+            w      witness, coordinator  0.1 s ago     -         -
+            a      data                  this node     3.17      2.9 for 3.5 s
+            b      data                  -             -         -
+            """);
+  }
+
+  @Test
+  void aCellThatStrangersMayReachIsCalledOpen() {
+    assertThat(StatusCommand.isOpen(URI.create("http://10.0.0.1:7480"))).isTrue();
+    assertThat(StatusCommand.isOpen(URI.create("https://10.0.0.1:7481"))).isFalse();
+    assertThat(StatusCommand.isOpen(URI.create("http://127.0.0.11:7480"))).isFalse();
+  }
+
+  @Test
+  void whatIsWrongIsSaid() {
+    node.withOrders(
+        SERVING
+            .replace("\"redundant\":true", "\"redundant\":false")
+            .replace("\"notRedundantBecause\":[]", "\"notRedundantBecause\":[\"b is silent\"]")
+            .replace("\"waitingForText\":null", "\"waitingForText\":\"the lease runs out\"")
+            .replace("\"problems\":[]", "\"problems\":[\"b: disk full\"]")
+            .replace("\"reportAgeMs\":90,\"reportFresh\":true", "\"reportAgeMs\":9000"));
+
+    Cli.Run run = Cli.run("status", "--url", node.url());
+
+    assertThat(run.out())
+        .contains("not redundant\n", "not reporting (was standby)", "9.0 s ago")
+        .contains("waiting: the lease runs out\n")
+        .contains("not redundant: b is silent\n")
+        .contains("problem: b: disk full\n");
+  }
+
+  @Test
+  void aCopyShowsHowFarItIs() {
+    String copy = "\"copy\":{\"percent\":41,\"leftMs\":9500},";
+    node.withOrders(SERVING.replace("\"reportAgeMs\":90,", copy));
+
+    assertThat(Cli.run("status", "--url", node.url()).out()).contains("copying, 41 % (9.5 s left)");
+  }
+
+  @Test
+  void jsonIsWhatTheNodeSaid() {
+    node.withOrders(SERVING);
+
+    assertThat(Cli.run("status", "--json", "--url", node.url()).out()).isEqualTo(SERVING + "\n");
+  }
+
+  @Test
+  void theNextNodeIsAskedWhenOneDoesNotAnswer() {
+    node.withOrders(SERVING);
+
+    Cli.Run run = Cli.run("status", "--url", ScriptedNode.deadUrl() + "," + node.url());
+
+    assertThat(run.code()).isEqualTo(ExitCodes.OK);
+    assertThat(run.out()).contains("a is primary");
+  }
+
+  @Test
+  void aNodeOfTheMajorityIsBelievedBeforeOneOfTheMinority() {
+    node.withOrders(MINORITY);
+    try (ScriptedNode other = new ScriptedNode().withOrders(Bodies.serving("b", "4.20", "4.19"))) {
+      Cli.Run run = Cli.run("status", "--url", node.url(), "--url", other.url());
+
+      assertThat(run.code()).isEqualTo(ExitCodes.OK);
+      assertThat(run.out()).contains("b is primary");
+    }
+  }
+
+  @Test
+  void aMinorityAloneIsShownAsOne() {
+    node.withOrders(MINORITY);
+
+    Cli.Run run = Cli.run("status", "--url", node.url());
+
+    assertThat(run.code()).isEqualTo(ExitCodes.NO_ANSWER);
+    assertThat(run.out().lines().findFirst())
+        .contains("orders: no quorum, so the current primary is unknown");
+    assertThat(run.out())
+        .contains("NO QUORUM: no leader is known since term 3")
+        .contains("that node a knew (a is primary)");
+  }
+
+  /** What a silent node held, and what a voter said long ago, is not how things are. */
+  @Test
+  void whatIsOldIsNotShownAsPresent() {
+    node.leadingOrders(
+        SERVING
+            .replace("\"reportFresh\":true", "\"reportFresh\":false")
+            .replace("\"ageMs\":0", "\"ageMs\":12000"));
+
+    Cli.Run run = Cli.run("status", "--url", node.url());
+
+    assertThat(run.out())
+        .contains("orders: a is primary but is not reporting, ")
+        .contains("not reporting (was primary)", "was held", "no report for 12 s")
+        .doesNotContain("  held", "for 3.5 s", "4.0 kB");
+  }
+
+  @Test
+  void aNodeAnswersThoughTwoOthersAreAway() {
+    node.leadingOrders(SERVING);
+    String away = ScriptedNode.frozenUrl() + "," + ScriptedNode.frozenUrl() + ",";
+
+    Cli.Run run = Cli.run("status", "--url", away + node.url());
+
+    assertThat(run.code()).isEqualTo(ExitCodes.OK);
+  }
+
+  /** He alone knows what a failover waits for, and the other voters' slots. */
+  @Test
+  void theLeaderIsBelievedBeforeWhoAnswersFirst() {
+    node.withOrders(SERVING);
+    String waiting = SERVING.replace("\"waitingForText\":null", "\"waitingForText\":\"a lease\"");
+    try (ScriptedNode leader = new ScriptedNode().leadingOrders(waiting)) {
+      Cli.Run run = Cli.run("status", "--url", node.url() + "," + leader.url());
+
+      assertThat(run.out()).contains("answered by w", "waiting: a lease");
+    }
+  }
+
+  /** To the others it is silent; its daemon lives and knows that its disk is full. */
+  @Test
+  void aVoterWhoseReplicaIsDownIsAskedWhy() {
+    node.withOrders(NOT_REDUNDANT);
+    String down =
+        """
+        {"answeredBy":"b","databases":[{"name":"orders","quorum":false,
+        "quorumReason":"DISK FULL: 0 bytes left","phase":"unknown"}]}\
+        """;
+    try (ScriptedNode b = new ScriptedNode();
+        ScriptedNode withoutVote = new ScriptedNode()) {
+      b.on("GET /api/v1/databases", 200, down);
+      withoutVote.on("GET /api/v1/databases", 200, down.replace("\"b\"", "\"c\""));
+      String all = String.join(",", node.url(), b.url(), withoutVote.url());
+
+      Cli.Run run = Cli.run("status", "--url", all);
+
+      assertThat(run.out())
+          .contains("problem: b: DISK FULL: 0 bytes left\n")
+          .doesNotContain("problem: c");
+    }
+  }
+
+  @Test
+  void withoutAnyAnswerEachNodesReasonIsShown() {
+    String one = ScriptedNode.deadUrl();
+    String other = ScriptedNode.deadUrl();
+
+    Cli.Run run = Cli.run("status", "--url", one, "--url", other);
+
+    assertThat(run.code()).isEqualTo(ExitCodes.NO_ANSWER);
+    assertThat(run.err()).contains(one + ": Connection refused", other + ": Connection refused");
+  }
+
+  @Test
+  void somethingElseThatListensThereIsNoAnswer() {
+    node.on("GET /api/v1/databases", 200, "<html>hello</html>");
+
+    Cli.Run run = Cli.run("status", "--url", node.url());
+
+    assertThat(run.code()).isEqualTo(ExitCodes.NO_ANSWER);
+    assertThat(run.err()).contains("HTTP 200").contains("<html>");
+  }
+
+  @Test
+  void severalDatabasesAreListed() {
+    node.on("GET /api/v1/databases", 200, Bodies.databases("orders", "users"));
+
+    Cli.Run run = Cli.run("status", "--url", node.url());
+
+    assertThat(run.code()).isEqualTo(ExitCodes.OK);
+    assertThat(run.out())
+        .isEqualTo(
+            """
+            DATABASE  PHASE    PRIMARY  REDUNDANT  QUORUM  MODE          COORDINATOR
+            orders    primary  a        yes        yes     availability  w
+            users     primary  a        yes        yes     availability  w
+            """);
+  }
+
+  @Test
+  void aDatabaseThatIsNotThereIsGuessed() {
+    node.withOrders(SERVING);
+
+    Cli.Run run = Cli.run("status", "--url", node.url(), "--database", "order");
+
+    assertThat(run.code()).isEqualTo(ExitCodes.USAGE);
+    assertThat(run.err())
+        .contains("unknown database cluster order (did you mean orders?); available: orders");
+  }
+
+  @Test
+  void forAPersonTheTableFitsEightyColumnsAndWhatWaitsIsBelow() {
+    String later =
+        """
+        {"scheduled":[{"operation":"3.9","at":"2027-01-31T01:00:00Z","command":"pause","by":"ann"}],
+        """;
+    JsonObject status = JsonObject.parse(later + SERVING.strip().substring(1)).orElseThrow();
+
+    String text = new StatusText(status, List.of()).text(80).render(false);
+
+    assertThat(text.lines()).allMatch(line -> line.length() <= 80);
+    assertThat(text).contains("LSN", "scheduled: pause at 2027-01-31T01:00:00Z, operation 3.9");
+  }
+}
