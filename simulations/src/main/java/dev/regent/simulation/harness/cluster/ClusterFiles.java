@@ -28,7 +28,6 @@ public final class ClusterFiles {
 
   private static final String OWN = "rwx------";
 
-  /** What all nodes share that form the cell. */
   /** Its section is still regent.cell, because the upgrade test runs older releases on it. */
   static final String CELL = "cluster.conf";
 
