@@ -142,7 +142,7 @@ final class Sessions implements AutoCloseable {
     if (!settings.trusts(endpoint)) {
       throw JobFailed.retry(
           "unknown-server",
-          "%s is none of the data-nodes in the cell.conf of %s; if it is one, write it there"
+          "%s is none of the data-nodes in the cluster.conf of %s; if it is one, write it there"
               .formatted(endpoint, settings.node()));
     }
   }
