@@ -1,5 +1,6 @@
 package dev.regent.controller.http;
 
+import java.util.ArrayList;
 import akka.Done;
 import akka.NotUsed;
 import akka.actor.typed.ActorSystem;
@@ -53,8 +54,11 @@ public final class HttpServer {
                   FiniteDuration.create(100, TimeUnit.MILLISECONDS),
                   Attributes.cancellationStrategyFailStage())));
 
-  /** With Akka's default of 16, a few slow clients could fill the heap with waiting chunks. */
-  private static final int BUFFERED_CHUNKS = 1;
+  /**
+   * Akka buffers 16 chunks on each side of TLS, and its handshake fails with fewer. The chunks are
+   * kept small instead, so that slow clients cannot fill the heap.
+   */
+  private static final int TLS_CHUNK_BYTES = 4096;
 
   /** Akka would log a malformed request as it came, with its line breaks and any token in it. */
   private static final Config QUIET =
@@ -130,19 +134,31 @@ public final class HttpServer {
             (in, out) ->
                 CompletableFuture.allOf(in.toCompletableFuture(), out.toCompletableFuture())
                     .whenComplete((_, _) -> connections.closed(from, close)))
-        .addAttributes(ANSWERS_FIRST.and(Attributes.inputBuffer(1, BUFFERED_CHUNKS)));
+        .addAttributes(ANSWERS_FIRST);
   }
 
   private static BidiFlow<
           TLSProtocol.SslTlsOutbound, ByteString, ByteString, TLSProtocol.SslTlsInbound, NotUsed>
       transport(Door door) {
     return door instanceof Door.Keyed keyed
-        ? TLS.create(keyed.tls()::calledByAnybody, TLSClosing.eagerClose())
+        ? BidiFlow.fromFlows(Flow.<TLSProtocol.SslTlsOutbound>create().mapConcat(HttpServer::inChunks), Flow.<TLSProtocol.SslTlsInbound>create())
+.atop(TLS.create(keyed.tls()::calledByAnybody, TLSClosing.eagerClose()))
         : BidiFlow
             .<TLSProtocol.SslTlsOutbound, TLSProtocol.SslTlsOutbound, TLSProtocol.SessionBytes,
                 TLSProtocol.SslTlsInbound>
                 fromFunctions(out -> out, in -> in)
             .atop(TLSPlacebo.getInstance());
+  }
+
+  private static List<TLSProtocol.SslTlsOutbound> inChunks(TLSProtocol.SslTlsOutbound message) {
+    if (!(message instanceof TLSProtocol.SendBytes send)) {
+      return List.of(message);
+    }
+    List<TLSProtocol.SslTlsOutbound> chunks = new ArrayList<>();
+    for (ByteString rest = send.bytes(); rest.nonEmpty(); rest = rest.drop(TLS_CHUNK_BYTES)) {
+      chunks.add(new TLSProtocol.SendBytes(rest.take(TLS_CHUNK_BYTES)));
+    }
+    return chunks;
   }
 
   /**
@@ -156,7 +172,7 @@ public final class HttpServer {
     return ActorMaterializer.create(
         ActorMaterializerSettings.create(classic)
             .withDispatcher(DISPATCHER)
-            .withInputBuffer(1, BUFFERED_CHUNKS),
+            ,
         classic);
   }
 

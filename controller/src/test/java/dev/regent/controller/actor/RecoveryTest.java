@@ -54,7 +54,7 @@ class RecoveryTest {
       Replica stored = fill(journal);
       recover(journal, stored);
       String id = Journal.persistenceId(Cells.ORDERS, Cells.A);
-      assertThat(Ledgers.length(journal, id, stored.acceptedRevision())).isEqualTo(2000);
+      assertThat(Ledgers.length(journal, id, stored.acceptedRevision())).isEqualTo(EVENTS);
     }
   }
 

@@ -2,6 +2,7 @@ package dev.regent.controller.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.regent.config.settings.Profile;
 import dev.regent.controller.ledger.Leadership;
 import dev.regent.controller.role.Observations;
@@ -313,7 +314,9 @@ class HealthPathsTest {
         Reports.primary(),
         100);
 
-    assertThat(server.get("/patroni").json())
+    ObjectNode body = (ObjectNode) server.get("/patroni").json();
+    assertThat(body.remove("dcs_last_seen").asLong()).isPositive();
+    assertThat(body)
         .isEqualTo(
             RunningServer.json(
                 "{\"state\":\"running\",\"role\":\"primary\",\"xlog\":{\"location\":83886080},"
@@ -337,6 +340,7 @@ class HealthPathsTest {
                     + "{\"name\":\"b\",\"role\":\"sync_standby\",\"state\":\"streaming\","
                     + "\"api_url\":\"http://db2.example.org:7480/patroni\","
                     + "\"host\":\"10.0.0.2\",\"port\":5432,\"timeline\":2,\"lag\":0,"
+                    + "\"lsn\":\"0/5000000\","
                     + "\"receive_lag\":0,\"receive_lsn\":\"0/5000000\","
                     + "\"replay_lag\":0,\"replay_lsn\":\"0/5000000\"}],"
                     + "\"scope\":\"orders\"}"));
