@@ -1,6 +1,5 @@
 package dev.regent.controller.http;
 
-import java.util.ArrayList;
 import akka.Done;
 import akka.NotUsed;
 import akka.actor.typed.ActorSystem;
@@ -33,6 +32,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.regent.protocol.Endpoint;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -141,8 +141,10 @@ public final class HttpServer {
           TLSProtocol.SslTlsOutbound, ByteString, ByteString, TLSProtocol.SslTlsInbound, NotUsed>
       transport(Door door) {
     return door instanceof Door.Keyed keyed
-        ? BidiFlow.fromFlows(Flow.<TLSProtocol.SslTlsOutbound>create().mapConcat(HttpServer::inChunks), Flow.<TLSProtocol.SslTlsInbound>create())
-.atop(TLS.create(keyed.tls()::calledByAnybody, TLSClosing.eagerClose()))
+        ? BidiFlow.fromFlows(
+                Flow.<TLSProtocol.SslTlsOutbound>create().mapConcat(HttpServer::inChunks),
+                Flow.<TLSProtocol.SslTlsInbound>create())
+            .atop(TLS.create(keyed.tls()::calledByAnybody, TLSClosing.eagerClose()))
         : BidiFlow
             .<TLSProtocol.SslTlsOutbound, TLSProtocol.SslTlsOutbound, TLSProtocol.SessionBytes,
                 TLSProtocol.SslTlsInbound>
@@ -170,10 +172,7 @@ public final class HttpServer {
   private static Materializer apart(ActorSystem<?> system) {
     akka.actor.ActorSystem classic = Adapter.toClassic(system);
     return ActorMaterializer.create(
-        ActorMaterializerSettings.create(classic)
-            .withDispatcher(DISPATCHER)
-            ,
-        classic);
+        ActorMaterializerSettings.create(classic).withDispatcher(DISPATCHER), classic);
   }
 
   /**

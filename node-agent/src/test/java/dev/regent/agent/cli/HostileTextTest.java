@@ -149,7 +149,8 @@ class HostileTextTest {
     for (List<String> words :
         List.of(List.of(word), List.of("hba", word), List.of("status", "--config", word))) {
       assertThat(Cli.run(words.toArray(String[]::new)).err())
-          .contains("\\u001b")
+          // The configuration loader has replaced the character before the terminal sees it.
+          .contains(words.contains("--config") ? "x?[2J" : "x\\u001b[2J")
           .doesNotContainPattern(UNSAFE)
           .doesNotContainPattern("(?m)^FORGED");
     }

@@ -34,6 +34,8 @@ class PrivilegeArchitectureTest {
       Set.of(
           // Regent's own state and run directories:
           "Adopter",
+          "CertificateWatch",
+          "NodeDirectories",
           "GaussAdopter",
           "Releaser",
           "ContainerReplacement",

@@ -26,7 +26,7 @@ class SetupFilesTest {
 
   private static String settings(Path directory) throws IOException, SetupRefused {
     DatabaseName orders = new DatabaseName("orders");
-    String cluster = Files.readString(Path.of("../config/examples/three-nodes/cell.conf"));
+    String cluster = Files.readString(Path.of("../config/examples/three-nodes/cluster.conf"));
     Offer offer = new Offer(orders, cluster, Optional.empty(), Optional.empty(), false);
     var server = new SetupFiles.Server(Path.of("/bin"), directory.resolve("data"), 1L << 30);
     return new Machines(directory)
