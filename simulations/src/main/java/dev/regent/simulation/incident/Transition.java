@@ -1,6 +1,11 @@
 package dev.regent.simulation.incident;
 
+import dev.regent.controller.http.view.EventReasons;
+import dev.regent.protocol.event.GrantReason;
+import dev.regent.protocol.event.RevokeReason;
+import dev.regent.protocol.event.SyncReason;
 import java.time.Instant;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -28,7 +33,22 @@ record Transition(
 
   /** What two transitions share that are the same but for their times. */
   Key key() {
-    return new Key(what.text() + node.map(it -> " " + it).orElse(""), why, reason.isPresent());
+    return new Key(
+        what.text() + node.map(it -> " " + it).orElse(""),
+        reason.map(this::sentence).orElse(why),
+        reason.isPresent());
+  }
+
+  /** This release's sentence for a reason. The history may be from a release with other wording. */
+  private String sentence(String code) {
+    String name = code.toUpperCase(Locale.ROOT).replace('-', '_');
+    if (what == Happening.PRIMARY_REVOKED) {
+      return EventReasons.of(RevokeReason.valueOf(name));
+    }
+    if (what == Happening.PRIMARY_GRANTED) {
+      return EventReasons.of(GrantReason.valueOf(name));
+    }
+    return what == Happening.SYNC_SET_CHANGED ? EventReasons.of(SyncReason.valueOf(name)) : why;
   }
 
   boolean isReason(String name) {

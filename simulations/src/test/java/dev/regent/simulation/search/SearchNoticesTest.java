@@ -53,9 +53,9 @@ class SearchNoticesTest {
     assertThat(outcome.trace().orElseThrow().steps())
         .containsExactly(
             "a stands for leader",
-            "a -> b Prepare[term=2, handOver=true]",
+            "a -> b Prepare[term=2, handOver=true, settings=Optional.empty]",
             "w stands for leader",
-            "w -> b Prepare[term=2, handOver=true]");
+            "w -> b Prepare[term=2, handOver=true, settings=Optional.empty]");
   }
 
   @Test
