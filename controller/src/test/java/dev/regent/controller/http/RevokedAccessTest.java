@@ -103,8 +103,8 @@ class RevokedAccessTest {
           new CellSecurity(complete.keys(), new TreeMap<>(), new TreeMap<>(), PostgresTls.OFF);
 
       // A chunk of length 0 ends the response.
-      assertThat(byToken.lines().anyMatch("0"::equals)).isTrue();
-      assertThat(byCertificate.lines().anyMatch("0"::equals)).isTrue();
+      assertThat(byToken.lines().limit(100).anyMatch("0"::equals)).isTrue();
+      assertThat(byCertificate.lines().limit(100).anyMatch("0"::equals)).isTrue();
     }
   }
 
