@@ -17,6 +17,7 @@ import java.util.TreeMap;
  * node's configuration, of ALTER SYSTEM, of files that somebody edited, and of roles and databases.
  */
 final class SettingsCheck implements Checks.Check {
+  private static final int MOST_NAMES = 40;
   private static final String WARNING = "settings";
 
   /** PostgreSQL's word for a line that waits for a restart. */
@@ -51,9 +52,21 @@ final class SettingsCheck implements Checks.Check {
         .warnings()
         .set(
             WARNING,
-            found.isEmpty()
-                ? Optional.empty()
-                : Optional.of(Quote.forMessage(MessageText.few(found, "; "))));
+            found.isEmpty() ? Optional.empty() : Optional.of(Quote.forMessage(summary(found))));
+  }
+
+  /** Explains the first few findings, and at least names the settings of the others. */
+  private static String summary(List<String> found) {
+    String few = MessageText.few(found, "; ");
+    List<String> others =
+        found.stream()
+            .filter(finding -> finding.contains(" = "))
+            .map(finding -> finding.substring(0, finding.indexOf(" = ")))
+            .distinct()
+            .filter(name -> !few.contains(name + " = "))
+            .limit(MOST_NAMES)
+            .toList();
+    return others.isEmpty() ? few : few + ": " + String.join(", ", others);
   }
 
   /** Another one has files of its own, in which nothing is Regent's to take away. */

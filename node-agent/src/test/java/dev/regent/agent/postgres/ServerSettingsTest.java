@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
+import dev.regent.agent.os.TestFiles;
 import dev.regent.config.settings.ServerParameters;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.message.Remedy;
@@ -136,7 +137,7 @@ class ServerSettingsTest {
   void whatBreaksAPromiseOrTheNextStartIsNamedWithItsLine() throws Exception {
     try (TestCluster cluster = new TestCluster("a")) {
       TestNode a = cluster.get(0);
-      Files.writeString(a.settings.logFile(), "");
+      TestFiles.give(Files.writeString(a.settings.logFile(), ""));
       Files.setPosixFilePermissions(
           a.settings.logFile(), PosixFilePermissions.fromString("rw-r--r--"));
       a.becomeFirstPrimary();
