@@ -15,9 +15,12 @@ import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** What {@code regent security enable} writes on three machines, and what it takes back. */
 @Tag("process")
+@Execution(ExecutionMode.SAME_THREAD) // The port for joining is fixed.
 class SecuringFilesTest {
   private static final String CELL =
       """
