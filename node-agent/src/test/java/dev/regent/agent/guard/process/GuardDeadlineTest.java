@@ -29,11 +29,13 @@ class GuardDeadlineTest {
 
   @Test
   void killsABusyPrimaryAtTheDeadlineOfADaemonThatWasKilled() {
+    // A promotion and the start of a JVM have to fit into the first lease.
+    Duration lease = Duration.ofSeconds(6);
     GuardClient first = node.attach();
-    node.startPrimary(first, token(1), LEASE);
+    node.startPrimary(first, token(1), lease);
     BusySession.begin(node);
-    MonotonicTime deadline = in(LEASE);
-    Process daemon = DaemonProcess.start(node.settings(), LEASE);
+    MonotonicTime deadline = in(lease);
+    Process daemon = DaemonProcess.start(node.settings(), lease);
     daemon.destroyForcibly();
     Checks.await("daemon dead", () -> !daemon.isAlive());
 
