@@ -35,7 +35,8 @@ public final class Libc {
   /** A stopped process runs nothing, and SIGKILL still ends it. */
   public static final int SIGSTOP = 19;
 
-  private static final int MCL_CURRENT_FUTURE_ONFAULT = 7;
+  private static final int MCL_CURRENT_ONFAULT = 5;
+  private static final int MCL_FUTURE = 2;
 
   private static final int CLOEXEC = 0x80000;
   private static final int O_RDONLY_CLOEXEC = CLOEXEC;
@@ -80,12 +81,14 @@ public final class Libc {
   }
 
   /**
-   * Keeps in memory every page that was touched, now and later (mlockall with MCL_ONFAULT), so that
-   * a machine out of memory does not make us wait for the disk.
+   * Keeps pages in memory once they have been touched (mlockall with MCL_ONFAULT).
+   *
+   * @param futureMappings whether this also applies to memory that is mapped later
    */
-  public static boolean keepInMemory() {
+  public static boolean keepInMemory(boolean futureMappings) {
+    int flags = futureMappings ? MCL_CURRENT_ONFAULT | MCL_FUTURE : MCL_CURRENT_ONFAULT;
     try {
-      return (int) bind("mlockall", JAVA_INT).invokeExact(MCL_CURRENT_FUTURE_ONFAULT) == 0;
+      return (int) bind("mlockall", JAVA_INT).invokeExact(flags) == 0;
     } catch (Throwable cause) {
       throw new IllegalStateException("mlockall failed", cause);
     }

@@ -55,9 +55,9 @@ class PrivilegeArchitectureTest {
           "SignedSettings",
           // /proc, /sys and /dev:
           "Cgroups",
-          "GuardMain",
           "JournalAppender",
           "LinuxWatchdog",
+          "MemoryProtection",
           "OtherManager",
           "Postmaster",
           "RunningNode",

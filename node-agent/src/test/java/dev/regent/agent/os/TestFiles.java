@@ -1,6 +1,7 @@
 package dev.regent.agent.os;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -20,6 +21,12 @@ public final class TestFiles {
   /** Makes the user postgres the owner. */
   public static Path give(Path path) throws IOException {
     return Files.setAttribute(path, "unix:uid", Account.named("postgres").uid());
+  }
+
+  /** Allocates native memory on a thread that acts as the user postgres, and returns its size. */
+  public static int allocateAsPostgres(int bytes) throws IOException {
+    return AccountThreads.run(
+        Account.named("postgres"), () -> ByteBuffer.allocateDirect(bytes).capacity());
   }
 
   public static Path chmod(Path path, String mode) throws IOException {

@@ -14,8 +14,6 @@ import java.io.FileInputStream;
 import java.io.IOException;
 import java.lang.ref.Reference;
 import java.nio.channels.ServerSocketChannel;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 
@@ -48,7 +46,7 @@ public final class GuardMain {
     GuardSettings settings = files.settings();
     SingleGuard single = new SingleGuard(files);
     LockFile lock = single.lock();
-    protectFromMemoryPressure();
+    MemoryProtection.apply();
     GuardLog log = new GuardLog();
     SessionStore sessions = new SessionStore(files.session());
     GuardState begin =
@@ -82,19 +80,6 @@ public final class GuardMain {
         .map(it -> new WatchdogTerms(it.required(), it.timeout(), it.guardBudget()))
         .map(Watchdog::of)
         .orElse(Watchdog.NONE);
-  }
-
-  private static void protectFromMemoryPressure() {
-    try {
-      Files.writeString(Path.of("/proc/self/oom_score_adj"), "-1000");
-    } catch (IOException notAllowed) {
-      System.err.println(Instant.now() + " guard: oom_score_adj stays: " + notAllowed);
-    }
-    // A limit on locked memory would make later allocations fail instead.
-    boolean mayLockAll = "root".equals(System.getProperty("user.name"));
-    if (mayLockAll && !Libc.keepInMemory()) {
-      System.err.println(Instant.now() + " guard: mlockall was refused");
-    }
   }
 
   private static long random() throws IOException {

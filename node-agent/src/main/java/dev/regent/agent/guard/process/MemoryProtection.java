@@ -1,0 +1,35 @@
+package dev.regent.agent.guard.process;
+
+import dev.regent.agent.os.Account;
+import dev.regent.agent.process.Libc;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+
+/** Keeps the guard from being killed, or from waiting for the disk, when memory runs short. */
+final class MemoryProtection {
+  private MemoryProtection() {}
+
+  static void apply() throws IOException {
+    try {
+      Files.writeString(Path.of("/proc/self/oom_score_adj"), "-1000");
+    } catch (IOException notAllowed) {
+      warn("could not exempt the guard from the OOM killer: " + notAllowed.getMessage());
+    }
+    // The limit on locked memory does not apply to root, but it does apply to the threads that act
+    // as PostgreSQL's user. If new mappings had to be locked, the JVM would crash on such a thread.
+    if (Account.isRoot() && !Libc.keepInMemory(isLockedMemoryUnlimited())) {
+      warn("could not lock the guard's memory; it needs the capability CAP_IPC_LOCK");
+    }
+  }
+
+  private static boolean isLockedMemoryUnlimited() throws IOException {
+    return Files.readAllLines(Path.of("/proc/self/limits")).stream()
+        .anyMatch(line -> line.matches("Max locked memory +unlimited .*"));
+  }
+
+  private static void warn(String problem) {
+    System.err.println(Instant.now() + " guard: " + problem);
+  }
+}
