@@ -55,6 +55,7 @@ class PrivilegeArchitectureTest {
           "SignedSettings",
           // /proc, /sys and /dev:
           "Cgroups",
+          "GuardMain",
           "JournalAppender",
           "LinuxWatchdog",
           "MemoryProtection",
