@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 public final class ScenarioReader {
   private static final List<String> KEYS =
       List.of(
-          "title", "source", "cell", "steps", "length", "start", "settles", "expect", "scheme",
+          "title", "source", "cluster", "steps", "length", "start", "settles", "expect", "scheme",
           "real");
   private static final List<String> CELL =
       List.of(
@@ -75,8 +75,10 @@ public final class ScenarioReader {
   }
 
   private Scenario scenario(String id) throws BadScenario {
-    text.allow(KEYS);
-    text.section("cell").ifPresent(this::readCell);
+    // Releases before 0.3.0 called the section "cell".
+    String cluster = text.has("cell") && !text.has("cluster") ? "cell" : "cluster";
+    text.allow(KEYS.stream().map(key -> key.equals("cluster") ? cluster : key).toList());
+    text.section(cluster).ifPresent(this::readCell);
     boolean cold = text.text("start").map(this::isCold).orElse(false);
     words = cold ? Scenario.names(settings) : Scenario.nodeWords(settings);
     List<Step> steps = steps();

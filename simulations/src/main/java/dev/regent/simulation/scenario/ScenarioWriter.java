@@ -18,7 +18,7 @@ public final class ScenarioWriter {
     StringBuilder text = new StringBuilder();
     text.append("title = \"%s\"%n".formatted(scenario.title()));
     text.append("source = \"%s\"%n".formatted(scenario.source()));
-    text.append("cell {\n");
+    text.append("cluster {\n");
     text.append("  data-nodes = [%s]%n".formatted(names(cell.dataNodes())));
     text.append("  witnesses = [%s]%n".formatted(names(cell.witnesses())));
     if (!cell.priorities().isEmpty()) {

@@ -15,7 +15,7 @@ class ScenarioReaderTest {
       """
       title = "A title"
       source = "somewhere"
-      cell { data-nodes = [a, b, c], witnesses = [], mode = protection, profile = fast, seed = 7,
+      cluster { data-nodes = [a, b, c], witnesses = [], mode = protection, profile = fast, seed = 7,
              priorities = [0, 1000] }
       steps = [
         2.5s  heal
@@ -53,6 +53,14 @@ class ScenarioReaderTest {
     assertThat(scenario.real().orElseThrow().why()).isEqualTo("a JVM starts slowly");
     assertThat(scenario.expectedOnHosts())
         .containsExactly(new Expectation(Claim.NO_OUTAGE, List.of()));
+  }
+
+  @Test
+  void theClusterSectionKeepsItsOldName() throws BadScenario {
+    assertThat(ScenarioReader.read("x.conf", GOOD.replace("cluster {", "cell {")))
+        .isEqualTo(ScenarioReader.read("x.conf", GOOD));
+    assertThatThrownBy(() -> ScenarioReader.read("x.conf", GOOD + "cell { seed = 2 }"))
+        .hasMessageContaining("unknown key cell");
   }
 
   @Test
