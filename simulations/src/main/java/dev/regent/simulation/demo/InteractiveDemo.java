@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Says where to connect and what to try, and then stays. */
+/** Prints where to connect and what to try, and then runs until it is stopped. */
 final class InteractiveDemo {
   private final LocalCluster cell;
   private final Screen screen;
@@ -34,7 +34,7 @@ final class InteractiveDemo {
                 cell.status()
                     .flatMap(ClusterStatus::primary)
                     .map(Object::toString)
-                    .orElse("nobody")));
+                    .orElse("no node")));
     screen.print(guide());
     ShutdownHook.awaitSignal();
     return ExitCodes.OK;
@@ -46,23 +46,23 @@ final class InteractiveDemo {
     String a = pid(plan, 0);
     String b = pid(plan, 1);
     return """
-    Connect, to whichever node is primary:
+    Connect to the current primary:
       PGPASSFILE=%s psql '%s'
-    HTTP, and a live page for your browser:
+    Open the live page of any node in your browser:
       %s
 
-    Try in another terminal, in this directory:
+    Try these commands in another terminal, in this directory:
       ./regent status
       ./regent switchover
       ./regent history
-      kill -9 $(head -1 %s)    # PostgreSQL of node a
-      kill -9 $(head -1 %s)    # PostgreSQL of node b
-      kill -9 %s %s            # the daemons of a and b: they are started again
-      kill -STOP %s            # the daemon of a hangs; kill -CONT ends that
+      kill -9 $(head -1 %s)    # crash PostgreSQL on a
+      kill -9 $(head -1 %s)    # crash PostgreSQL on b
+      kill -9 %s %s            # kill the daemons of a and b; the demo restarts them
+      kill -STOP %s            # freeze the daemon of a; kill -CONT resumes it
       watch -n 0.5 ./regent status
 
     Logs: %s
-    Ctrl-C ends everything.
+    Press Ctrl-C to stop the demo.
     """
         .formatted(
             shortened(here, plan.pgpass()),
