@@ -24,7 +24,8 @@ public record CellSettings(
     Optional<CellSecurity> security) {
   public CellSettings {
     Invariants.require(
-        Texts.isCellName(name), "cell name is " + Texts.CELL_NAME_ALLOWED + ", got: " + name);
+        Texts.isCellName(name),
+        "the cluster's name is " + Texts.CELL_NAME_ALLOWED + ", got: " + name);
     nodes = nodes.stream().sorted(Comparator.comparing(NodeSettings::id)).toList();
     databases =
         databases.stream()

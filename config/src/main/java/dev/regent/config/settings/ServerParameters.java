@@ -15,9 +15,9 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Every setting of PostgreSQL 13 to 18 that is not harmless under Regent, and what is done about
- * it. All others are a person's alone; so are those that have to fit the machine, as {@code
- * shared_buffers} or {@code ssl_cert_file}: each node's agent judges them.
+ * Lists the settings of PostgreSQL 13 to 18 that can interfere with Regent, and how Regent treats
+ * each. All other settings are the operator's choice. Each node's agent checks those that depend on
+ * the machine, such as {@code shared_buffers} and {@code ssl_cert_file}.
  */
 public final class ServerParameters {
   private static final Duration LONGEST_READER = Duration.ofMinutes(5);
@@ -32,11 +32,12 @@ public final class ServerParameters {
     fixedForTheAgent();
     bounded();
     advised();
+    advisedLimits();
   }
 
   private ServerParameters() {}
 
-  /** Whether Regent alone sets it, to what fits the moment. */
+  /** Returns whether only Regent sets it, to a value that depends on the cluster's state. */
   public static boolean isOwned(String name) {
     return find(name)
         .map(ServerParameter::treatment)
@@ -44,7 +45,7 @@ public final class ServerParameters {
         .isPresent();
   }
 
-  /** What always has one value, in a version. */
+  /** Returns the settings that always have one value in a major version. */
   public static Map<String, String> fixed(int major) {
     Map<String, String> values = new TreeMap<>();
     for (ServerParameter parameter : ALL.values()) {
@@ -68,8 +69,8 @@ public final class ServerParameters {
   }
 
   /**
-   * What is wrong with a value that somebody gave to a setting, and what the server has instead, or
-   * should have; empty when there is nothing to say.
+   * Explains what is wrong with a setting's value, and which value is used or recommended instead.
+   * Returns nothing if the value is acceptable.
    *
    * @param place where it is written
    */
@@ -87,35 +88,34 @@ public final class ServerParameters {
                             instead)));
   }
 
-  /** What the server has in place of a value, or should have; empty when the value is good. */
+  /** Names the value that is used or recommended instead, unless this one is acceptable. */
   private static Optional<String> instead(Treatment treatment, String value, int dataNodes) {
     return switch (treatment) {
-      case Treatment.Owned() -> Optional.of("the server has Regent's own");
+      case Treatment.Owned() -> Optional.of("Regent uses its own value");
       case Treatment.Ordered(String unset) ->
           SettingValues.same(value, unset)
               ? Optional.empty()
-              : Optional.of("the server has %s without such an order".formatted(unset));
+              : Optional.of("Regent otherwise uses %s".formatted(unset));
       case Fixed(String fixed) ->
           SettingValues.same(value, fixed)
               ? Optional.empty()
-              : Optional.of("the server has " + (fixed.isEmpty() ? "none" : fixed));
+              : Optional.of(fixed.isEmpty() ? "Regent leaves it empty" : "Regent uses " + fixed);
       case AtLeast(var least) ->
           SettingValues.number(value)
               .filter(number -> number < least.applyAsInt(dataNodes))
-              .map(_ -> "the server has at least " + least.applyAsInt(dataNodes));
+              .map(_ -> "Regent uses at least " + least.applyAsInt(dataNodes));
       case Advised(var good, String allowed) ->
-          good.test(value) ? Optional.empty() : Optional.of("better: " + allowed);
+          good.test(value) ? Optional.empty() : Optional.of("recommended: " + allowed);
     };
   }
 
-  /** Names are the same in capitals. */
+  /** PostgreSQL ignores case in the names of settings. */
   private static Optional<ServerParameter> find(String name) {
     return Optional.ofNullable(ALL.get(name.toLowerCase(Locale.ROOT)));
   }
 
   private static void owned() {
-    String files =
-        "the agent and the other nodes look for files and addresses where Regent put them";
+    String files = "the nodes rely on the paths and addresses in Regent's configuration";
     for (String name :
         List.of(
             "config_file",
@@ -127,67 +127,82 @@ public final class ServerParameters {
             "unix_socket_directories")) {
       add(name, new Treatment.Owned(), files);
     }
-    String follows = "whom a standby follows, and who confirms a commit, is the ledger's (S1, S2)";
+    String follows = "Regent manages replication and the synchronous standbys";
     add("primary_conninfo", new Treatment.Owned(), follows);
     add("primary_slot_name", new Treatment.Owned(), follows);
     add("synchronous_standby_names", new Treatment.Owned(), follows);
     add(
         "recovery_min_apply_delay",
         new Treatment.Ordered("0"),
-        "a standby that applies late can neither confirm commits nor take over, which the ledger"
-            + " has to know: regent set-node --node NODE --delay TIME");
+        "a delayed standby can be neither synchronous nor promoted, so set the delay with"
+            + " regent set-node --node NODE --delay TIME");
   }
 
   private static void fixedForRecovery() {
-    String ends = "it would end or pause a recovery, which every start is (H1)";
+    String ends = "Regent starts every server in recovery, which this would end or pause";
     for (String name : List.of("", "_lsn", "_name", "_time", "_xid")) {
       add("recovery_target" + name, new Fixed(""), ends);
     }
     add("recovery_target_timeline", new Fixed("latest"), ends);
     add("recovery_target_action", new Fixed("pause"), ends);
     add("recovery_target_inclusive", new Fixed("on"), ends);
-    add("promote_trigger_file", new Fixed(""), new Versions(13, 15), "it promotes past the guard");
-    add("restart_after_crash", new Fixed("off"), "every start is the agent's (H1)");
-    add("hot_standby", new Fixed("on"), "a standby could not be looked at");
+    add(
+        "promote_trigger_file",
+        new Fixed(""),
+        new Versions(13, 15),
+        "it would promote the server without a lease");
+    add("restart_after_crash", new Fixed("off"), "only Regent may start the server after a crash");
+    add("hot_standby", new Fixed("on"), "Regent must be able to query a standby");
   }
 
   private static void fixedForDurability() {
-    String disk = "a commit that was confirmed has to be on the disk";
+    String disk = "an acknowledged commit must be on disk";
     add("fsync", new Fixed("on"), disk);
     add("full_page_writes", new Fixed("on"), disk);
     add("data_sync_retry", new Fixed("off"), disk);
-    String damage = "damage would become loss that nobody notices";
+    String damage = "corruption would become silent data loss";
     add("zero_damaged_pages", new Fixed("off"), damage);
     add("ignore_checksum_failure", new Fixed("off"), damage);
     add("ignore_invalid_pages", new Fixed("off"), damage);
-    add("wal_consistency_checking", new Fixed(""), "a difference stops the standbys");
+    add("wal_consistency_checking", new Fixed(""), "an inconsistency would stop the standbys");
     add("wal_log_hints", new Fixed("on"), "an old primary could not be rewound");
-    add("wal_receiver_status_interval", new Fixed("1"), "commits wait for what a standby says");
+    add(
+        "wal_receiver_status_interval",
+        new Fixed("1"),
+        "commits wait for the standby's status reports");
   }
 
   private static void fixedForTheAgent() {
-    String login = "the agent would take the server for dead";
+    String login = "Regent would consider the server dead";
     add("pre_auth_delay", new Fixed("0"), login);
     add("post_auth_delay", new Fixed("0"), login);
     add("db_user_namespace", new Fixed("off"), new Versions(13, 16), "Regent could not log in");
-    add("track_activities", new Fixed("on"), new Versions(13, 13), "a start would not see its end");
-    add("allow_alter_system", new Fixed("on"), new Versions(17, 99), "the agent mends by it");
+    add(
+        "track_activities",
+        new Fixed("on"),
+        new Versions(13, 13),
+        "Regent could not detect the end of startup");
+    add(
+        "allow_alter_system",
+        new Fixed("on"),
+        new Versions(17, 99),
+        "Regent needs ALTER SYSTEM for repairs");
     add(
         "idle_replication_slot_timeout",
         new Fixed("0"),
         new Versions(18, 99),
-        "a standby that was away would be copied anew");
+        "a standby that was down would have to be reinitialized");
   }
 
   private static void bounded() {
     add(
         "max_wal_senders",
         new AtLeast(nodes -> 2 * (nodes - 1) + 4),
-        "standbys, their copies and the agents need them");
+        "standbys, base backups and Regent itself need WAL senders");
     add(
         "max_replication_slots",
         new AtLeast(nodes -> 2 * nodes),
-        "each data node has one for its standby and one for logical slots");
+        "each data node needs one slot for streaming and one for logical replication");
   }
 
   private static void advised() {
@@ -195,12 +210,12 @@ public final class ServerParameters {
         "synchronous_commit",
         value -> SettingValues.same(value, "on"),
         "on",
-        "a commit is confirmed before a standby has it on its disk, or waits for its readers");
+        "commits would be acknowledged before a standby has flushed them, or wait for its replay");
     advise(
         "wal_level",
         value -> List.of("replica", "logical").contains(value.toLowerCase(Locale.ROOT)),
         "replica, logical",
-        "there would be no standby");
+        "streaming replication would not work");
     advise(
         "synchronized_standby_slots",
         value -> value.isBlank(),
@@ -210,23 +225,30 @@ public final class ServerParameters {
         "superuser_reserved_connections",
         value -> SettingValues.number(value).filter(number -> number < 2).isEmpty(),
         "2 or more",
-        "the agent cannot log in when clients have all connections");
+        "Regent could not log in when clients use all connections");
+  }
+
+  private static void advisedLimits() {
     Predicate<String> short5 = value -> isAtMost(value, "ms", LONGEST_READER);
-    String reader = "a reader on a standby may keep it from taking over for as long";
+    String reader = "a query on a standby can delay its promotion for that long";
     advise("max_standby_streaming_delay", short5, "0 to 5min", reader);
     advise("max_standby_archive_delay", short5, "0 to 5min", reader);
     advise(
         "checkpoint_timeout",
         value -> isAtMost(value, "s", LONGEST_CHECKPOINT),
         "at most 15min",
-        "every start is a recovery, and may take as long");
+        "every start replays the WAL since the last checkpoint, which can take that long");
     advise(
         "max_slot_wal_keep_size",
         value -> !value.strip().startsWith("-"),
         "a size",
-        "a standby that is away fills the primary's disk");
+        "WAL kept for a standby that is down can fill the primary's disk");
     Predicate<String> notZero = value -> !SettingValues.same(value, "0");
-    advise("wal_receiver_timeout", notZero, "a time", "a standby would not notice a cut link");
+    advise(
+        "wal_receiver_timeout",
+        notZero,
+        "a time",
+        "a standby would not notice that its link is down");
   }
 
   private static boolean isAtMost(String value, String unit, Duration most) {

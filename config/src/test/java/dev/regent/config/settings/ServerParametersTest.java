@@ -9,21 +9,21 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ServerParametersTest {
   @ParameterizedTest
   @CsvSource({
-    "recovery_min_apply_delay, 5min, the server has 0 without such an order",
-    "FSYNC, no, the server has on",
-    "hot_standby, off, the server has on",
-    "max_wal_senders, 3, the server has at least 6",
-    "max_replication_slots, 3, the server has at least 4",
-    "pre_auth_delay, 10, the server has 0",
-    "port, 5433, 'the server has Regent''s own'",
-    "synchronous_commit, local, better: on",
-    "synchronous_commit, remote_write, better: on",
-    "max_standby_streaming_delay, -1, better: 0 to 5min",
-    "max_standby_archive_delay, 1h, better: 0 to 5min",
-    "checkpoint_timeout, 1h, better: at most 15min",
-    "max_slot_wal_keep_size, -1, better: a size",
-    "superuser_reserved_connections, 0, better: 2 or more",
-    "wal_receiver_timeout, 0ms, better: a time",
+    "recovery_min_apply_delay, 5min, Regent otherwise uses 0",
+    "FSYNC, no, Regent uses on",
+    "hot_standby, off, Regent uses on",
+    "max_wal_senders, 3, Regent uses at least 6",
+    "max_replication_slots, 3, Regent uses at least 4",
+    "pre_auth_delay, 10, Regent uses 0",
+    "port, 5433, Regent uses its own value",
+    "synchronous_commit, local, recommended: on",
+    "synchronous_commit, remote_write, recommended: on",
+    "max_standby_streaming_delay, -1, recommended: 0 to 5min",
+    "max_standby_archive_delay, 1h, recommended: 0 to 5min",
+    "checkpoint_timeout, 1h, recommended: at most 15min",
+    "max_slot_wal_keep_size, -1, recommended: a size",
+    "superuser_reserved_connections, 0, recommended: 2 or more",
+    "wal_receiver_timeout, 0ms, recommended: a time",
   })
   void whatBreaksAPromiseIsNamedWithWhatCountsInstead(String name, String value, String instead) {
     assertThat(ServerParameters.finding(name, value, "here", 2))

@@ -234,6 +234,7 @@ public final class CellSystem implements AutoCloseable {
     return parts
         .cell()
         .node(parts.self())
-        .orElseThrow(() -> new IllegalStateException("no node of this cell: " + parts.self()));
+        .orElseThrow(
+            () -> new IllegalStateException("not a node of this cluster: " + parts.self()));
   }
 }

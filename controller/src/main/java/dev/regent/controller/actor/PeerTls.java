@@ -61,7 +61,8 @@ final class PeerTls implements SSLEngineProvider {
         addresses
             .at(called)
             .or(() -> listed(called))
-            .orElseThrow(() -> new IllegalStateException("no node of this cell at " + called)));
+            .orElseThrow(
+                () -> new IllegalStateException("no node of this cluster is at " + called)));
   }
 
   private Optional<NodeId> listed(Endpoint called) {
@@ -88,6 +89,6 @@ final class PeerTls implements SSLEngineProvider {
   private Option<Throwable> verify(SSLSession session) {
     return tls.caller(session).isPresent()
         ? Option.empty()
-        : Option.apply(new SSLException("no node of this cell"));
+        : Option.apply(new SSLException("not a node of this cluster"));
   }
 }

@@ -80,7 +80,7 @@ record JournalSchema(String journal, String script) {
   private List<String> statements() {
     try (InputStream in = JournalSchema.class.getResourceAsStream(script)) {
       if (in == null) {
-        throw new IllegalStateException("the program lacks its resource " + script);
+        throw new IllegalStateException("Regent's installation lacks the resource " + script);
       }
       String all = new String(in.readAllBytes(), StandardCharsets.UTF_8);
       return Arrays.stream(all.split(";", -1)).filter(sql -> !sql.isBlank()).toList();

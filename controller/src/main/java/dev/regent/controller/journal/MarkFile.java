@@ -55,7 +55,10 @@ public final class MarkFile implements SecondPlace {
   private Optional<HighWaterMark> parsed(String text) {
     Matcher line = FORM.matcher(text);
     if (!line.matches()) {
-      LOG.warn("{} holds no voter's mark, and is written anew: '{}'", file, text.strip());
+      LOG.warn(
+          "{} does not contain a valid high-water mark, and is rewritten: '{}'",
+          file,
+          text.strip());
       return Optional.empty();
     }
     return Optional.of(

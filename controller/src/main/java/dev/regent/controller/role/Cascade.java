@@ -50,12 +50,11 @@ public final class Cascade {
   /** Returns why {@code node} cannot follow {@code other}, or nothing if it can. */
   static Optional<String> wrong(DatabaseState state, NodeId node, NodeId other) {
     if (node.equals(other)) {
-      return Optional.of(
-          node + " cannot follow itself; name another standby, or primary for whoever that is");
+      return Optional.of(node + " cannot follow itself; name another standby, or \"primary\"");
     }
     return leadsTo(state, other, node)
         ? Optional.of(
-            "%s streams from %s itself, by what was ordered; end that first: regent set-node --node"
+            "%s already streams from %s, which would make a loop; first run regent set-node --node"
                     .formatted(other, node)
                 + " %s --follows primary".formatted(other))
         : Optional.empty();

@@ -16,36 +16,37 @@ import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresView;
 import dev.regent.protocol.state.Phase;
 import dev.regent.protocol.text.DurationFormat;
+import dev.regent.protocol.text.MessageText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** What an operator's command becomes: an event to agree on, or a refusal that says why. */
+/** Turns an operator's command into an event to propose, or into a refusal that says why. */
 public final class CommandRules {
-  /** A switchover waits for the target's lag; more than this is refused up front (R3). */
+  /** A switchover waits for its target to catch up, so a larger lag is refused at once (R3). */
   static final long MAX_SWITCHOVER_LAG_BYTES = 16L << 20;
 
   private CommandRules() {}
 
-  /** The outcome of looking at a command. */
+  /** The decision about a command. */
   public sealed interface Verdict {
-    /** One that needs nobody else's word. */
+    /** A verdict that needs no answer from the data nodes. */
     sealed interface Settled extends Verdict {}
 
-    /** Have a majority agree on this event. */
+    /** The leader proposes this event. */
     record Do(LedgerEvent event) implements Settled {}
 
     /** Nothing is changed; the refusal says why. */
     record Refuse(CommandResult.Refused refusal) implements Settled {}
 
-    /** Have the ledger name the members before they change, and look at the command again (M8). */
+    /** The leader first records the current members, and then decides the command again (M8). */
     record RecordFirst(LedgerEvent then) implements Settled {}
 
-    /** Agree on this event if no data node finds anything wrong with the settings (M14). */
+    /** The leader proposes this event unless a data node rejects the settings (M14). */
     record AskNodes(ServerSettings settings, LedgerEvent event) implements Verdict {}
   }
 
-  /** Decides a command against the committed state; changes nothing by itself. */
+  /** Decides a command against the committed state, without changing anything. */
   public static Verdict decide(RoleView view, Command command) {
     return switch (command) {
       case Command.Switchover switchover -> switchover(view, switchover);
@@ -90,7 +91,7 @@ public final class CommandRules {
   private static Verdict switchover(RoleView view, Command.Switchover switchover, NodeId holder) {
     Optional<NodeId> target = switchover.target().or(() -> fittest(view, holder));
     if (target.isEmpty()) {
-      return refuse(Kind.UNFIT, "no standby is fit to take over; see status for what each lacks");
+      return refuse(Kind.UNFIT, "no standby can be promoted now; regent status shows why");
     }
     Optional<Verdict> unknown = unknownNode(view, target.get());
     if (unknown.isPresent()) {
@@ -102,7 +103,7 @@ public final class CommandRules {
     if (isShortOfAnswers(view, holder)) {
       return refuse(
           Kind.UNFIT,
-          "a grant needs the answers of %d of %s, and fewer are fit and report; see status"
+          "a promotion needs %d of the standbys %s, and fewer are healthy; see regent status"
               .formatted(view.state().sync().answersNeeded(), view.state().sync().members()));
     }
     Optional<String> unfit = unfit(view, target.get(), holder);
@@ -115,8 +116,8 @@ public final class CommandRules {
   }
 
   /**
-   * S2: the old primary would stop, and whoever is to follow it would be no candidate, because
-   * another member's agent is silent.
+   * Returns whether too few synchronous standbys report for a successor to be chosen (S2). A
+   * switchover would then stop the primary without being able to promote the target.
    */
   private static boolean isShortOfAnswers(RoleView view, NodeId holder) {
     return view.state().mode() != ProtectionMode.PERFORMANCE
@@ -136,13 +137,13 @@ public final class CommandRules {
   private static Optional<String> unfit(RoleView view, NodeId target, NodeId holder) {
     if (!view.state().tags(target).mayLead()) {
       return Optional.of(
-          "a person set it aside (never-primary, delay or maintenance); change that: regent"
-              + " set-node");
+          "it is excluded from promotion (never-primary, delay or maintenance); change that with"
+              + " regent set-node");
     }
     Optional<NodeId> through = Cascade.through(view.state(), holder, target);
     if (through.isPresent()) {
       return Optional.of(
-          "it streams from %s by order, so it may lack the last writes; first: regent set-node"
+          "it is a cascading standby of %s and may lack recent writes; first run regent set-node"
                   .formatted(through.get())
               + " --node %s --follows primary".formatted(target));
     }
@@ -170,17 +171,17 @@ public final class CommandRules {
     }
     long lag = view.fresh(holder).map(primary -> lag(primary.postgres(), report.get())).orElse(0L);
     return lag > MAX_SWITCHOVER_LAG_BYTES
-        ? Optional.of("it is " + lag + " bytes behind; at most " + MAX_SWITCHOVER_LAG_BYTES)
+        ? Optional.of("it is " + lag + " bytes behind; the limit is " + MAX_SWITCHOVER_LAG_BYTES)
         : slow(view, report.get());
   }
 
-  /** Nobody would serve for as long as the target replays. */
+  /** Refuses a target with a long replay backlog, because writes stop until it is replayed. */
   private static Optional<String> slow(RoleView view, NodeReport target) {
     if (Backlog.standsStill(target)) {
       return Optional.of(
-          "it has %s; end the reader that holds its replay up, or resume it with"
+          "it has %s; cancel the query that blocks replay, or resume replay with"
                   .formatted(Backlog.text(target))
-              + " pg_wal_replay_resume() when it is paused");
+              + " pg_wal_replay_resume() if it is paused");
     }
     Duration bound = view.settings().timings().switchoverStopTimeout();
     return Backlog.takesAtMost(bound, target)
@@ -191,7 +192,8 @@ public final class CommandRules {
   }
 
   /**
-   * Its own report may be a beat older than the primary's, which says what it confirmed by then.
+   * Returns the target's lag in bytes. The target's own report can be a heartbeat older than the
+   * primary's, so the flush position that the primary sees counts too.
    */
   private static long lag(PostgresView primary, NodeReport target) {
     Lsn reached =
@@ -214,8 +216,8 @@ public final class CommandRules {
     if (view.state().phase() instanceof Phase.Resuming resuming) {
       return conflict(
           view,
-          "the resume is not finished; if its node is off for good, say so first: confirm-fenced"
-              + " --node "
+          "the resume is not finished; if its node is permanently off, first run regent"
+              + " confirm-fenced --node "
               + resuming.holder().node());
     }
     if (token.isEmpty()) {
@@ -229,8 +231,8 @@ public final class CommandRules {
     if (!safe) {
       return refuse(
           Kind.UNFIT,
-          "no standby surely holds every acknowledged write; bring one back, or accept the loss"
-              + " by name with --accept-data-loss");
+          "no standby is known to have every acknowledged write; bring one back, or accept the"
+              + " loss with --accept-data-loss");
     }
     return new Verdict.Do(
         new LedgerEvent.PrimaryRevoked(
@@ -243,7 +245,7 @@ public final class CommandRules {
       case Phase.Resuming resuming -> new Verdict.Do(new LedgerEvent.Paused(pause.by()));
       case Phase.Paused paused -> conflict(view, "it is paused already");
       case Phase.Standby _ -> conflict(view, "the other site has the primary");
-      case Phase.Vacant vacant -> conflict(view, "nothing runs yet");
+      case Phase.Vacant vacant -> conflict(view, "there is no primary yet");
       case Phase.Bootstrapping running -> conflict(view, "wait until the database is created");
       case Phase.Granted granted -> conflict(view, "wait until the promotion is finished");
       case Phase.SwitchingOver switching -> conflict(view, "wait until the switchover is finished");
@@ -259,7 +261,10 @@ public final class CommandRules {
       return conflict(
           view,
           "lease.ttl changes from %s to %s: wait %s after the last change"
-              .formatted(view.ttl(), view.lease().ttl(), view.ttl()));
+              .formatted(
+                  DurationFormat.of(view.ttl()),
+                  DurationFormat.of(view.lease().ttl()),
+                  DurationFormat.of(view.ttl())));
     }
     return PauseDecision.request(view)
         .<Verdict>map(Verdict.Do::new)
@@ -276,12 +281,13 @@ public final class CommandRules {
         .<Verdict>map(token -> new Verdict.Do(new LedgerEvent.PrimaryFenced(token, confirm.by())))
         .orElseGet(() ->
             conflict(
-                view, confirm.node() + " is no revoked or resuming primary that is waited for"));
+                view,
+                confirm.node() + " is not an old or resuming primary that Regent is waiting for"));
   }
 
   /**
-   * The token that only this node can give back. H6: a resuming holder is never revoked by itself,
-   * so that without a named person's word nothing would end the resume of a node that died.
+   * Returns the token that the cluster is waiting for this node to release. A resuming primary is
+   * never revoked automatically (H6), so only an operator can end the resume of a node that died.
    */
   private static Optional<Token> awaited(Phase phase, NodeId node) {
     return switch (phase) {
@@ -296,20 +302,20 @@ public final class CommandRules {
     };
   }
 
-  /** L6: a new journal of a voter; by hand when the machine is another one. */
+  /** Accepts a voter's new journal, which needs an operator if it is on another machine (L6). */
   private static Verdict confirmVoterGone(RoleView view, Command.ConfirmVoterGone confirm) {
     if (!LeaderPlacement.mayChangeVoters(view)) {
-      return conflict(view, "wait " + view.ttl() + " after the last change");
+      return conflict(view, "wait " + DurationFormat.of(view.ttl()) + " after the last change");
     }
     return newcomer(view, confirm.node())
         .<Verdict>map(voter -> new Verdict.Do(new LedgerEvent.VoterReplaced(voter)))
         .orElseGet(() ->
             refuse(
                 Kind.UNFIT,
-                "no new journal of " + confirm.node() + " said hello; start its daemon first"));
+                confirm.node() + " has not connected with a new journal; start its daemon first"));
   }
 
-  /** The voter that a hello announces in place of one that the state names. */
+  /** Returns the voter that has recently announced itself in place of the recorded one. */
   static Optional<Voter> newcomer(RoleView view, NodeId node) {
     return Optional.ofNullable(view.observations().hellos().get(node))
         .filter(heard -> isAnother(view, voter(node, heard.what())))
@@ -322,12 +328,12 @@ public final class CommandRules {
     return new Voter(node, hello.incarnation(), hello.machine());
   }
 
-  /** The state names another life of its node. */
+  /** Returns whether the state records a different incarnation of the voter's node. */
   private static boolean isAnother(RoleView view, Voter voter) {
     return view.state().voters().of(voter.node()).filter(old -> !old.isSame(voter)).isPresent();
   }
 
-  /** M8: the ledger names the members before one of them changes. */
+  /** Proposes a change to a member. The ledger must record the members first (M8). */
   static Verdict ofMember(RoleView view, LedgerEvent event) {
     return view.state().members().isEmpty()
         ? new Verdict.RecordFirst(event)
@@ -340,16 +346,15 @@ public final class CommandRules {
         : Optional.of(
             refuse(
                 Kind.UNKNOWN,
-                "%s is no data node of %s; there are %s"
+                "%s is not a data node of %s; the data nodes are %s"
                     .formatted(node, view.settings().name(), view.dataNodes())));
   }
 
   static Verdict conflict(RoleView view, String why) {
     return refuse(
         Kind.CONFLICT,
-        "%s; %s is %s"
-            .formatted(
-                why, view.settings().name(), view.state().phase().getClass().getSimpleName()));
+        "%s; %s is in the phase %s"
+            .formatted(why, view.settings().name(), MessageText.kind(view.state().phase())));
   }
 
   static Verdict refuse(Kind kind, String message) {

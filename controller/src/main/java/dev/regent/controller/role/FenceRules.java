@@ -52,6 +52,6 @@ public final class FenceRules {
             && !view.areSlotsFree();
     return isAwaited
         ? new Verdict.Do(new LedgerEvent.PrimaryFenced(fence.token(), fence.by()))
-        : CommandRules.conflict(view, "nobody waits for token " + fence.token());
+        : CommandRules.conflict(view, "no failover is waiting for fencing token " + fence.token());
   }
 }

@@ -27,7 +27,7 @@ final class MemberRules {
     // SetNode is allowed without a primary, because a standby that was excluded may be the only
     // node left.
     if (!(view.state().phase() instanceof Phase.Primary) && !(order instanceof Command.SetNode)) {
-      return CommandRules.conflict(view, "members change under a serving primary only");
+      return CommandRules.conflict(view, "the members can change only while a primary is serving");
     }
     Optional<Verdict> refusal =
         switch (order) {
@@ -83,7 +83,7 @@ final class MemberRules {
     boolean isPrimary =
         view.state().phase().lastHolder().filter(holder -> holder.node().equals(node)).isPresent();
     if (isPrimary && !next.mayLead()) {
-      return refuse(Kind.CONFLICT, node + " is the primary; hand over first: regent switchover");
+      return refuse(Kind.CONFLICT, node + " is the primary; run regent switchover first");
     }
     Optional<Verdict> unfollowable =
         next.follows().filter(_ -> set.follows().isPresent()).flatMap(it -> follow(view, node, it));
@@ -97,7 +97,7 @@ final class MemberRules {
                 .filter(data -> data.priority() == priority(view, set))
                 .isPresent();
     if (same) {
-      return refuse(Kind.CONFLICT, node + " is as this asks for already");
+      return refuse(Kind.CONFLICT, node + " already has these settings");
     }
     return !isPrimary
             && !next.mayConfirm()
@@ -122,16 +122,17 @@ final class MemberRules {
     if (newcomer.isEmpty()) {
       return refuse(
           Kind.UNFIT,
-          ("no daemon of %s says hello; start it there first, with a configuration that names the"
-                  + " nodes of this cell and %s itself")
+          ("the daemon of %s has not connected; start it first, with a configuration that lists the"
+                  + " nodes of this cluster and %s itself")
               .formatted(node, node));
     }
     boolean votes = add.votes() || newcomer.get().copy().isEmpty();
     if (votes && voting(view).size() >= MOST_VOTERS) {
-      return refuse(Kind.INVALID, "%d voters are the most".formatted(MOST_VOTERS));
+      return refuse(Kind.INVALID, "a cluster can have at most %d voters".formatted(MOST_VOTERS));
     }
     return newcomer.get().copy().isPresent() && view.dataNodes().size() >= MOST_DATA_NODES
-        ? refuse(Kind.INVALID, "%d data nodes are the most".formatted(MOST_DATA_NODES))
+        ? refuse(
+            Kind.INVALID, "a cluster can have at most %d data nodes".formatted(MOST_DATA_NODES))
         : Optional.empty();
   }
 
@@ -142,10 +143,10 @@ final class MemberRules {
       return unknown(view, node);
     }
     if (state.phase().lastHolder().filter(holder -> holder.node().equals(node)).isPresent()) {
-      return refuse(Kind.CONFLICT, node + " is the primary; hand over first: regent switchover");
+      return refuse(Kind.CONFLICT, node + " is the primary; run regent switchover first");
     }
     if (state.isLeaving(node)) {
-      return refuse(Kind.CONFLICT, node + " leaves already");
+      return refuse(Kind.CONFLICT, node + " is already being removed");
     }
     long standbys = view.dataNodes().stream().filter(other -> !state.isLeaving(other)).count() - 2;
     boolean isStandby = view.dataNodes().contains(node);
@@ -154,15 +155,15 @@ final class MemberRules {
         && standbys < view.wantedConfirmations()) {
       return refuse(
           Kind.UNFIT,
-          "in protection %d standbys have to stay for the confirmations; add one first, or change"
+          "protection mode needs %d synchronous standbys; add a standby first, or change the mode"
                   .formatted(view.wantedConfirmations())
-              + " that: regent set-mode");
+              + " with regent set-mode");
     }
     if (isStandby && state.mayConfirm(node) && TaskRules.wouldStall(view, node)) {
       return refuse(
           Kind.UNFIT,
-          ("in protection commits would wait for %s, while another standby is set aside, restarted"
-                  + " or copied; wait for that to end, or add a standby first")
+          ("in protection mode, commits would wait for %s, because another standby is excluded,"
+                  + " restarting or being reinitialized; wait for that, or add a standby first")
               .formatted(node));
     }
     return lastVoters(view, node);
@@ -176,15 +177,16 @@ final class MemberRules {
     }
     if (voting(view).contains(node) == vote.votes() || state.isLeaving(node)) {
       String already = vote.votes() ? " has a vote already" : " has no vote";
-      return refuse(Kind.CONFLICT, node + (state.isLeaving(node) ? " leaves" : already));
+      return refuse(Kind.CONFLICT, node + (state.isLeaving(node) ? " is being removed" : already));
     }
     if (!vote.votes()) {
       return view.dataNodes().contains(node)
           ? lastVoters(view, node)
-          : refuse(Kind.INVALID, node + " is a witness, which is there to vote; remove it instead");
+          : refuse(
+              Kind.INVALID, node + " is a witness, whose only job is to vote; remove it instead");
     }
     return voting(view).size() >= MOST_VOTERS
-        ? refuse(Kind.INVALID, "%d voters are the most".formatted(MOST_VOTERS))
+        ? refuse(Kind.INVALID, "a cluster can have at most %d voters".formatted(MOST_VOTERS))
         : Optional.empty();
   }
 
@@ -194,7 +196,7 @@ final class MemberRules {
     return voting.contains(node) && voting.size() <= FEWEST_VOTERS
         ? refuse(
             Kind.UNFIT,
-            "%d voters have to stay; give another node a vote first: regent add-node, or regent"
+            "a cluster needs at least %d voters; first add one with regent add-node or regent"
                     .formatted(FEWEST_VOTERS)
                 + " give-vote")
         : Optional.empty();
@@ -218,7 +220,7 @@ final class MemberRules {
   private static Optional<Verdict> unknown(RoleView view, NodeId node) {
     return refuse(
         Kind.UNKNOWN,
-        "%s is no node of %s; there are %s"
+        "%s is not a node of %s; the nodes are %s"
             .formatted(node, view.settings().name(), view.settings().nodes()));
   }
 

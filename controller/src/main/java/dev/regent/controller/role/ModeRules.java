@@ -16,11 +16,12 @@ final class ModeRules {
   static Verdict decide(RoleView view, Command.SetMode order) {
     DatabaseState state = view.state();
     if (!(state.phase() instanceof Phase.Primary)) {
-      return CommandRules.conflict(view, "the mode changes under a serving primary only");
+      return CommandRules.conflict(view, "the mode can change only while a primary is serving");
     }
     if (state.isRelaxing()) {
       return CommandRules.conflict(
-          view, "performance is ordered and not in force yet: wait until status shows it");
+          view,
+          "the change to performance mode is still in progress; wait until regent status shows it");
     }
     ProtectionMode mode = order.mode().orElse(state.wantedMode());
     int confirmations = order.confirmations().orElse(view.wantedConfirmations());
@@ -28,7 +29,8 @@ final class ModeRules {
         .map(why -> CommandRules.refuse(Kind.INVALID, why))
         .orElseGet(() ->
             mode == state.wantedMode() && confirmations == view.wantedConfirmations()
-                ? CommandRules.conflict(view, "it has this mode and these confirmations already")
+                ? CommandRules.conflict(
+                    view, "this mode and number of synchronous standbys are already set")
                 : new Verdict.Do(new LedgerEvent.ModeOrdered(mode, confirmations, order.by())));
   }
 
@@ -39,7 +41,7 @@ final class ModeRules {
     return confirmations > 0 && possible
         ? Optional.empty()
         : Optional.of(
-            "%d confirmations of %d standbys: give 1 to %d"
+            "cannot have %d synchronous standbys with %d standbys; choose 1 to %d"
                 .formatted(confirmations, standbys, Math.max(1, standbys)));
   }
 }

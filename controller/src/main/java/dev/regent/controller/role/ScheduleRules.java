@@ -76,7 +76,7 @@ public final class ScheduleRules {
                 Optional.empty()))
         : CommandRules.refuse(
             Kind.UNKNOWN,
-            "operation %s does not wait for its time; those that do: %s"
+            "operation %s is not scheduled; the scheduled operations are %s"
                 .formatted(cancel.operation(), waiting));
   }
 

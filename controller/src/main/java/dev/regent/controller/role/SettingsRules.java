@@ -20,8 +20,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * What becomes of an order for PostgreSQL's settings on all data nodes: M14. What breaks a promise
- * is refused here; what else a server would not take, each data node says before anything changes.
+ * Decides commands that change PostgreSQL's settings on all data nodes (M14). A value that would
+ * break one of Regent's guarantees is refused here. Each data node then checks that its own server
+ * accepts the rest, before anything changes.
  */
 public final class SettingsRules {
   private static final Pattern NAME =
@@ -32,7 +33,7 @@ public final class SettingsRules {
   static Verdict decide(RoleView view, Command.OfSettings order) {
     if (!(view.state().phase() instanceof Phase.Primary primary)
         || view.fresh(primary.holder()).isEmpty()) {
-      return CommandRules.conflict(view, "settings change under a serving primary only");
+      return CommandRules.conflict(view, "settings can change only while a primary is serving");
     }
     ServerSettings before = view.state().serverSettings().orElse(ServerSettings.NONE);
     return switch (order) {
@@ -40,7 +41,7 @@ public final class SettingsRules {
           refusal(view, before, set).orElseGet(() -> ask(view, event(set)));
       case Command.SetAccessRules set ->
           set.rules().equals(before.accessRules())
-              ? CommandRules.refuse(Kind.CONFLICT, "these access rules are in force already")
+              ? CommandRules.refuse(Kind.CONFLICT, "these pg_hba.conf rules are in force already")
               : invalid(set).orElseGet(() -> ask(view, event(set)));
     };
   }
@@ -65,7 +66,7 @@ public final class SettingsRules {
         : verdict;
   }
 
-  /** What an order is in the ledger. */
+  /** Returns the ledger event for a command. */
   public static LedgerEvent.OfSettings event(Command.OfSettings order) {
     return switch (order) {
       case Command.SetParameters set ->
@@ -132,7 +133,7 @@ public final class SettingsRules {
       return unset.map(name ->
           CommandRules.refuse(
               Kind.UNKNOWN,
-              "%s is not set for %s; set are %s"
+              "%s is not set for %s; the settings are %s"
                   .formatted(
                       name,
                       view.settings().name(),
@@ -146,10 +147,10 @@ public final class SettingsRules {
         : Optional.of(CommandRules.refuse(Kind.CONFLICT, "these settings are in force already"));
   }
 
-  /** M14: the same on each node. */
+  /** Returns why a value is refused, for reasons that hold on every node (M14). */
   private static Optional<String> wrong(RoleView view, String name, String value) {
     if (!NAME.matcher(name).matches()) {
-      return Optional.of("no name of a setting of PostgreSQL: " + name);
+      return Optional.of("not a valid name for a PostgreSQL setting: " + name);
     }
     if (value.chars().anyMatch(Character::isISOControl)) {
       return Optional.of("the value of %s has a line break or control character".formatted(name));
@@ -157,7 +158,7 @@ public final class SettingsRules {
     return ServerParameters.finding(name, value, "not changed", view.dataNodes().size());
   }
 
-  /** PostgreSQL does not tell them apart by capitals. */
+  /** PostgreSQL ignores case in the names of settings. */
   private static SortedMap<String, String> caseless(SortedMap<String, String> parameters) {
     TreeMap<String, String> lower = new TreeMap<>();
     parameters.forEach((name, value) -> lower.put(lower(name), value));

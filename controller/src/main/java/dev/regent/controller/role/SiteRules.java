@@ -37,7 +37,7 @@ final class SiteRules {
               view.state().site().isPresent();
         };
     if (!mayChange) {
-      return CommandRules.conflict(view, "nothing is done about the other site now");
+      return CommandRules.conflict(view, "the second site cannot be changed now");
     }
     if (view.state().site().isEmpty()) {
       return begin(view);
@@ -52,7 +52,8 @@ final class SiteRules {
                     site.hearing(report),
                     Optional.of(report.systemId()),
                     told.by() + " heard it from the other site")))
-        .orElseGet(() -> CommandRules.refuse(Kind.UNKNOWN, "that is no news"));
+        .orElseGet(() ->
+            CommandRules.refuse(Kind.UNKNOWN, "the report from the other site changes nothing"));
   }
 
   /**
@@ -65,7 +66,7 @@ final class SiteRules {
       // With epoch 2, a cluster that was restored from a backup would depose the real one (X3).
       return CommandRules.refuse(
           Kind.UNFIT,
-          "a cell that serves can only be site 1; form site 2 anew, with empty directories");
+          "a running cluster can only become site 1; create site 2 with empty directories");
     }
     return view.settings()
         .site()
@@ -77,7 +78,7 @@ final class SiteRules {
         .orElseGet(() ->
             CommandRules.refuse(
                 Kind.UNFIT,
-                "the leader %s has no site in its file; write it there, and restart it"
+                "the coordinator %s has no site in its configuration; add it, and restart it"
                     .formatted(view.self())));
   }
 
@@ -115,7 +116,7 @@ final class SiteRules {
     return primary
         .map(one -> one.postgres().flushed().lsn().value() - received.get().value())
         .filter(lag -> lag > most)
-        .map(lag -> "it is %d bytes behind; at most %d".formatted(lag, most));
+        .map(lag -> "it is %d bytes behind; the limit is %d".formatted(lag, most));
   }
 
   /**
@@ -126,7 +127,7 @@ final class SiteRules {
         new LedgerEvent.SiteChanged(
             view.state().site().orElseThrow().handingOver(end),
             Optional.empty(),
-            "the primary stopped in order"));
+            "the primary shut down cleanly"));
   }
 
   /** Checks an operator's command to force this standby site to take over (X3). */

@@ -18,11 +18,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The synchronous set of a serving primary: S1.
+ * Decides the synchronous standbys of a serving primary (S1).
  *
- * <p>Always k + |P \ S| <= j. So the ledger relaxes before PostgreSQL does, and tightens after it:
- * {@code SyncPlanned} tightens PostgreSQL, and only a report that obeyed it lets {@code
- * SyncSetChanged} tighten the ledger.
+ * <p>The ledger promises that k standbys of the set S have each commit, and PostgreSQL waits for j
+ * standbys of the set P. The promise holds while {@code k + |P \ S| <= j}. The ledger therefore
+ * relaxes before PostgreSQL does, and tightens after it: {@code SyncPlanned} tightens PostgreSQL,
+ * and {@code SyncSetChanged} tightens the ledger once the primary has reported that change.
  */
 final class SyncDecision {
   private SyncDecision() {}
@@ -42,8 +43,8 @@ final class SyncDecision {
   }
 
   /**
-   * M12: the promise ends once PostgreSQL waits for nobody. Ended by the order itself, a failover
-   * right after it could lose what was acknowledged before.
+   * Ends synchronous replication in the ledger once PostgreSQL has stopped waiting for standbys
+   * (M12). If the command itself ended it, a failover right afterwards could lose earlier commits.
    */
   private static RoleDecision abandon(
       DatabaseState state, NodeReport primary, TimelineId timeline) {
@@ -63,9 +64,9 @@ final class SyncDecision {
   }
 
   /**
-   * Fewer members can confirm than k: k falls in the ledger first, and with each confirmation a
-   * lost member leaves S. With S = both and k = 2, what was acknowledged is on the one that lives:
-   * "one of both" would be as true, but then it could not take over alone.
+   * Lowers k in the ledger when fewer than k members are left, and removes one lost member from S
+   * for each step. With two members and k = 2, the survivor has every commit. "One of the two"
+   * would also be true, but the survivor could then not be promoted on its own.
    */
   private static Optional<RoleDecision> relax(RoleView view) {
     SyncSet sync = view.state().sync();
@@ -97,9 +98,9 @@ final class SyncDecision {
   }
 
   /**
-   * A member that cannot confirm for longer than it may: its own agent says that it is down, the
-   * primary has no walsender for it, or its flush position stands still. That is given as long as
-   * the silence of a primary (R1): writes stall for no longer than a failover would take.
+   * Returns whether a member has stopped confirming commits: its agent reports it down, the primary
+   * has no WAL sender for it, or its flush position does not advance. The last case gets as much
+   * time as a silent primary (R1), so writes stall for no longer than a failover would take.
    */
   private static boolean isLost(RoleView view, NodeId node) {
     if (isAboutToStop(view, node)) {
@@ -157,10 +158,10 @@ final class SyncDecision {
     return confirmed ? changed(plan.target(), SyncReason.JOINED) : steady();
   }
 
-  /** Where the members must have come to: x on the primary's timeline. */
+  /** The position that the members must reach: x on the primary's timeline. */
   private record Mark(TimelineId timeline, Lsn x) {}
 
-  /** k members of the new S past x; whoever joins must have replayed it, not only flushed it. */
+  /** Returns whether k members of the new S have reached x. A new member must have replayed it. */
   private static boolean isPast(RoleView view, SyncPlan plan, Mark mark) {
     List<NodeId> past = new ArrayList<>();
     for (NodeId node : plan.target().members()) {
@@ -186,7 +187,7 @@ final class SyncDecision {
     return sameTimeline && reached.isAtLeast(mark.x());
   }
 
-  /** More standbys than the ledger counts on, or members that it should no longer count on. */
+  /** Plans a new set if standbys can join it, if members were lost, or if k has to change. */
   private static Optional<RoleDecision> tighten(RoleView view, Phase.Primary primary) {
     DatabaseState state = view.state();
     SyncSet sync = state.sync();
@@ -215,13 +216,13 @@ final class SyncDecision {
     if (sync.admits(rule)) {
       return Optional.of(new RoleDecision.Propose(new LedgerEvent.SyncPlanned(rule, target)));
     }
-    // Members change and leave, or k rises, at once: whoever joins does so in the ledger first.
+    // If several things change at once, the new members join in the ledger first.
     List<NodeId> grown = new ArrayList<>(sync.members());
     grown.addAll(joining);
     return Optional.of(changed(new SyncSet(grown, sync.confirmations()), SyncReason.JOINED));
   }
 
-  /** ANY 1 (b, c) with S = {} is not admitted: from alone they join one after the other. */
+  /** Standbys join an empty S one at a time, because ANY 1 (b, c) would then break S1. */
   private static List<NodeId> joining(RoleView view, Phase.Primary primary) {
     SyncSet sync = view.state().sync();
     List<NodeId> joining = new ArrayList<>();

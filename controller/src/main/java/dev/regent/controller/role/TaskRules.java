@@ -32,7 +32,7 @@ final class TaskRules {
             .orElseGet(() -> order.kind() == NodeTask.Kind.RELOAD ? reporting(view) : List.of());
     Optional<Verdict> refusal =
         nodes.isEmpty()
-            ? refuse(Kind.INVALID, "name the node")
+            ? refuse(Kind.INVALID, "specify a node")
             : nodes.stream()
                 .flatMap(
                     node -> refusal(view, node, order.kind(), primary.holder().node()).stream())
@@ -59,7 +59,7 @@ final class TaskRules {
       return refuse(Kind.UNFIT, node + " does not report; start its daemon first");
     }
     if (view.state().tags(node).maintenance()) {
-      return refuse(Kind.CONFLICT, node + " is in maintenance, where nothing is done to it");
+      return refuse(Kind.CONFLICT, node + " is in maintenance; end the maintenance first");
     }
     return switch (kind) {
       case RELOAD -> Optional.empty();
@@ -92,7 +92,7 @@ final class TaskRules {
         .flatMap(task ->
             refuse(
                 Kind.CONFLICT,
-                "%s has a %s ahead of it already"
+                "%s already has a pending %s"
                     .formatted(node, task.kind().name().toLowerCase(Locale.ROOT))));
   }
 
@@ -101,20 +101,20 @@ final class TaskRules {
         ? refuse(
             Kind.CONFLICT,
             node
-                + " is the primary; hand over first: regent switchover, or restart all: regent"
+                + " is the primary; run regent switchover first, or restart all nodes with regent"
                 + " restart")
         : Optional.empty();
   }
 
   private static Optional<Verdict> copy(RoleView view, NodeId node, NodeId primary) {
     if (node.equals(primary)) {
-      return refuse(Kind.CONFLICT, node + " is the primary, from which others are copied");
+      return refuse(Kind.CONFLICT, node + " is the primary, and cannot be reinitialized");
     }
     return wouldStall(view, node) ? refuse(Kind.UNFIT, stall(node)) : Optional.empty();
   }
 
   static String stall(NodeId node) {
-    return "in protection commits would wait for %s; add a standby first, or change that: regent"
+    return "in protection mode, commits would wait for %s; add a standby first, or run regent"
             .formatted(node)
         + " set-mode";
   }

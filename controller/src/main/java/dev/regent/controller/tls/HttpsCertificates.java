@@ -103,7 +103,8 @@ public final class HttpsCertificates {
       ShownKey key = ShownKey.parse(Files.readString(file, StandardCharsets.ISO_8859_1), tls.own());
       given = Optional.of(key);
       if (!isForOwnKey(key) && sources.outside().isEmpty()) {
-        return Optional.of(file + " is shown to nobody: put its name into regent.node.http-names");
+        return Optional.of(
+            file + " is never presented to clients; add its name to regent.node.http-names");
       }
       return key.lasts(now, NOTICE)
           ? Optional.empty()

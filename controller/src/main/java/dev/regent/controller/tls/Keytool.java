@@ -57,7 +57,8 @@ record Keytool(Path directory) implements AutoCloseable {
       }
       store.store(out, PASSWORD.toCharArray());
     } catch (GeneralSecurityException unusable) {
-      throw new IOException("keytool cannot be given a key: " + unusable, unusable);
+      throw new IOException(
+          "cannot write the key store for keytool: " + unusable.getMessage(), unusable);
     }
   }
 
@@ -96,7 +97,8 @@ record Keytool(Path directory) implements AutoCloseable {
           (PrivateKey) keys.getKey("new", PASSWORD.toCharArray()),
           (X509Certificate) keys.getCertificate("new"));
     } catch (GeneralSecurityException unreadable) {
-      throw new IOException("what keytool made cannot be read: " + unreadable, unreadable);
+      throw new IOException(
+          "cannot read the key store that keytool wrote: " + unreadable.getMessage(), unreadable);
     }
   }
 

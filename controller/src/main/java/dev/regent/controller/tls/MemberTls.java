@@ -47,7 +47,7 @@ public final class MemberTls {
     this.self = self;
     this.security = security;
     this.called =
-        context(own, () -> List.copyOf(security.get().keys().values()), "Somebody who called");
+        context(own, () -> List.copyOf(security.get().keys().values()), "An unknown peer");
     this.own = own;
     this.https = forHttps(new OwnKey(own));
     this.maker =
@@ -149,7 +149,7 @@ public final class MemberTls {
                 .toList();
     return context(
         new KeyManager[] {keys},
-        new KnownKeys(known, key -> refusals.refused("Somebody who called", key)));
+        new KnownKeys(known, key -> refusals.refused("An unknown peer", key)));
   }
 
   /** To call that node. */

@@ -24,7 +24,7 @@ public final class Strangers implements MemberTls.Refusals {
     if (said.size() < MOST && said.add(who + key)) {
       LOG.warn(
           "{} shows the key {}, which is not the one in regent.cluster.security.keys here. It is"
-              + " not spoken to. If it is a node of this cell, write there what \"regent key\""
+              + " not spoken to. If it is a node of this cluster, write there what \"regent key\""
               + " prints on its machine, the same on all nodes",
           who,
           key);

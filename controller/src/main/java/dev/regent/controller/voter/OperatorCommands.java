@@ -17,7 +17,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** People's commands: any node takes them, the leader decides them, a minority says so. */
+/**
+ * Handles operators' commands. Any node accepts one, and the leader decides it. A node without a
+ * majority refuses it.
+ */
 final class OperatorCommands {
   private OperatorCommands() {}
 
@@ -65,7 +68,7 @@ final class OperatorCommands {
                 .formatted(turn.setup().self(), majority, turn.setup().order())));
   }
 
-  /** Proposes the event of the oldest waiting command; refusals are answered on the way. */
+  /** Proposes the event of the oldest acceptable command, and refuses those before it. */
   static boolean next(Turn turn, RoleView view) {
     for (VoterState.Ask ask : turn.asks()) {
       Optional<CommandResult> before = ask.key().flatMap(key -> givenBefore(view, key));
@@ -93,7 +96,7 @@ final class OperatorCommands {
                     "this Idempotency-Key came with another command before; take a new one"));
   }
 
-  /** Empty while data nodes look at the settings that it brings. */
+  /** Returns the verdict, or nothing while the data nodes are checking the new settings. */
   private static Optional<CommandRules.Verdict.Settled> verdict(
       Turn turn, RoleView view, VoterState.Ask ask) {
     return switch (decide(turn, view, ask.command())) {
@@ -170,12 +173,12 @@ final class OperatorCommands {
   }
 
   /**
-   * M17: voters that did not say to this leader that they read the format. Once the ledger is
-   * written in it, whoever cannot read it has no part in it any more.
+   * Returns the nodes that have not told this leader that they can read the format (M17). Such a
+   * node could no longer take part once the ledger is written in that format.
    */
   private static List<NodeId> older(Turn turn, int format) {
     Leadership.Leading leading = (Leadership.Leading) turn.leadership();
-    // A hook's result comes unasked, so it must not leave a node without a vote behind either.
+    // No operator asks for a hook's result, so it must not lock out non-voting nodes either.
     List<NodeId> readers =
         format < Format.SCHEDULE ? turn.setup().others() : turn.setup().audience();
     return leading.committed().state().format() >= format
@@ -190,14 +193,14 @@ final class OperatorCommands {
     turn.waiting(turn.asks().stream().filter(waiting -> !waiting.equals(ask)).toList());
   }
 
-  /** The command's event is committed. */
+  /** Answers the command whose event has been committed. */
   static void committed(Turn turn, Entry entry) {
     turn.proposer()
         .ifPresent(ask -> answer(turn, ask, new CommandResult.Accepted(entry.revision())));
     turn.proposedFor();
   }
 
-  /** Leading ended: nobody knows whether the proposal on its way will be committed. */
+  /** Answers the commands when leadership ends. The outcome of a pending proposal is unknown. */
   static void abandoned(Turn turn) {
     turn.asks().forEach(ask -> noQuorum(turn, ask));
     turn.waiting(List.of());

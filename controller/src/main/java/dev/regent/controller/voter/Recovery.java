@@ -68,7 +68,7 @@ final class Recovery {
   private static String wentBack(Replica replica, HighWaterMark mark) {
     return ("the voter's journal went back: it ends with promise %s and entry %s, but had come to"
             + " promise %s and entry %s. An older copy was restored, or its end was lost (never"
-            + " copy journal.sqlite without its -wal). It begins anew, and votes again once the"
+            + " copy journal.sqlite without its -wal). It starts empty, and votes again once the"
             + " others have replaced it")
         .formatted(
             replica.promised(), replica.acceptedRevision(), mark.promised(), mark.accepted());

@@ -15,16 +15,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Has every data node that reports look at new settings before a majority agrees on them: a wrong
- * value never reaches a running server (M14, M16). Nothing of it outlives the leader's term.
+ * Asks every reachable data node to check new settings before they are proposed, so that an invalid
+ * value never reaches a running server (M14, M16). A check ends with the leader's term.
  */
 final class SettingsTrial {
-  /** Below the time that a person's command waits for its answer. */
+  /** This is shorter than the time for which an operator's command waits for its answer. */
   private static final Duration PATIENCE = Duration.ofSeconds(4);
 
   private SettingsTrial() {}
 
-  /** What becomes of the command; empty while answers are awaited. */
+  /** Returns the verdict on the command, or nothing while answers are outstanding. */
   static Optional<Verdict.Settled> judge(
       Turn turn, RoleView view, VoterState.Ask ask, Verdict.AskNodes wanted) {
     Optional<VoterState.Trial> trial =

@@ -82,7 +82,7 @@ class MemberTlsTest {
     assertThatThrownBy(() -> Handshake.between(stranger.calling(B), b.called()))
         .isInstanceOf(SSLException.class)
         .hasStackTraceContaining("the key " + foreign.digest());
-    assertThat(REFUSED).contains("Somebody who called " + foreign.digest());
+    assertThat(REFUSED).contains("An unknown peer " + foreign.digest());
   }
 
   @Test

@@ -16,6 +16,7 @@ import dev.regent.protocol.Token;
 import dev.regent.protocol.message.Envelope;
 import dev.regent.protocol.message.Instruction;
 import dev.regent.protocol.message.Message;
+import dev.regent.protocol.text.MessageText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -167,7 +168,7 @@ final class AgentEffectRunner {
     try {
       end.accept(outcome(job));
     } catch (Error broken) {
-      end.accept(new JobResult.Failed("unforeseen", String.valueOf(broken), true));
+      end.accept(internalError(broken));
       throw broken;
     }
   }
@@ -182,9 +183,15 @@ final class AgentEffectRunner {
       ports.lost().accept(String.valueOf(lost.getMessage()));
       return new JobResult.Failed("guard-lost", String.valueOf(lost.getMessage()), false);
     } catch (RuntimeException unforeseen) {
-      LOG.error("job ended by an unforeseen exception job={}", job, unforeseen);
-      return new JobResult.Failed("unforeseen", String.valueOf(unforeseen), true);
+      LOG.error("a job failed with an internal error: job={}", MessageText.kind(job), unforeseen);
+      return internalError(unforeseen);
     }
+  }
+
+  private static JobResult internalError(Throwable cause) {
+    String detail = cause.getMessage() == null ? "" : " (%s)".formatted(cause.getMessage());
+    return new JobResult.Failed(
+        "unforeseen", "internal error%s; see the daemon's log".formatted(detail), true);
   }
 
   private void cancel(long number) {

@@ -40,7 +40,7 @@ final class Neighbourhood {
                         .formatted(
                             Math.max(own.timeline(), other.timeline()),
                             Math.min(own.timeline(), other.timeline())))
-                .endedBy("stop it and move its data directory away; Regent copies it anew"))
+                .endedBy("stop it and move its data directory away; Regent then reinitializes it"))
         : Optional.empty();
   }
 }

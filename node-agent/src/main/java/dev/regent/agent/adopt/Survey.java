@@ -73,7 +73,8 @@ record Survey(Postmaster server, ServerFacts facts, PostgresSettings wanted) {
     List<Finding> changes = new ArrayList<>();
     if (!facts.standby()) {
       changes.add(
-          Finding.changes("the roles regent, regent_repl and regent_rewind are made, or mended"));
+          Finding.changes(
+              "the roles regent, regent_repl and regent_rewind are created or repaired"));
       changes.add(
           Finding.changes(
               "%s gets a line by which Regent names the synchronous standbys after resume%s"
@@ -107,7 +108,7 @@ record Survey(Postmaster server, ServerFacts facts, PostgresSettings wanted) {
       costs.add(
           Finding.warning(
               "without data checksums and wal_log_hints this server cannot be rewound if it fails"
-                  + " before its first restart: it would be copied anew"));
+                  + " before its first restart: it would be reinitialized"));
     }
     String slot = facts.setting("primary_slot_name");
     if (!slot.isEmpty()) {
@@ -160,9 +161,9 @@ record Survey(Postmaster server, ServerFacts facts, PostgresSettings wanted) {
     }
     if (facts.standby() && facts.upstream().isEmpty()) {
       obstacles.add(
-          Finding.obstacle("this standby follows nobody at the moment")
+          Finding.obstacle("this standby is not streaming at the moment")
               .endedBy(
-                  "see its log, and primary_conninfo; or stop it and let Regent copy it anew"));
+                  "see its log, and primary_conninfo; or stop it and let Regent reinitialize it"));
     }
     return obstacles;
   }

@@ -113,7 +113,7 @@ public final class Container {
    */
   public Optional<RunningContainer> look() throws IOException {
     if (!isIdle()) {
-      throw toBeMade("runs a program of its own (regent adopt --replace-container ends that)");
+      throw toBeMade("runs its own entry point (regent adopt --replace-container changes that)");
     }
     Optional<RunningContainer> running = first().map(first -> new RunningContainer(first, user));
     if (running.isPresent()) {

@@ -63,7 +63,7 @@ final class RootSocket implements AutoCloseable {
       } catch (ClosedChannelException end) {
         return;
       } catch (IOException failed) {
-        LOG.warn("root's socket takes nobody at the moment: {}", failed.getMessage());
+        LOG.warn("cannot accept connections on root's socket: {}", failed.getMessage());
         LockSupport.parkNanos(PAUSE.toNanos());
       }
     }

@@ -106,7 +106,7 @@ final class MachineChecks {
     }
     return Diagnosis.look(
         about,
-        "with Linux %s recovery from a crash takes longer%s; 5.8 or later mends that"
+        "with Linux %s recovery from a crash takes longer%s; 5.8 or later fixes that"
             .formatted(
                 release.name(),
                 release.hasPidfd() ? "" : ", and the end of PostgreSQL is noticed later"));

@@ -3,6 +3,7 @@ package dev.regent.agent.hook;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.engine.Warnings;
+import dev.regent.agent.process.Failure;
 import dev.regent.config.settings.LocalSettings;
 import dev.regent.controller.actor.CellSystem;
 import dev.regent.controller.actor.VoterView;
@@ -97,7 +98,7 @@ public final class DatabaseHooks {
     try {
       return Optional.of(cell.ask(database, command, ANSWER).toCompletableFuture().join());
     } catch (CompletionException noAnswer) {
-      LOG.warn("the history may lack {}: {}", command, noAnswer.getMessage());
+      LOG.warn("the history may lack the result of a hook: {}", Failure.describe(noAnswer));
       return Optional.empty();
     }
   }

@@ -13,6 +13,7 @@ import dev.regent.agent.postgres.JobRunner;
 import dev.regent.agent.postgres.PostgresSettings;
 import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.protocol.ServerSettings;
+import dev.regent.protocol.text.DurationFormat;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -108,7 +109,8 @@ public final class GaussEngine implements ManagedEngine {
 
   private void stop() throws JobFailed, IOException {
     if (!server.stop(STOP_LIMIT)) {
-      throw JobFailed.retry("still-stopping", "openGauss has not ended within " + STOP_LIMIT);
+      throw JobFailed.retry(
+          "still-stopping", "openGauss has not stopped within " + DurationFormat.of(STOP_LIMIT));
     }
   }
 

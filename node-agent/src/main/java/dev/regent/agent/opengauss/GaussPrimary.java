@@ -9,6 +9,7 @@ import dev.regent.agent.sql.Sql;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.text.DurationFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -101,10 +102,13 @@ record GaussPrimary(GaussServer server, GaussConfig config, GaussRecovery recove
     }
     if (!server.stop(job.bound())) {
       if (!job.immediateOnBound()) {
-        throw JobFailed.retry("stop-bound", "openGauss did not stop within " + job.bound());
+        throw JobFailed.retry(
+            "stop-bound", "openGauss did not stop within " + DurationFormat.of(job.bound()));
       }
       recovery.kill();
-      throw JobFailed.stop("stopped-immediately", "killed after the bound of " + job.bound());
+      throw JobFailed.stop(
+          "stopped-immediately",
+          "killed because it did not stop within " + DurationFormat.of(job.bound()));
     }
     ByteBuffer control =
         ByteBuffer.wrap(server.files().readBytes(server.data().resolve("global/pg_control")))
@@ -127,7 +131,8 @@ record GaussPrimary(GaussServer server, GaussConfig config, GaussRecovery recove
     if (!server.waits().until(near, GaussServer.STEP, SENDER_LIMIT)) {
       throw JobFailed.retry(
           "target-lags",
-          "%s did not replay up to %s within %s".formatted(job.target(), written, SENDER_LIMIT));
+          "%s did not replay up to %s within %s"
+              .formatted(job.target(), written, DurationFormat.of(SENDER_LIMIT)));
     }
   }
 

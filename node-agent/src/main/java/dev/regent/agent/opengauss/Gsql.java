@@ -3,6 +3,7 @@ package dev.regent.agent.opengauss;
 import com.google.errorprone.annotations.CompileTimeConstant;
 import dev.regent.agent.postgres.DataProcesses;
 import dev.regent.agent.postgres.JobFailed;
+import dev.regent.agent.process.Failure;
 import dev.regent.agent.sql.Sql;
 import dev.regent.protocol.text.DurationFormat;
 import java.io.BufferedReader;
@@ -136,7 +137,7 @@ final class Gsql implements AutoCloseable {
     try (BufferedReader reader = session.gsql().inputReader()) {
       reader.lines().forEach(session.lines()::add);
     } catch (IOException | UncheckedIOException closed) {
-      session.lines().add(closed.toString());
+      session.lines().add(Failure.describe(closed));
     }
     session.lines().add(GONE);
   }

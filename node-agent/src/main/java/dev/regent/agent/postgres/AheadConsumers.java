@@ -77,7 +77,7 @@ final class AheadConsumers {
                     "consumers of these logical slots may have changes that were lost with the old"
                         + " primary, and lack others made here since: "
                         + String.join(", ", ahead)
-                        + "; compare them, or make the slots again and copy the data anew"
+                        + "; compare them, or recreate the slots and copy the data again"
                         + " (docs/operations.md, Replication slots)")
                 .filter(_ -> !ahead.isEmpty()));
   }

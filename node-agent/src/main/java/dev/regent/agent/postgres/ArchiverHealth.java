@@ -55,7 +55,7 @@ record ArchiverHealth(Look look, Optional<Duration> failingSince, Duration silen
     if (failingSince.filter(since -> isLongAgo(since, PATIENCE)).isPresent()) {
       return Optional.of(
           "archiving of %s fails: %s"
-              .formatted(look.failing().orElseThrow(), consequence("mend the archive")));
+              .formatted(look.failing().orElseThrow(), consequence("fix the archive")));
     }
     return isLongAgo(silentSince, LONGEST)
         ? Optional.of(

@@ -55,7 +55,8 @@ record BackupCopy(ServerContext server) {
   /** Says in {@code status} why the upstream is copied after all. */
   void giveUp(UpstreamServer upstream, String why) {
     String text =
-        "copy-program was of no use, so the copy comes from " + upstream.upstream().node();
+        "copy-program gave no usable backup, so the base backup comes from "
+            + upstream.upstream().node();
     server.warnings().set(WARNING, Optional.of(text + ": " + why));
   }
 

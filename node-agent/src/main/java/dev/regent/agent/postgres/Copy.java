@@ -221,7 +221,7 @@ record Copy(ServerContext server, Directory directory) {
   private JobFailed noSpace(Volumes.Need need) throws IOException {
     return JobFailed.retry(
         "no-space",
-        "a copy needs %d bytes in %s, where %d are free; free some, or remove what nobody needs"
+        "a base backup needs %d bytes in %s, but only %d are free; free some space"
                 .formatted(need.bytes(), need.place(), need.usable())
             + " of %s*".formatted(server.layout().sibling(KEPT)));
   }
@@ -229,7 +229,10 @@ record Copy(ServerContext server, Directory directory) {
   private void requireSame(UpstreamServer upstream, Path side) throws JobFailed {
     Optional<SystemId> copied = ControlFile.systemIdOf(server.files(), side);
     if (!copied.equals(Optional.of(upstream.upstream().systemId()))) {
-      throw JobFailed.stop("wrong-system-id", "the copy is of " + copied);
+      throw JobFailed.stop(
+          "wrong-system-id",
+          "the base backup has the wrong system identifier: "
+              + copied.map(SystemId::toString).orElse("unreadable"));
     }
   }
 }

@@ -37,7 +37,8 @@ record Following(ServerContext server, Optional<Upstream> through) {
     if (!follows) {
       throw JobFailed.retry(
           NOT_STREAMING,
-          "no progress towards %s of %s, at %s".formatted(target, upstream.upstream(), reached()));
+          "no progress towards %s of %s, at %s"
+              .formatted(target, upstream.upstream().node(), reached()));
     }
   }
 

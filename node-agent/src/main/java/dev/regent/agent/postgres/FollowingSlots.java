@@ -284,6 +284,6 @@ final class FollowingSlots {
                     "replication slots did not follow to the new primary: "
                         + String.join(", ", names)
                         + "; their consumers lack changes: make the slots again there and copy"
-                        + " the data anew (docs/operations.md, Replication slots)"));
+                        + " the data again (see docs/operations/replication-slots.md)"));
   }
 }

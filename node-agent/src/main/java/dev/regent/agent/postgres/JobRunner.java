@@ -4,6 +4,7 @@ import dev.regent.agent.container.ContainerUnfit;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.engine.ManagedEngine;
+import dev.regent.agent.process.Failure;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -42,7 +43,7 @@ public final class JobRunner {
     } catch (ContainerUnfit unfit) {
       return new JobResult.Failed("container-unfit", String.valueOf(unfit.getMessage()), true);
     } catch (IOException failed) {
-      return new JobResult.Failed("file-failed", String.valueOf(failed), true);
+      return new JobResult.Failed("file-failed", Failure.describe(failed), true);
     } catch (InterruptedException cancelled) {
       Thread.currentThread().interrupt();
       return new JobResult.Failed("cancelled", "cancelled while another job ran", true);

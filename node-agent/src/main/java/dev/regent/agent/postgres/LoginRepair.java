@@ -78,7 +78,7 @@ final class LoginRepair {
                   "PostgreSQL refuses Regent's own login, so this node cannot be looked at: %s; %s"
                       .formatted(how.getMessage(), reason)));
     } catch (IOException | JobFailed failed) {
-      LOG.warn("roles are not mended reason={}", failed.getMessage());
+      LOG.warn("cannot repair Regent's roles: {}", failed.getMessage());
     }
   }
 
@@ -91,7 +91,7 @@ final class LoginRepair {
         .set(
             MENDED,
             Optional.of(
-                "somebody changed Regent's roles (%s), by ALTER ROLE or a dump of another cell;"
+                "Regent's roles were changed (%s), by ALTER ROLE or a dump of another cluster;"
                         .formatted(String.join(", ", RolePasswords.ROLES))
                     + " they have their rights and the passwords of the password files again;"
                     + " to change a password change its file on all data nodes and restart the"
@@ -121,7 +121,7 @@ final class LoginRepair {
       return Optional.empty();
     } catch (JobFailed failed) {
       return Optional.of(
-          "nor does it let the user %s mend it by the socket in %s: %s; log in as a superuser and"
+          "nor does it let the user %s fix it via the socket in %s: %s; log in as a superuser and"
                   .formatted(user, server.layout().run(), failed.getMessage())
               + " give the role regent SUPERUSER, LOGIN and the password of its file");
     } finally {

@@ -67,7 +67,7 @@ public final class PgBouncers {
 
     @Override
     public String toString() {
-      return all.toString();
+      return all.size() + " PgBouncer instances";
     }
   }
 

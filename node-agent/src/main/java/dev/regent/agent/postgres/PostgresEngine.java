@@ -13,6 +13,7 @@ import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.report.ServerInfo;
+import dev.regent.protocol.text.DurationFormat;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -251,7 +252,7 @@ public final class PostgresEngine implements ManagedEngine {
     if (!Switchover.stop(server, STOP_LIMIT)) {
       throw JobFailed.retry(
           "still-stopping",
-          "PostgreSQL has not ended within " + STOP_LIMIT + "; it goes on ending");
+          "PostgreSQL is still shutting down after " + DurationFormat.of(STOP_LIMIT));
     }
   }
 

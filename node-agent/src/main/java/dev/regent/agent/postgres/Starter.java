@@ -173,7 +173,7 @@ record Starter(ServerContext server, Directory directory, SyncControl sync, int 
     if (!version.equals(Integer.toString(major))) {
       throw JobFailed.stop(
           "wrong-version",
-          "%s is of version '%s', the programs in %s are %d"
+          "%s is of version '%s', the binaries in %s are %d"
               .formatted(server.layout().data(), version, server.settings().binDirectory(), major));
     }
   }

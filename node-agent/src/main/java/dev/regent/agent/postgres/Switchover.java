@@ -6,6 +6,7 @@ import dev.regent.agent.guard.Guard;
 import dev.regent.agent.postgres.MachineNeeds.Finding;
 import dev.regent.agent.postgres.PostgresSettings.Peer;
 import dev.regent.agent.process.Libc;
+import dev.regent.protocol.text.DurationFormat;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -168,7 +169,8 @@ record Switchover(ServerContext server, PgBouncers pgbouncers) {
     if (!server.waits().until(confirmed, STEP, ANSWER)) {
       throw JobFailed.retry(
           "target-silent",
-          "%s did not confirm position %s within %s".formatted(job.target(), written, ANSWER));
+          "%s did not confirm position %s within %s"
+              .formatted(job.target(), written, DurationFormat.of(ANSWER)));
     }
   }
 
@@ -207,11 +209,14 @@ record Switchover(ServerContext server, PgBouncers pgbouncers) {
 
   private JobFailed boundReached(Job.StopForSwitchover job) {
     if (!job.immediateOnBound()) {
-      return JobFailed.retry("stop-bound", "PostgreSQL did not stop within " + job.bound());
+      return JobFailed.retry(
+          "stop-bound", "PostgreSQL did not stop within " + DurationFormat.of(job.bound()));
     }
     return switch (server.guard().kill(true)) {
       case Guard.Answer.Done() ->
-          JobFailed.stop("stopped-immediately", "killed after the bound of " + job.bound());
+          JobFailed.stop(
+              "stopped-immediately",
+              "killed because it did not stop within " + DurationFormat.of(job.bound()));
       case Guard.Answer.Refused(String reason) -> JobFailed.retry("guard-refused", reason);
     };
   }

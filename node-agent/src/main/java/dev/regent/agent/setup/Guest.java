@@ -104,6 +104,6 @@ record Guest(
   /** Without the secret. */
   @Override
   public String toString() {
-    return "Guest[%s]".formatted(machine);
+    return "guest " + machine.name();
   }
 }

@@ -54,8 +54,8 @@ public record InvitingMachine(
       throws SetupRefused, IOException, InterruptedException {
     if (settings.cell().security().isEmpty()) {
       throw new SetupRefused(
-          "this cell is open: a new machine needs its configuration and passwords alone, see"
-              + " docs/operations.md; or secure the cell first, see docs/security.md");
+          "this cluster is unsecured, so a new machine needs only its configuration and passwords;"
+              + " see docs/operations/nodes.md, or secure the cluster first (docs/security.md)");
     }
     Function<String, Offer> offer = offer(role);
     MemberKey key = MemberKey.read(NodeKey.file(settings.local()));

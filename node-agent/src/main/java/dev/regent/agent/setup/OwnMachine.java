@@ -93,7 +93,7 @@ public record OwnMachine(NodeId name, Optional<Path> programs, Optional<Path> da
         .orElseThrow(() ->
             new SetupRefused(
                 "no PostgreSQL is installed here; install it (Debian, Ubuntu: apt-get install"
-                    + " postgresql), or say with --bin-directory where its programs are"));
+                    + " postgresql), or name the directory of its binaries with --bin-directory"));
   }
 
   /** The major version of its PostgreSQL. */

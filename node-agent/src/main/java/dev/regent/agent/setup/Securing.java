@@ -87,7 +87,7 @@ public record Securing(Path node, LoadResult.Loaded settings, Consumer<String> s
           .filter(one -> one.role() == machine.role())
           .isEmpty()) {
         throw new SetupRefused(
-            machine.name() + " is no such node of this cell; nothing was changed");
+            machine.name() + " is not a node of this cluster; nothing was changed");
       }
       keys.append("    %s = \"%s\"\n".formatted(machine.name(), machine.key().hex()));
     }
@@ -113,7 +113,7 @@ public record Securing(Path node, LoadResult.Loaded settings, Consumer<String> s
 
   private static void requireReady(NodeId node, String answer) throws SetupRefused {
     if (!answer.equals(Guest.READY)) {
-      throw new SetupRefused("on %s: %s; the cell is open as before".formatted(node, answer));
+      throw new SetupRefused("on %s: %s; the cluster is still unsecured".formatted(node, answer));
     }
   }
 }

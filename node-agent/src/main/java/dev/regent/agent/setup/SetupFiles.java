@@ -73,9 +73,9 @@ public record SetupFiles(Path node, Path state, Path root, List<DistributionClus
         List.of(node, shared(CLUSTER), shared(CELL), secrets(), state.resolve("journal.sqlite"))) {
       if (Files.exists(file)) {
         throw new SetupRefused(
-            "this machine has been set up: %s is there. regent status shows its cell; to begin"
+            "this machine has been set up: %s exists. regent status shows its cluster; to start"
                     .formatted(file)
-                + " anew, stop regent and move that away");
+                + " over, stop regent and move that file away");
       }
     }
   }

@@ -33,7 +33,7 @@ class RolesTest {
         client.commit();
       }
       TestNode.await(() -> isIn(a), "the password of the file");
-      TestNode.await(() -> warnings(a).contains("somebody changed Regent's roles"), "said");
+      TestNode.await(() -> warnings(a).contains("Regent's roles were changed"), "said");
       assertThat(
               a.query(
                   "SELECT rolreplication AND has_function_privilege('regent_rewind',"

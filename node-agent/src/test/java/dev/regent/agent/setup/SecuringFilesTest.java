@@ -52,7 +52,7 @@ class SecuringFilesTest {
     // The first machine writes last.
     for (String unable : List.of("a", "b")) {
       Path obstacle = Files.createDirectory(file(unable, ".cell.conf.new"));
-      assertThatThrownBy(this::enable).hasMessageContaining("open as before");
+      assertThatThrownBy(this::enable).hasMessageContaining("still unsecured");
       assertOpen();
       assertThat(NODES).noneMatch(this::hasAuthority);
       Files.delete(obstacle);

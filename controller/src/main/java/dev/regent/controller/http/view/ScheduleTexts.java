@@ -5,8 +5,8 @@ import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
+import dev.regent.protocol.text.MessageText;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 /** Scheduled commands in words. */
@@ -53,12 +53,7 @@ final class ScheduleTexts {
       case Command.SetVote vote -> vote.votes() ? "give-vote" : "take-vote";
       case Command.RunTask task ->
           task.kind() == NodeTask.Kind.COPY ? "reinit" : Words.of(task.kind());
-      case Command _ ->
-          command
-              .getClass()
-              .getSimpleName()
-              .replaceAll("(?<=.)(?=[A-Z])", "-")
-              .toLowerCase(Locale.ROOT);
+      case Command _ -> MessageText.kind(command);
     };
   }
 

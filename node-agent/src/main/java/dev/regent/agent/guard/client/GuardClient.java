@@ -3,6 +3,7 @@ package dev.regent.agent.guard.client;
 import dev.regent.agent.guard.core.Armed;
 import dev.regent.agent.guard.core.GuardCommand;
 import dev.regent.agent.guard.wire.FromGuard;
+import dev.regent.agent.process.Failure;
 import dev.regent.protocol.Session;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.text.DurationFormat;
@@ -113,8 +114,8 @@ public final class GuardClient extends CommandedGuard {
         close();
         throw new OtherVersionException(version);
       }
-      case FromGuard.Answered it -> throw new IOException("an answer before the welcome: " + it);
-      case FromGuard.PostgresGone it -> throw new IOException("news before the welcome: " + it);
+      case FromGuard.Answered _, FromGuard.PostgresGone _ ->
+          throw new IOException("the guard sent a message before its greeting");
     }
   }
 
@@ -122,7 +123,7 @@ public final class GuardClient extends CommandedGuard {
     try {
       connection.listen(listeners::tellGone);
     } catch (IOException broken) {
-      lose("the guard is gone or serves a newer daemon: " + broken);
+      lose("the guard is gone or serves a newer daemon: " + Failure.describe(broken));
     }
   }
 
@@ -140,7 +141,7 @@ public final class GuardClient extends CommandedGuard {
     try {
       return translate(await(connection.ask(command), deadline));
     } catch (IOException | ExecutionException broken) {
-      lose("the guard is gone or serves a newer daemon: " + broken.getMessage());
+      lose("the guard is gone or serves a newer daemon: " + Failure.describe(broken));
     } catch (TimeoutException silent) {
       lose(
           "the guard did not answer "

@@ -8,6 +8,7 @@ import dev.regent.agent.guard.core.Launch;
 import dev.regent.agent.os.Account;
 import dev.regent.agent.os.OpenFile;
 import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.process.Failure;
 import dev.regent.agent.process.ProcessStat;
 import dev.regent.agent.process.Processes;
 import java.io.File;
@@ -65,7 +66,9 @@ final class ChildStarter {
       loop.post(new GuardInput.PostgresStarted(effect.asker(), child.pid()));
       reap(child);
     } catch (IOException problem) {
-      loop.post(new GuardInput.StartFailed(effect.asker(), "not started: " + problem));
+      loop.post(
+          new GuardInput.StartFailed(
+              effect.asker(), "cannot start the server: " + Failure.describe(problem)));
     }
   }
 
@@ -114,7 +117,7 @@ final class ChildStarter {
       return command;
     }
     if (!files.isRegularFile(SETPRIV)) {
-      log.say("no " + SETPRIV + ": postgres will outlive a guard that is killed");
+      log.say(SETPRIV + " is missing, so postgres will keep running if the guard is killed");
       return command;
     }
     List<String> words = new ArrayList<>(List.of(SETPRIV.toString(), "--pdeathsig", "QUIT", "--"));
@@ -127,7 +130,7 @@ final class ChildStarter {
     try {
       Processes.exposeToOomKiller(pid);
     } catch (IOException problem) {
-      log.say("oom_score_adj of postgres stays: " + problem);
+      log.say("cannot reset oom_score_adj of postgres: " + Failure.describe(problem));
     }
   }
 

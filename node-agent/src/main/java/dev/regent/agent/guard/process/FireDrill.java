@@ -1,6 +1,7 @@
 package dev.regent.agent.guard.process;
 
 import dev.regent.agent.guard.GuardSettings;
+import dev.regent.agent.process.Failure;
 import dev.regent.agent.process.Killer;
 import dev.regent.agent.process.ProcessStat;
 import java.io.File;
@@ -33,7 +34,7 @@ final class FireDrill {
       var _ = ProcessStat.realUid(victim.pid());
       Look.at(nobodyElse, settings, new byte[0], 0);
     } catch (IOException noSleep) {
-      log.say("fire drill without a victim: " + noSleep);
+      log.say("cannot start a process to rehearse fencing on: " + Failure.describe(noSleep));
     }
     settings.account().killAll(nobodyElse, Killer.Manner.ORDERLY, BOUND);
   }

@@ -4,6 +4,7 @@ import dev.regent.agent.guard.GuardFiles;
 import dev.regent.agent.guard.core.GuardEffect;
 import dev.regent.agent.guard.core.GuardInput;
 import dev.regent.agent.guard.core.Manner;
+import dev.regent.agent.process.Failure;
 import dev.regent.agent.process.Killer;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -11,8 +12,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Carries out effects, each kind on a thread of its own, and posts how they ended. A killing at
- * once waits for nothing else, not even for an orderly one.
+ * Performs effects, each kind on its own thread, and posts their results. An immediate kill waits
+ * for nothing else, not even for a kill that began with SIGQUIT.
  */
 final class GuardEffectRunner {
   private static final Duration KILL_BOUND = Duration.ofSeconds(3);
@@ -42,7 +43,7 @@ final class GuardEffectRunner {
   }
 
   void kill(GuardEffect.KillAll effect) {
-    log.say("kill manner=" + effect.manner() + " spare=" + effect.spare() + " for=" + who(effect));
+    log.say(describe(effect));
     Worker worker =
         switch (effect.manner()) {
           case AT_ONCE -> killsAtOnce;
@@ -58,7 +59,10 @@ final class GuardEffectRunner {
   void promote(GuardEffect.SignalPromote effect) {
     disk.begin(() -> {
       Optional<String> refusal = promoter.promote(effect);
-      log.say("promote token=" + effect.token() + " refusal=" + refusal);
+      log.say(
+          refusal.map(why -> "promotion refused: " + why).orElse("promotion signalled")
+              + " token="
+              + effect.token());
       loop.post(new GuardInput.PromoteEnded(effect.asker(), refusal));
     });
   }
@@ -89,7 +93,7 @@ final class GuardEffectRunner {
             .orElseGet(() ->
                 files.settings().account().killAll(data(), manner(effect.manner()), KILL_BOUND));
     long millis = (System.nanoTime() - start) / 1_000_000L;
-    log.say("killed left=" + outcome.left() + " millis=" + millis);
+    log.say("finished killing after " + millis + " ms: surviving=" + outcome.left());
     loop.post(new GuardInput.Killed(effect.asker(), effect.spare().isEmpty(), outcome.left()));
   }
 
@@ -99,7 +103,7 @@ final class GuardEffectRunner {
       log.say("stored paused=" + paused);
       return Optional.empty();
     } catch (IOException problem) {
-      return Optional.of("paused=" + paused + " could not be stored: " + problem);
+      return Optional.of("cannot store paused=" + paused + ": " + Failure.describe(problem));
     }
   }
 
@@ -114,7 +118,10 @@ final class GuardEffectRunner {
     };
   }
 
-  private static String who(GuardEffect.KillAll effect) {
-    return effect.asker().isPresent() ? "daemon" : "guard";
+  private static String describe(GuardEffect.KillAll effect) {
+    return "killing the processes of the data directory"
+        + effect.spare().map(pid -> " except postmaster " + pid).orElse("")
+        + (effect.manner() == Manner.ORDERLY ? " with SIGQUIT, then SIGKILL" : " with SIGKILL")
+        + (effect.asker().isPresent() ? ": requested by the daemon" : ": decided by the guard");
   }
 }

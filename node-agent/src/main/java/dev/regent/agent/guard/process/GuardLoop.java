@@ -11,6 +11,7 @@ import dev.regent.agent.guard.core.GuardStep;
 import dev.regent.agent.guard.wire.FromGuard;
 import dev.regent.agent.guard.wire.ToGuard;
 import dev.regent.agent.guard.wire.Wire;
+import dev.regent.agent.process.Failure;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
@@ -113,7 +114,7 @@ final class GuardLoop {
         hear(pipe, Wire.toGuard(body), runner);
       }
     } catch (IOException broken) {
-      close(pipe.id(), broken.toString());
+      close(pipe.id(), Failure.describe(broken));
       step(new GuardInput.ConnectionClosed(pipe.id()), runner);
     }
   }
@@ -164,7 +165,8 @@ final class GuardLoop {
       case GuardEffect.Welcome(long connection) -> send(connection, welcome());
       case GuardEffect.ReportGone(long connection) ->
           send(connection, Wire.frame(new FromGuard.PostgresGone()));
-      case GuardEffect.ClosePipe(long connection) -> close(connection, "a newer daemon is served");
+      case GuardEffect.ClosePipe(long connection) ->
+          close(connection, "a newer daemon has connected");
       case GuardEffect.KillAll kill -> runner.kill(kill);
       case GuardEffect.StartPostgres start -> runner.start(start);
       case GuardEffect.SignalPromote promote -> runner.promote(promote);
@@ -197,7 +199,7 @@ final class GuardLoop {
     try {
       pipe.send(frame);
     } catch (IOException broken) {
-      close(connection, broken.toString());
+      close(connection, Failure.describe(broken));
       post(new GuardInput.ConnectionClosed(connection));
     }
   }
@@ -205,7 +207,7 @@ final class GuardLoop {
   private void close(long connection, String why) {
     Pipe pipe = pipes.remove(connection);
     if (pipe != null) {
-      log.say("pipe closed connection=" + connection + " reason=" + why);
+      log.say("connection to the daemon closed: connection=" + connection + " reason=" + why);
       pipe.close();
     }
   }

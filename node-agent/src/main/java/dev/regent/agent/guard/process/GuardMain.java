@@ -8,6 +8,7 @@ import dev.regent.agent.guard.core.Watchdog;
 import dev.regent.agent.guard.core.WatchdogTerms;
 import dev.regent.agent.guard.wire.GuardArguments;
 import dev.regent.agent.os.LockFile;
+import dev.regent.agent.process.Failure;
 import dev.regent.agent.process.Libc;
 import java.io.DataInputStream;
 import java.io.FileInputStream;
@@ -36,7 +37,7 @@ public final class GuardMain {
       GuardFiles files = new GuardFiles(GuardArguments.parse(List.of(arguments)));
       guard(files, Machine.real(files.settings()));
     } catch (IOException | IllegalArgumentException | IllegalStateException problem) {
-      System.err.println(Instant.now() + " guard cannot begin: " + problem);
+      System.err.println(Instant.now() + " the guard cannot start: " + Failure.describe(problem));
       System.exit(CANNOT_BEGIN);
     }
   }
@@ -62,7 +63,15 @@ public final class GuardMain {
     GuardEffectRunner runner = new GuardEffectRunner(files, loop, machine, log);
     FireDrill.run(settings, log);
     ServerSocketChannel server = single.listen();
-    log.say("guard session=" + begin.session() + " paused=" + begin.paused() + " " + settings);
+    log.say(
+        "guard started: session="
+            + begin.session()
+            + " paused="
+            + begin.paused()
+            + " data-directory="
+            + settings.dataDirectory()
+            + settings.vip().map(vip -> " vip=" + String.join(",", vip.addresses())).orElse("")
+            + settings.watchdog().map(watchdog -> " watchdog=" + watchdog.device()).orElse(""));
     try {
       // Only now: threads inherit it, and the one that starts PostgreSQL must not have it.
       Libc.hurry();

@@ -1,6 +1,7 @@
 package dev.regent.agent.guard.process;
 
 import dev.regent.agent.guard.GuardFiles;
+import dev.regent.agent.process.Failure;
 import dev.regent.agent.process.Killer;
 import dev.regent.agent.process.Libc;
 import java.io.IOException;
@@ -76,7 +77,8 @@ final class LastAct {
       try {
         machine.watchdog().get().end();
       } catch (IOException problem) {
-        System.err.println(Instant.now() + " guard: the watchdog is not at rest: " + problem);
+        System.err.println(
+            Instant.now() + " guard: cannot disarm the watchdog: " + Failure.describe(problem));
       }
     }
   }

@@ -126,7 +126,7 @@ public final class LinuxWatchdog implements WatchdogDevice {
                   + " watchdogd, and no RuntimeWatchdogSec of systemd",
               failed);
       case DeviceFile.Failed failed when failed.errno() == DeviceFile.ENOTTY ->
-          new IOException(path + " lets nobody set a timeout: it is no watchdog", failed);
+          new IOException(path + " does not accept a timeout, so it is not a watchdog", failed);
       case DeviceFile.Failed failed -> new IOException(path + ": " + failed.getMessage(), failed);
       case IOException other -> other;
     };

@@ -7,6 +7,7 @@ import dev.regent.agent.guard.core.GuardEffect;
 import dev.regent.agent.guard.core.GuardRules;
 import dev.regent.agent.os.Account;
 import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.process.Failure;
 import dev.regent.agent.process.Libc;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -55,7 +56,7 @@ final class Promoter {
         return tooLate(effect);
       }
     } catch (IOException problem) {
-      return Optional.of("the promote file could not be written: " + problem);
+      return Optional.of("the promote file could not be written: " + Failure.describe(problem));
     }
     return account.signal(effect.pid(), Libc.SIGUSR1)
         ? Optional.empty()

@@ -7,6 +7,7 @@ import dev.regent.agent.guard.GuardSettings.VipSettings;
 import dev.regent.agent.guard.core.GuardEffect;
 import dev.regent.agent.guard.core.GuardInput;
 import dev.regent.agent.guard.core.GuardRules;
+import dev.regent.protocol.text.MessageText;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -48,7 +49,7 @@ final class VipEffectRunner {
   }
 
   private void end(GuardEffect.VipChange change, Optional<String> problem) {
-    problem.ifPresent(what -> log.say("vip change=" + change + " problem=" + what));
+    problem.ifPresent(what -> log.say(MessageText.kind(change) + " failed: " + what));
     loop.post(new GuardInput.VipEnded(change, problem));
   }
 
@@ -94,7 +95,7 @@ final class VipEffectRunner {
   }
 
   private void untold(String why) {
-    log.say("vip clients are not told when it goes: " + why);
+    log.say("cannot reset client connections when the VIP is removed: " + why);
   }
 
   private boolean mayHold(GuardEffect.AddVip add) {

@@ -106,7 +106,7 @@ class GuardWatchdogTest {
       Checks.done(guard.arm(token(1), in(Duration.ofSeconds(30))));
       Checks.await("tried", () -> bare.guardLog().contains("watchdog unavailable"));
 
-      Checks.refused(guard.promote(token(1)), "no watchdog: /dev/null lets nobody set a timeout");
+      Checks.refused(guard.promote(token(1)), "no watchdog: /dev/null does not accept a timeout");
       assertThat(bare.sql("select pg_is_in_recovery()")).isEqualTo("t");
     }
   }
@@ -119,7 +119,8 @@ class GuardWatchdogTest {
       bare.startPrimary(bare.attach(), token(1), Duration.ofSeconds(30));
 
       Checks.always("f", Duration.ofMillis(1500), () -> bare.sql("select pg_is_in_recovery()"));
-      assertThat(bare.guardLog()).containsOnlyOnce("watchdog unavailable reason=/dev/null lets");
+      assertThat(bare.guardLog())
+          .containsOnlyOnce("watchdog unavailable reason=/dev/null does not");
     }
   }
 

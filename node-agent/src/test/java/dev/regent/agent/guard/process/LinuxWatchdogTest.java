@@ -95,7 +95,7 @@ class LinuxWatchdogTest {
     Path file = Files.writeString(directory.resolve("file"), "content");
 
     assertThatThrownBy(real(Path.of("/dev/null"))::feed)
-        .hasMessage("/dev/null lets nobody set a timeout: it is no watchdog");
+        .hasMessage("/dev/null does not accept a timeout, so it is not a watchdog");
     assertThatThrownBy(real(file)::feed).hasMessage(file + " is no character device");
     assertThatThrownBy(real(directory.resolve("none"))::feed)
         .hasMessageEndingWith("none does not exist: is a watchdog driver loaded?");
