@@ -71,7 +71,7 @@ public record CommandWords(List<String> plain, SortedMap<String, String> options
   public long between(String option, long otherwise, long least, long most) throws Wrong {
     long number = number(option, otherwise);
     if (number < least || number > most) {
-      throw new Wrong("%s is %d to %d, got: %d".formatted(option, least, most, number));
+      throw new Wrong("%s must be %d to %d, got: %d".formatted(option, least, most, number));
     }
     return number;
   }
@@ -80,7 +80,7 @@ public record CommandWords(List<String> plain, SortedMap<String, String> options
   public long number(String option, long otherwise) throws Wrong {
     String word = options.getOrDefault(option, String.valueOf(otherwise));
     if (!word.matches("[0-9]{1,12}")) {
-      throw new Wrong("%s is a number, got: %s".formatted(option, word));
+      throw new Wrong("%s must be a number, got: %s".formatted(option, word));
     }
     return Long.parseLong(word);
   }

@@ -150,7 +150,7 @@ final class FuzzRun {
     terminal.out().println(text.lines().findFirst().orElse(""));
     Shrinking.Result result = Shrinking.of(scenario(done));
     if (result.outcome().passed()) {
-      terminal.out().println("  the schedule alone does not show it: the seed does");
+      terminal.out().println("  only the seed reproduces it; its steps alone do not");
       return;
     }
     Path file = directory.resolve("fuzz-%d.conf".formatted(done.seed()));
@@ -163,7 +163,7 @@ final class FuzzRun {
     terminal
         .out()
         .printf(
-            "  %d of %d steps show it too: %s%n",
+            "  %d of %d steps are enough to reproduce it: %s%n",
             result.scenario().steps().size(), done.outcome().steps().size(), file);
   }
 

@@ -89,7 +89,7 @@ final class HistoryRun {
       incident.remarks().forEach(line -> out.println("  " + line));
       out.printf("%n%s", ComparisonText.of(comparison));
       untranslated(incident.untranslated());
-      outcome.unsettled().ifPresent(it -> out.println("NOT all good after the end: " + it));
+      outcome.unsettled().ifPresent(it -> out.println("NOT healthy after the end: " + it));
       outcome.recording().broken().ifPresent(out::println);
       out.printf(
           "%nthe replay %s; longest outage %s%n",
@@ -102,7 +102,7 @@ final class HistoryRun {
     out.println(
         lines.isEmpty()
             ? "every recorded transition has its cause in the scenario, or follows from others"
-            : "not, or not exactly, translated:");
+            : "transitions that the replay omits or only approximates:");
     lines.forEach(line -> out.println("  " + line));
   }
 

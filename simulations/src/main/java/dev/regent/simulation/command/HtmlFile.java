@@ -33,7 +33,7 @@ final class HtmlFile {
   void regent(Play.Outcome outcome) {
     List<String> troubles =
         Stream.concat(
-                outcome.unsettled().map(it -> "not all good after the end: " + it).stream(),
+                outcome.unsettled().map(it -> "not healthy after the end: " + it).stream(),
                 outcome.recording().broken().stream())
             .toList();
     panels.add(

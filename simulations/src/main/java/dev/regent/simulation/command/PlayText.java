@@ -16,7 +16,7 @@ final class PlayText {
     text.append("from %s%n%n".formatted(outcome.scenario().source()));
     text.append(TimelineText.of(outcome.recording()));
     text.append("\n").append(TimelineText.of(outcome.findings()));
-    outcome.unsettled().ifPresent(it -> text.append("  NOT  all good after the end: " + it + "\n"));
+    outcome.unsettled().ifPresent(it -> text.append("  NOT  healthy after the end: " + it + "\n"));
     outcome.recording().broken().ifPresent(broken -> text.append("\n" + broken + "\n"));
     text.append(
         "%n%s: %s; longest outage %s, %d events, all invariants %s%n"

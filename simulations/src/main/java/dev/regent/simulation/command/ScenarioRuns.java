@@ -116,7 +116,7 @@ final class ScenarioRuns {
             .orElseThrow(() ->
                 new CommandWords.Wrong(
                     scenario.id()
-                        + " has no scheme to compare with; only the D scenarios have one"));
+                        + " has no model to compare with; only the D scenarios have one"));
     Recording recording = Schemes.run(scenario);
     List<Judge.Finding> findings = Judge.judge(recording, scheme.expected());
     boolean shown = findings.stream().allMatch(Judge.Finding::met);

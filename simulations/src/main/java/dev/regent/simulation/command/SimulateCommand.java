@@ -23,44 +23,47 @@ public final class SimulateCommand implements SubCommand {
       regent simulate mutants [--only ID,...] [--why]
       regent simulate speed [OPTION...]
 
-      Plays scenarios in virtual time under the rules that the daemon runs, and checks every
-      invariant after every event. SCENARIO is an id that the list shows, or a file.
+      Run failure scenarios in virtual time with the daemon's own decision code, and check
+      every invariant after every event. SCENARIO is a file, or an ID from simulate list.
 
-        --all              every scenario that comes with Regent, a line for each
-        --compare          first run the scenario on its model of another deployment
-        --table            a Markdown table with both outcomes
-        --json             one JSON object for each scenario
-        --html FILE        one scenario as a page with a picture, for a browser; needs no network
-        --forms            what may happen in a scenario file and what may be expected
+        --all              Run every built-in scenario, and print one line for each
+        --compare          First run the scenario on its model of another deployment
+        --table            Print a Markdown table with both outcomes
+        --json             Print one JSON object for each scenario
+        --html FILE        Write one scenario's timeline as a self-contained web page
+        --forms            List the actions and conditions that scenario files can use
 
-      --from-history: what a real cluster recorded, played again. DUMP is a file with what
-      regent history --json --limit 1000 printed; also takes --html and --json
+      --from-history replays what a real cluster recorded. DUMP is a file with the output of
+      regent history --json --limit 1000. It also accepts --html and --json.
 
-        --out FILE         the incident as a scenario file, to change it and ask what if
+        --out FILE         Write the incident as a scenario file that you can edit
 
-      explore: every order of events of the ledger and of the lease within small bounds, or large
-      ones; exit code 1 when a rule was broken or a search had to give up
+      explore checks every order of ledger and lease events within small bounds, or larger
+      ones with --large. The exit code is 1 if a rule was broken or a search was incomplete.
 
-      cuts: every cut of a network of three nodes, with every leader and every primary, and how
-      long it takes until a leased primary commits and obeys for good
+      cuts tries every partition of three nodes, with every coordinator and every primary,
+      and reports how long the cluster takes to become stable and accept commits.
 
-      mutants: check that the simulator finds deliberate bugs in the rules; only in a checkout
+      mutants checks that the simulator finds deliberate bugs. It needs a checkout.
 
-      fuzz: random cells and faults; exit code 1 when a seed broke an invariant
+      fuzz runs random clusters and faults. The exit code is 1 if an invariant was broken.
 
-        --seeds N          how many; default 1000
-        --from S           the first; default 1
-        --seconds T        virtual seconds of trouble in each; default 120
-        --members          only those in which nodes and voters come and go all the time
-        --jobs J           at once; default: one for each processor
-        --out DIRECTORY    where the shortest schedule of a seed that fails goes, a scenario file
+        --seeds N          Number of seeds (default: 1000)
+        --from S           First seed (default: 1)
+        --seconds T        Virtual seconds of faults for each seed (default: 120)
+        --members          Run only the seeds that keep adding and removing nodes
+        --jobs J           Number of seeds to run in parallel (default: one for each CPU)
+        --out DIRECTORY    Write each failing seed there as a minimal scenario file
 
-      speed: how many times real time one core simulates; the same seeds in each round
+      speed measures how much faster than real time one CPU simulates.
 
-        --seeds N          in a round; default 30
-        --from S           the first; default 2000001
-        --seconds T        virtual seconds of trouble in each; default 60
-        --rounds R         default 20; the first ones show what a start costs\
+        --seeds N          Number of seeds in each round (default: 30)
+        --from S           First seed (default: 2000001)
+        --seconds T        Virtual seconds of faults for each seed (default: 60)
+        --rounds R         Number of rounds, including the JVM's warm-up (default: 20)
+
+      Example:
+        regent simulate P-primary-alone\
       """;
 
   @Override
@@ -70,7 +73,7 @@ public final class SimulateCommand implements SubCommand {
 
   @Override
   public String summary() {
-    return "scenarios and random faults in virtual time, under the daemon's own rules";
+    return "Run failure scenarios in virtual time";
   }
 
   @Override
@@ -82,7 +85,8 @@ public final class SimulateCommand implements SubCommand {
   public int run(List<String> arguments, Terminal terminal) {
     try {
       return switch (arguments.isEmpty() ? "" : arguments.getFirst()) {
-        case "" -> throw new CommandWords.Wrong("say what to simulate; see regent help simulate");
+        case "" ->
+            throw new CommandWords.Wrong("specify what to simulate; see regent help simulate");
         case "explore" -> ExploreRun.run(rest(arguments), terminal);
         case "cuts" -> CutsRun.run(rest(arguments), terminal);
         case "mutants" -> mutants().execute(rest(arguments), terminal.out());
@@ -98,7 +102,7 @@ public final class SimulateCommand implements SubCommand {
       terminal.err().println(bad.getMessage());
       return ExitCodes.USAGE;
     } catch (IOException unreadable) {
-      terminal.err().println("regent: cannot be read or written: " + unreadable.getMessage());
+      terminal.err().println("regent: cannot read or write a file: " + unreadable.getMessage());
       return ExitCodes.FAILED;
     }
   }

@@ -50,7 +50,7 @@ final class SpeedRun {
         .out()
         .printf(
             Locale.ROOT,
-            "%s, %d processors, Java %s; %d seeds a round, %d s of trouble each%n",
+            "%s, %d CPUs, Java %s; %d seeds a round, %d s of faults each%n",
             processor(),
             Runtime.getRuntime().availableProcessors(),
             Runtime.version(),

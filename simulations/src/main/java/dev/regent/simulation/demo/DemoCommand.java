@@ -3,6 +3,7 @@ package dev.regent.simulation.demo;
 import dev.regent.agent.cli.ExitCodes;
 import dev.regent.agent.cli.SubCommand;
 import dev.regent.agent.cli.Terminal;
+import dev.regent.agent.process.Failure;
 import dev.regent.simulation.harness.cluster.ClusterDirectory;
 import dev.regent.simulation.harness.cluster.ClusterFiles;
 import dev.regent.simulation.harness.cluster.ClusterPlan;
@@ -32,7 +33,7 @@ public final class DemoCommand implements SubCommand {
 
   @Override
   public String summary() {
-    return "three nodes on this machine, to try or to drill";
+    return "Run a three-node cluster on this machine";
   }
 
   @Override
@@ -58,7 +59,7 @@ public final class DemoCommand implements SubCommand {
       terminal.err().println("regent: " + refused.getMessage());
       return ExitCodes.FAILED;
     } catch (IOException failed) {
-      terminal.err().println("regent: a file of the demo: " + failed);
+      terminal.err().println("regent: cannot use the demo's files: " + Failure.describe(failed));
       return ExitCodes.FAILED;
     }
   }
@@ -71,7 +72,7 @@ public final class DemoCommand implements SubCommand {
     ClusterDirectory place = ClusterDirectory.of(wanted, DemoPlanner.NODES, programs, screen::say);
     try (DirectoryLock _ = DirectoryLock.of(place.root())) {
       if (place.endProcesses()) {
-        screen.say("ended what an earlier demo had left running in " + place.root());
+        screen.say("stopped the processes that an earlier demo left running in " + place.root());
       }
       ClusterPlan plan = new DemoPlanner(options, programs, screen::say).plan(place);
       return run(options, new LocalCluster(plan, screen::say), screen, base.resolve(URLS));

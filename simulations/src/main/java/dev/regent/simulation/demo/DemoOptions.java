@@ -35,24 +35,27 @@ public record DemoOptions(
       """
       regent demo [OPTION...]
 
-      Starts three nodes on this machine, a and b with PostgreSQL and the witness w, each with an
-      address of its own, and says where to connect and what to try. Ctrl-C ends everything.
+      Start a three-node cluster on this machine: the data nodes a and b, and the witness w.
+      The demo prints where to connect and which faults to try. Press Ctrl-C to stop it.
 
-        --drill            instead, hurts them in every way, one by one, and prints a table;
-                           exit code 1 when a row was lost, two nodes were writable, or a drill did
-                           not end with two copies
-        --json FILE        with --drill: the results as a JSON array
-        --only FAULT,...   with --drill: these faults only
-        --runs N           with --drill: all of it N times, and medians
-        --load LOAD        with --drill: what the servers have to do besides: none; clients (8 of
-                           pgbench); bulk (a client loads 100 MB after 100 MB); checkpoint (the
-                           primary writes one); replay (the standby has 1 GB to replay, 256 MB on
-                           fewer than 4 processors)
-        --measure          instead, measures memory, idle CPU, start and PostgreSQL's own promotion
-        --profile NAME     default (lease 4 s) or fast (1.8 s)
-        --dir DIRECTORY    where everything lies; default .regent/demo
-        --keep             goes on with the database of the last demo there, and keeps the files
-        --vip ADDRESS      an address with prefix length that follows the primary, on device lo
+        --drill            Inject each fault in turn and print what clients saw. The exit
+                           code is 1 if a row was lost, two nodes were writable, or the
+                           cluster did not become redundant again.
+        --json FILE        With --drill, also write the results as a JSON array
+        --only FAULT,...   With --drill, inject only these faults
+        --runs N           With --drill, repeat all faults N times and print the medians
+        --load LOAD        With --drill, add a workload: none; clients (8 pgbench clients);
+                           bulk (repeated loads of 100 MB); checkpoint (in progress on the
+                           primary); replay (a backlog of 1 GB on the standby, or 256 MB
+                           with fewer than 4 CPUs)
+        --measure          Measure memory, idle CPU, startup time and promotion time
+        --profile NAME     Use the timing profile default (4 s lease) or fast (1.8 s)
+        --dir DIRECTORY    Keep all files in this directory (default: .regent/demo)
+        --keep             Reuse the previous demo's data, and keep the files afterwards
+        --vip ADDRESS      Move this address, with prefix length, with the primary on lo
+
+      Example:
+        regent demo --drill --only switchover,node-killed
 
       Faults: %s\
       """
@@ -151,7 +154,7 @@ public record DemoOptions(
     private String oneOf(String word, Optional<String> value, List<String> allowed) {
       String text = given(word, value).orElse("");
       if (!allowed.contains(text)) {
-        problem("%s is one of %s, got: %s".formatted(word, String.join(", ", allowed), text));
+        problem("%s must be one of %s, got: %s".formatted(word, String.join(", ", allowed), text));
       }
       return text;
     }
@@ -161,7 +164,7 @@ public record DemoOptions(
       for (String name : names) {
         if (!Faults.names().contains(name)) {
           problem(
-              "there is no fault '%s'; known: %s"
+              "there is no fault '%s'; the faults are: %s"
                   .formatted(name, String.join(", ", Faults.names())));
         }
       }
@@ -171,7 +174,7 @@ public record DemoOptions(
     private int count(String word, Optional<String> value) {
       String text = given(word, value).orElse("");
       if (!text.matches("[1-9][0-9]{0,3}")) {
-        problem("%s is a number from 1 to 9999, got: %s".formatted(word, text));
+        problem("%s must be a number from 1 to 9999, got: %s".formatted(word, text));
         return 1;
       }
       return Integer.parseInt(text);
@@ -185,7 +188,7 @@ public record DemoOptions(
       boolean isLoaded = !load.equals(Load.none().name());
       boolean isDrillOnly = json.isPresent() || !only.isEmpty() || runs != 1 || isLoaded;
       if (isDrillOnly && mode != Mode.DRILL) {
-        problem("--json, --only, --runs and --load go with --drill");
+        problem("--json, --only, --runs and --load need --drill");
       }
       return problem
           .<Parsed>map(Parsed.Bad::new)

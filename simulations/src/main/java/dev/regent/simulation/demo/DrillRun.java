@@ -90,7 +90,7 @@ final class DrillRun implements Drills.Audience {
     cell.nodes()
         .forEach(node -> {
           List<String> lines = cell.history(node);
-          screen.say("history as %s tells it (the last %d):".formatted(node, HISTORY_LINES));
+          screen.say("history on %s (the last %d lines):".formatted(node, HISTORY_LINES));
           lines
               .subList(Math.max(0, lines.size() - HISTORY_LINES), lines.size())
               .forEach(line -> screen.say("  " + line));

@@ -26,7 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** {@code regent demo --measure}: the figures of README, as a table. */
+/** {@code regent demo --measure}: prints resource usage and promotion times as a table. */
 final class Measurement {
   private static final Duration WATCH = Duration.ofSeconds(20);
   private static final Duration SETTLE = Duration.ofMinutes(2);
@@ -108,7 +108,7 @@ final class Measurement {
     for (int number = 1; number <= PROMOTIONS; number++) {
       Await.until(
           START_LIMIT,
-          "the cell is redundant",
+          "the cluster is redundant",
           () -> cell.status().filter(ClusterStatus::redundant).isPresent());
       Await.pass(CALM);
       millis.add(GrantToWrite.measure(cell, number).toMillis());

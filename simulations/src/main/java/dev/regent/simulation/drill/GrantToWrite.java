@@ -61,7 +61,7 @@ public final class GrantToWrite {
         .filter(line -> line.contains(" committed ") && line.contains(GRANTED))
         .map(line -> Instant.parse(line.substring(0, line.indexOf(' '))))
         .max(Comparator.naturalOrder())
-        .orElseThrow(() -> new DrillFailed("no log tells of the grant: " + logs));
+        .orElseThrow(() -> new DrillFailed("no log mentions the grant: " + logs));
   }
 
   private static List<String> lines(Path log) {

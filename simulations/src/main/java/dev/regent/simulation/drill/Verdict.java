@@ -69,8 +69,8 @@ final class Verdict {
     Optional<NodeId> now = settledPrimary();
     boolean moved = now.isPresent() && !now.get().equals(before);
     switch (observed.strike().fault().effect()) {
-      case MOVES -> require(moved, "the primary is to move, and did not");
-      case STAYS -> require(!moved, "the primary is to stay, and moved");
+      case MOVES -> require(moved, "the primary should have moved, but did not");
+      case STAYS -> require(!moved, "the primary should have stayed, but moved");
       case EITHER, DOWN -> {}
     }
     return now.map(NodeId::name).orElse("none");
@@ -102,7 +102,7 @@ final class Verdict {
       }
       return promised.missingIn(primary);
     } catch (SQLException | DrillFailed failed) {
-      problems.add("the rows could not be looked for: " + failed.getMessage());
+      problems.add("the rows could not be checked: " + failed.getMessage());
       return NOT_CHECKED;
     }
   }

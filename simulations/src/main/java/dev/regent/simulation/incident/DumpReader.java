@@ -54,7 +54,7 @@ final class DumpReader {
       throw wrong("line 1", "not a history; expected an object with entries: " + WANTED);
     }
     if (root.has("format") || root.has("version")) {
-      throw wrong("format", "made by a newer version, which says so; replay it with that one");
+      throw wrong("format", "written by a newer version; replay it with that version");
     }
     List<Transition> transitions = new ArrayList<>();
     for (int i = root.path("entries").size() - 1; i >= 0; i--) {

@@ -116,12 +116,12 @@ public final class Incident {
     List<String> remarks = new ArrayList<>(cell.assumed());
     if (!recorded.formed().isEmpty()) {
       remarks.add(
-          "the first %d transitions are left out: a replay begins with the cell at rest"
+          "the first %d transitions are left out: a replay begins with a stable cluster"
               .formatted(recorded.formed().size()));
     }
     if (recorded.shortened() > 0) {
       remarks.add(
-          "quiet times that were shortened to %s each: %d"
+          "idle periods that were shortened to %s each: %d"
               .formatted(Times.text(Recorded.MOST_QUIET), recorded.shortened()));
     }
     lead()

@@ -76,16 +76,16 @@ record IncidentCell(WorldSettings settings, List<String> assumed) {
     List<String> witnesses = new ArrayList<>(all);
     witnesses.removeAll(data);
     assumed.add(
-        "the history does not say its cell; seen in its transitions: data nodes %s, witnesses %s"
+        "the history lacks its cluster; its transitions mention data nodes %s, witnesses %s"
             .formatted(list(data), list(witnesses)));
     for (int i = 1; (data.size() + witnesses.size()) % 2 == 0 || all.size() < 3; i++) {
       String extra = "witness" + i;
       witnesses.add(extra);
       all.add(extra);
-      assumed.add("%s never shows in it; added, since 3 or 5 nodes vote".formatted(extra));
+      assumed.add("%s is not in the history, and was added to make 3 or 5 voters".formatted(extra));
     }
     ProtectionMode mode = synchronous ? ProtectionMode.AVAILABILITY : ProtectionMode.PERFORMANCE;
-    assumed.add("mode %s, by whether standbys confirmed writes".formatted(text(mode)));
+    assumed.add("mode %s, judging by the synchronous standbys".formatted(text(mode)));
     return new Dump.Cell(
         List.copyOf(data),
         witnesses,

@@ -143,18 +143,20 @@ final class Translation {
   private void translate(int index, Moment moment, Transition it) {
     switch (it.what()) {
       case GENESIS, BOOTSTRAP_STARTED ->
-          remark(moment, "a database is created; the replay begins with one that is there");
+          remark(moment, "the replay begins with an existing database cluster");
       case LEADER_ELECTED -> elected(index);
       case PRIMARY_GRANTED -> granted(moment);
       case PROMOTED, RESUMED -> serves(moment);
       case PRIMARY_REVOKED -> revoked(index);
       case PRIMARY_FENCED ->
-          remark(moment, "a person's word has no step; the replay waits for the lease instead");
+          remark(
+              moment,
+              "an operator's confirmation has no step; the replay waits for the lease instead");
       case RESTART_PLANNED ->
           cause(moment, step(moment, AT_ONCE, StepVerb.KILL_POSTMASTER, primary));
       case SWITCHOVER_STARTED -> switchover(moment);
       case SWITCHOVER_ABORTED ->
-          remark(moment, "what hindered it is not recorded; add it to the scenario");
+          remark(moment, "the obstacle is not recorded; add it to the scenario");
       case SYNC_PLANNED, MODE_RELAXED -> follows(moment);
       case MODE_ORDERED ->
           new TransitionWords(it)
@@ -164,13 +166,13 @@ final class Translation {
                   () -> remark(moment, "which mode was ordered is not recorded"));
       case SYNC_SET_CHANGED -> members(index);
       case MEMBERS_RECORDED, NODE_ADDED, VOTE_ORDERED, NODE_LEAVING, NODE_REMOVED ->
-          remark(moment, "the replay's cell has the members that it ended with");
+          remark(moment, "the replay's cluster has the members that it ended with");
       case VOTER_ADDED, VOTERS_SETTLED, VOTER_REMOVED ->
-          remark(moment, "the replay's cell has the voters that it ended with");
+          remark(moment, "the replay's cluster has the voters that it ended with");
       case NODE_TAGGED, TASK_ORDERED, TASK_ENDED, PARAMETERS_CHANGED, ACCESS_RULES_CHANGED ->
-          remark(moment, "no part of the replay: it is about PostgreSQL on single nodes");
+          remark(moment, "not replayed, because it concerns only PostgreSQL on single nodes");
       case COMMAND_SCHEDULED, SITE_CHANGED, SCHEDULE_ENDED, HOOK_RAN ->
-          remark(moment, "no part of the replay");
+          remark(moment, "not replayed");
       case VOTER_REPLACED -> replaced(moment);
       case PAUSED -> cause(moment, step(moment, Duration.ZERO, StepVerb.PAUSE));
       case RESUME_REQUESTED -> cause(moment, step(moment, Duration.ZERO, StepVerb.RESUME));
@@ -206,7 +208,7 @@ final class Translation {
 
   private void granted(Moment moment) {
     if (moment.transition().isReason("data-loss-accepted")) {
-      remark(moment, "a person's acceptance of loss has no step; the replay waits instead");
+      remark(moment, "an operator's acceptance of loss has no step; the replay waits instead");
     } else {
       follows(moment);
     }

@@ -3,6 +3,7 @@ package dev.regent.simulation.lab;
 import dev.regent.agent.cli.ExitCodes;
 import dev.regent.agent.cli.SubCommand;
 import dev.regent.agent.cli.Terminal;
+import dev.regent.agent.process.Failure;
 import dev.regent.agent.process.Libc;
 import dev.regent.config.settings.Profile;
 import dev.regent.protocol.NodeId;
@@ -82,7 +83,7 @@ public final class LabCommand implements SubCommand {
 
   @Override
   public String summary() {
-    return "nodes as hosts of their own on a real network, and scenarios on them";
+    return "Run failure scenarios on real hosts in network namespaces";
   }
 
   @Override
@@ -106,7 +107,7 @@ public final class LabCommand implements SubCommand {
       terminal.err().println("regent: " + refused.getMessage());
       return ExitCodes.FAILED;
     } catch (IOException | UncheckedIOException failed) {
-      terminal.err().println("regent: a file of the lab: " + failed);
+      terminal.err().println("regent: cannot use the lab's files: " + Failure.describe(failed));
       return ExitCodes.FAILED;
     }
   }
@@ -131,7 +132,7 @@ public final class LabCommand implements SubCommand {
       case "list" -> list(terminal);
       default ->
           throw new CommandWords.Wrong(
-              "say up, down, shell, run, table, torture, change, sites, upgrade or list;"
+              "specify up, down, shell, run, table, torture, change, sites, upgrade or list;"
                   + " see regent help lab");
     };
   }
@@ -140,7 +141,7 @@ public final class LabCommand implements SubCommand {
     return switch (words.text("--profile").orElse("default")) {
       case "default" -> Profile.DEFAULT;
       case "fast" -> Profile.FAST;
-      default -> throw new CommandWords.Wrong("--profile is default or fast");
+      default -> throw new CommandWords.Wrong("--profile must be default or fast");
     };
   }
 
@@ -149,7 +150,7 @@ public final class LabCommand implements SubCommand {
         switch (words.text("--data-nodes").orElse("2")) {
           case "2" -> 2;
           case "3" -> 3;
-          default -> throw new CommandWords.Wrong("--data-nodes is 2 or 3");
+          default -> throw new CommandWords.Wrong("--data-nodes must be 2 or 3");
         };
     int spares = (int) words.between("--spares", 0, 0, DATA_NODES.size() - data);
     return new ClusterShape(
@@ -197,7 +198,7 @@ public final class LabCommand implements SubCommand {
           Libc.kill(running.owner(), Signals.TERMINATE);
           Await.until(
               DOWN_LIMIT,
-              "process %d of lab %s ends".formatted(running.owner(), site.id()),
+              "process %d of lab %s exits".formatted(running.owner(), site.id()),
               () -> !running.isOwnerAlive());
         });
     // Its lock is given back a moment after its first thread has ended.
@@ -206,9 +207,7 @@ public final class LabCommand implements SubCommand {
       boolean found = Lab.clean(site);
       site.say()
           .accept(
-              found
-                  ? "removed lab " + site.id()
-                  : "of lab %s nothing is left".formatted(site.id()));
+              found ? "removed lab " + site.id() : "lab %s does not exist".formatted(site.id()));
       return ExitCodes.OK;
     }
   }
@@ -229,7 +228,7 @@ public final class LabCommand implements SubCommand {
       throw new CommandWords.Wrong(
           there.isEmpty()
               ? "lab %s is not up: regent lab up --id %s".formatted(site.id(), site.id())
-              : "say a host of lab %s: %s"
+              : "specify a host of lab %s: %s"
                   .formatted(
                       site.id(),
                       there.stream()
@@ -248,10 +247,10 @@ public final class LabCommand implements SubCommand {
     Optional<TrialFile> file =
         words.text("--json").map(terminal.directory()::resolve).map(TrialFile::new);
     if (words.has("--continue") && file.isEmpty()) {
-      throw new CommandWords.Wrong("--continue goes with --json FILE");
+      throw new CommandWords.Wrong("--continue needs --json FILE");
     }
     if (names.isEmpty() && !words.has("--all")) {
-      throw new CommandWords.Wrong("say which scenarios, or --all; regent lab list shows them");
+      throw new CommandWords.Wrong("specify scenarios, or --all; regent lab list shows them");
     }
     List<Scenario> scenarios =
         words.has("--all") ? Scenarios.all() : scenarios(names, terminal.directory());
@@ -282,7 +281,7 @@ public final class LabCommand implements SubCommand {
   private static int table(List<String> files, Terminal terminal)
       throws CommandWords.Wrong, BadScenario, IOException {
     if (files.isEmpty()) {
-      throw new CommandWords.Wrong("say the files that regent lab run --json wrote");
+      throw new CommandWords.Wrong("specify the files that regent lab run --json wrote");
     }
     SortedMap<String, TrialRecord> trials = new TreeMap<>();
     for (String file : files) {
@@ -363,7 +362,7 @@ public final class LabCommand implements SubCommand {
   private static Path next(LabSetup site, List<String> rest, Terminal terminal)
       throws CommandWords.Wrong {
     if (rest.size() != 1 || site.installation().isEmpty()) {
-      throw new CommandWords.Wrong("say the new package, and the one before it with --package");
+      throw new CommandWords.Wrong("specify the new package, and the old one with --package");
     }
     return Installation.existing(rest.getFirst(), terminal.directory());
   }

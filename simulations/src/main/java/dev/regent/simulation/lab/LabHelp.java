@@ -7,7 +7,7 @@ import dev.regent.simulation.harness.hosts.LabSetup;
 import dev.regent.simulation.harness.hosts.Topology;
 import java.util.stream.Collectors;
 
-/** What {@code regent lab} tells people. */
+/** The help of {@code regent lab}, and the instructions that it prints. */
 final class LabHelp {
   static final String USAGE =
       """
@@ -22,41 +22,42 @@ final class LabHelp {
       regent lab upgrade NEW.deb --package OLD.deb
       regent lab list
 
-      Gives each node a network namespace on one bridge, and runs the real daemons, PostgreSQL, the
-      VIP and clients there. Needs root on Linux, iproute2 and nftables.
+      Run real daemons, PostgreSQL, the VIP and clients in network namespaces on this
+      machine. The lab needs root, iproute2 and nftables.
 
-        up             a lab to look at; says where to connect; Ctrl-C, or down, removes everything
-        down           ends a lab and removes what it made, also after a crash
-        shell NODE     a shell on a node's host, or on that of client c1 or c2
-        run            scenarios of regent simulate on real hosts, and faults as in regent demo
-                       --drill; prints a Markdown table with both outcomes of each scenario; exit
-                       code 1 when one failed. Skipped is not passed, nor is disturbed: safe, and
-                       late while the machine stood still
-        table          print a Markdown report that compares the simulated outcome of each scenario
-                       with the real one that run --json saved
-        torture        faults at random under a workload whose history is checked at the end
-        change         a cell that grows, loses its first machines and changes its mode while
-                       clients write: what they notice of each change
-        sites          two secured cells as two sites while clients write: their link is cut, and
-                       the database moves there and back, as planned and by force
-        upgrade        a cell of one package takes the next one node by node while clients write, as
-                       regent upgrade --check says; but for one switchover they may notice nothing
-        list           the faults, which scenarios can be run here, and why others cannot
+        up             Start a lab and print where to connect; Ctrl-C or down removes it
+        down           Stop a lab and remove everything that it created, even after a crash
+        shell NODE     Open a shell on a node's host, or on the client host c1 or c2
+        run            Run simulator scenarios or drill faults on real hosts, and print the
+                       simulated and real outcomes. The exit code is 1 if one failed. Runs
+                       that were skipped, or disturbed by a lack of CPU, do not count as passed.
+        table          Print a Markdown report of the outcomes that run --json saved
+        torture        Inject random faults under load, and check the clients' history
+        change         Add and remove nodes and change the replication mode while clients
+                       write, and report the effect of each change on them
+        sites          Run two secured clusters as two sites while clients write; cut their
+                       link, and move the primary between them, planned and by force
+        upgrade        Upgrade the package node by node while clients write, and check that
+                       they notice nothing except one switchover
+        list           List the faults and scenarios, and why some cannot run in the lab
 
-        --id ID            small letters and digits; labs with different ids run side by side;
-                           default: lab
-        --package FILE     instead of the work tree: each node has a Debian of its own, in which
-                           dpkg installed this package (./regent package deb)
-        --debian N         with --package: 12 or 13; default 13. Made by debootstrap at first, and
-                           kept in /var/cache/regent/debian
-        --secured          the nodes speak TLS, and only to each other, as after regent setup
-        --profile NAME     of up, torture and change: default or fast
-        --data-nodes N     of up and torture: 2 (and a witness) or 3
-        --spares N         of up: more hosts with a daemon, for regent add-node; default 0
-        --json FILE        of run: adds a line to the file as each scenario ends
-        --continue         of run: not again what FILE has already
-        --minutes N        of torture; default 2
-        --seed S           of torture: what goes wrong comes from it; default 1\
+        --id ID            Name the lab, in lowercase letters and digits (default: lab).
+                           Labs with different IDs can run side by side.
+        --package FILE     Install this package (./regent package deb) in a separate Debian
+                           system for each node, instead of running the checkout's code
+        --debian N         With --package, use Debian 12 or 13 (default: 13). debootstrap
+                           builds it once, in /var/cache/regent/debian.
+        --secured          Use mutual TLS between the nodes, as after regent setup
+        --profile NAME     For up, torture and change: the timing profile, default or fast
+        --data-nodes N     For up and torture: 2 data nodes and a witness, or 3 data nodes
+        --spares N         For up: additional hosts for regent add-node (default: 0)
+        --json FILE        For run: append a line to this file after each scenario
+        --continue         For run: skip the scenarios that FILE already contains
+        --minutes N        For torture: the duration (default: 2)
+        --seed S           For torture: the seed of the random faults (default: 1)
+
+      Example:
+        regent lab run P-primary-alone\
       """;
 
   private LabHelp() {}

@@ -36,7 +36,7 @@ public final class MutantsMain implements MutantsCommand {
 
   private static int run(MutantsOptions options, PrintStream out) {
     if (ToolProvider.getSystemJavaCompiler() == null) {
-      out.println("mutants are planted in the sources: run this in a checkout, with a JDK");
+      out.println("mutants change the source code, so run this in a checkout, with a JDK");
       return 2;
     }
     List<Mutant> mutants =

@@ -24,11 +24,11 @@ final class Legend {
       item(html, "part " + part.name().toLowerCase(Locale.ROOT), meaning(part));
     }
     if (runs.stream().anyMatch(run -> !run.leases().isEmpty())) {
-      item(html, "lease", "lease left: renewed it rises, at nothing the node may not write");
+      item(html, "lease", "remaining lease: rises at each renewal; at zero the node may not write");
     }
-    item(html, "vip", "has the virtual address");
-    item(html, "leads", "leads the others");
-    item(html, "fault", "a fault lasts");
+    item(html, "vip", "has the VIP");
+    item(html, "leads", "is the coordinator");
+    item(html, "fault", "a fault is active");
     item(html, "acks", "writes acknowledged");
     item(html, "errors", "writes not acknowledged");
     if (runs.stream().anyMatch(run -> !Worst.bothWritable(run).isEmpty())) {

@@ -153,7 +153,7 @@ public final class Page {
                   Markup.text(finding.seen())));
     }
     if (panel.findings().isEmpty()) {
-      html.append("<tr><td colspan=\"3\">nothing beside the invariants</td></tr>\n");
+      html.append("<tr><td colspan=\"3\">only the invariants</td></tr>\n");
     }
     html.append("</tbody>\n</table>\n");
     for (String trouble : panel.troubles()) {

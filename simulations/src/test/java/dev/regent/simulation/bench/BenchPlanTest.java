@@ -72,7 +72,7 @@ class BenchPlanTest {
   void saysWhatItDoesNotKnow() {
     assertThatThrownBy(() -> plan("--against", "repmgr"))
         .hasMessage("--against takes [patroni, pg_auto_failover], got: repmgr");
-    assertThatThrownBy(() -> plan("--runs", "0")).hasMessage("--runs is 1 to 100, got: 0");
+    assertThatThrownBy(() -> plan("--runs", "0")).hasMessage("--runs must be 1 to 100, got: 0");
   }
 
   private static BenchPlan plan(String... words) throws CommandWords.Wrong {

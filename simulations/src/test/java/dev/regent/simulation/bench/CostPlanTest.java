@@ -27,7 +27,7 @@ class CostPlanTest {
   void saysWhatItDoesNotKnow() {
     assertThatThrownBy(() -> plan("--databases", "10,0"))
         .hasMessage("--databases takes numbers from 1 to 2000, got: 0");
-    assertThatThrownBy(() -> plan("--rest", "9")).hasMessage("--rest is 10 to 3600, got: 9");
+    assertThatThrownBy(() -> plan("--rest", "9")).hasMessage("--rest must be 10 to 3600, got: 9");
     assertThatThrownBy(() -> plan("--against", "stolon"))
         .hasMessage("--against takes [patroni, none], got: stolon");
   }

@@ -64,8 +64,8 @@ class SimulateCommandTest {
     assertThat(terminal.complained())
         .contains("there is no scenario and no file nothing-here")
         .contains("there is no option --loud")
-        .contains("P-primary-alone has no scheme")
-        .contains("say what to simulate");
+        .contains("P-primary-alone has no model")
+        .contains("specify what to simulate");
   }
 
   @Test
@@ -139,7 +139,7 @@ class SimulateCommandTest {
 
     List<String> lines = terminal.said().lines().toList();
     assertThat(lines).hasSize(4);
-    assertThat(lines.getFirst()).contains(" processors, Java 25").contains("2 seeds a round");
+    assertThat(lines.getFirst()).contains(" CPUs, Java 25").contains("2 seeds a round");
     String number = " +[0-9]+[.][0-9]+";
     assertThat(lines.get(2)).matches(" +1" + number.repeat(3) + " +[0-9]+");
     // The same seeds have the same events, whatever the machine does.

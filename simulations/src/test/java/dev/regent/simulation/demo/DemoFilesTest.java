@@ -97,7 +97,7 @@ class DemoFilesTest {
     Files.createDirectories(plan.root());
     Files.writeString(plan.root().resolve("precious"), "");
     assertThatThrownBy(() -> new ClusterFiles(plan).clear())
-        .hasMessageContaining("give another --dir");
+        .hasMessageContaining("choose another --dir");
     assertThat(plan.root().resolve("precious")).exists();
   }
 

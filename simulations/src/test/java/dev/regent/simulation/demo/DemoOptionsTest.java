@@ -32,11 +32,11 @@ class DemoOptionsTest {
     assertThat(bad("--dril")).contains("no option --dril");
     assertThat(bad("--drill", "--only", "node-kiled"))
         .contains("no fault 'node-kiled'", "node-killed");
-    assertThat(bad("--drill", "--runs", "0")).contains("--runs is a number from 1");
+    assertThat(bad("--drill", "--runs", "0")).contains("--runs must be a number from 1");
     assertThat(bad("--profile", "quick")).contains("default, fast", "quick");
     assertThat(bad("--dir")).contains("--dir needs a value");
-    assertThat(bad("--json", "x")).contains("go with --drill");
-    assertThat(bad("--load", "bulk")).contains("go with --drill");
+    assertThat(bad("--json", "x")).contains("need --drill");
+    assertThat(bad("--load", "bulk")).contains("need --drill");
     assertThat(bad("--drill", "--load", "heavy")).contains("clients, bulk", "heavy");
   }
 

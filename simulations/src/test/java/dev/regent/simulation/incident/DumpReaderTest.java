@@ -52,7 +52,7 @@ class DumpReaderTest {
         "2026-01-02T | last Tuesday | entries[0].at: expected a time",
         "\"at\": | \"when\": | entries[0].at: expected text",
         "\"name\": | \"names\": | name: expected text",
-        "\"missing\" | \"version\": 9, \"missing\" | format: made by a newer version",
+        "\"missing\" | \"version\": 9, \"missing\" | format: written by a newer version",
         "availability | consistency | cell.mode: this version does not know consistency",
         "3400 | \"soon\" | cell.suspectTimeMs: expected a number",
         "[\"a\", \"b\"] | \"a\" | cell.dataNodes: expected a list of nodes",

@@ -111,7 +111,7 @@ class IncidentTest {
 
     Incident incident = Incident.read("long.json", root.toString());
 
-    assertThat(incident.remarks()).contains("quiet times that were shortened to 120s each: 1");
+    assertThat(incident.remarks()).contains("idle periods that were shortened to 120s each: 1");
     assertThat(Play.run(incident.scenario()).passed()).isTrue();
   }
 

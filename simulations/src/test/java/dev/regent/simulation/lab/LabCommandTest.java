@@ -14,22 +14,23 @@ class LabCommandTest {
 
   @Test
   void wrongWordsAreSaid() {
-    refuses("say up, down, shell, run, table, torture, change, sites, upgrade or list", "");
+    refuses("specify up, down, shell, run, table, torture, change, sites, upgrade or list", "");
     refuses("sites takes no --profile", "sites", "--profile", "fast");
     refuses("there is no option --ids; see regent help lab", "up", "--ids", "x");
-    refuses("--id is 1 to 12 small letters and digits, got: My-Lab", "up", "--id", "My-Lab");
-    refuses("--profile is default or fast", "up", "--profile", "slow");
-    refuses("--data-nodes is 2 or 3", "up", "--data-nodes", "9");
-    refuses("--spares is 0 to 3, got: 4", "up", "--spares", "4");
+    refuses(
+        "--id must be 1 to 12 lowercase letters and digits, got: My-Lab", "up", "--id", "My-Lab");
+    refuses("--profile must be default or fast", "up", "--profile", "slow");
+    refuses("--data-nodes must be 2 or 3", "up", "--data-nodes", "9");
+    refuses("--spares must be 0 to 3, got: 4", "up", "--spares", "4");
     refuses("there is no scenario, fault or file P-nothing", "run", "P-nothing");
-    refuses("say which scenarios, or --all", "run");
-    refuses("--continue goes with --json FILE", "run", "--all", "--continue");
-    refuses("say the files that regent lab run --json wrote", "table");
+    refuses("specify scenarios, or --all", "run");
+    refuses("--continue needs --json FILE", "run", "--all", "--continue");
+    refuses("specify the files that regent lab run --json wrote", "table");
     refuses("there is no file gone.json", "table", "gone.json");
-    refuses("x.deb is no package; ./regent package deb makes one", "up", "--package", "x.deb");
-    refuses("--debian is one of 12, 13, got: 11", "up", "--debian", "11");
-    refuses("say the new package, and the one before it with --package", "upgrade", "x.deb");
-    refuses("--minutes is a number, got: long", "torture", "--minutes", "long");
+    refuses("x.deb is not a package; ./regent package deb makes one", "up", "--package", "x.deb");
+    refuses("--debian must be one of 12, 13, got: 11", "up", "--debian", "11");
+    refuses("specify the new package, and the old one with --package", "upgrade", "x.deb");
+    refuses("--minutes must be a number, got: long", "torture", "--minutes", "long");
   }
 
   @Test

@@ -68,7 +68,7 @@ class LabTest {
     int code = lab(words.toArray(String[]::new));
     assertThat(code).as("%s%s", terminal.said(), terminal.complained()).isEqualTo(ExitCodes.OK);
     assertThat(terminal.said())
-        .contains("skipped: all hosts of one machine", "5 scenarios:", " 0 failed", "1 skipped");
+        .contains("skipped: all hosts share", "5 scenarios:", " 0 failed", "1 skipped");
     Map<String, TrialRecord> trials = new TrialFile(directory.resolve("out.json")).read();
     assertThat(trials).hasSize(1 + SCENARIOS.size()).containsKey("P-clock-back");
     assertThat(trials.values())

@@ -80,7 +80,7 @@ public record ClusterDirectory(Path root, List<String> nodes) {
     }
     Path elsewhere = Path.of("/var/tmp", "regent-demo-" + shortName(root));
     say.accept(
-        "user %s may not enter %s: the files are in %s"
+        "user %s cannot access %s, so the files are in %s"
             .formatted(programs.osUser(), root, elsewhere));
     return elsewhere;
   }

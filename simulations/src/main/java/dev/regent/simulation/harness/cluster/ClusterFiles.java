@@ -56,7 +56,7 @@ public final class ClusterFiles {
     }
     if (!isDemo(place.root())) {
       throw new CannotStart(
-          place.root() + " is not empty and no demo of Regent's: give another --dir");
+          place.root() + " is not empty and does not contain a demo; choose another --dir");
     }
     deleteTree(place.root());
     for (String node : place.nodes()) {

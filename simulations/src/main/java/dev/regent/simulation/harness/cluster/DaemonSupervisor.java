@@ -119,7 +119,7 @@ final class DaemonSupervisor {
   private synchronized void tell(int code) {
     if (wanted && !closed) {
       say.accept(
-          "the daemon of node %s ended with %d: starting it again".formatted(node.id(), code));
+          "the daemon of node %s exited with code %d; restarting it".formatted(node.id(), code));
     }
   }
 

@@ -97,7 +97,7 @@ public final class LocalCluster implements RunningCluster, AutoCloseable {
 
   /** A whole start of the cell, so that the archive has what a data node needs. */
   private void record(ClassArchive archive, boolean keep) throws IOException {
-    say.accept("recording the daemons' classes for quicker starts, once for each build");
+    say.accept("creating a class-data archive for faster starts (once for each build)");
     NodeId recorder = plan.dataNodes().getFirst().id();
     writeFiles(keep);
     startNodes(node ->
@@ -185,7 +185,7 @@ public final class LocalCluster implements RunningCluster, AutoCloseable {
   public void awaitReady() {
     if (!Await.holds(READY_LIMIT, () -> status().filter(ClusterStatus::redundant).isPresent())) {
       throw new CannotStart(
-          "the cell is not ready within %d s: %s; the daemons' logs are %s"
+          "the cluster is not ready within %d s: %s; the daemons' logs are %s"
               .formatted(
                   READY_LIMIT.toSeconds(),
                   status()

@@ -58,7 +58,7 @@ record NodeKeys(ClusterPlan plan) {
             .filter(one -> one.address().equals(node.getHost()))
             .map(NodePlan::id)
             .findFirst()
-            .orElseThrow(() -> new IOException("no node of this cell at " + node));
+            .orElseThrow(() -> new IOException("no node of this cluster is at " + node));
     return MemberTls.of(first.id(), MemberKey.read(file(first)), () -> security, (who, key) -> {})
         .socketsTo(called);
   }

@@ -55,7 +55,7 @@ public final class RedundancyWatch implements AutoCloseable {
   public static void awaitCalm(RunningCluster cell, Duration limit) {
     try (RedundancyWatch watch = start(cell)) {
       if (watch.await(limit).isEmpty()) {
-        throw new DrillFailed("the cell is not redundant before the fault: " + watch.missing());
+        throw new DrillFailed("the cluster is not redundant before the fault: " + watch.missing());
       }
       Await.until(
           limit,

@@ -18,7 +18,7 @@ public record Installation(Path file, String debian) {
     String debian = words.text("--debian").orElse(HostImage.NEWEST);
     if (!HostImage.releases().contains(debian)) {
       throw new CommandWords.Wrong(
-          "--debian is one of %s, got: %s"
+          "--debian must be one of %s, got: %s"
               .formatted(String.join(", ", HostImage.releases()), debian));
     }
     Optional<String> file = words.text("--package");
@@ -32,7 +32,7 @@ public record Installation(Path file, String debian) {
     Path file = directory.resolve(name).toAbsolutePath().normalize();
     if (!name.endsWith(".deb") || !Files.isRegularFile(file)) {
       throw new CommandWords.Wrong(
-          "%s is no package; ./regent package deb makes one".formatted(name));
+          "%s is not a package; ./regent package deb makes one".formatted(name));
     }
     return file;
   }

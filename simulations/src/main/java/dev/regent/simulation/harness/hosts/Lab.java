@@ -75,7 +75,7 @@ public final class Lab {
         cell.start(true);
       }
     } catch (IOException failed) {
-      throw new CannotStart("a file of the lab: " + failed.getMessage(), failed);
+      throw new CannotStart("cannot use the lab's files: " + failed.getMessage(), failed);
     }
     cell.awaitReady();
     installed.ifPresentOrElse(cell::startSpares, cell::startSpares);

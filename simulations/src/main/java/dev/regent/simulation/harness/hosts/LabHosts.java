@@ -218,7 +218,7 @@ public final class LabHosts {
         delete(place);
         Files.deleteIfExists(LabState.file(site.id()));
       } catch (IOException leftThere) {
-        site.say().accept("the lab's files are left: " + leftThere);
+        site.say().accept("cannot remove the lab's files: " + leftThere);
       }
     }
   }
@@ -241,7 +241,8 @@ public final class LabHosts {
     }
     Files.deleteIfExists(LabState.file(site.id()));
     if (ran || there) {
-      site.say().accept("ended what an earlier lab %s had left running".formatted(site.id()));
+      site.say()
+          .accept("stopped the processes that an earlier lab %s left running".formatted(site.id()));
     }
     return place.isPresent() || there;
   }

@@ -33,7 +33,7 @@ public record LabSetup(
       throws CommandWords.Wrong {
     String id = words.text("--id").orElse(otherwise);
     if (!id.matches("[a-z0-9]{1,12}")) {
-      throw new CommandWords.Wrong("--id is 1 to 12 small letters and digits, got: " + id);
+      throw new CommandWords.Wrong("--id must be 1 to 12 lowercase letters and digits, got: " + id);
     }
     Path base = terminal.directory().toAbsolutePath().normalize();
     return new LabSetup(

@@ -62,7 +62,7 @@ public final class Network {
    */
   public static void check() {
     if (!PostgresBinaries.isRoot()) {
-      throw new CannotStart("a lab makes network namespaces, which only root may: run it as root");
+      throw new CannotStart("the lab creates network namespaces, so run it as root");
     }
     for (Tool tool : TOOLS) {
       if (!Shell.has(tool.program())) {

@@ -29,7 +29,8 @@ public final class DirectoryLock implements AutoCloseable {
     if (lock == null) {
       channel.close();
       throw new CannotStart(
-          "another demo or lab runs in %s: end it, or give another directory".formatted(root));
+          "another demo or lab is running in %s; stop it, or choose another directory"
+              .formatted(root));
     }
     return new DirectoryLock(channel);
   }

@@ -99,7 +99,7 @@ record LabOutcome(
             .map(finding -> "%s: %s".formatted(finding.expectation().text(), finding.seen()));
     return Stream.of(
             recording.broken().stream(),
-            unsettled.stream().map(missing -> "not well after 90 s: " + missing),
+            unsettled.stream().map(missing -> "not healthy after 90 s: " + missing),
             unmet)
         .flatMap(each -> each)
         .collect(Collectors.joining("; "));

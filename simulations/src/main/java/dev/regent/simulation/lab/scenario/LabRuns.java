@@ -120,10 +120,10 @@ public final class LabRuns {
     screen.say("%s on real hosts:".formatted(outcome.scenario().id()));
     screen.lines(TimelineText.of(outcome.recording()));
     screen.lines(TimelineText.of(outcome.findings()));
-    outcome.unsettled().ifPresent(missing -> screen.say("not well after 90 s: " + missing));
+    outcome.unsettled().ifPresent(missing -> screen.say("not healthy after 90 s: " + missing));
     outcome.recording().broken().ifPresent(screen::say);
     screen.say(
-        "this process got no processor for %s at most"
+        "this process waited up to %s for a CPU"
             .formatted(Times.text(outcome.measures().standstill())));
     screen.say("the VIP's holders, as a client saw them: " + outcome.measures().vipHolders());
   }

@@ -22,15 +22,15 @@ import java.util.stream.Stream;
 
 /** Says what the steps of scenario files are on real hosts. */
 public final class LabSteps {
-  private static final String NO_NETEM = "delays, copies and late packets need netem";
-  private static final String ONE_CLOCK = "all hosts of one machine have one wall clock";
-  private static final String NO_LIES = "nobody can make a real membership lie";
+  private static final String NO_NETEM = "delayed and duplicated packets need netem";
+  private static final String ONE_CLOCK = "all hosts share this machine's wall clock";
+  private static final String NO_LIES = "Akka's real view of reachability cannot be falsified";
   private static final String NO_ORPHAN =
-      "backends that outlive their postmaster cannot be had at will; see the drill busy-backend";
-  private static final String NO_PACE = "how fast a real server replays cannot be set";
-  private static final String ONE_DISK = "data and journal of a node are on one disk here";
-  private static final String ONE_MACHINE = "all hosts of one machine have its machine-id";
-  private static final String NO_COPY = "nobody kept a copy of a journal of that time";
+      "backends do not reliably outlive their postmaster; see the drill busy-backend";
+  private static final String NO_PACE = "a real server's replay speed cannot be set";
+  private static final String ONE_DISK = "a node's data and journal share one disk in the lab";
+  private static final String ONE_MACHINE = "all hosts share this machine's machine-id";
+  private static final String NO_COPY = "the lab keeps no older copies of journals";
 
   private static final Set<StepVerb> CHANGING =
       EnumSet.of(
@@ -63,7 +63,7 @@ public final class LabSteps {
   /** Why a scenario cannot be run here; empty when it can. */
   public static Optional<String> obstacle(Scenario scenario) {
     if (scenario.cold()) {
-      return Optional.of("it begins before the cell was ever formed");
+      return Optional.of("it begins before the cluster is formed");
     }
     LabSteps any = new LabSteps(new TreeMap<>(), List.of());
     return scenario.steps().stream()

@@ -274,7 +274,7 @@ final class ScenarioRun {
       }
       return missing;
     } catch (SQLException | DrillFailed failed) {
-      broken.add("the rows could not be looked for: " + failed.getMessage());
+      broken.add("the rows could not be checked: " + failed.getMessage());
       return -1;
     }
   }

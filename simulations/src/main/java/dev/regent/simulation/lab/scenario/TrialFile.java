@@ -49,7 +49,7 @@ public record TrialFile(Path path) {
       return MAPPER.readValue(line, TrialRecord.class);
     } catch (JsonProcessingException wrong) {
       throw new CannotStart(
-          "%s:%d: no line of regent lab run --json: %s"
+          "%s:%d: not a line from regent lab run --json: %s"
               .formatted(path, number, wrong.getOriginalMessage()),
           wrong);
     }

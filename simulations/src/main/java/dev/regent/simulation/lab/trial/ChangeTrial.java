@@ -72,7 +72,7 @@ public final class ChangeTrial {
     screen.lines(order(change.order()));
     Await.until(
         CommandsUnderLoad.LIMIT,
-        "the cell is as ordered by " + change.order(),
+        "the cluster has completed " + change.order(),
         () ->
             cell.status()
                 .filter(status -> change.isDone(status, lab.shape().witnesses()))

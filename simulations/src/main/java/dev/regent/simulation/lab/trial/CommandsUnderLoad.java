@@ -115,7 +115,7 @@ final class CommandsUnderLoad {
       return troubles;
     }
     screen.say(
-        "disturbed: this process got no processor for %s, so times prove nothing"
+        "disturbed: this process got no CPU for %s, so times prove nothing"
             .formatted(Times.text(watch.standstill())));
     troubles.forEach(screen::say);
     return List.of();

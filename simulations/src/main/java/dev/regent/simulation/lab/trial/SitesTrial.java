@@ -198,7 +198,7 @@ public final class SitesTrial {
     daemons.forEach(Signals::freeze);
     CommandAnswer answer = first.cell().switchover(second.head());
     require(answer.isAccepted(), "the move gave " + answer);
-    Await.until(SiteCluster.LIMIT, "the first site hands over", first::isStandby);
+    Await.until(SiteCluster.LIMIT, "the first site switches over", first::isStandby);
     screen.lines(first.order("failover --accept-data-loss"));
     RedundancyWatch.awaitCalm(first.cell(), SiteCluster.LIMIT);
     daemons.forEach(Signals::thaw);
@@ -209,7 +209,7 @@ public final class SitesTrial {
     Await.until(SiteCluster.LIMIT, "a move begins before the cut is noticed", this::movesIntoACut);
     Await.until(
         SiteCluster.LIMIT,
-        "the move is given up",
+        "the move is aborted",
         () ->
             first.cell().history(first.head()).stream()
                 .anyMatch(line -> line.contains("switchover-aborted")));
@@ -243,7 +243,7 @@ public final class SitesTrial {
   private Seen cutForLong(Probes probes) {
     Duration took = cut(probes, this::outrunSlots);
     require(second.keeping(ANY_FILE) == 2, "the second site did not keep what its copies replaced");
-    return new Seen("copied anew in " + Times.text(took));
+    return new Seen("reinitialized in " + Times.text(took));
   }
 
   /** Gives how long the second site took to catch up afterwards. */

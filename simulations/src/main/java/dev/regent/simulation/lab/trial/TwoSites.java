@@ -63,7 +63,7 @@ public record TwoSites(LabHosts stage, SiteCluster first, SiteCluster second) {
       first.cell().awaitReady();
       SecondSite.start(first.cell(), second.cell(), SiteCluster.LIMIT);
     } catch (IOException failed) {
-      throw new CannotStart("a file of the lab: " + failed.getMessage(), failed);
+      throw new CannotStart("cannot use the lab's files: " + failed.getMessage(), failed);
     }
     second.awaitFollowing(first);
   }

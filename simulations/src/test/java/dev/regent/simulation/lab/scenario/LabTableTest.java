@@ -44,7 +44,7 @@ class LabTableTest {
     Files.writeString(file.path(), Files.readString(file.path()) + "{\"half\n");
     assertThatThrownBy(file::read)
         .isInstanceOf(CannotStart.class)
-        .hasMessageContaining("out.json:2: no line of regent lab run --json");
+        .hasMessageContaining("out.json:2: not a line from regent lab run --json");
   }
 
   @Test
@@ -67,7 +67,7 @@ class LabTableTest {
             "\\| `P-primary-alone` \\| .+ \\| passed; outage 3\\.\\d+s \\| disturbed; outage"
                 + " 5\\.2s; VIP on")
         .contains("| FAILED; outage 5.2s; late |")
-        .contains("| skipped: nobody can make a real membership lie |")
+        .contains("| skipped: Akka's real view of reachability cannot be falsified |")
         .containsPattern("`P-witness-alone` .+ \\| not run \\|")
         .containsSubsequence(
             "## P: ",
@@ -83,7 +83,7 @@ class LabTableTest {
     String id = "peers-16-two-daemons";
     TreeMap<String, TrialRecord> trials = new TreeMap<>();
     trials.put(id, trial(id, "passed"));
-    assertThat(new LabTable(trials).text(scenarios(id))).contains("| passed; outage 5.2s", "JVM");
+    assertThat(new LabTable(trials).text(scenarios(id))).contains("| passed; outage 5.2s", "a real daemon takes");
   }
 
   @Test
