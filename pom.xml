@@ -44,6 +44,7 @@
     <postgresql.version>42.7.13</postgresql.version>
     <hikaricp.version>5.1.0</hikaricp.version>
     <snakeyaml.version>2.5</snakeyaml.version>
+    <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.17</slf4j.version>
     <logback.version>1.5.32</logback.version>
     <jspecify.version>1.0.0</jspecify.version>
@@ -162,6 +163,11 @@
         <groupId>org.yaml</groupId>
         <artifactId>snakeyaml</artifactId>
         <version>${snakeyaml.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>info.picocli</groupId>
+        <artifactId>picocli</artifactId>
+        <version>${picocli.version}</version>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>

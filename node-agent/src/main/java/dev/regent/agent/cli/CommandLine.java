@@ -60,15 +60,14 @@ final class CommandLine {
             "Regent provides high availability for PostgreSQL.\n\n"
                 + "Usage: regent COMMAND [OPTION...]\n");
     for (SubCommands.Section section : commands.sections()) {
-      text.append(
-          HelpText.section(
-              section.title(),
-              section.commands().stream()
-                  .map(command -> HelpText.entry(command.name(), command.summary()))));
+      text.append('\n').append(section.title()).append(":\n");
+      for (SubCommand command : section.commands()) {
+        text.append("  %-20s%s\n".formatted(command.name(), command.summary()));
+      }
     }
     return text
         + "\nRun regent help COMMAND for a command's options and examples.\n"
-        + HelpText.description(EXIT_CODES, 0).stripTrailing();
+        + HelpText.paragraphs(EXIT_CODES).stripTrailing();
   }
 
   private int unknown(String name, Terminal terminal) {

@@ -1,24 +1,26 @@
 package dev.regent.agent.cli;
 
 import dev.regent.agent.cli.syntax.CommonOptions;
+import dev.regent.agent.cli.syntax.HelpText;
+import dev.regent.agent.cli.syntax.Option;
+import dev.regent.agent.cli.syntax.Syntax;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.Pattern;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
+import picocli.AutoComplete;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
 
 /**
  * Generates the manual page, the shell completions and the command reference from the commands'
- * help. The package build runs it.
+ * syntax. The package build runs it.
  */
 final class Manual {
-  /** An option where it is explained, or in a line that shows how to call the command. */
-  private static final Pattern OPTION =
-      Pattern.compile("(?m)^(?: {2,23}|regent [a-z-]+ )(--[a-z][a-z-]*)");
-
-  private static final Pattern COMMON_OPTIONS = Pattern.compile("Common options:\n(?:.+\n)+");
-
   private final List<SubCommand> commands;
 
   Manual(List<SubCommand> commands) {
@@ -65,46 +67,48 @@ final class Manual {
       text.append("\n## ").append(section.title()).append('\n');
       for (SubCommand command : section.commands()) {
         text.append("\n### `%s`\n\n%s.\n\n".formatted(command.name(), command.summary()));
-        text.append("```text\n").append(withoutCommonHelp(command.usage())).append("\n```\n");
+        text.append("```text\n").append(HelpText.briefUsage(command.forms())).append("\n```\n");
       }
     }
     return text.toString();
   }
 
-  /** The page explains the common options once, so each command only names them. */
-  private static String withoutCommonHelp(String usage) {
-    return COMMON_OPTIONS
-        .matcher(usage)
-        .replaceAll(found ->
-            OPTION
-                .matcher(found.group())
-                .results()
-                .map(option -> option.group(1))
-                .collect(Collectors.joining(", ", "Common options: ", "\n")));
-  }
-
-  /** For bash: commands, then the options of each, and files for their values. */
+  /** Returns the completion for bash, which picocli generates. */
   String completion() {
-    String names = names();
-    StringBuilder script = new StringBuilder("_regent() {\n  local words=\n");
-    script.append("  case $COMP_CWORD,${COMP_WORDS[1]} in\n");
-    script.append("    1,*) words='%s help' ;;\n".formatted(names));
-    script.append("    *,help) words='%s' ;;\n".formatted(names));
+    CommandSpec regent = Syntax.model(List.of());
     for (SubCommand command : commands) {
-      script.append("    *,%s) words='%s' ;;\n".formatted(command.name(), options(command)));
+      CommandSpec model = completed(options(command));
+      for (Syntax form : command.forms()) {
+        String subcommand = form.command().substring(command.name().length()).strip();
+        if (!subcommand.isEmpty()) {
+          model.addSubcommand(subcommand, completed(form.options()));
+        }
+      }
+      regent.addSubcommand(command.name(), model);
     }
-    script.append("  esac\n");
-    script.append("  mapfile -t COMPREPLY < <(compgen -W \"$words\" -- \"$2\")\n}\n");
-    return script.append("complete -o default -F _regent regent\n").toString();
+    regent.addSubcommand(
+        "help", CommandSpec.forAnnotatedObject(picocli.CommandLine.HelpCommand.class));
+    return AutoComplete.bash("regent", new picocli.CommandLine(regent.name("regent")));
   }
 
-  /** The same for zsh. */
+  /** Returns a model whose values and operands are completed as file names. */
+  private static CommandSpec completed(List<Option> options) {
+    CommandSpec model = Syntax.model(List.of());
+    for (Option option : options) {
+      OptionSpec.Builder builder = option.model();
+      model.addOption((option.value().isPresent() ? builder.type(Path.class) : builder).build());
+    }
+    return model.addPositional(
+        PositionalParamSpec.builder().index("0..*").type(Path[].class).build());
+  }
+
+  /** Returns the completion for zsh: the commands, then the options of each. */
   String zsh() {
     StringBuilder script = new StringBuilder("#compdef regent\ncase $CURRENT,$words[2] in\n");
     script.append("  2,*|*,help) compadd -- %s help ;;\n".formatted(names()));
     for (SubCommand command : commands) {
       script.append(
-          "  *,%s) compadd -- %s || _files ;;\n".formatted(command.name(), options(command)));
+          "  *,%s) compadd -- %s || _files ;;\n".formatted(command.name(), optionNames(command)));
     }
     return script.append("esac\n").toString();
   }
@@ -117,7 +121,7 @@ final class Manual {
     for (SubCommand command : commands) {
       script.append(
           "complete -c regent -n '__fish_seen_subcommand_from %s' %s\n"
-              .formatted(command.name(), options(command).replace("--", "-l ")));
+              .formatted(command.name(), optionNames(command).replace("--", "-l ")));
     }
     return script.toString();
   }
@@ -126,13 +130,16 @@ final class Manual {
     return commands.stream().map(SubCommand::name).collect(Collectors.joining(" "));
   }
 
-  private static String options(SubCommand command) {
-    return OPTION
-        .matcher(command.usage())
-        .results()
-        .map(found -> found.group(1))
-        .distinct()
-        .sorted()
-        .collect(Collectors.joining(" "));
+  private static String optionNames(SubCommand command) {
+    return options(command).stream().map(Option::name).sorted().collect(Collectors.joining(" "));
+  }
+
+  /** Returns the options of all forms of a command, each name once. */
+  private static List<Option> options(SubCommand command) {
+    Map<String, Option> byName = new TreeMap<>();
+    for (Syntax form : command.forms()) {
+      form.options().forEach(option -> byName.putIfAbsent(option.name(), option));
+    }
+    return List.copyOf(byName.values());
   }
 }

@@ -1,5 +1,6 @@
 package dev.regent.agent.cli;
 
+import dev.regent.agent.cli.syntax.Syntax;
 import java.util.List;
 
 /**
@@ -9,15 +10,20 @@ import java.util.List;
  * parameters in {@code META-INF/services/dev.regent.agent.cli.SubCommand}.
  */
 public interface SubCommand {
-  /** What is typed: small letters and dashes. */
+  /** Returns the name, which consists of lowercase letters and dashes. */
   String name();
 
-  /** One line for the list of all commands. */
+  /** Returns one line for the list of all commands. */
   String summary();
 
-  /** What {@code regent help NAME} prints. */
+  /** Returns what {@code regent help NAME} prints. */
   String usage();
 
-  /** Runs to its end; gives one of {@link ExitCodes}. */
+  /** Returns the forms of the command that the shell completion offers. They are optional. */
+  default List<Syntax> forms() {
+    return List.of();
+  }
+
+  /** Runs the command, and returns one of {@link ExitCodes}. */
   int run(List<String> arguments, Terminal terminal);
 }

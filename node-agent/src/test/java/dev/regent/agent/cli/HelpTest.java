@@ -2,15 +2,15 @@ package dev.regent.agent.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.agent.cli.command.CommandGroup;
-import dev.regent.agent.cli.command.ParsedCommand;
 import dev.regent.agent.cli.syntax.CommonOptions;
+import dev.regent.agent.cli.syntax.HelpText;
 import dev.regent.agent.cli.syntax.Option;
 import dev.regent.agent.cli.syntax.Syntax;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -70,6 +70,19 @@ class HelpTest {
   }
 
   @Test
+  void helpKeepsEveryWordWhole() {
+    for (Syntax syntax : syntaxes()) {
+      String texts =
+          syntax.options().stream()
+              .map(Option::help)
+              .collect(Collectors.joining(" ", syntax.description() + " ", ""));
+
+      assertThat(HelpText.usage(List.of(syntax)).split("\\s+", -1))
+          .contains(texts.strip().split("\\s+", -1));
+    }
+  }
+
+  @Test
   void theOverviewGroupsCommandsByTask() {
     assertThat(Cli.run("help").out())
         .containsSubsequence(
@@ -78,12 +91,6 @@ class HelpTest {
   }
 
   private List<Syntax> syntaxes() {
-    return commands.list().stream()
-        .flatMap(command ->
-            command instanceof CommandGroup group
-                ? group.parts().stream()
-                : Stream.of((ParsedCommand) command))
-        .map(ParsedCommand::syntax)
-        .toList();
+    return commands.list().stream().flatMap(command -> command.forms().stream()).toList();
   }
 }

@@ -66,8 +66,25 @@ class ReleasedCommandsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "-1", "-h1", "a=b", "=", "a,b", "a b", " a ", "\"a\"", "'a'", "${env:HOME}", "%s", "@@a",
-        "null", "_NULL_", "true", "help", "a\nb", "\\", "é"
+        "-1",
+        "-h1",
+        "a=b",
+        "=",
+        "a,b",
+        "a b",
+        " a ",
+        "\"a\"",
+        "'a'",
+        "${env:HOME}",
+        "%s",
+        "@@a",
+        "null",
+        "_NULL_",
+        "true",
+        "help",
+        "a\nb",
+        "\\",
+        "é"
       })
   void aValueArrivesAsItWasTyped(String value) {
     Syntax syntax = syntax("import");

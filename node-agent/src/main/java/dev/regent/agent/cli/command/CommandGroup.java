@@ -4,30 +4,22 @@ import dev.regent.agent.cli.SubCommand;
 import dev.regent.agent.cli.Terminal;
 import dev.regent.agent.cli.syntax.CommonOptions;
 import dev.regent.agent.cli.syntax.HelpText;
-import dev.regent.agent.cli.syntax.Option;
 import dev.regent.agent.cli.syntax.SpellingSuggestions;
 import dev.regent.agent.cli.syntax.Syntax;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /** A command with subcommands, such as {@code regent settings show}. */
 public record CommandGroup(String name, String summary, List<DatabaseCommand> parts)
     implements SubCommand {
   @Override
   public String usage() {
-    List<Syntax> all = parts.stream().map(DatabaseCommand::syntax).toList();
-    List<Option> options =
-        all.stream().flatMap(part -> part.options().stream()).distinct().toList();
-    List<String> examples = all.stream().flatMap(part -> part.examples().stream()).toList();
-    return ("Usage:\n"
-            + all.stream().map(CommandGroup::form).collect(Collectors.joining("\n"))
-            + HelpText.optionsAndExamples(options, examples))
-        .stripTrailing();
+    return HelpText.usage(forms());
   }
 
-  private static String form(Syntax part) {
-    return "  " + part.synopsis() + "\n" + HelpText.description(part.description(), 6);
+  @Override
+  public List<Syntax> forms() {
+    return parts.stream().map(DatabaseCommand::syntax).toList();
   }
 
   @Override

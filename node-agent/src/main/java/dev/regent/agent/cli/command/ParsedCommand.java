@@ -5,14 +5,13 @@ import dev.regent.agent.cli.SubCommand;
 import dev.regent.agent.cli.Terminal;
 import dev.regent.agent.cli.syntax.Arguments;
 import dev.regent.agent.cli.syntax.CommonOptions;
+import dev.regent.agent.cli.syntax.HelpText;
 import dev.regent.agent.cli.syntax.Syntax;
 import dev.regent.agent.cli.terminal.JsonToYamlStream;
 import java.io.PrintStream;
 import java.util.List;
 
-/**
- * A command whose words follow a syntax: what is wrong with them is said before anything is done.
- */
+/** A command with a syntax. It reports mistakes in its arguments before it does anything. */
 public abstract class ParsedCommand implements SubCommand {
   private final Syntax syntax;
   private final String summary;
@@ -22,7 +21,7 @@ public abstract class ParsedCommand implements SubCommand {
     this.summary = summary;
   }
 
-  /** Runs to its end; gives one of {@link ExitCodes}. */
+  /** Runs the command, and returns one of {@link ExitCodes}. */
   protected abstract int run(Arguments arguments, Terminal terminal);
 
   public final Syntax syntax() {
@@ -41,7 +40,12 @@ public abstract class ParsedCommand implements SubCommand {
 
   @Override
   public final String usage() {
-    return syntax.usage();
+    return HelpText.usage(forms());
+  }
+
+  @Override
+  public final List<Syntax> forms() {
+    return List.of(syntax);
   }
 
   @Override

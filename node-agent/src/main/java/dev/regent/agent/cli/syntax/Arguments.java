@@ -18,8 +18,9 @@ public final class Arguments {
     return values.containsKey(name);
   }
 
+  /** Returns the value of an option, or the last one if the option was repeated. */
   public Optional<String> value(String name) {
-    return all(name).stream().findFirst();
+    return all(name).reversed().stream().findFirst();
   }
 
   public List<String> all(String name) {

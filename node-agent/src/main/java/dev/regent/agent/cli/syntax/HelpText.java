@@ -1,76 +1,81 @@
 package dev.regent.agent.cli.syntax;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import picocli.CommandLine.Help;
+import picocli.CommandLine.Model.CommandSpec;
 
-/** Lays out help for a terminal that is 80 columns wide. */
+/** Composes help, which picocli lays out for a terminal that is 80 columns wide. */
 public final class HelpText {
-  private static final int WIDTH = 80;
-  private static final int OPTION_COLUMN = 24;
+  /** Stands for a dot inside a word during layout, where picocli would break a path in two. */
+  private static final char INNER_DOT = 'þ';
 
   private HelpText() {}
 
-  /** Splits text at blank lines, and joins the lines of each paragraph. */
-  static List<String> paragraphs(String text) {
-    return Stream.of(text.strip().split("\n\n", -1))
-        .map(lines -> lines.replace('\n', ' '))
-        .toList();
+  /** Returns the help of a command, which has one syntax or one for each subcommand. */
+  public static String usage(List<Syntax> forms) {
+    return usage(forms, common -> options("Common options", common));
   }
 
-  /** Breaks a paragraph between words into lines that are indented by {@code indent} columns. */
-  public static List<String> wrap(String paragraph, int indent) {
-    List<String> lines = new ArrayList<>();
-    StringBuilder line = new StringBuilder();
-    for (String word : paragraph.split(" ", -1)) {
-      if (!line.isEmpty() && indent + line.length() + word.length() > WIDTH) {
-        lines.add(" ".repeat(indent) + line.toString().stripTrailing());
-        line.setLength(0);
-      }
-      line.append(word).append(' ');
-    }
-    lines.add(" ".repeat(indent) + line.toString().stripTrailing());
-    return lines;
+  private static String usage(List<Syntax> forms, Function<List<Option>, String> describeCommon) {
+    List<Option> common =
+        forms.stream()
+            .flatMap(form -> form.options().stream())
+            .filter(CommonOptions::isCommon)
+            .distinct()
+            .toList();
+    List<String> examples = forms.stream().flatMap(form -> form.examples().stream()).toList();
+    return (forms.stream().map(HelpText::form).collect(Collectors.joining("\n"))
+            + (common.isEmpty() ? "" : describeCommon.apply(common))
+            + section(
+                examples.size() == 1 ? "Example" : "Examples",
+                String.join("\n", examples).indent(2)))
+        .stripTrailing();
   }
 
-  public static String description(String text, int indent) {
-    return paragraphs(text).stream()
-        .map(paragraph -> String.join("\n", wrap(paragraph, indent)) + "\n")
-        .collect(Collectors.joining("\n"));
+  /** Returns the same help with only the names of the common options. */
+  public static String briefUsage(List<Syntax> forms) {
+    return usage(
+        forms,
+        common ->
+            common.stream()
+                .map(Option::name)
+                .collect(Collectors.joining(", ", "\nCommon options: ", "\n")));
   }
 
-  /** Returns a term and its explanation, which starts on the next line if the term is long. */
-  public static String entry(String term, String explanation) {
-    String head = "  " + term;
-    String body = description(explanation, OPTION_COLUMN);
-    return head.length() + 2 > OPTION_COLUMN
-        ? head + "\n" + body
-        : head + body.substring(head.length());
+  private static String form(Syntax form) {
+    List<Option> own =
+        form.options().stream().filter(option -> !CommonOptions.isCommon(option)).toList();
+    return "Usage: %s\n\n%s%s"
+        .formatted(form.synopsis(), paragraphs(form.description()), options("Options", own));
   }
 
-  /** Lists a command's own options, then the common ones, then the examples. */
-  public static String optionsAndExamples(List<Option> options, List<String> examples) {
-    return section(
-            "Options",
-            options.stream()
-                .filter(option -> !CommonOptions.isCommon(option))
-                .map(HelpText::option))
-        + section(
-            "Common options",
-            options.stream().filter(CommonOptions::isCommon).map(HelpText::option))
-        + section(
-            examples.size() == 1 ? "Example" : "Examples",
-            examples.stream().map(example -> "  " + example + "\n"));
+  /** Wraps paragraphs that are separated by blank lines. */
+  public static String paragraphs(String text) {
+    CommandSpec model = Syntax.model(List.of());
+    model.usageMessage().description(literal(text.strip().replaceAll("(?<!\n)\n(?!\n)", " ")));
+    return help(model).description().replace(INNER_DOT, '.');
   }
 
-  private static String option(Option option) {
-    return entry(option.form(), option.help());
+  private static String options(String title, List<Option> options) {
+    return options.isEmpty()
+        ? ""
+        : section(title, help(Syntax.model(options)).optionList().replace(INNER_DOT, '.'));
   }
 
-  /** Returns entries under a title, or nothing if there are none. */
-  public static String section(String title, Stream<String> entries) {
-    String all = entries.collect(Collectors.joining());
-    return all.isEmpty() ? "" : "\n" + title + ":\n" + all;
+  private static Help help(CommandSpec model) {
+    model.parser().separator(" ");
+    model.usageMessage().sortOptions(false);
+    return new Help(model, Help.defaultColorScheme(Help.Ansi.OFF));
+  }
+
+  private static String section(String title, String body) {
+    return body.isEmpty() ? "" : "\n" + title + ":\n" + body;
+  }
+
+  /** Prepares a description for picocli, which treats it as a format string. */
+  static String literal(String text) {
+    return text.replace("%", "%%").replaceAll("\\.(?=\\S)", String.valueOf(INNER_DOT));
   }
 }

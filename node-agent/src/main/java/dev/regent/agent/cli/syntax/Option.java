@@ -1,6 +1,7 @@
 package dev.regent.agent.cli.syntax;
 
 import java.util.Optional;
+import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * An option that a command knows.
@@ -26,5 +27,18 @@ public record Option(String name, Optional<String> value, boolean repeatable, St
   /** As in the usage: {@code --target NODE}. */
   public String form() {
     return name + value.map(text -> " " + text).orElse("");
+  }
+
+  /** Returns the same option, which may be given more than once. */
+  public Option repeated() {
+    return new Option(name, value, true, help);
+  }
+
+  /** Returns the option as picocli describes it. */
+  public OptionSpec.Builder model() {
+    OptionSpec.Builder model = OptionSpec.builder(name).description(HelpText.literal(help));
+    return value.isEmpty()
+        ? model.arity("0").type(repeatable ? boolean[].class : boolean.class)
+        : model.arity("1").paramLabel(value.get()).type(repeatable ? String[].class : String.class);
   }
 }

@@ -1,16 +1,17 @@
 package dev.regent.agent.cli.command.status;
 
 import dev.regent.agent.cli.client.JsonObject;
-import dev.regent.agent.cli.syntax.HelpText;
 import dev.regent.agent.cli.terminal.Colour;
 import dev.regent.agent.cli.terminal.Printable;
 import dev.regent.agent.cli.terminal.Styled;
 import dev.regent.agent.cli.terminal.Table;
 import dev.regent.agent.cli.terminal.Text;
+import java.util.ArrayList;
 import java.util.List;
 
 /** The transitions for people: what and when in columns, why below it. */
 final class HistoryText {
+  private static final int WIDTH = 80;
   private static final int INDENT = 4;
 
   private HistoryText() {}
@@ -39,8 +40,19 @@ final class HistoryText {
     return text;
   }
 
+  /** Breaks a text between words into indented lines. */
   private static List<String> lines(String text) {
-    return HelpText.wrap(Printable.line(text), INDENT);
+    List<String> lines = new ArrayList<>();
+    StringBuilder line = new StringBuilder();
+    for (String word : Printable.line(text).split(" ", -1)) {
+      if (!line.isEmpty() && INDENT + line.length() + word.length() > WIDTH) {
+        lines.add(" ".repeat(INDENT) + line.toString().stripTrailing());
+        line.setLength(0);
+      }
+      line.append(word).append(' ');
+    }
+    lines.add(" ".repeat(INDENT) + line.toString().stripTrailing());
+    return lines;
   }
 
   /** The first entry of a ledger is identical on every voter, so it has no time. */
