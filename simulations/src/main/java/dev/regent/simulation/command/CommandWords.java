@@ -1,19 +1,14 @@
 package dev.regent.simulation.command;
 
-import java.util.ArrayList;
+import dev.regent.agent.cli.syntax.Arguments;
+import dev.regent.agent.cli.syntax.Option;
+import dev.regent.agent.cli.syntax.Syntax;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
-/**
- * A command line taken apart.
- *
- * @param plain what is no option, in order
- * @param options by their names; one without a value has an empty one
- */
-public record CommandWords(List<String> plain, SortedMap<String, String> options) {
+/** The arguments of a command of this module, with checks of their values. */
+public record CommandWords(Arguments arguments) {
   /** The command line is wrong. */
   public static final class Wrong extends Exception {
     private static final long serialVersionUID = 1L;
@@ -23,51 +18,47 @@ public record CommandWords(List<String> plain, SortedMap<String, String> options
     }
   }
 
-  /**
-   * Takes a command line apart.
-   *
-   * @param command whose help shows all options
-   * @param known the options that there are, and whether each has a value
-   */
-  public static CommandWords of(String command, List<String> arguments, Map<String, Boolean> known)
+  /** Parses the words that follow the command's name. */
+  public static CommandWords of(Syntax syntax, List<String> words) throws Wrong {
+    return of(syntax, syntax.parseLeniently(words));
+  }
+
+  /** Returns the parsed arguments, or throws the mistake in them. */
+  public static CommandWords of(Syntax syntax, Syntax.Parsed parsed) throws Wrong {
+    return switch (parsed) {
+      case Syntax.Parsed.Good(var arguments) -> new CommandWords(arguments);
+      case Syntax.Parsed.Bad(var message) ->
+          throw new Wrong(message + "; see regent help " + syntax.command());
+    };
+  }
+
+  /** Parses a command line, given the options and whether each has a value. */
+  public static CommandWords of(String command, List<String> words, Map<String, Boolean> known)
       throws Wrong {
-    List<String> plain = new ArrayList<>();
-    SortedMap<String, String> options = new TreeMap<>();
-    for (int i = 0; i < arguments.size(); i++) {
-      String word = arguments.get(i);
-      if (!word.startsWith("--")) {
-        plain.add(word);
-        continue;
-      }
-      String name = word.split("=", 2)[0];
-      if (!known.containsKey(name)) {
-        throw new Wrong("there is no option %s; see regent help %s".formatted(name, command));
-      }
-      if (!known.getOrDefault(name, false)) {
-        options.put(name, "");
-      } else if (word.contains("=")) {
-        options.put(name, word.split("=", 2)[1]);
-      } else if (i + 1 < arguments.size()) {
-        i++;
-        options.put(name, arguments.get(i));
-      } else {
-        throw new Wrong(name + " needs a value");
-      }
-    }
-    return new CommandWords(plain, options);
+    List<Option> options =
+        known.entrySet().stream()
+            .map(it ->
+                it.getValue()
+                    ? Option.value(it.getKey(), "VALUE", "")
+                    : Option.flag(it.getKey(), ""))
+            .toList();
+    return of(new Syntax(command, "", options, "COMMAND"), words);
   }
 
-  /** Whether it was given. */
+  /** Returns the operands, in order. */
+  public List<String> plain() {
+    return arguments.all(Syntax.OPERANDS);
+  }
+
   public boolean has(String option) {
-    return options.containsKey(option);
+    return arguments.has(option);
   }
 
-  /** Its value; empty when it was not given. */
   public Optional<String> text(String option) {
-    return Optional.ofNullable(options.get(option));
+    return arguments.value(option);
   }
 
-  /** Its value, which must be a number within these bounds. */
+  /** Returns the value, which must be a number within these bounds. */
   public long between(String option, long otherwise, long least, long most) throws Wrong {
     long number = number(option, otherwise);
     if (number < least || number > most) {
@@ -76,9 +67,9 @@ public record CommandWords(List<String> plain, SortedMap<String, String> options
     return number;
   }
 
-  /** Its value, which must be a number. */
+  /** Returns the value, which must be a number. */
   public long number(String option, long otherwise) throws Wrong {
-    String word = options.getOrDefault(option, String.valueOf(otherwise));
+    String word = text(option).orElse(String.valueOf(otherwise));
     if (!word.matches("[0-9]{1,12}")) {
       throw new Wrong("%s must be a number, got: %s".formatted(option, word));
     }

@@ -8,7 +8,6 @@ import dev.regent.simulation.liveness.CutTable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 
 /** Prints what becomes of every cut of a network of three nodes. */
@@ -16,9 +15,7 @@ final class CutsRun {
   private CutsRun() {}
 
   static int run(List<String> arguments, Terminal terminal) throws CommandWords.Wrong {
-    if (!CommandWords.of("simulate", arguments, Map.of()).plain().isEmpty()) {
-      throw new CommandWords.Wrong("not understood: " + arguments.getFirst());
-    }
+    CommandWords.of(SimulateSyntax.CUTS, arguments);
     terminal
         .out()
         .println("cut        leader  primary  third node   settled ms   then leader  then primary");

@@ -8,17 +8,13 @@ import dev.regent.simulation.search.SearchOutcome;
 import dev.regent.simulation.search.model.Bounds;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 
 /** Visits every state of the ledger and of the lease that lies within the bounds. */
 final class ExploreRun {
   private ExploreRun() {}
 
   static int run(List<String> arguments, Terminal terminal) throws CommandWords.Wrong {
-    CommandWords words = CommandWords.of("simulate", arguments, Map.of("--large", false));
-    if (!words.plain().isEmpty()) {
-      throw new CommandWords.Wrong("not understood: " + words.plain().getFirst());
-    }
+    CommandWords words = CommandWords.of(SimulateSyntax.EXPLORE, arguments);
     boolean held = true;
     ProgressBar bar = ProgressBar.on(terminal, false);
     for (Layer layer : Layer.values()) {

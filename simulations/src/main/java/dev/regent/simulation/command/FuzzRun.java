@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.PrimitiveIterator;
 import java.util.SortedSet;
@@ -31,21 +30,6 @@ import java.util.stream.LongStream;
 
 /** Runs many seeds, several at once; what a seed does never depends on the others. */
 final class FuzzRun {
-  private static final Map<String, Boolean> OPTIONS =
-      Map.of(
-          "--seeds",
-          true,
-          "--from",
-          true,
-          "--seconds",
-          true,
-          "--jobs",
-          true,
-          "--out",
-          true,
-          "--members",
-          false);
-
   private final Terminal terminal;
   private final long first;
   private final long count;
@@ -69,13 +53,10 @@ final class FuzzRun {
         (int) Math.max(1, words.number("--jobs", Runtime.getRuntime().availableProcessors()));
     this.directory = terminal.directory().resolve(words.text("--out").orElse(""));
     this.bar = ProgressBar.on(terminal, false);
-    if (!words.plain().isEmpty()) {
-      throw new CommandWords.Wrong("not understood: " + words.plain().getFirst());
-    }
   }
 
   static int run(List<String> arguments, Terminal terminal) throws CommandWords.Wrong {
-    return new FuzzRun(CommandWords.of("simulate", arguments, OPTIONS), terminal).run();
+    return new FuzzRun(CommandWords.of(SimulateSyntax.FUZZ, arguments), terminal).run();
   }
 
   private int run() {

@@ -17,14 +17,11 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Replays what a real cluster recorded, and says how the replay differs. */
 final class HistoryRun {
-  private static final Map<String, Boolean> OPTIONS =
-      Map.of("--from-history", true, "--out", true, "--html", true, "--json", false);
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final double MILLI = 1e6;
 
@@ -40,15 +37,12 @@ final class HistoryRun {
 
   static int run(List<String> arguments, Terminal terminal)
       throws CommandWords.Wrong, BadDump, IOException {
-    return new HistoryRun(CommandWords.of("simulate", arguments, OPTIONS), terminal).run();
+    return new HistoryRun(CommandWords.of(SimulateSyntax.HISTORY, arguments), terminal).run();
   }
 
   private int run() throws CommandWords.Wrong, BadDump, IOException {
     String name = words.text("--from-history").orElse("");
     Path file = terminal.directory().resolve(name);
-    if (!words.plain().isEmpty()) {
-      throw new CommandWords.Wrong("not understood: " + words.plain().getFirst());
-    }
     if (!Files.isRegularFile(file)) {
       throw new CommandWords.Wrong(
           "there is no file %s; regent history --json --limit 1000 > %s makes one"

@@ -19,26 +19,10 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** Plays scenarios and prints what came of them. */
 final class ScenarioRuns {
-  private static final Map<String, Boolean> OPTIONS =
-      Map.of(
-          "--all",
-          false,
-          "--json",
-          false,
-          "--forms",
-          false,
-          "--compare",
-          false,
-          "--table",
-          false,
-          "--html",
-          true);
-
   private final CommandWords words;
   private final Terminal terminal;
   private final PrintStream out;
@@ -55,7 +39,7 @@ final class ScenarioRuns {
 
   static int run(List<String> arguments, Terminal terminal)
       throws CommandWords.Wrong, BadScenario, IOException {
-    return new ScenarioRuns(CommandWords.of("simulate", arguments, OPTIONS), terminal).run();
+    return new ScenarioRuns(CommandWords.of(SimulateSyntax.SCENARIOS, arguments), terminal).run();
   }
 
   private int run() throws CommandWords.Wrong, BadScenario, IOException {

@@ -3,6 +3,8 @@ package dev.regent.simulation.command;
 import dev.regent.agent.cli.ExitCodes;
 import dev.regent.agent.cli.SubCommand;
 import dev.regent.agent.cli.Terminal;
+import dev.regent.agent.cli.syntax.HelpText;
+import dev.regent.agent.cli.syntax.Syntax;
 import dev.regent.simulation.incident.BadDump;
 import dev.regent.simulation.scenario.BadScenario;
 import java.io.IOException;
@@ -11,61 +13,6 @@ import java.util.ServiceLoader;
 
 /** {@code regent simulate}: scenarios and thousands of seeds under Regent's rules. */
 public final class SimulateCommand implements SubCommand {
-  static final String USAGE =
-      """
-      regent simulate list
-      regent simulate SCENARIO... [OPTION...]
-      regent simulate --all
-      regent simulate --from-history DUMP [OPTION...]
-      regent simulate fuzz [OPTION...]
-      regent simulate explore [--large]
-      regent simulate cuts
-      regent simulate mutants [--only ID,...] [--why]
-      regent simulate speed [OPTION...]
-
-      Run failure scenarios in virtual time with the daemon's own decision code, and check
-      every invariant after every event. SCENARIO is a file, or an ID from simulate list.
-
-        --all              Run every built-in scenario, and print one line for each
-        --compare          First run the scenario on its model of another deployment
-        --table            Print a Markdown table with both outcomes
-        --json             Print one JSON object for each scenario
-        --html FILE        Write one scenario's timeline as a self-contained web page
-        --forms            List the actions and conditions that scenario files can use
-
-      --from-history replays what a real cluster recorded. DUMP is a file with the output of
-      regent history --json --limit 1000. It also accepts --html and --json.
-
-        --out FILE         Write the incident as a scenario file that you can edit
-
-      explore checks every order of ledger and lease events within small bounds, or larger
-      ones with --large. The exit code is 1 if a rule was broken or a search was incomplete.
-
-      cuts tries every partition of three nodes, with every coordinator and every primary,
-      and reports how long the cluster takes to become stable and accept commits.
-
-      mutants checks that the simulator finds deliberate bugs. It needs a checkout.
-
-      fuzz runs random clusters and faults. The exit code is 1 if an invariant was broken.
-
-        --seeds N          Number of seeds (default: 1000)
-        --from S           First seed (default: 1)
-        --seconds T        Virtual seconds of faults for each seed (default: 120)
-        --members          Run only the seeds that keep adding and removing nodes
-        --jobs J           Number of seeds to run in parallel (default: one for each CPU)
-        --out DIRECTORY    Write each failing seed there as a minimal scenario file
-
-      speed measures how much faster than real time one CPU simulates.
-
-        --seeds N          Number of seeds in each round (default: 30)
-        --from S           First seed (default: 2000001)
-        --seconds T        Virtual seconds of faults for each seed (default: 60)
-        --rounds R         Number of rounds, including the JVM's warm-up (default: 20)
-
-      Example:
-        regent simulate P-primary-alone\
-      """;
-
   @Override
   public String name() {
     return "simulate";
@@ -78,7 +25,12 @@ public final class SimulateCommand implements SubCommand {
 
   @Override
   public String usage() {
-    return USAGE;
+    return HelpText.usage(forms());
+  }
+
+  @Override
+  public List<Syntax> forms() {
+    return SimulateSyntax.ALL;
   }
 
   @Override

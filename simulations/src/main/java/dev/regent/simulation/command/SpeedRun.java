@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -20,9 +19,6 @@ import java.util.stream.Stream;
  * of that thread, which other processes of the machine take little from.
  */
 final class SpeedRun {
-  private static final Map<String, Boolean> OPTIONS =
-      Map.of("--seeds", true, "--from", true, "--seconds", true, "--rounds", true);
-
   private final Terminal terminal;
   private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
   private final long first;
@@ -36,13 +32,10 @@ final class SpeedRun {
     this.count = Math.max(1, words.number("--seeds", 30));
     this.seconds = words.number("--seconds", 60);
     this.rounds = words.number("--rounds", 20);
-    if (!words.plain().isEmpty()) {
-      throw new CommandWords.Wrong("not understood: " + words.plain().getFirst());
-    }
   }
 
   static int run(List<String> arguments, Terminal terminal) throws CommandWords.Wrong {
-    return new SpeedRun(CommandWords.of("simulate", arguments, OPTIONS), terminal).run();
+    return new SpeedRun(CommandWords.of(SimulateSyntax.SPEED, arguments), terminal).run();
   }
 
   private int run() {

@@ -3,7 +3,10 @@ package dev.regent.simulation.demo;
 import dev.regent.agent.cli.ExitCodes;
 import dev.regent.agent.cli.SubCommand;
 import dev.regent.agent.cli.Terminal;
+import dev.regent.agent.cli.syntax.HelpText;
+import dev.regent.agent.cli.syntax.Syntax;
 import dev.regent.agent.process.Failure;
+import dev.regent.simulation.command.CommandWords;
 import dev.regent.simulation.harness.cluster.ClusterDirectory;
 import dev.regent.simulation.harness.cluster.ClusterFiles;
 import dev.regent.simulation.harness.cluster.ClusterPlan;
@@ -38,23 +41,21 @@ public final class DemoCommand implements SubCommand {
 
   @Override
   public String usage() {
-    return DemoOptions.USAGE;
+    return HelpText.usage(forms());
+  }
+
+  @Override
+  public List<Syntax> forms() {
+    return List.of(DemoOptions.SYNTAX);
   }
 
   @Override
   public int run(List<String> arguments, Terminal terminal) {
-    return switch (DemoOptions.parse(arguments)) {
-      case DemoOptions.Parsed.Bad bad -> {
-        terminal.err().println("regent: " + bad.message());
-        yield ExitCodes.USAGE;
-      }
-      case DemoOptions.Parsed.Good good -> run(good.options(), terminal);
-    };
-  }
-
-  private static int run(DemoOptions options, Terminal terminal) {
     try {
-      return demo(options, terminal);
+      return demo(DemoOptions.parse(arguments), terminal);
+    } catch (CommandWords.Wrong wrong) {
+      terminal.err().println("regent: " + wrong.getMessage());
+      return ExitCodes.USAGE;
     } catch (CannotStart | DrillFailed refused) {
       terminal.err().println("regent: " + refused.getMessage());
       return ExitCodes.FAILED;

@@ -1,11 +1,14 @@
 package dev.regent.simulation.demo;
 
+import dev.regent.agent.cli.syntax.Option;
+import dev.regent.agent.cli.syntax.Syntax;
+import dev.regent.simulation.command.CommandWords;
 import dev.regent.simulation.drill.fault.Faults;
 import dev.regent.simulation.harness.load.Load;
 import dev.regent.simulation.harness.load.Loads;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What {@code regent demo} was asked for.
@@ -31,35 +34,48 @@ public record DemoOptions(
     only = List.copyOf(only);
   }
 
-  static final String USAGE =
-      """
-      regent demo [OPTION...]
+  static final Syntax SYNTAX =
+      new Syntax(
+              "demo",
+              """
+              Start three nodes on this machine, each with its own address: the data nodes a and b,
+              and the witness w. The command prints where to connect and what to try. Ctrl-C stops
+              everything.
 
-      Start a three-node cluster on this machine: the data nodes a and b, and the witness w.
-      The demo prints where to connect and which faults to try. Press Ctrl-C to stop it.
-
-        --drill            Inject each fault in turn and print what clients saw. The exit
-                           code is 1 if a row was lost, two nodes were writable, or the
-                           cluster did not become redundant again.
-        --json FILE        With --drill, also write the results as a JSON array
-        --only FAULT,...   With --drill, inject only these faults
-        --runs N           With --drill, repeat all faults N times and print the medians
-        --load LOAD        With --drill, add a workload: none; clients (8 pgbench clients);
-                           bulk (repeated loads of 100 MB); checkpoint (in progress on the
-                           primary); replay (a backlog of 1 GB on the standby, or 256 MB
-                           with fewer than 4 CPUs)
-        --measure          Measure memory, idle CPU, startup time and promotion time
-        --profile NAME     Use the timing profile default (4 s lease) or fast (1.8 s)
-        --dir DIRECTORY    Keep all files in this directory (default: .regent/demo)
-        --keep             Reuse the previous demo's data, and keep the files afterwards
-        --vip ADDRESS      Move this address, with prefix length, with the primary on lo
-
-      Example:
-        regent demo --drill --only switchover,node-killed
-
-      Faults: %s\
-      """
-          .formatted(String.join(", ", Faults.names()));
+              A drill exits with 1 if a row was lost, if two nodes were writable, or if the cluster did not
+              become redundant again. The faults are: %s.\
+              """
+                  .formatted(String.join(", ", Faults.names())),
+              Stream.of(
+                      Option.flag("--drill", "Inject each fault in turn, and print a table."),
+                      Option.value("--json", "FILE", "Save the drill's results as a JSON array."),
+                      Option.value("--only", "FAULT,...", "Drill only these faults."),
+                      Option.value("--runs", "N", "Run the drill N times, and print medians."),
+                      Option.value(
+                          "--load",
+                          "LOAD",
+                          "Drill under this load: none, clients (8 pgbench clients), bulk (a client"
+                              + " loads 100 MB at a time), checkpoint (the primary writes one) or"
+                              + " replay (the standby has 1 GB to replay, or 256 MB with fewer than"
+                              + " 4 CPUs)."),
+                      Option.flag(
+                          "--measure",
+                          "Measure memory, idle CPU, start-up and PostgreSQL's own promotion."),
+                      Option.value(
+                          "--profile", "NAME", "Use default (a lease of 4 s) or fast (1.8 s)."),
+                      Option.value(
+                          "--dir",
+                          "DIRECTORY",
+                          "Put all files there. The default is .regent/demo."),
+                      Option.flag(
+                          "--keep", "Continue with the previous demo's data, and keep the files."),
+                      Option.value(
+                          "--vip",
+                          "ADDRESS",
+                          "Keep this address, with a prefix length, on the primary's device lo."))
+                  .map(Option::repeated)
+                  .toList())
+          .withExamples("regent demo", "regent demo --drill --only switchover");
 
   /** What the demo is for. */
   enum Mode {
@@ -68,133 +84,60 @@ public record DemoOptions(
     MEASURE
   }
 
-  /** The options, or what is wrong with them. */
-  sealed interface Parsed {
-    /** They can be used. */
-    record Good(DemoOptions options) implements Parsed {}
-
-    /** One sentence. */
-    record Bad(String message) implements Parsed {}
+  static DemoOptions parse(List<String> arguments) throws CommandWords.Wrong {
+    CommandWords words = CommandWords.of(SYNTAX, SYNTAX.parse(arguments));
+    DemoOptions options =
+        new DemoOptions(
+            mode(arguments),
+            oneOf(words, "--profile", List.of("default", "fast")).orElse("default"),
+            words.text("--dir"),
+            words.has("--keep"),
+            words.text("--json"),
+            faults(words),
+            (int) words.between("--runs", 1, 1, 9999),
+            oneOf(words, "--load", Loads.names()).orElse(Load.none().name()),
+            words.text("--vip"));
+    if (options.needsDrill() && options.mode != Mode.DRILL) {
+      throw new CommandWords.Wrong("--json, --only, --runs and --load need --drill");
+    }
+    return options;
   }
 
-  static Parsed parse(List<String> arguments) {
-    Builder builder = new Builder();
-    List<String> words = split(arguments);
-    for (int i = 0; i < words.size(); i++) {
-      String word = words.get(i);
-      boolean isFlag = builder.flag(word);
-      if (!isFlag) {
-        Optional<String> value =
-            i + 1 < words.size() ? Optional.of(words.get(++i)) : Optional.empty();
-        builder.value(word, value);
-      }
-    }
-    return builder.parsed();
+  private boolean needsDrill() {
+    return json.isPresent() || !only.isEmpty() || runs != 1 || !load.equals(Load.none().name());
   }
 
-  /** {@code --name=value} as two words. */
-  private static List<String> split(List<String> arguments) {
-    List<String> words = new ArrayList<>();
-    for (String argument : arguments) {
-      int equals = argument.indexOf('=');
-      if (argument.startsWith("--") && equals > 0) {
-        words.add(argument.substring(0, equals));
-        words.add(argument.substring(equals + 1));
-      } else {
-        words.add(argument);
-      }
+  /** If both --drill and --measure are given, the later one counts. */
+  private static Mode mode(List<String> arguments) {
+    int drill = arguments.lastIndexOf("--drill");
+    int measure = arguments.lastIndexOf("--measure");
+    if (drill == measure) {
+      return Mode.SHOW;
     }
-    return words;
+    return drill > measure ? Mode.DRILL : Mode.MEASURE;
   }
 
-  private static final class Builder {
-    private Mode mode = Mode.SHOW;
-    private String profile = "default";
-    private Optional<String> directory = Optional.empty();
-    private boolean keep;
-    private Optional<String> json = Optional.empty();
-    private List<String> only = List.of();
-    private int runs = 1;
-    private String load = Load.none().name();
-    private Optional<String> vip = Optional.empty();
-    private Optional<String> problem = Optional.empty();
-
-    boolean flag(String word) {
-      switch (word) {
-        case "--drill" -> mode = Mode.DRILL;
-        case "--measure" -> mode = Mode.MEASURE;
-        case "--keep" -> keep = true;
-        default -> {
-          return false;
-        }
-      }
-      return true;
+  private static Optional<String> oneOf(CommandWords words, String option, List<String> allowed)
+      throws CommandWords.Wrong {
+    Optional<String> value = words.text(option);
+    if (value.isPresent() && !allowed.contains(value.get())) {
+      throw new CommandWords.Wrong(
+          "%s must be one of %s, got: %s"
+              .formatted(option, String.join(", ", allowed), value.get()));
     }
+    return value;
+  }
 
-    void value(String word, Optional<String> value) {
-      switch (word) {
-        case "--profile" -> profile = oneOf(word, value, List.of("default", "fast"));
-        case "--dir" -> directory = given(word, value);
-        case "--json" -> json = given(word, value);
-        case "--vip" -> vip = given(word, value);
-        case "--only" -> only = faults(word, value);
-        case "--runs" -> runs = count(word, value);
-        case "--load" -> load = oneOf(word, value, Loads.names());
-        default -> problem("there is no option %s; see regent help demo".formatted(word));
+  private static List<String> faults(CommandWords words) throws CommandWords.Wrong {
+    List<String> names =
+        words.text("--only").map(list -> List.of(list.split(",", -1))).orElse(List.of());
+    for (String name : names) {
+      if (!Faults.names().contains(name)) {
+        throw new CommandWords.Wrong(
+            "there is no fault '%s'; the faults are: %s"
+                .formatted(name, String.join(", ", Faults.names())));
       }
     }
-
-    private Optional<String> given(String word, Optional<String> value) {
-      if (value.isEmpty() || value.get().isEmpty() || value.get().startsWith("--")) {
-        problem(word + " needs a value");
-      }
-      return value;
-    }
-
-    private String oneOf(String word, Optional<String> value, List<String> allowed) {
-      String text = given(word, value).orElse("");
-      if (!allowed.contains(text)) {
-        problem("%s must be one of %s, got: %s".formatted(word, String.join(", ", allowed), text));
-      }
-      return text;
-    }
-
-    private List<String> faults(String word, Optional<String> value) {
-      List<String> names = List.of(given(word, value).orElse("").split(",", -1));
-      for (String name : names) {
-        if (!Faults.names().contains(name)) {
-          problem(
-              "there is no fault '%s'; the faults are: %s"
-                  .formatted(name, String.join(", ", Faults.names())));
-        }
-      }
-      return names;
-    }
-
-    private int count(String word, Optional<String> value) {
-      String text = given(word, value).orElse("");
-      if (!text.matches("[1-9][0-9]{0,3}")) {
-        problem("%s must be a number from 1 to 9999, got: %s".formatted(word, text));
-        return 1;
-      }
-      return Integer.parseInt(text);
-    }
-
-    private void problem(String text) {
-      problem = problem.or(() -> Optional.of(text));
-    }
-
-    Parsed parsed() {
-      boolean isLoaded = !load.equals(Load.none().name());
-      boolean isDrillOnly = json.isPresent() || !only.isEmpty() || runs != 1 || isLoaded;
-      if (isDrillOnly && mode != Mode.DRILL) {
-        problem("--json, --only, --runs and --load need --drill");
-      }
-      return problem
-          .<Parsed>map(Parsed.Bad::new)
-          .orElseGet(() ->
-              new Parsed.Good(
-                  new DemoOptions(mode, profile, directory, keep, json, only, runs, load, vip)));
-    }
+    return names;
   }
 }

@@ -3,6 +3,8 @@ package dev.regent.simulation.lab;
 import dev.regent.agent.cli.ExitCodes;
 import dev.regent.agent.cli.SubCommand;
 import dev.regent.agent.cli.Terminal;
+import dev.regent.agent.cli.syntax.HelpText;
+import dev.regent.agent.cli.syntax.Syntax;
 import dev.regent.agent.process.Failure;
 import dev.regent.agent.process.Libc;
 import dev.regent.config.settings.Profile;
@@ -48,7 +50,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -57,20 +58,6 @@ import java.util.stream.Stream;
 
 /** {@code regent lab}: a cell on hosts of its own, to look at or to run scenarios on. */
 public final class LabCommand implements SubCommand {
-  private static final Map<String, Boolean> OPTIONS =
-      Map.ofEntries(
-          Map.entry("--id", true),
-          Map.entry("--profile", true),
-          Map.entry("--data-nodes", true),
-          Map.entry("--spares", true),
-          Map.entry("--all", false),
-          Map.entry("--secured", false),
-          Map.entry("--json", true),
-          Map.entry("--continue", false),
-          Map.entry("--minutes", true),
-          Map.entry("--seed", true),
-          Map.entry("--package", true),
-          Map.entry("--debian", true));
   private static final List<NodeId> DATA_NODES =
       Stream.of("a", "b", "c", "d", "e").map(NodeId::new).toList();
   private static final Duration LOCK_LIMIT = Duration.ofSeconds(5);
@@ -88,7 +75,12 @@ public final class LabCommand implements SubCommand {
 
   @Override
   public String usage() {
-    return LabHelp.USAGE;
+    return HelpText.usage(forms());
+  }
+
+  @Override
+  public List<Syntax> forms() {
+    return List.of(LabHelp.SYNTAX);
   }
 
   @Override
@@ -96,7 +88,7 @@ public final class LabCommand implements SubCommand {
     // One address is another server in another lab: no connection may be kept for later.
     System.setProperty("http.keepAlive", "false");
     try {
-      return run(CommandWords.of(name(), arguments, OPTIONS), terminal);
+      return run(CommandWords.of(LabHelp.SYNTAX, arguments), terminal);
     } catch (CommandWords.Wrong wrong) {
       terminal.err().println("regent: " + wrong.getMessage());
       return ExitCodes.USAGE;

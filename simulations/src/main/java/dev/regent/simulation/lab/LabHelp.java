@@ -1,64 +1,88 @@
 package dev.regent.simulation.lab;
 
+import dev.regent.agent.cli.syntax.Option;
+import dev.regent.agent.cli.syntax.Syntax;
 import dev.regent.simulation.harness.cluster.ClusterPlan;
 import dev.regent.simulation.harness.hosts.Host;
 import dev.regent.simulation.harness.hosts.Lab;
 import dev.regent.simulation.harness.hosts.LabSetup;
 import dev.regent.simulation.harness.hosts.Topology;
+import java.util.List;
 import java.util.stream.Collectors;
 
 /** The help of {@code regent lab}, and the instructions that it prints. */
 final class LabHelp {
-  static final String USAGE =
+  private static final String DESCRIPTION =
       """
-      regent lab up [OPTION...]
-      regent lab down
-      regent lab shell NODE
-      regent lab run SCENARIO|FAULT... | --all [--json FILE [--continue]]
-      regent lab table FILE...
-      regent lab torture --minutes N --seed S
-      regent lab change
-      regent lab sites
-      regent lab upgrade NEW.deb --package OLD.deb
-      regent lab list
+      Run real daemons, PostgreSQL, the VIP and clients in network namespaces on this machine. The
+      lab needs root, iproute2 and nftables. COMMAND is one of the following.
 
-      Run real daemons, PostgreSQL, the VIP and clients in network namespaces on this
-      machine. The lab needs root, iproute2 and nftables.
+      up: Start a lab and print where to connect. Ctrl-C or down removes it.
 
-        up             Start a lab and print where to connect; Ctrl-C or down removes it
-        down           Stop a lab and remove everything that it created, even after a crash
-        shell NODE     Open a shell on a node's host, or on the client host c1 or c2
-        run            Run simulator scenarios or drill faults on real hosts, and print the
-                       simulated and real outcomes. The exit code is 1 if one failed. Runs
-                       that were skipped, or disturbed by a lack of CPU, do not count as passed.
-        table          Print a Markdown report of the outcomes that run --json saved
-        torture        Inject random faults under load, and check the clients' history
-        change         Add and remove nodes and change the replication mode while clients
-                       write, and report the effect of each change on them
-        sites          Run two secured clusters as two sites while clients write; cut their
-                       link, and move the primary between them, planned and by force
-        upgrade        Upgrade the package node by node while clients write, and check that
-                       they notice nothing except one switchover
-        list           List the faults and scenarios, and why some cannot run in the lab
+      down: Stop a lab and remove everything that it created, even after a crash.
 
-        --id ID            Name the lab, in lowercase letters and digits (default: lab).
-                           Labs with different IDs can run side by side.
-        --package FILE     Install this package (./regent package deb) in a separate Debian
-                           system for each node, instead of running the checkout's code
-        --debian N         With --package, use Debian 12 or 13 (default: 13). debootstrap
-                           builds it once, in /var/cache/regent/debian.
-        --secured          Use mutual TLS between the nodes, as after regent setup
-        --profile NAME     For up, torture and change: the timing profile, default or fast
-        --data-nodes N     For up and torture: 2 data nodes and a witness, or 3 data nodes
-        --spares N         For up: additional hosts for regent add-node (default: 0)
-        --json FILE        For run: append a line to this file after each scenario
-        --continue         For run: skip the scenarios that FILE already contains
-        --minutes N        For torture: the duration (default: 2)
-        --seed S           For torture: the seed of the random faults (default: 1)
+      shell NODE: Open a shell on a node's host, or on the client host c1 or c2.
 
-      Example:
-        regent lab run P-primary-alone\
+      run SCENARIO|FAULT...: Run simulator scenarios or drill faults on real hosts, and print the
+      simulated and real outcomes. The exit code is 1 if one failed. Runs that were skipped, or
+      disturbed by a lack of CPU, do not count as passed.
+
+      table FILE...: Print a Markdown report of the outcomes that run --json saved.
+
+      torture: Inject random faults under load, and check the clients' history.
+
+      change: Add and remove nodes and change the replication mode while clients write, and report
+      the effect of each change on them.
+
+      sites: Run two secured clusters as two sites while clients write. Cut their link, and move the
+      primary between them, planned and by force.
+
+      upgrade NEW.deb: Upgrade from the package in --package, node by node, while clients write.
+      Check that they notice nothing except one switchover.
+
+      list: List the faults and scenarios, and why some cannot run in the lab.\
       """;
+
+  static final Syntax SYNTAX =
+      new Syntax(
+              "lab",
+              DESCRIPTION,
+              List.of(
+                  Option.value(
+                      "--id",
+                      "ID",
+                      "Name the lab, in lowercase letters and digits. The default is lab. Labs with"
+                          + " different IDs can run side by side."),
+                  Option.value(
+                      "--package",
+                      "FILE",
+                      "Install this package (./regent package deb) in a separate Debian system for"
+                          + " each node, instead of running the checkout's code."),
+                  Option.value(
+                      "--debian",
+                      "N",
+                      "With --package, use Debian 12 or 13 (the default). debootstrap builds it"
+                          + " once, in /var/cache/regent/debian."),
+                  Option.flag("--secured", "Use mutual TLS, as after regent setup."),
+                  Option.value(
+                      "--profile",
+                      "NAME",
+                      "For up, torture and change: use the timing profile default or fast."),
+                  Option.value(
+                      "--data-nodes",
+                      "N",
+                      "For up and torture: use 2 data nodes and a witness, or 3 data nodes."),
+                  Option.value(
+                      "--spares", "N", "For up: start this many more hosts for regent add-node."),
+                  Option.flag("--all", "For run: run every scenario and fault."),
+                  Option.value(
+                      "--json", "FILE", "For run: append a line to this file after each scenario."),
+                  Option.flag("--continue", "For run: skip the scenarios that FILE already has."),
+                  Option.value("--minutes", "N", "For torture: run this long. The default is 2."),
+                  Option.value(
+                      "--seed", "SEED", "For torture: seed the random faults. The default is 1.")),
+              "COMMAND")
+          .withExamples("regent lab run P-primary-alone");
 
   private LabHelp() {}
 

@@ -1,5 +1,6 @@
 package dev.regent.simulation.mutants;
 
+import dev.regent.simulation.command.CommandWords;
 import dev.regent.simulation.command.MutantsCommand;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -25,13 +26,12 @@ public final class MutantsMain implements MutantsCommand {
 
   /** The same without the process's end. */
   public static int run(List<String> arguments, PrintStream out) {
-    return switch (MutantsOptions.parse(arguments)) {
-      case MutantsOptions.Parsed.Wrong wrong -> {
-        out.println(wrong.why());
-        yield 2;
-      }
-      case MutantsOptions.Parsed.Right right -> run(right.options(), out);
-    };
+    try {
+      return run(MutantsOptions.parse(arguments), out);
+    } catch (CommandWords.Wrong wrong) {
+      out.println(wrong.getMessage());
+      return 2;
+    }
   }
 
   private static int run(MutantsOptions options, PrintStream out) {

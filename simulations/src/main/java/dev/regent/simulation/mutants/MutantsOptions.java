@@ -1,6 +1,7 @@
 package dev.regent.simulation.mutants;
 
-import java.util.Iterator;
+import dev.regent.simulation.command.CommandWords;
+import dev.regent.simulation.command.SimulateSyntax;
 import java.util.List;
 
 /**
@@ -11,49 +12,22 @@ import java.util.List;
  * @param why also print what is wrong with each mutant, and what failed
  */
 public record MutantsOptions(List<String> only, String root, boolean why) {
-  private static final MutantsOptions DEFAULT = new MutantsOptions(List.of(), ".", false);
-
   public MutantsOptions {
     only = List.copyOf(only);
   }
 
-  /** Options, or what is wrong with the arguments. */
-  public sealed interface Parsed {
-    /** Understood. */
-    record Right(MutantsOptions options) implements Parsed {}
-
-    /** Not understood, and why. */
-    record Wrong(String why) implements Parsed {}
-  }
-
-  static Parsed parse(List<String> arguments) {
-    MutantsOptions options = DEFAULT;
-    Iterator<String> each = arguments.iterator();
-    while (each.hasNext()) {
-      String name = each.next();
-      if (name.equals("--why")) {
-        options = new MutantsOptions(options.only, options.root, true);
-      } else if (!each.hasNext()) {
-        return new Parsed.Wrong(name + " needs a value; there are --only, --root and --why");
-      } else if (name.equals("--only")) {
-        List<String> only = List.of(each.next().split(",", -1));
-        options = new MutantsOptions(only, options.root, options.why);
-      } else if (name.equals("--root")) {
-        options = new MutantsOptions(options.only, each.next(), options.why);
-      } else {
-        return new Parsed.Wrong("unknown argument " + name + "; --only, --root and --why exist");
+  static MutantsOptions parse(List<String> arguments) throws CommandWords.Wrong {
+    CommandWords words = CommandWords.of(SimulateSyntax.MUTANTS, arguments);
+    List<String> only =
+        words.text("--only").map(ids -> List.of(ids.split(",", -1))).orElse(List.of());
+    List<String> known = MutantList.all().stream().map(Mutant::id).toList();
+    for (String id : only) {
+      if (!known.contains(id)) {
+        throw new CommandWords.Wrong(
+            "there is no mutant %s; available: %s".formatted(id, String.join(", ", known)));
       }
     }
-    return known(options);
-  }
-
-  private static Parsed known(MutantsOptions options) {
-    List<String> ids = MutantList.all().stream().map(Mutant::id).toList();
-    return options.only.stream()
-        .filter(id -> !ids.contains(id))
-        .findFirst()
-        .<Parsed>map(id -> new Parsed.Wrong("no mutant " + id + "; there are " + ids))
-        .orElseGet(() -> new Parsed.Right(options));
+    return new MutantsOptions(only, words.text("--root").orElse("."), words.has("--why"));
   }
 
   boolean wants(String id) {

@@ -74,7 +74,7 @@ class ReleasedOptionsTest {
           bench cost stray                       | 2 | stray
           demo --dir= --runs 0                   | 2 | --dir needs a value
           demo --dir --drill --runs 0            | 2 | --dir needs a value
-          demo --drill --measure --runs 2        | 2 | with --drill
+          demo --drill --measure --runs 2        | 2 | need --drill
           """)
   void spellingsKeepTheirMeaning(String words, int code, String output) {
     assertThat(run(words)).isEqualTo(code);

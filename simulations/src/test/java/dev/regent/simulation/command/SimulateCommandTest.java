@@ -63,7 +63,7 @@ class SimulateCommandTest {
 
     assertThat(terminal.complained())
         .contains("there is no scenario and no file nothing-here")
-        .contains("there is no option --loud")
+        .contains("unknown option --loud")
         .contains("P-primary-alone has no model")
         .contains("specify what to simulate");
   }

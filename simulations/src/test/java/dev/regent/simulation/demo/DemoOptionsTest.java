@@ -1,14 +1,16 @@
 package dev.regent.simulation.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.regent.simulation.command.CommandWords;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class DemoOptionsTest {
   @Test
-  void withoutAnyItShows() {
+  void withoutAnyItShows() throws CommandWords.Wrong {
     DemoOptions options = good();
     assertThat(options.mode()).isEqualTo(DemoOptions.Mode.SHOW);
     assertThat(options.profile()).isEqualTo("default");
@@ -16,7 +18,7 @@ class DemoOptionsTest {
   }
 
   @Test
-  void takesValuesInBothForms() {
+  void takesValuesInBothForms() throws CommandWords.Wrong {
     DemoOptions options =
         good("--drill", "--only=node-killed,switchover", "--runs", "5", "--json", "out.json");
     assertThat(options.mode()).isEqualTo(DemoOptions.Mode.DRILL);
@@ -29,10 +31,10 @@ class DemoOptionsTest {
 
   @Test
   void saysWhatIsWrong() {
-    assertThat(bad("--dril")).contains("no option --dril");
+    assertThat(bad("--dril")).contains("unknown option --dril (did you mean --drill?)");
     assertThat(bad("--drill", "--only", "node-kiled"))
         .contains("no fault 'node-kiled'", "node-killed");
-    assertThat(bad("--drill", "--runs", "0")).contains("--runs must be a number from 1");
+    assertThat(bad("--drill", "--runs", "0")).contains("--runs must be 1 to 9999");
     assertThat(bad("--profile", "quick")).contains("default, fast", "quick");
     assertThat(bad("--dir")).contains("--dir needs a value");
     assertThat(bad("--json", "x")).contains("need --drill");
@@ -40,11 +42,12 @@ class DemoOptionsTest {
     assertThat(bad("--drill", "--load", "heavy")).contains("clients, bulk", "heavy");
   }
 
-  private static DemoOptions good(String... arguments) {
-    return ((DemoOptions.Parsed.Good) DemoOptions.parse(List.of(arguments))).options();
+  private static DemoOptions good(String... arguments) throws CommandWords.Wrong {
+    return DemoOptions.parse(List.of(arguments));
   }
 
   private static String bad(String... arguments) {
-    return ((DemoOptions.Parsed.Bad) DemoOptions.parse(List.of(arguments))).message();
+    return String.valueOf(
+        assertThrows(CommandWords.Wrong.class, () -> good(arguments)).getMessage());
   }
 }

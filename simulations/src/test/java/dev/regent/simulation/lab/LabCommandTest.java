@@ -16,7 +16,7 @@ class LabCommandTest {
   void wrongWordsAreSaid() {
     refuses("specify up, down, shell, run, table, torture, change, sites, upgrade or list", "");
     refuses("sites takes no --profile", "sites", "--profile", "fast");
-    refuses("there is no option --ids; see regent help lab", "up", "--ids", "x");
+    refuses("unknown option --ids (did you mean --id?); see regent help lab", "up", "--ids", "x");
     refuses(
         "--id must be 1 to 12 lowercase letters and digits, got: My-Lab", "up", "--id", "My-Lab");
     refuses("--profile must be default or fast", "up", "--profile", "slow");
