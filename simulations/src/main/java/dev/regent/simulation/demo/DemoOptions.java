@@ -42,8 +42,8 @@ public record DemoOptions(
               and the witness w. The command prints where to connect and what to try. Ctrl-C stops
               everything.
 
-              A drill exits with 1 if a row was lost, if two nodes were writable, or if the cluster did not
-              become redundant again. The faults are: %s.\
+              A drill exits with 1 if a row was lost, if two nodes were writable, or if the cluster
+              did not become redundant again. The faults are: %s.\
               """
                   .formatted(String.join(", ", Faults.names())),
               Stream.of(
