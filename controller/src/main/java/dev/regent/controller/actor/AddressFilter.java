@@ -91,7 +91,7 @@ final class AddressFilter {
           }
         }
       } catch (UnknownHostException later) {
-        LOG.debug("{} is not found now", host);
+        LOG.debug("the host name {} cannot be resolved at the moment", host);
       }
     }
     List<Integer> all = found.values().stream().flatMap(TreeSet::stream).distinct().toList();

@@ -225,7 +225,8 @@ public final class CellSystem implements AutoCloseable {
 
   private static CellRefused refused(Endpoint at, Exception e) {
     return new CellRefused(
-        "%s cannot be listened on: %s. Another daemon may be running, or it is not this node's."
+        ("Cannot listen on %s: %s. Another daemon may be running, or the"
+                + " address does not belong to this machine.")
             .formatted(at, e.getMessage()),
         e);
   }

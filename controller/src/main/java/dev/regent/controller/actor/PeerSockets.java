@@ -185,7 +185,7 @@ final class PeerSockets {
             socket,
             admitted);
     if (!isTaken) {
-      LOG.warn("The kernel takes no filter: strangers are refused by TLS alone, which costs more");
+      LOG.warn("The kernel rejected the socket filter, so TLS alone refuses unknown hosts");
     }
   }
 

@@ -41,7 +41,7 @@ final class RenewedSystem<T> implements AutoCloseable {
       try {
         return new RenewedSystem<>(maker);
       } catch (RuntimeException | Error e) {
-        LOG.error("An ActorSystem could not start: {}", e.getMessage());
+        LOG.error("The network layer could not start: {}", e.getMessage());
         Thread.sleep(pause);
         pause = min(pause.multipliedBy(2), LONGEST_PAUSE);
       }
@@ -70,7 +70,7 @@ final class RenewedSystem<T> implements AutoCloseable {
     if (closed) {
       return;
     }
-    LOG.warn("ActorSystem {} ended by itself; a new one follows", ended.name());
+    LOG.warn("The network layer {} stopped, and is restarted", ended.name());
     listeners.forEach(listener -> listener.down(ended.name()));
     Duration pause = PAUSE;
     while (!closed && !start(pause)) {
@@ -88,14 +88,14 @@ final class RenewedSystem<T> implements AutoCloseable {
       }
       watch(next);
       listeners.forEach(listener -> listener.up(next));
-      LOG.info("ActorSystem {} is up again", next.name());
+      LOG.info("The network layer {} is up again", next.name());
       return true;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return true;
     } catch (RuntimeException | Error e) {
       // Also for want of threads or memory: given up, this node would have no voter and no HTTP.
-      LOG.error("A new ActorSystem could not start, and is tried again: {}", e.getMessage());
+      LOG.error("The network layer could not restart, and is tried again: {}", e.getMessage());
       return false;
     }
   }
@@ -118,7 +118,9 @@ final class RenewedSystem<T> implements AutoCloseable {
       Thread.currentThread().interrupt();
     } catch (TimeoutException | java.util.concurrent.ExecutionException e) {
       LOG.warn(
-          "ActorSystem {} did not end within {}", current.name(), DurationFormat.of(END_LIMIT));
+          "The network layer {} did not" + " stop within {}",
+          current.name(),
+          DurationFormat.of(END_LIMIT));
     }
   }
 }

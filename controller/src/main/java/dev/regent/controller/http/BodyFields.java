@@ -158,7 +158,7 @@ final class BodyFields {
   /** Who asks; in the ledger for good. */
   String by() {
     return caller.signed(
-        text("by", BY, "a name of 1 to 100 characters on one line").orElse("somebody over HTTP"));
+        text("by", BY, "a name of 1 to 100 characters on one line").orElse("an HTTP client"));
   }
 
   /** What is wrong, unknown fields included; to be asked when all fields were taken. */

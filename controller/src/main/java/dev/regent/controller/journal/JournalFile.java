@@ -51,9 +51,8 @@ final class JournalFile {
     if (!isLocked(channel)) {
       channel.close();
       throw new JournalRefused(
-          "The journal %s is in use by another daemon (%s is locked). One daemon to a journal: stop"
-                  .formatted(path, beside)
-              + " the other one, or give this node its own state directory.");
+          "The journal %s is in use by another daemon (%s is locked). Stop".formatted(path, beside)
+              + " the other daemon, or give this node its own state directory.");
     }
     return channel;
   }
@@ -108,7 +107,7 @@ final class JournalFile {
           "The journal %s cannot be read: %s.".formatted(path, TextFile.reason(e)), e);
     }
     if (!new String(head.array(), StandardCharsets.ISO_8859_1).equals(MAGIC)) {
-      throw new JournalRefused(SqliteErrors.damaged(path, "it is no SQLite database"));
+      throw new JournalRefused(SqliteErrors.damaged(path, "it is not a SQLite database"));
     }
     return true;
   }
@@ -139,7 +138,7 @@ final class JournalFile {
     // Files.getFileStore fails where the root directory is no mount point, as after chroot(2).
     long free = path.toFile().getUsableSpace();
     if (!Files.exists(path)) {
-      return "its file is out of reach";
+      return "its file cannot be accessed";
     }
     return free < (1 << 20) ? "DISK FULL: %d bytes left".formatted(free) : mebibytes(free);
   }

@@ -46,7 +46,7 @@ public record Authority(MemberKey key) {
       return parse(Files.readString(file));
     } catch (IOException unusable) {
       throw new IOException(
-          "%s is missing, damaged or not yours to read: as root, copy it from another data node"
+          "%s is missing, damaged or not readable by you; as root, copy it from another data node"
               .formatted(file),
           unusable);
     }

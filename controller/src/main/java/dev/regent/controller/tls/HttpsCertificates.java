@@ -109,7 +109,7 @@ public final class HttpsCertificates {
       return key.lasts(now, NOTICE)
           ? Optional.empty()
           : Optional.of(
-              "%s ends %s, or has not begun; put a new certificate there"
+              "%s expires %s, or is not valid yet; install a new certificate"
                   .formatted(file, key.end()));
     } catch (IOException unusable) {
       return Optional.of(

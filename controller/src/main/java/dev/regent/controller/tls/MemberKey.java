@@ -36,14 +36,14 @@ public record MemberKey(PrivateKey secret, X509Certificate certificate) {
       return parse(Files.readString(file, StandardCharsets.US_ASCII));
     } catch (NoSuchFileException missing) {
       throw new IOException(
-          file + " is missing, the key of this machine: make it with \"regent key\"", missing);
+          file + " is missing; create this machine's key with \"regent key\"", missing);
     } catch (AccessDeniedException denied) {
       throw new IOException(
-          file + " is the key of this machine, and not yours to read: try again as root", denied);
+          file + " is the key of this machine, and you cannot read it; try again as root", denied);
     } catch (IOException damaged) {
       throw new IOException(
           file
-              + " is no key of a node: move it away, and make another one with"
+              + " is not a node key; move it away, and create another one with"
               + " \"regent key\"",
           damaged);
     }

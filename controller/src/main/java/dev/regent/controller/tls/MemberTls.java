@@ -78,9 +78,9 @@ public final class MemberTls {
     Optional<KeyDigest> expected = security.get().key(self);
     if (!expected.equals(Optional.of(own.digest()))) {
       throw new IOException(
-          "this machine's key is %s, but regent.cluster.security.keys has %s for %s: write this"
+          "this machine's key is %s, but regent.cluster.security.keys has %s for %s; correct"
                   .formatted(own.digest(), expected.map(KeyDigest::hex).orElse("none"), self)
-              + " machine's there, the same on all nodes");
+              + " that entry on all nodes");
     }
     return new MemberTls(self, own, security, refusals);
   }

@@ -23,9 +23,9 @@ public final class Strangers implements MemberTls.Refusals {
   public void refused(String who, KeyDigest key) {
     if (said.size() < MOST && said.add(who + key)) {
       LOG.warn(
-          "{} shows the key {}, which is not the one in regent.cluster.security.keys here. It is"
-              + " not spoken to. If it is a node of this cluster, write there what \"regent key\""
-              + " prints on its machine, the same on all nodes",
+          "{} shows the key {}, which is not the one in regent.cluster.security.keys"
+              + " here. Its connection is refused. If it is a node of this cluster, set its"
+              + " entry to what \"regent key\" prints on its machine, on all nodes",
           who,
           key);
     }

@@ -64,7 +64,7 @@ final class OperatorCommands {
         ask,
         new CommandResult.Refused(
             CommandResult.Kind.NO_QUORUM,
-            "%s knows no leader: a majority (%d of %s) must be reachable for any change"
+            "%s knows no coordinator: a majority (%d of %s) must be reachable for any change"
                 .formatted(turn.setup().self(), majority, turn.setup().order())));
   }
 
@@ -93,7 +93,7 @@ final class OperatorCommands {
                 ? new CommandResult.Accepted(receipt.revision())
                 : new CommandResult.Refused(
                     CommandResult.Kind.KEY_USED,
-                    "this Idempotency-Key came with another command before; take a new one"));
+                    "this Idempotency-Key was already used for another command; use a new one"));
   }
 
   /** Returns the verdict, or nothing while the data nodes are checking the new settings. */

@@ -41,7 +41,8 @@ final class Recovery {
           "ledger-went-back",
           ("the ledger went on at %s without entry %s, which was committed: the journals of a"
                   + " majority had gone back. Writes that were acknowledged meanwhile may be lost:"
-                  + " look at what was kept beside the data directories before it expires")
+                  + " check the data that Regent kept beside the data"
+                  + " directories before it expires")
               .formatted(entry.revision(), committed));
     }
   }

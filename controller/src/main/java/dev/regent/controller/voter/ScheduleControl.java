@@ -34,7 +34,8 @@ final class ScheduleControl {
       return Optional.empty();
     }
     String why =
-        "%s is over: at the leader %s it is %s".formatted(at, turn.setup().self(), turn.wall());
+        ("%s is in the past: on the" + " coordinator %s it is %s")
+            .formatted(at, turn.setup().self(), turn.wall());
     return Optional.of(
         new CommandRules.Verdict.Refuse(
             new CommandResult.Refused(CommandResult.Kind.INVALID, why)));

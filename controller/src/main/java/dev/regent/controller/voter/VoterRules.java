@@ -89,7 +89,7 @@ public final class VoterRules {
                       envelope.from(),
                       envelope.formation().orElseThrow(),
                       turn.replica().state().orElseThrow().formation())
-              + " nodes were set up together, or remove the stranger's state directory");
+              + " nodes were set up together, or remove the other node's state directory");
       return;
     }
     dispatch(turn, envelope);

@@ -142,7 +142,7 @@ class CellSystemTest {
     assertThatThrownBy(() -> CellSystem.start(nodes.setup(Cells.A, other)))
         .isInstanceOf(CellRefused.class)
         .hasMessageContaining(
-            cell.node(Cells.A).orElseThrow().clusterEndpoint() + " cannot be listened on");
+            "Cannot listen on " + cell.node(Cells.A).orElseThrow().clusterEndpoint());
     other.close();
   }
 

@@ -84,7 +84,7 @@ class CommandsTest {
 
     assertThat(server.access.asked)
         .containsExactly(
-            new Command.Switchover(Optional.empty(), true, "somebody over HTTP"),
+            new Command.Switchover(Optional.empty(), true, "an HTTP client"),
             new Command.Failover(Optional.of(Samples.B), true, "ann"),
             new Command.Pause("ann"),
             new Command.Resume("ann"),

@@ -48,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Every route of a secured cell, asked without a right, with none that counts, and with less. */
 class SecuredDoorsTest {
   private static final String DATABASE = "/api/v1/databases/orders";
-  private static final String SOMEBODY = "somebody over HTTP, with the ";
+  private static final String SOMEBODY = "an HTTP client, with the ";
 
   /** What load balancers and monitoring ask, who have no key. */
   private static final List<String> EVERYBODYS =

@@ -87,7 +87,7 @@ class SqliteJournalTest {
     assertThatThrownBy(this::open)
         .isInstanceOf(JournalRefused.class)
         .hasMessageContaining(file.toString())
-        .hasMessageContaining("no SQLite database");
+        .hasMessageContaining("not a SQLite database");
     assertThat(Files.readString(file)).startsWith("these are my notes");
   }
 

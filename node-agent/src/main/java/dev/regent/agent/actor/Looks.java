@@ -49,7 +49,7 @@ final class Looks {
     try {
       seen = ports.engine().observe();
     } catch (RuntimeException unforeseen) {
-      LOG.error("look ended by an unforeseen exception", unforeseen);
+      LOG.error("a check of PostgreSQL failed with an internal error", unforeseen);
     } finally {
       self.tell(new AgentCommand.Looked(seen, begun));
     }

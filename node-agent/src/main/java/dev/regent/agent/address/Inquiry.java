@@ -75,7 +75,7 @@ public record Inquiry(List<VirtualAddress> free, Optional<String> objection) {
   }
 
   private static String unknown(VirtualAddress address, IOException problem) {
-    return "whether the VIP %s is in use cannot be told: %s"
+    return "cannot check whether the VIP %s is in use: %s"
         .formatted(address.text(), problem.getMessage());
   }
 

@@ -58,7 +58,7 @@ public final class Adopter implements Takeover {
     Postmaster server = Postmaster.in(data).orElseThrow(() -> none(data));
     if (server.socket().isEmpty()) {
       throw new IOException(
-          "PostgreSQL in %s has no unix socket to ask it by; set unix_socket_directories"
+          "PostgreSQL in %s has no Unix socket to connect to; set unix_socket_directories"
               .formatted(data));
     }
     return container.isPresent()
@@ -91,7 +91,7 @@ public final class Adopter implements Takeover {
     List<Finding> findings = new ArrayList<>(OtherManager.running());
     if (Files.exists(guard.session()) && !guard.isPaused()) {
       findings.add(
-          Finding.obstacle("Regent manages this database already").endedBy("regent status"));
+          Finding.obstacle("Regent already manages this database").endedBy("regent status"));
     }
     return findings;
   }

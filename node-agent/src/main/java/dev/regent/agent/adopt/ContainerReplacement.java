@@ -82,7 +82,7 @@ public final class ContainerReplacement {
   /** What would change, and what stands in the way. */
   public List<Finding> survey() throws IOException {
     if (!isToBePrepared()) {
-      return List.of(Finding.found("the container for Regent is made already"));
+      return List.of(Finding.found("the container for Regent already exists"));
     }
     List<Finding> findings = new ArrayList<>();
     findings.add(
@@ -94,7 +94,7 @@ public final class ContainerReplacement {
             "a new %s has its files and volumes, and the machine's network".formatted(old.name())));
     findings.add(
         Finding.changes(
-            "PostgreSQL is restarted in there, at port %d; its clients reconnect"
+            "PostgreSQL is restarted in that container, on port %d; its clients reconnect"
                 .formatted(settings.endpoint().port())));
     for (List<String> standby : sql().rows(WATCHERS)) {
       findings.add(

@@ -16,7 +16,7 @@ record GaussAdopter(GaussAdoption server, GuardFiles guard) implements Takeover 
     findings.add(Finding.found("openGauss; " + server.state()));
     findings.add(
         Finding.changes(
-            "after resume replconninfo and the synchronous settings are Regent's,"
+            "after regent resume, Regent manages replconninfo and the synchronous settings,"
                 + " and a standby is restarted"));
     findings.add(
         Finding.warning(

@@ -15,8 +15,9 @@ final class Neighbourhood {
   private static Optional<Finding> finding(ServerFacts own, Neighbour other) {
     if (other.problem().isPresent()) {
       return Optional.of(
-          Finding.warning("%s was not asked: %s".formatted(other.node(), other.problem().get()))
-              .endedBy("run regent adopt there too, and this one again"));
+          Finding.warning(
+                  "%s could not be checked: %s".formatted(other.node(), other.problem().get()))
+              .endedBy("run regent adopt there too, and then run it here again"));
     }
     if (!other.systemId().equals(own.systemId())) {
       return Optional.of(
@@ -29,14 +30,15 @@ final class Neighbourhood {
       return Optional.of(
           Finding.obstacle(
                   "two primaries: %s is writable, and so is this one".formatted(other.node()))
-              .endedBy("stop the one whose writes are to go: pg_ctl stop -m fast"));
+              .endedBy("stop the one whose writes you want to discard: pg_ctl stop -m fast"));
     }
     boolean foreign =
         own.standby() ? own.timeline() > other.timeline() : other.timeline() > own.timeline();
     return foreign
         ? Optional.of(
             Finding.obstacle(
-                    "the standby is on timeline %d, which the primary's (%d) does not lead to"
+                    ("the standby is on timeline %d, which is not in the"
+                            + " history of the primary's timeline %d")
                         .formatted(
                             Math.max(own.timeline(), other.timeline()),
                             Math.min(own.timeline(), other.timeline())))

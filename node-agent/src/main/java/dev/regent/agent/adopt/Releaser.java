@@ -39,7 +39,8 @@ public final class Releaser {
   public Optional<String> obstacle() throws IOException {
     if (!guard.isPaused()) {
       return Optional.of(
-          "the database is not paused, and the other nodes would replace it: regent pause first");
+          "the database is not paused, so the other nodes would"
+              + " replace this server; run regent pause first");
     }
     if (local.isServed()) {
       return Optional.of("its daemon runs: systemctl disable --now regent, and run this again");
@@ -48,8 +49,8 @@ public final class Releaser {
             && server().isEmpty()
             && adoption.startsUnderRegent()
         ? Optional.of(
-            "PostgreSQL does not run, and only a server that runs can say whether it is the"
-                + " primary: start the daemons, regent resume, and begin again when regent status"
+            "PostgreSQL is not running, so Regent cannot tell whether it is the primary;"
+                + " start the daemons, run regent resume, and try again when regent status"
                 + " says redundant")
         : Optional.empty();
   }

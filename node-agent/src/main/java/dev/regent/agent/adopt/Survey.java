@@ -44,7 +44,7 @@ record Survey(Postmaster server, ServerFacts facts, PostgresSettings wanted) {
                     server.osUser(),
                     server.unit().map(unit -> ", unit " + unit).orElse(""))));
     found.add(Finding.found("settings from %s".formatted(String.join(", ", facts.files()))));
-    found.add(Finding.found("access rules from %s".formatted(facts.setting("hba_file"))));
+    found.add(Finding.found("pg_hba.conf rules from %s".formatted(facts.setting("hba_file"))));
     list(found, "by ALTER SYSTEM: %s", facts.altered());
     list(found, "replication slots: %s", texts(facts.slots()));
     list(found, "standbys: %s", texts(facts.standbys()));
@@ -77,7 +77,7 @@ record Survey(Postmaster server, ServerFacts facts, PostgresSettings wanted) {
               "the roles regent, regent_repl and regent_rewind are created or repaired"));
       changes.add(
           Finding.changes(
-              "%s gets a line by which Regent names the synchronous standbys after resume%s"
+              "%s gets a line with which Regent sets the synchronous standbys after resume%s"
                   .formatted(
                       facts.setting("config_file"),
                       facts.setting("synchronous_standby_names").isEmpty()
@@ -86,14 +86,14 @@ record Survey(Postmaster server, ServerFacts facts, PostgresSettings wanted) {
     }
     changes.add(
         Finding.changes(
-            "%s gets lines that let these roles in from the data nodes; yours stay"
+            "%s gets rules that admit these roles from the data nodes; your rules are kept"
                 .formatted(facts.setting("hba_file"))));
     server
         .unit()
         .ifPresent(unit ->
             changes.add(
                 Finding.changes(
-                    "%s starts PostgreSQL no more once Regent manages it".formatted(unit))));
+                    "%s no longer starts PostgreSQL once Regent manages it".formatted(unit))));
     if (facts.standby()) {
       changes.add(Finding.changes("this standby is restarted after resume; its readers reconnect"));
     }
@@ -114,7 +114,7 @@ record Survey(Postmaster server, ServerFacts facts, PostgresSettings wanted) {
     if (!slot.isEmpty()) {
       costs.add(
           Finding.warning(
-                  "this standby gets another slot; its old one, %s, would keep WAL for ever"
+                  "this standby gets another slot; its old one, %s, would retain WAL forever"
                       .formatted(slot))
               .endedBy(
                   "once it is redundant, on the primary: SELECT pg_drop_replication_slot('%s')"
@@ -183,7 +183,7 @@ record Survey(Postmaster server, ServerFacts facts, PostgresSettings wanted) {
               .endedBy("set port = %d for this data node".formatted(server.port())));
     }
     if (Path.of(facts.setting("config_file")).startsWith(wanted.runDirectory())) {
-      obstacles.add(Finding.obstacle("Regent started it already").endedBy("regent status"));
+      obstacles.add(Finding.obstacle("Regent has already started it").endedBy("regent status"));
     }
     if (!server.osUser().equals(wanted.osUser()) && Account.isRoot()) {
       obstacles.add(
@@ -254,7 +254,7 @@ record Survey(Postmaster server, ServerFacts facts, PostgresSettings wanted) {
   }
 
   private static Finding raise(String setting, String is, String least) {
-    return Finding.obstacle("%s is %s; it takes %s at least".formatted(setting, is, least))
+    return Finding.obstacle("%s is %s; Regent needs at least %s".formatted(setting, is, least))
         .endedBy("ALTER SYSTEM SET %s = %s, and a restart when it suits".formatted(setting, least));
   }
 

@@ -55,7 +55,7 @@ record Unit(String name, Path directory) {
 
   /** Regent's standby.signal is a link, and that of everybody else a file, or none. */
   static String condition(Path data) {
-    return "# While Regent manages this database it starts it, and nobody else.\n"
+    return "# While Regent manages this database, only Regent may start it.\n"
         + "[Unit]\nConditionPathIsSymbolicLink=!"
         + data.resolve("standby.signal").toString().replace("%", "%%")
         + "\n";

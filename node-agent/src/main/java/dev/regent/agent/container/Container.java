@@ -75,7 +75,7 @@ public final class Container {
     try {
       return call(List.of("container", "inspect", "--format", template, name()), LIMIT).strip();
     } catch (IOException failed) {
-      throw toBeMade("cannot be looked at (" + failed.getMessage() + ")");
+      throw toBeMade("cannot be inspected (" + failed.getMessage() + ")");
     }
   }
 
@@ -128,7 +128,7 @@ public final class Container {
       start();
       known = look();
     }
-    return known.orElseThrow(() -> toBeMade("ends as soon as it is started"));
+    return known.orElseThrow(() -> toBeMade("exits as soon as it is started"));
   }
 
   private Optional<ProcessStat> first() throws ContainerUnfit {
@@ -148,7 +148,7 @@ public final class Container {
 
   private void requireFit(RunningContainer running) throws IOException {
     if (!running.sharesProcesses()) {
-      throw toBeMade("has process numbers of its own");
+      throw toBeMade("has its own PID namespace");
     }
     for (Path directory : shared) {
       Path inside = running.inside(directory);
@@ -164,7 +164,7 @@ public final class Container {
   private ContainerUnfit toBeMade(String why) {
     return new ContainerUnfit(
         name(),
-        "%s; the one that Regent needs is made by: %s %s"
+        "%s; create the container that Regent needs with: %s %s"
             .formatted(why, settings.program(), String.join(" ", making("IMAGE", List.of()))));
   }
 }

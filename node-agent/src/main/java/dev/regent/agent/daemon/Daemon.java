@@ -279,7 +279,7 @@ public final class Daemon implements AutoCloseable {
           ? Files.readString(id).strip()
           : Path.of(settings.local().stateDirectory()).toRealPath().toString();
     } catch (IOException e) {
-      throw new Refused("cannot tell which machine this is: " + e.getMessage(), e);
+      throw new Refused("cannot identify this machine: " + e.getMessage(), e);
     }
   }
 
@@ -313,7 +313,7 @@ public final class Daemon implements AutoCloseable {
     if (exiting) {
       return;
     }
-    LOG.error("the daemon ends itself: {}", why);
+    LOG.error("the daemon is exiting: {}", why);
     LastWords.print();
     Runtime.getRuntime().halt(TRY_AGAIN);
   }
@@ -348,7 +348,7 @@ public final class Daemon implements AutoCloseable {
     try {
       sockets.add(socket.in(run));
     } catch (IOException e) {
-      LOG.error("no socket for root in {}: {}", run, e.getMessage());
+      LOG.error("cannot create root's socket in {}: {}", run, e.getMessage());
     }
   }
 

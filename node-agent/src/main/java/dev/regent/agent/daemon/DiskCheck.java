@@ -55,7 +55,7 @@ final class DiskCheck {
         ? Optional.empty()
         : Optional.of(
             String.join(", ", problems)
-                + ": this node can take no part in the next change of roles; make room there");
+                + ": this node cannot take part in the next role change; free some space there");
   }
 
   /** Never forced to the disk: the file system says without that whether there is room. */

@@ -64,7 +64,9 @@ final class DownReport implements GuardLauncher.Replacement {
       }
     } catch (TimeoutException | ExecutionException nobodyToTell) {
       LOG.warn(
-          "{}: its standby restarts unannounced: {}", database.name(), nobodyToTell.getMessage());
+          "{}: cannot announce the standby's" + " restart: {}",
+          database.name(),
+          nobodyToTell.getMessage());
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     }

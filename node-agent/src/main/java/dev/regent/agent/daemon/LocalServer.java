@@ -126,8 +126,8 @@ public record LocalServer(
     if (postgres.engine() == EngineKind.OPENGAUSS
         && (database.site().isPresent() || insistsOnTls)) {
       throw new Refused(
-          "for openGauss Regent has no second site and sets up no TLS; take site out of"
-              + " cluster.conf, and let postgres-tls be off or offer");
+          "Regent supports neither a second site nor TLS setup for openGauss; remove"
+              + " site from cluster.conf, and set postgres-tls to off or offer");
     }
   }
 
@@ -213,9 +213,9 @@ public record LocalServer(
     Optional<Long> stranger = DataPlace.stranger(postgres);
     if (stranger.isPresent() && !new GuardFiles(guard()).isPaused()) {
       throw new Refused(
-          "PostgreSQL runs in %s (process %d), and not by Regent: regent adopt takes it over as it"
+          "PostgreSQL runs in %s (process %d), but Regent did not start it; take it over with"
                   .formatted(postgres.dataDirectory(), stranger.get())
-              + " runs; or stop it, or name another data-directory");
+              + " regent adopt, stop it, or set another data-directory");
     }
   }
 }

@@ -74,7 +74,7 @@ final class NodeAccess implements DatabaseAccess {
   public String downReason(DatabaseName database) {
     return switch (system.view(database).snapshot()) {
       case VoterView.Snapshot.Down down when !nodes(database).contains(self) ->
-          "this node has no vote in it, and no copy; ask one of " + nodes(database);
+          "this node has no vote in that database and no copy of it; ask one of " + nodes(database);
       case VoterView.Snapshot.Down(var why) -> why;
       case VoterView.Snapshot.Up up -> "";
     };

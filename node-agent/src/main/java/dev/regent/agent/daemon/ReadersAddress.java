@@ -70,7 +70,7 @@ final class ReadersAddress {
   }
 
   private static void untold(String why) {
-    LOG.warn("readers are not told that their address goes: {}", why);
+    LOG.warn("cannot reset the connections to the readers' address: {}", why);
   }
 
   private static Optional<String> first(List<Optional<String>> problems) {

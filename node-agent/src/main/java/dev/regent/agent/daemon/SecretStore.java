@@ -30,7 +30,7 @@ public final class SecretStore {
         .forEach(file -> readOne(file, values, missing));
     if (!missing.isEmpty()) {
       throw new Refused(
-          "password files are missing or empty: %s; make them once (for example with: umask 077;"
+          "password files are missing or empty: %s; create them once (for example with: umask 077;"
                   .formatted(missing)
               + " head -c 24 /dev/urandom | base64 > FILE) and copy them, the same on all data"
               + " nodes");

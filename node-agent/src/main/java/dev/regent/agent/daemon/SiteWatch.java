@@ -150,7 +150,7 @@ final class SiteWatch {
                     && refused.kind() != CommandResult.Kind.UNKNOWN
                 ? Optional.of(refused.message())
                 : Optional.<String>empty())
-        .exceptionally(_ -> Optional.of("the leader here does not answer"))
+        .exceptionally(_ -> Optional.of("this site's coordinator does not answer"))
         .toCompletableFuture()
         .join();
   }

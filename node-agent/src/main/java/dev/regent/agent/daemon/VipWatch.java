@@ -64,7 +64,7 @@ final class VipWatch {
       }
       return device.isUp() ? Optional.empty() : unfit("its network device %s is down");
     } catch (SocketException unknown) {
-      return unfit("its network device %s cannot be looked at: " + unknown.getMessage());
+      return unfit("its network device %s cannot be checked: " + unknown.getMessage());
     }
   }
 
@@ -76,7 +76,7 @@ final class VipWatch {
   private Optional<String> lasting(MonotonicTime now) {
     return current(now)
         .filter(it -> it.last().since(it.since()).compareTo(PATIENCE) >= 0)
-        .map(it -> "this node is the primary, but not at the VIP: " + it.reason());
+        .map(it -> "this node is the primary, but does not have the VIP: " + it.reason());
   }
 
   /** One that is not repeated is over: the node is to hold the VIP no more. */

@@ -35,7 +35,7 @@ final class DiskChecks {
       syncs.sort(null);
       Duration median = syncs.get(syncs.size() / 2);
       String text =
-          "%s: a write is safe after %.1f ms, the slowest of %d after %.1f ms"
+          "%s: an fsync takes %.1f ms, and the slowest of %d took %.1f ms"
               .formatted(place, millis(median), syncs.size(), millis(syncs.getLast()));
       return median.compareTo(SLOW) <= 0
           ? Diagnosis.ok(about, text)
@@ -85,8 +85,8 @@ final class DiskChecks {
           : Diagnosis.look(
               about,
               text
-                  + ". A new copy is made beside the old one, so this node could not get one; make"
-                  + " room, or the volume larger");
+                  + ". A base backup is taken beside the old data directory, so this"
+                  + " node could not be reinitialized; free some space, or enlarge the volume");
     } catch (IOException unreadable) {
       return Diagnosis.look(about, data + " cannot be read: " + unreadable.getMessage());
     }

@@ -60,7 +60,7 @@ public final class Doctor {
     findings.add(
         running
             ? Diagnosis.ok("node", "runs here")
-            : Diagnosis.ok("node", "does not run here at the moment"));
+            : Diagnosis.ok("node", "is not running on this machine"));
     findings.add(MachineChecks.rights());
     findings.add(MachineChecks.identity(root));
     findings.add(MachineChecks.kernel(KernelRelease.running()));

@@ -38,13 +38,14 @@ final class KeyChecks {
       }
       NodeSettings self = settings.cell().node(settings.local().self()).orElseThrow();
       List<Diagnosis> findings = new ArrayList<>();
-      findings.add(Diagnosis.ok(OWN, "this machine's is the one in regent.cluster.security.keys"));
+      findings.add(Diagnosis.ok(OWN, "this machine's key matches regent.cluster.security.keys"));
       SecretStore.authority(settings)
           .ifPresent(authority ->
               findings.add(
                   Diagnosis.ok(
                       "authority",
-                      "%s, which all data nodes have to say".formatted(authority.key().digest()))));
+                      ("%s, which must be the same on all" + " data nodes")
+                          .formatted(authority.key().digest()))));
       settings.cell().nodes().stream()
           .filter(node -> !node.equals(self))
           .parallel()
@@ -96,7 +97,8 @@ final class KeyChecks {
         (SSLSocket) tls.socketsTo(node.id()).createSocket(plain, at.host(), at.port(), true)) {
       socket.startHandshake();
       return isTaken(socket)
-          ? Diagnosis.ok(OTHERS, "%s and this machine know each other".formatted(node.id()))
+          ? Diagnosis.ok(
+              OTHERS, "%s and this machine accept each other's keys".formatted(node.id()))
           : refused(at);
     } catch (IOException failed) {
       return failed.getCause() instanceof CertificateException unknown

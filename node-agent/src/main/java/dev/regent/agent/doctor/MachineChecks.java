@@ -48,8 +48,8 @@ final class MachineChecks {
         ? Diagnosis.ok("rights", "root")
         : Diagnosis.look(
             "rights",
-            "this is not root: only root looks at everything here, and a node that is not root can"
-                + " hold no VIP and runs PostgreSQL as its own user; run regent doctor as root");
+            "some checks need root, and a daemon that is not root cannot hold a VIP and"
+                + " runs PostgreSQL as its own user; run regent doctor as root");
   }
 
   static Optional<String> id(Path root) {
@@ -67,17 +67,17 @@ final class MachineChecks {
     if (id.isEmpty()) {
       return Diagnosis.look(
           about,
-          "/etc/machine-id cannot be read, so the state directory's path stands for this machine;"
+          "/etc/machine-id cannot be read, so the state directory's path identifies this machine;"
               + " make one: systemd-machine-id-setup");
     }
     return id.get().matches("[0-9a-f]{" + ID_LETTERS + "}")
         ? Diagnosis.ok(
             about,
             id.get().substring(0, SHOWN_LETTERS)
-                + "...: the other nodes' have to be others, which those of clones are not")
+                + "...: it must differ on every node, so check it on cloned machines")
         : Diagnosis.bad(
             about,
-            "/etc/machine-id holds no id, as in an image for clones; make one:"
+            "/etc/machine-id holds no ID, as in a template image; create one with"
                 + " systemd-machine-id-setup, or dbus-uuidgen > /etc/machine-id");
   }
 
@@ -85,14 +85,16 @@ final class MachineChecks {
   static Diagnosis watchdog(WatchdogSettings watchdog) {
     String about = "watchdog";
     if (watchdog.mode() == WatchdogSettings.Mode.OFF) {
-      return Diagnosis.ok(about, "none is asked for");
+      return Diagnosis.ok(about, "not configured");
     }
     try {
       LinuxWatchdog.requireFit(Path.of(watchdog.device()));
       return Diagnosis.ok(about, watchdog.device() + " is there");
     } catch (IOException unfit) {
       String text =
-          "load a driver, as by modprobe softdog, or change watchdog.mode: " + unfit.getMessage();
+          "load a driver, for example with modprobe"
+              + " softdog, or change watchdog.mode: "
+              + unfit.getMessage();
       return watchdog.mode() == WatchdogSettings.Mode.REQUIRED
           ? Diagnosis.bad(about, "this node cannot become the primary; " + text)
           : Diagnosis.look(about, text);
@@ -117,8 +119,8 @@ final class MachineChecks {
         ? Diagnosis.ok("clock", "synchronised")
         : Diagnosis.look(
             "clock",
-            "nothing synchronises it. No decision depends on it, but the times in logs and history"
-                + " do; install chrony or systemd-timesyncd, unless the host of this virtual"
-                + " machine does it");
+            "it is not synchronized. No failover depends on it, but the times"
+                + " in logs and the history do; install chrony or"
+                + " systemd-timesyncd, unless the hypervisor sets the clock");
   }
 }

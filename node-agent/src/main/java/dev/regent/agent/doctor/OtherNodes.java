@@ -64,8 +64,9 @@ record OtherNodes(Map<NodeId, String> metrics) {
         : Optional.of(
             Diagnosis.look(
                 "machine-id",
-                ("it is that of %s, too. Unless all run on one machine they are clones: rm"
-                        + " /etc/machine-id, systemd-machine-id-setup, and restart regent")
+                ("it is the same as that of %s. Unless the nodes share one"
+                        + " machine, they are clones: delete /etc/machine-id, run"
+                        + " systemd-machine-id-setup, and restart regent")
                     .formatted(String.join(" and ", same))));
   }
 

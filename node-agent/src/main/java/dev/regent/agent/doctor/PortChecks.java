@@ -37,9 +37,9 @@ final class PortChecks {
         .map(why ->
             Diagnosis.bad(
                 "own port",
-                "%s cannot be listened on: %s. End what has the port, or set another; or host is"
+                "%s cannot be listened on: %s. Stop the process that uses the port, or set"
                         .formatted(at, why)
-                    + " not this machine's address: see ip address"))
+                    + " another port. Check with ip address that the host is this machine."))
         .orElseGet(() -> Diagnosis.ok("own port", at + " is free"));
   }
 
@@ -95,13 +95,13 @@ final class PortChecks {
       return Diagnosis.ok("other node", at + " takes connections");
     } catch (ConnectException refused) {
       return Diagnosis.look(
-          "other node", at + " can be reached, but no node listens there; start the one on it");
+          "other node", at + " can be reached, but no node listens there; start its daemon");
     } catch (IOException silent) {
       return Diagnosis.bad(
           "other node",
-          "%s cannot be reached: %s; see that the machine is on, that its address is right, and"
+          "%s cannot be reached: %s; check that the machine is on, that its address is right,"
                   .formatted(at, silent.getMessage())
-              + " that no firewall between drops this port");
+              + " and that no firewall blocks this port");
     }
   }
 }

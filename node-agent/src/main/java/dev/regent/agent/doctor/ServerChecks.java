@@ -41,7 +41,8 @@ final class ServerChecks {
 
       if (!missing.isEmpty()) {
         return Diagnosis.bad(
-            about, "%s lacks %s; install the server's whole package".formatted(directory, missing));
+            about,
+            "%s lacks %s; install the complete server package".formatted(directory, missing));
       }
       String version = PostgresPrograms.version(directory, postgres.osUser());
       boolean known =
@@ -52,7 +53,7 @@ final class ServerChecks {
           ? Diagnosis.ok(about, "%s in %s".formatted(version, directory))
           : Diagnosis.bad(
               about,
-              "%s in %s; Regent knows %d to %d: install one, and name it in bin-directory"
+              "%s in %s; Regent supports %d to %d: install one of those, and set bin-directory"
                   .formatted(version, directory, Versions.OLDEST, Versions.NEWEST));
     } catch (Refused | IOException refused) {
       return Diagnosis.bad(about, String.valueOf(refused.getMessage()));
@@ -62,7 +63,8 @@ final class ServerChecks {
   static Diagnosis container(Container container) {
     try {
       return container.look().isPresent()
-          ? Diagnosis.ok("container", container.name() + " runs, and is fit for Regent")
+          ? Diagnosis.ok(
+              "container", container.name() + " is running, and meets Regent's requirements")
           : Diagnosis.look("container", container.name() + " is stopped; the daemon starts it");
     } catch (IOException unfit) {
       return Diagnosis.bad("container", String.valueOf(unfit.getMessage()));
@@ -80,7 +82,7 @@ final class ServerChecks {
   static Diagnosis passwords(LocalSettings local) {
     try {
       SecretStore.read(local.secrets());
-      return Diagnosis.ok("passwords", "all three are there; the same on all data nodes");
+      return Diagnosis.ok("passwords", "all three exist; they must be the same on all data nodes");
     } catch (Refused refused) {
       return Diagnosis.bad("passwords", String.valueOf(refused.getMessage()));
     }
@@ -94,9 +96,9 @@ final class ServerChecks {
           .map(why ->
               Diagnosis.look(
                   "postgresql's port",
-                  "%d is taken: %s. By a server that Regent left running, or by another one, which"
+                  "%d is taken: %s. Unless Regent left that server running, stop it;"
                           .formatted(port, why)
-                      + " has to be stopped: see ss -ltnp"))
+                      + " ss -ltnp shows the process"))
           .ifPresent(findings::add);
     }
     DistributionCluster.startedOn(port, root).stream()
@@ -126,7 +128,7 @@ final class ServerChecks {
                   + " another in vip.device: see ip address");
     } catch (SocketException unknown) {
       return Diagnosis.bad(
-          "vip", "%s cannot be looked at: %s".formatted(vip.device(), unknown.getMessage()));
+          "vip", "%s cannot be checked: %s".formatted(vip.device(), unknown.getMessage()));
     }
   }
 }

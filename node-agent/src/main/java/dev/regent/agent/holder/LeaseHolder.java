@@ -168,7 +168,9 @@ final class LeaseHolder {
       return;
     }
     if (!armed.accepted()) {
-      lose(turn, "the guard refused to be armed: it fired, or knows a newer token");
+      lose(
+          turn,
+          "the guard refused to be armed, because it has fenced this node or knows a newer token");
       return;
     }
     boolean first = lease.validUntil().equals(MonotonicTime.ZERO);
@@ -233,7 +235,7 @@ final class LeaseHolder {
   static void fenced(AgentTurn turn, AgentInput.Fenced fenced) {
     turn.become(turn.work().fencing(false));
     if (!fenced.confirmed()) {
-      turn.warn("the kill could not be confirmed; tried again");
+      turn.warn("the kill could not be confirmed, and is retried");
       if (turn.status() != PostgresStatus.STOPPED) {
         fence(turn);
       }

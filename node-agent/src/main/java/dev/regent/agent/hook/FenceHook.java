@@ -86,7 +86,7 @@ final class FenceHook {
               program.self(),
               program.hook(),
               false,
-              "killed, since %s is heard again".formatted(node)));
+              "killed, because %s is reachable again".formatted(node)));
       Thread.currentThread().interrupt();
     }
   }

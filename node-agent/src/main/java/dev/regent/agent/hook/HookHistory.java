@@ -30,7 +30,8 @@ final class HookHistory implements Consumer<HookResult>, Runnable {
   @Override
   public void accept(HookResult result) {
     if (!waiting.offer(result)) {
-      LOG.warn("not in the history, since too many wait: {}", result.outcome());
+      LOG.warn(
+          "a hook's result was not recorded, because too many are waiting: {}", result.outcome());
     }
   }
 
@@ -57,7 +58,7 @@ final class HookHistory implements Consumer<HookResult>, Runnable {
     // Waiting for the last node of an older release would close the way back at the end of an
     // upgrade.
     if (refused.kind() == CommandResult.Kind.UNFIT) {
-      LOG.warn("not in the history: {}: {}", result.outcome(), refused.message());
+      LOG.warn("a hook's result was not recorded: {}: {}", result.outcome(), refused.message());
       return false;
     }
     return true;

@@ -48,7 +48,8 @@ public final class GaussAdoption {
       }
       if (!server.files().isSameFile(Path.of(look.rules()), server.layout().userRules())) {
         found.add(
-            "its access rules are %s, not those of its data directory".formatted(look.rules()));
+            ("its pg_hba.conf rules are %s, not those" + " of its data directory")
+                .formatted(look.rules()));
       }
       String port = sql.row("current_setting('port')").getFirst();
       if (!port.equals(Integer.toString(server.settings().endpoint().port()))) {

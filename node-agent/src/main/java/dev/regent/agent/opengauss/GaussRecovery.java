@@ -48,7 +48,8 @@ record GaussRecovery(GaussServer server, GaussConfig config, Guard guard) {
   private void launch(Predicate<NodeId> sources) throws JobFailed, IOException {
     if (!server.processes().left().isEmpty()) {
       throw JobFailed.retry(
-          "processes-left", "processes of the old server live: " + server.processes().left());
+          "processes-left",
+          "processes of the old server are still running: " + server.processes().left());
     }
     // Of its last life; a start would obey them.
     for (String order :
@@ -117,7 +118,7 @@ record GaussRecovery(GaussServer server, GaussConfig config, Guard guard) {
         .whileAdvancing(this::isExhausted, replayed, new Waits.Pace(GaussServer.STEP, PATIENCE))) {
       throw JobFailed.retry(
           "replay-stands-still",
-          "replay has not ended, nor got on for " + DurationFormat.of(PATIENCE));
+          "replay is incomplete, and has made no progress for " + DurationFormat.of(PATIENCE));
     }
   }
 

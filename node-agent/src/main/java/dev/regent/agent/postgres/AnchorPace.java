@@ -58,7 +58,7 @@ final class AnchorPace {
                     "logical replication slots of the primary cannot follow to this node: its"
                         + " slot "
                         + LogicalAnchor.of(self)
-                        + " is missing or lost its WAL. Stop PostgreSQL here with pg_ctl:"
+                        + " is missing or has lost its WAL. Stop PostgreSQL here with pg_ctl, and"
                         + " Regent starts it again, with that slot")
                 .filter(text -> needed && position.isEmpty()));
     if (position.isEmpty()) {

@@ -60,7 +60,7 @@ record ArchiverHealth(Look look, Optional<Duration> failingSince, Duration silen
     return isLongAgo(silentSince, LONGEST)
         ? Optional.of(
             "nothing was archived for %d minutes: %s"
-                .formatted(LONGEST.toMinutes(), consequence("see whether archive_command hangs")))
+                .formatted(LONGEST.toMinutes(), consequence("check whether archive_command hangs")))
         : Optional.empty();
   }
 

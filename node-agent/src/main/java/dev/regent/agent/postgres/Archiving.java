@@ -53,7 +53,7 @@ final class Archiving {
     try {
       server.warnings().set(WARNING, look(session, inRecovery));
     } catch (JobFailed | IOException | UncheckedIOException notNow) {
-      LOG.info("archiver not looked at reason={}", notNow.getMessage());
+      LOG.info("cannot check the archiver: {}", notNow.getMessage());
     }
   }
 

@@ -36,7 +36,7 @@ record BackupCopy(ServerContext server) {
     }
     server.warnings().set(WARNING, Optional.empty());
     if (!sizes.tablespaces().isEmpty() || server.files().isSymbolicLink(server.layout().wal())) {
-      giveUp(upstream, "it would write over the tablespaces or the linked pg_wal that are here");
+      giveUp(upstream, "it would overwrite this node's tablespaces or its linked pg_wal");
       return false;
     }
     try (var _ = server.copying().of(List.of(side), sizes.all())) {
@@ -96,12 +96,12 @@ record BackupCopy(ServerContext server) {
     if (!copied.equals(Optional.of(upstream.upstream().systemId()))) {
       return Optional.of(
           copied
-              .map("what it copied is of another database, %s"::formatted)
+              .map("the backup belongs to another database cluster, %s"::formatted)
               .orElse("it copied no database"));
     }
     Matcher start = START.matcher(server.files().read(side.resolve(LABEL)).orElse(""));
     if (!start.find()) {
-      return Optional.of("what it copied is no base backup, since there is no " + LABEL);
+      return Optional.of("the result is not a base backup, because it has no " + LABEL);
     }
     TimelineId timeline = new TimelineId(Integer.parseInt(start.group(2), 16));
     WalPosition begin = new WalPosition(timeline, Lsn.parse(start.group(1)));

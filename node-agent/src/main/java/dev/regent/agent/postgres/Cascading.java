@@ -83,7 +83,7 @@ final class Cascading {
         || !server.isInRecovery()) {
       return;
     }
-    LOG.info("WAL comes from {} from now on", move.to().node());
+    LOG.info("now streaming WAL from {}", move.to().node());
     server.config().writeDynamic(server.config().following(Optional.of(move.to())));
     server.reloadSeen();
     Following following = new Following(server, Optional.empty());

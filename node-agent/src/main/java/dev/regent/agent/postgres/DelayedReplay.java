@@ -86,7 +86,7 @@ final class DelayedReplay implements Checks.Check {
         run(session);
       }
     } catch (JobFailed notNow) {
-      LOG.info("the delay waits for the server reason={}", notNow.getMessage());
+      LOG.info("the apply delay is not set yet: {}", notNow.getMessage());
     } catch (IOException failed) {
       LOG.warn("the delay cannot be written", failed);
     }

@@ -66,7 +66,7 @@ public record Directory(PostgresSettings settings, Layout layout, PostgresFiles 
     if (files.isSymbolicLink(layout.data()) && !files.isDirectory(place)) {
       throw JobFailed.stop(
           "link-to-nothing",
-          "data directory %s is a link to %s, which is not there; mount its volume, or make it"
+          "data directory %s is a link to %s, which does not exist; mount its volume, or create it"
               .formatted(layout.data(), place));
     }
     Optional<String> mountPoint = mountPoint();
@@ -94,7 +94,9 @@ public record Directory(PostgresSettings settings, Layout layout, PostgresFiles 
           "not-ours",
           "data directory %s is not empty and belongs to %s, not to database %s; empty it or name"
                   .formatted(
-                      layout.data(), owner.orElse("nobody Regent knows"), settings.database())
+                      layout.data(),
+                      owner.orElse("an unknown database cluster"),
+                      settings.database())
               + " another directory");
     }
   }

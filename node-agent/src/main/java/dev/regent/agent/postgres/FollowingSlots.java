@@ -94,7 +94,7 @@ final class FollowingSlots {
         asPrimary(own);
       }
     } catch (JobFailed | IOException notNow) {
-      LOG.info("slots do not follow now reason={}", notNow.getMessage());
+      LOG.info("cannot synchronize replication slots at the moment: {}", notNow.getMessage());
       close();
     } finally {
       busy.set(false);
@@ -283,7 +283,7 @@ final class FollowingSlots {
                 : Optional.of(
                     "replication slots did not follow to the new primary: "
                         + String.join(", ", names)
-                        + "; their consumers lack changes: make the slots again there and copy"
+                        + "; their consumers have missed changes: recreate the slots there and copy"
                         + " the data again (see docs/operations/replication-slots.md)"));
   }
 }

@@ -75,7 +75,7 @@ final class LoginRepair {
           .set(
               WARNING,
               why.map(reason ->
-                  "PostgreSQL refuses Regent's own login, so this node cannot be looked at: %s; %s"
+                  "PostgreSQL refuses Regent's own login, so this node cannot be monitored: %s; %s"
                       .formatted(how.getMessage(), reason)));
     } catch (IOException | JobFailed failed) {
       LOG.warn("cannot repair Regent's roles: {}", failed.getMessage());
@@ -85,7 +85,7 @@ final class LoginRepair {
   /** Says so for a while: whoever changed a password wants to know why it is not in force. */
   synchronized void mended() {
     mended = Optional.of(server.waits().now());
-    LOG.warn("roles={} were changed in the database and are as before again", RolePasswords.ROLES);
+    LOG.warn("roles={} were changed in the database, and have been restored", RolePasswords.ROLES);
     server
         .warnings()
         .set(
@@ -93,7 +93,7 @@ final class LoginRepair {
             Optional.of(
                 "Regent's roles were changed (%s), by ALTER ROLE or a dump of another cluster;"
                         .formatted(String.join(", ", RolePasswords.ROLES))
-                    + " they have their rights and the passwords of the password files again;"
+                    + " their privileges and passwords have been restored;"
                     + " to change a password change its file on all data nodes and restart the"
                     + " daemons, that of the primary first"));
   }
@@ -113,7 +113,7 @@ final class LoginRepair {
     try {
       if (ask(user, Sql.of("SELECT pg_is_in_recovery()")).startsWith("t")) {
         return Optional.of(
-            "a standby has its roles from the primary, whose agent puts them right; compare the"
+            "a standby gets its roles from the primary, where Regent repairs them; compare the"
                 + " password files of both nodes");
       }
       Sql own = Sql.join(";", new Roles(server.settings().secrets()).ownLogin());

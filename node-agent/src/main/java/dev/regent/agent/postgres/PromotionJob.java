@@ -68,7 +68,7 @@ record PromotionJob(ServerContext server, Directory directory, SyncControl sync)
     if (!server.waits().whileAdvancing(() -> !server.isInRecovery(), replay::done, PROMOTING)) {
       throw JobFailed.retry(
           "promote-timeout",
-          "told to promote, and has done nothing for %s; see %s"
+          "the promotion has made no progress for %s; see %s"
               .formatted(DurationFormat.of(PROMOTING.patience()), server.settings().logFile()));
     }
   }

@@ -90,11 +90,10 @@ record Rejoin(ServerContext server, Directory directory, Starter starter) {
     } else if (rewind.isDone()) {
       goOnRewound(job, upstream, rewind);
     } else if (!directory.isWhole()) {
-      requirePermission(job, "not-intact", "a rewind here did not end");
+      requirePermission(job, "not-intact", "a rewind on this node did not finish");
       rebuild(job, upstream, copy);
     } else if (new OwnWal(server).lacksBeginning()) {
-      requirePermission(
-          job, "wal-missing", "files of pg_wal are gone with which recovery would begin");
+      requirePermission(job, "wal-missing", "the WAL files that recovery starts from are missing");
       rebuild(job, upstream, copy);
     } else {
       placeAnchor(job);
@@ -258,12 +257,12 @@ record Rejoin(ServerContext server, Directory directory, Starter starter) {
   private JobFailed foreign(SystemId own, Upstream upstream) {
     return JobFailed.stop(
         "wrong-system-id",
-        "system identifier here is %s, that of %s is %s; they never replicate"
+        "system identifier here is %s, that of %s is %s; they cannot replicate from each other"
             .formatted(own, upstream.node(), upstream.systemId()));
   }
 
   private String divergedText(Job.Follow job, WalPosition end, TimelineHistory history) {
-    return "%s here is not on the line of %s, which is on timeline %s with forks %s"
+    return "%s on this node is not in the history of %s, which is on timeline %s with forks %s"
         .formatted(end, job.upstream().node(), history.timeline(), history.forks());
   }
 

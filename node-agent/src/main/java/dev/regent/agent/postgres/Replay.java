@@ -28,7 +28,7 @@ record Replay(ServerContext server) {
     if (!server.waits().whileAdvancing(this::isFinished, this::done, PACE)) {
       throw JobFailed.retry(
           "replay-stands-still",
-          "%d bytes of WAL are left to replay on %s, and for %s nothing was; see %s"
+          "%d bytes of WAL are left to replay on %s, and replay has made no progress for %s; see %s"
               .formatted(
                   left(),
                   server.settings().node(),

@@ -35,7 +35,8 @@ final class ReservedTimelines {
     }
     if (free.compareTo(wanted) > 0) {
       throw JobFailed.stop(
-          "timeline-taken", "timeline " + wanted + " is taken here; the next free is " + free);
+          "timeline-taken",
+          "timeline " + wanted + " is already used here; the next free one is " + free);
     }
     for (; free.compareTo(wanted) < 0; free = free.next()) {
       if (!server.files().createIfMissing(history(free))) {

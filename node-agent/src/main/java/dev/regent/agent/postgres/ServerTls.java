@@ -151,7 +151,7 @@ record ServerTls(PostgresSettings settings) {
         .warnings()
         .set(
             "postgres-tls",
-            Optional.of("PostgreSQL speaks no TLS; set ssl = on").filter(_ -> isOff));
+            Optional.of("TLS is off in PostgreSQL; set ssl = on").filter(_ -> isOff));
   }
 
   /**

@@ -142,7 +142,7 @@ final class Sessions implements AutoCloseable {
     if (!settings.trusts(endpoint)) {
       throw JobFailed.retry(
           "unknown-server",
-          "%s is none of the data-nodes in the cluster.conf of %s; if it is one, write it there"
+          "%s is not among the data-nodes in the cluster.conf of %s; add it if it is a data node"
               .formatted(endpoint, settings.node()));
     }
   }

@@ -86,7 +86,8 @@ record SettingsJudge(ServerContext server, UserRules rules) {
       String now = session.value("SELECT setting FROM pg_settings WHERE name = ?", name);
       return next < Long.parseLong(now)
           ? Optional.of(
-              "%s is %s and can only rise: a standby that has less than its primary had stops"
+              ("%s is %s and can only be raised, because a standby stops if"
+                      + " its value is lower than the primary's")
                   .formatted(name, now))
           : Optional.empty();
     } catch (JobFailed down) {

@@ -77,7 +77,7 @@ final class SharedSettings implements Checks.Check {
         run(session);
       }
     } catch (JobFailed notNow) {
-      LOG.info("settings wait for the server reason={}", notNow.getMessage());
+      LOG.info("the settings are not applied yet: {}", notNow.getMessage());
     } catch (IOException failed) {
       LOG.warn("settings cannot be written", failed);
     }

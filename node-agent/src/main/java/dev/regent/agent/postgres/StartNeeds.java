@@ -70,8 +70,8 @@ record StartNeeds(TrialSettings trial, Set<String> changed) {
     }
     return trial.value("huge_pages").equals("on") && memory.hugePageBytes() <= buffers
         ? Optional.of(
-            ("huge_pages = on needs more than %d MB of them, and the kernel has %d MB; raise"
-                    + " vm.nr_hugepages, or take try")
+            ("huge_pages = on needs more than %d MB of them, and the kernel has %d"
+                    + " MB; raise vm.nr_hugepages, or set huge_pages = try")
                 .formatted(buffers >> MEGABYTE, memory.hugePageBytes() >> MEGABYTE))
         : Optional.empty();
   }

@@ -78,7 +78,7 @@ final class StartWatch {
         .set(
             "slow-start",
             words.map(text ->
-                "PostgreSQL has been starting for long and takes no sessions yet; %s ends with: %s"
+                "PostgreSQL is still starting and does not accept connections yet; %s ends with: %s"
                     .formatted(server.settings().logFile(), text)));
   }
 }

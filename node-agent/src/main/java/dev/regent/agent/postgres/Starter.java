@@ -60,7 +60,7 @@ record Starter(ServerContext server, Directory directory, SyncControl sync, int 
     if (!exhausted) {
       throw JobFailed.retry(
           "replay-stands-still",
-          "local WAL is not replayed, and nothing was for "
+          "replay of the local WAL has made no progress for "
               + DurationFormat.of(RECOVERING.patience()));
     }
   }
@@ -79,7 +79,8 @@ record Starter(ServerContext server, Directory directory, SyncControl sync, int 
   private void launch(Optional<Upstream> upstream) throws JobFailed, IOException {
     if (!server.processes().left().isEmpty()) {
       throw JobFailed.retry(
-          "processes-left", "processes of the old server live: " + server.processes().left());
+          "processes-left",
+          "processes of the old server are still running: " + server.processes().left());
     }
     removeLocksOfNobody();
     server.sessions().dropWorking();
@@ -142,7 +143,7 @@ record Starter(ServerContext server, Directory directory, SyncControl sync, int 
     if (!answers) {
       throw JobFailed.retry(
           "start-timeout",
-          "no answer, and recovery did nothing for %s: %s"
+          "PostgreSQL does not answer, and recovery has made no progress for %s: %s"
               .formatted(DurationFormat.of(RECOVERING.patience()), logTail()));
     }
   }

@@ -40,7 +40,7 @@ record UpstreamServer(Upstream upstream, SqlSession session) implements AutoClos
   JobFailed wrongSystem(SystemId own, SystemId theirs) {
     return JobFailed.stop(
         "wrong-system-id",
-        "system identifier here is %s, at %s it is %s; they never replicate"
+        "system identifier here is %s, at %s it is %s; they cannot replicate from each other"
             .formatted(own, upstream.node(), theirs));
   }
 

@@ -67,7 +67,7 @@ final class UserRules implements Checks.Check {
             WARNING,
             error.map(wrong ->
                 wrong
-                    + "; the rules from before stay in force, also for a new primary; correct the"
+                    + "; the previous rules stay in force, also for a new primary; correct the"
                     + " file, no reload is needed"));
   }
 

@@ -83,7 +83,8 @@ public final class Processes {
   private static List<String> numbered() {
     String[] names = new File("/proc").list((proc, name) -> Character.isDigit(name.charAt(0)));
     if (names == null) {
-      throw new IllegalStateException("/proc cannot be read: mount it, nothing is safe without it");
+      throw new IllegalStateException(
+          "/proc cannot be read; mount it, because Regent cannot fence PostgreSQL without it");
     }
     return List.of(names);
   }

@@ -25,7 +25,7 @@ record CellDraft(DatabaseName database, Optional<String> vip, List<CellMachine> 
             .anyMatch(machine -> machine.name().slotPart().equals(another.name().slotPart()));
     if (sameName) {
       return Optional.of(
-          "there is a node %s already; give this one another name with --name"
+          "a node named %s already exists; choose another name with --name"
               .formatted(another.name()));
     }
     if (machines.stream().anyMatch(machine -> machine.host().equals(another.host()))) {
@@ -38,7 +38,8 @@ record CellDraft(DatabaseName database, Optional<String> vip, List<CellMachine> 
     }
     if (another.postgres() != first.postgres()) {
       return Optional.of(
-          "PostgreSQL %d is here, and %d on %s; install the same major version"
+          ("this machine has PostgreSQL %d, but the version is %d on"
+                  + " %s; install the same major version")
               .formatted(another.postgres(), first.postgres(), first.name()));
     }
     return vip.isPresent() && !another.device().equals(first.device())

@@ -97,7 +97,8 @@ public record FirstMachine(
       guest.start();
     } catch (IOException gone) {
       say.accept(
-          "%s went away at the last moment; the others start without it. Write its files by hand:"
+          ("%s disconnected at the last moment; the others start"
+                      + " without it. Write its files by hand:")
                   .formatted(guest.machine().name())
               + " docs/installation.md");
     }
@@ -124,7 +125,7 @@ public record FirstMachine(
     try {
       return guest.prepare(isWitness ? offer.forWitness() : offer);
     } catch (IOException gone) {
-      return "it went away; give the command there again, too";
+      return "it disconnected; run the command there again too";
     }
   }
 

@@ -45,7 +45,8 @@ final class Gathering implements AutoCloseable {
   record Invitation(List<JoinToken> tokens, Duration lifetime) {
     Invitation {
       Invariants.require(
-          lifetime.compareTo(InvitingMachine.LIFETIME) <= 0, "a token lasts an hour at most");
+          lifetime.compareTo(InvitingMachine.LIFETIME) <= 0,
+          "a token is valid for at most one hour");
       tokens = List.copyOf(tokens);
     }
 
@@ -72,7 +73,7 @@ final class Gathering implements AutoCloseable {
       return gathering;
     } catch (IOException taken) {
       throw new SetupRefused(
-          "the others cannot join at port %d: %s; end what has it: ss -ltnp"
+          "the others cannot join at port %d: %s; stop the process that uses it (see ss -ltnp)"
               .formatted(address.getPort(), taken.getMessage()),
           taken);
     }
@@ -145,7 +146,7 @@ final class Gathering implements AutoCloseable {
 
   private static SetupRefused tooLate(Duration lifetime) {
     return new SetupRefused(
-        "not all machines came within %d minutes, and the tokens are worth nothing now; begin again"
+        "not all machines joined within %d minutes, and the tokens have expired; start again"
             .formatted(lifetime.toMinutes()));
   }
 
@@ -157,7 +158,8 @@ final class Gathering implements AutoCloseable {
       if (!holder.key().equals(guest.machine().key()) && before.get().isThere()) {
         refuse(
             guest,
-            "%s has come with this token, which is worth one machine".formatted(holder.name()));
+            ("%s has already used this token, which is" + " valid for one machine")
+                .formatted(holder.name()));
         return;
       }
       guests.remove(token);
@@ -171,7 +173,7 @@ final class Gathering implements AutoCloseable {
         token.role() == guest.machine().role()
             ? others.objection(guest.machine())
             : Optional.of(
-                "this token is for a %s node; take the other one"
+                "this token is for a %s node; use the other token"
                     .formatted(token.role().name().toLowerCase(Locale.ROOT)));
     if (objection.isPresent()) {
       refuse(guest, objection.get());
@@ -192,7 +194,7 @@ final class Gathering implements AutoCloseable {
     List<Guest> gone = guests().stream().filter(guest -> !guest.isThere()).toList();
     for (Guest guest : gone) {
       guests.values().remove(guest);
-      say.accept("%s went away; give the command there again".formatted(guest.machine().name()));
+      say.accept("%s disconnected; run the command there again".formatted(guest.machine().name()));
       guest.close();
     }
     return gone.isEmpty();

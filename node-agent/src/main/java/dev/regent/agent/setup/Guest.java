@@ -48,12 +48,12 @@ record Guest(
     DataInputStream in = new DataInputStream(socket.getInputStream());
     DataOutputStream out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
     if (!in.readUTF().equals(GREETING)) {
-      throw new IOException("it speaks another form than " + GREETING);
+      throw new IOException("it uses a protocol other than " + GREETING);
     }
     try {
       return new Guest(socket, in, out, in.readUTF(), CellMachine.read(in));
     } catch (RuntimeException malformed) {
-      throw new IOException("it does not say who it is", malformed);
+      throw new IOException("it did not identify itself", malformed);
     }
   }
 

@@ -139,16 +139,16 @@ public record InvitingMachine(
     }
     after.write();
     say.accept(
-        "%s names it now. Copy this file to %s, in the same place: it counts there within seconds,"
+        "%s now lists the new node. Copy this file to %s, at the same path. It takes effect within"
                 .formatted(after.place(), others())
-            + " and %s waits for that".formatted(name));
+            + " seconds; %s is waiting for that".formatted(name));
     try {
       String problem =
           guest.prepare(offer.apply(SharedFileName.beside(node).toOffered(after.text())));
       if (!problem.equals(Guest.READY)) {
         guest.end(problem);
         throw new SetupRefused(
-            "on %s: %s. %s is as before".formatted(name, problem, before.place()));
+            "on %s: %s. %s is unchanged".formatted(name, problem, before.place()));
       }
       guest.start();
     } catch (SetupRefused | IOException failed) {

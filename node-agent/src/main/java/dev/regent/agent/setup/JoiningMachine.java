@@ -78,7 +78,7 @@ public record JoiningMachine(OwnMachine own, SetupFiles files, Consumer<String> 
     List<NodeId> left = files.strangers(draft);
     while (!left.isEmpty()) {
       if (System.nanoTime() > end) {
-        throw new SetupRefused("still unknown to %s after an hour; begin again".formatted(left));
+        throw new SetupRefused("still unknown to %s after an hour; start again".formatted(left));
       }
       if (!left.equals(told)) {
         say.accept(

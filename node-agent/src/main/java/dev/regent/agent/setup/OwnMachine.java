@@ -102,7 +102,7 @@ public record OwnMachine(NodeId name, Optional<Path> programs, Optional<Path> da
     String version = PostgresPrograms.version(directory, "postgres");
     return PostgresPrograms.major(version)
         .orElseThrow(
-            () -> new SetupRefused("%s in %s is no PostgreSQL".formatted(version, directory)));
+            () -> new SetupRefused("%s in %s is not PostgreSQL".formatted(version, directory)));
   }
 
   /** Of a data node. */
@@ -110,7 +110,7 @@ public record OwnMachine(NodeId name, Optional<Path> programs, Optional<Path> da
     Path directory = data.orElse(DATABASES.resolve(database.name()));
     if (Files.exists(directory) && !isEmpty(directory)) {
       throw new SetupRefused(
-          "%s is not empty; name another place with --data-directory. A database that is to go on:"
+          "%s is not empty; choose another with --data-directory. To keep an existing database, see"
                   .formatted(directory)
               + " regent help adopt");
     }

@@ -47,7 +47,8 @@ public record Securing(Path node, LoadResult.Loaded settings, Consumer<String> s
       throws SetupRefused, IOException, InterruptedException {
     OpenNode own = new OpenNode(node, settings);
     if (own.self().role() != NodeRole.DATA) {
-      throw new SetupRefused("begin on a data node: a witness must not have the authority");
+      throw new SetupRefused(
+          "run this on a data node, because a witness must not hold the certificate authority");
     }
     MemberKey key = own.key();
     Map<NodeId, JoinToken> tokens = new TreeMap<>();
@@ -105,7 +106,7 @@ public record Securing(Path node, LoadResult.Loaded settings, Consumer<String> s
         guest.start();
       } catch (IOException gone) {
         say.accept(
-            "%s went away at the last moment; write its files by hand: docs/security.md"
+            "%s disconnected at the last moment; write its files by hand: docs/security.md"
                 .formatted(guest.machine().name()));
       }
     }

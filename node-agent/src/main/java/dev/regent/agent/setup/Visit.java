@@ -55,7 +55,7 @@ record Visit(Part part, Consumer<String> say) {
       if (!objection.equals(Guest.READY)) {
         throw new SetupRefused(objection);
       }
-      say.accept("waiting until all machines are there");
+      say.accept("waiting for the other machines to join");
       follow(in, out);
     }
   }
@@ -77,9 +77,9 @@ record Visit(Part part, Consumer<String> say) {
         return reach(first, from, FirstMachine.PORT, PATIENCE);
       } catch (IOException silent) {
         throw new SetupRefused(
-            "%s cannot be reached at port %d: %s. Does regent setup run there, and lets a firewall"
+            "%s cannot be reached at port %d: %s. Check that regent setup is running there,"
                     .formatted(first, FirstMachine.PORT, silent.getMessage())
-                + " this port through? For invite and security enable: port %d"
+                + " and that no firewall blocks the port. Invite and security enable use port %d."
                     .formatted(InvitingMachine.PORT),
             silent);
       }
@@ -107,7 +107,8 @@ record Visit(Part part, Consumer<String> say) {
       socket.startHandshake();
     } catch (SSLHandshakeException another) {
       throw new SetupRefused(
-          "%s is not the machine that made this token, or the token lacks a part; nothing was told"
+          ("%s is not the machine that made this token, or the token"
+                      + " is incomplete; nothing was sent to it")
                   .formatted(first)
               + " to it",
           another);
@@ -137,7 +138,7 @@ record Visit(Part part, Consumer<String> say) {
       }
       throw failed instanceof SetupRefused refused
           ? refused
-          : new SetupRefused("the first machine went away; begin there again", failed);
+          : new SetupRefused("the first machine disconnected; start again there", failed);
     }
   }
 

@@ -140,7 +140,7 @@ final class ShutdownSwitchover {
           yield Optional.of(revision);
         }
         case CommandResult.Refused(var kind, String message) -> refused(message);
-        case CommandResult.Possible _ -> refused("the coordinator only tried it");
+        case CommandResult.Possible _ -> refused("the coordinator only did a dry run");
       };
     } catch (CompletionException unanswered) {
       return refused("the coordinator did not answer");

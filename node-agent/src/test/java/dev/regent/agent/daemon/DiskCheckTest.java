@@ -29,6 +29,6 @@ class DiskCheckTest {
         .hasValueSatisfying(said ->
             assertThat(said)
                 .startsWith(directory + " cannot be written (No space left on device)")
-                .endsWith("make room there"));
+                .endsWith("free some space there"));
   }
 }

@@ -66,7 +66,7 @@ class ServerChecksTest {
                 new NodeId("w"),
                 Metrics.machineLabel("4567")));
 
-    assertThat(others.clones("0123").orElseThrow().text()).contains("that of b, too");
+    assertThat(others.clones("0123").orElseThrow().text()).contains("the same as that of b");
     assertThat(others.clones("89ab")).isEmpty();
   }
 

@@ -120,7 +120,7 @@ class BackupCopyTest {
       assertThat(warningAfter(cluster, "echo no repository >&2; exit 3"))
           .contains("ended with 3: no repository");
       assertThat(warningAfter(cluster, "true")).contains("it copied no database");
-      assertThat(warningAfter(cluster, copy, "rm $1/backup_label")).contains("no base backup");
+      assertThat(warningAfter(cluster, copy, "rm $1/backup_label")).contains("not a base backup");
       assertThat(warningAfter(cluster, copy)).contains("WAL from 0/").contains("is gone");
       assertThat(b.settings.dataDirectory().resolve("of-the-backup")).doesNotExist();
     }

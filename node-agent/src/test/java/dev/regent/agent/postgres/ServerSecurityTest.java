@@ -97,7 +97,7 @@ class ServerSecurityTest {
           a.run(new Job.Follow(stranger, Remedy.NONE, true)), "unknown-server");
       try (Sessions sessions = new Sessions(a.latest)) {
         assertThatThrownBy(() -> sessions.remote(stranger.endpoint()))
-            .hasMessageContaining("is none of the data-nodes");
+            .hasMessageContaining("is not among the data-nodes");
       }
       var known =
           new Job.Upstream(

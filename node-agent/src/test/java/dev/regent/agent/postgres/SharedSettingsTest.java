@@ -30,7 +30,7 @@ class SharedSettingsTest {
       assertThat(problems(a, "max_locks_per_transaction", "20"))
           .singleElement()
           .asString()
-          .contains("can only rise");
+          .contains("can only be raised");
       assertThat(problems(a, "session_preload_libraries", "gone"))
           .singleElement()
           .asString()
@@ -55,7 +55,7 @@ class SharedSettingsTest {
           .as("a reset that lowers it")
           .singleElement()
           .asString()
-          .contains("can only rise");
+          .contains("can only be raised");
     }
   }
 

@@ -129,6 +129,6 @@ class SecuringFilesTest {
   @Test
   void noTokenIsGivenForMoreThanAnHour() {
     assertThatThrownBy(() -> new Gathering.Invitation(List.of(), Duration.ofMinutes(61)))
-        .hasMessageContaining("an hour at most");
+        .hasMessageContaining("at most one hour");
   }
 }

@@ -104,7 +104,8 @@ class SetupTest {
     Future<Boolean> b = join("b", 2, token(NodeRole.DATA));
     awaitSaid("b is there");
     assertThat(Files.exists(files("b").node())).as("before all are there").isFalse();
-    assertThat(result(join("c", 4, token(NodeRole.DATA)))).contains("b has come with this token");
+    assertThat(result(join("c", 4, token(NodeRole.DATA))))
+        .contains("b has already used this token");
     Future<Boolean> w = join("w", 3, token(NodeRole.WITNESS));
 
     assertThat(Stream.of(first, b, w).map(SetupTest::result)).containsOnly("done");
@@ -117,7 +118,7 @@ class SetupTest {
     assertThat(secret("w").getParent()).as("a witness knows no password").doesNotExist();
     assertThat(result(join("c", 4, token(NodeRole.DATA)))).contains("cannot be reached");
     assertThat(result(join("b", 2, token(NodeRole.DATA))))
-        .contains("has been set up", "node.conf is there");
+        .contains("has been set up", "node.conf exists");
   }
 
   private Path secret(String name) {
@@ -156,7 +157,7 @@ class SetupTest {
         .contains("not one of those");
     assertThat(result(join("b", 2, new JoinToken(data.role(), new KeyDigest("0".repeat(64)), "0"))))
         .contains("not the machine that made this token");
-    assertThat(result(join("A", 2, data))).contains("there is a node A already");
+    assertThat(result(join("A", 2, data))).contains("a node named A already exists");
     JoinToken asWitness = new JoinToken(NodeRole.WITNESS, data.issuer(), data.secret());
     assertThat(result(join("b", 2, asWitness))).contains("this token is for a data node");
   }
@@ -168,7 +169,7 @@ class SetupTest {
     awaitSaid("b is there");
     Future<Boolean> b = join("b", 2, data);
     awaitSaid("b is there");
-    assertThat(result(gone)).contains("begin there again");
+    assertThat(result(gone)).contains("start again there");
 
     Future<Boolean> w = join("w", 3, token(NodeRole.WITNESS));
 
@@ -199,7 +200,7 @@ class SetupTest {
       assertThatThrownBy(
               () -> gathering.await(new CellDraft(ORDERS, Optional.empty(), List.of(self))))
           .isInstanceOf(SetupRefused.class)
-          .hasMessageContaining("worth nothing now");
+          .hasMessageContaining("have expired");
     }
   }
 

@@ -139,7 +139,7 @@ public final class GuardLauncher {
     String place = has.get(classes + 1);
     return Optional.of(
         place.equals(wanted.get(1))
-            ? "has the settings of its start (VIP, watchdog), not today's"
+            ? "still has the settings (VIP, watchdog) that it started with"
             : "is of another release, " + place);
   }
 
@@ -168,7 +168,7 @@ public final class GuardLauncher {
               + outcome.left()
               + " of "
               + files.settings().dataDirectory()
-              + " do not die: no session is opened beside them");
+              + " cannot be killed, so a new guard cannot start");
     }
   }
 

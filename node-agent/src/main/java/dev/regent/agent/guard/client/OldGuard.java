@@ -55,7 +55,8 @@ record OldGuard(long pid, long startTicks) {
     }
     while (isAlive()) {
       if (System.nanoTime() > end) {
-        throw new IOException("the old guard, process " + pid + ", does not die: reboot the node");
+        throw new IOException(
+            "the old guard, process " + pid + ", cannot be killed; reboot the node");
       }
       LockSupport.parkNanos(PAUSE_NANOS);
     }

@@ -71,7 +71,7 @@ final class GuardCommandRules {
   private static GuardStep start(GuardState state, Asker asker, Launch launch) {
     Work work = state.work();
     if (work.starting() || work.promoting() || work.kills() > 0) {
-      return refused(state, asker, "a start, a promotion or a killing is under way");
+      return refused(state, asker, "a start, a promotion or a kill is in progress");
     }
     return switch (state.server()) {
       case ServerProcess.Recovering(long pid) -> refused(state, asker, "runs already as " + pid);
@@ -92,7 +92,7 @@ final class GuardCommandRules {
       return refused(state, asker, objection.get());
     }
     if (state.work().promoting() || state.work().kills() > 0) {
-      return refused(state, asker, "a promotion or a killing is under way");
+      return refused(state, asker, "a promotion or a kill is in progress");
     }
     return switch (state.server()) {
       case ServerProcess.None() -> refused(state, asker, "no server was started by this guard");

@@ -37,7 +37,7 @@ final class SingleGuard {
     Optional<LockFile> lock = LockFile.tryLock(postgresFiles, files.lock());
     if (lock.isEmpty() || isAnswered(files.socket())) {
       throw new IOException(
-          "another guard lives on "
+          "another guard is running for "
               + files.settings().dataDirectory()
               + LockFile.numbersIn(postgresFiles, files.lock()).stream()
                   .findFirst()

@@ -139,8 +139,8 @@ class PromotionTest {
     GuardPlay guard = GuardPlay.begin().started().ask(arm(1, 10));
     guard.ask(new GuardCommand.Promote(token(1)));
 
-    guard.ask(new GuardCommand.Promote(token(1))).refused("under way");
+    guard.ask(new GuardCommand.Promote(token(1))).refused("in progress");
     GuardPlay killing = GuardPlay.primary().ask(new GuardCommand.Kill(Manner.AT_ONCE));
-    killing.ask(new GuardCommand.Promote(token(1))).refused("under way");
+    killing.ask(new GuardCommand.Promote(token(1))).refused("in progress");
   }
 }

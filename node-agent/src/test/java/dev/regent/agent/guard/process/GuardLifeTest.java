@@ -191,7 +191,7 @@ class GuardLifeTest {
 
     String said = new String(second.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(second.waitFor()).isEqualTo(3);
-    assertThat(said).contains("another guard lives").contains(Long.toString(node.guardPid()));
+    assertThat(said).contains("another guard is running").contains(Long.toString(node.guardPid()));
     Checks.done(guard.obey(token(1).revision()));
   }
 

@@ -124,7 +124,7 @@ final class GuardedNode implements AutoCloseable {
     return switch (answer) {
       case Guard.Answer.Done() -> true;
       case Guard.Answer.Refused(String reason) -> {
-        assertThat(reason).contains("under way");
+        assertThat(reason).contains("in progress");
         yield false;
       }
     };

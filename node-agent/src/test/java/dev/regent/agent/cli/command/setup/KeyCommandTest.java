@@ -58,7 +58,7 @@ class KeyCommandTest {
     Files.writeString(file, "a shopping list");
     Cli.Run run = run("a", "key", "");
     assertThat(run.code()).isEqualTo(ExitCodes.FAILED);
-    assertThat(run.err()).contains(file + " is no key", "move it away", "regent key");
+    assertThat(run.err()).contains(file + " is not a node key", "move it away", "regent key");
     assertThat(file).hasContent("a shopping list");
   }
 
@@ -70,7 +70,7 @@ class KeyCommandTest {
         .containsPattern("(?m)^BAD +key +.*node-key.pem is missing.*regent key");
     run("a", "key", "");
     assertThat(run("a", "doctor", ownsMissing).out())
-        .containsPattern("(?m)^BAD +key +this machine's key is .* has 0+1 for a: write");
+        .containsPattern("(?m)^BAD +key +this machine's key is .* has 0+1 for a; correct");
   }
 
   @Test
@@ -82,7 +82,7 @@ class KeyCommandTest {
     MemberKey b = MemberKey.read(directory.resolve("state-b").resolve(MemberKey.FILE));
     assertThat(withOther(server(b, true), keys))
         .containsPattern("(?m)^ok +key ")
-        .containsPattern("(?m)^ok +other node's key +b and this machine know each other");
+        .containsPattern("(?m)^ok +other node's key +b and this machine accept each other's keys");
     assertThat(withOther(server(b, false), keys))
         .containsPattern("(?m)^BAD +other node's key +127.0.78.2:\\d+ refuses this machine");
     assertThat(withOther(server(b, true), keys.replace(b.digest().hex(), "1".repeat(64))))
