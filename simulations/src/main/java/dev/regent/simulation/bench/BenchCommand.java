@@ -12,19 +12,29 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 
-/** {@code regent bench failover} and {@code regent bench cost}. */
+/** {@code regent bench}, which measures Regent beside other tools. */
 public final class BenchCommand implements SubCommand {
   private static final String USAGE =
       """
+      regent bench page [OPTION...]
       regent bench failover [OPTION...]
       regent bench cost [OPTION...]
       regent bench join FILE... [--out DIR] [--name NAME]
 
-      Both need root on Linux, iproute2 and nftables; they install the peers' packages on Debian and
-      Ubuntu when they are missing. Everything they started is removed again, also after Ctrl-C.
+      The benchmarks need root on Linux, iproute2 and nftables. On Debian and Ubuntu, they install
+      the other tools if necessary. They remove everything that they started, also after Ctrl-C.
 
-      failover puts Regent, Patroni with etcd, and pg_auto_failover up on the same three hosts,
-      one after the other, strikes each with the same faults, and measures what clients see.
+      page measures Regent and Patroni, and writes the manual's benchmark page (README.md) and its
+      results (results.json). It needs Patroni 4, which Debian 13 has, and an idle machine.
+
+        --runs N          how often each fault is injected, but once if it lasts 60 s; default 3
+        --only LIST       the faults; default postmaster-killed,switchover,node-killed,cable-pulled
+        --rest SECONDS    how long each idle system is measured; default 30
+        --out DIR, --id ID
+                          as below
+
+      failover starts Regent, Patroni with etcd, and pg_auto_failover on the same three hosts, one
+      after the other, injects the same faults into each, and measures what clients see.
 
         --runs N          how often; run 1 of all comes before run 2 of any; default 5
         --against LIST    patroni, pg_auto_failover, or none; default both
@@ -101,13 +111,14 @@ public final class BenchCommand implements SubCommand {
   private int run(String verb, List<String> arguments, Terminal terminal)
       throws CommandWords.Wrong, IOException {
     return switch (verb) {
+      case "page" -> new PageSession(words(PageSession.OPTIONS, arguments), terminal).run();
       case "failover" -> new FailoverSession(words(BenchPlan.OPTIONS, arguments), terminal).run();
       case "cost" -> new CostSession(words(CostPlan.OPTIONS, arguments), terminal).run();
       case "join" ->
           new JoinSession(CommandWords.of(name(), arguments, JoinSession.OPTIONS), terminal).run();
       default ->
           throw new CommandWords.Wrong(
-              "say: regent bench failover, cost or join; see regent help bench");
+              "regent bench needs one of page, failover, cost or join; see regent help bench");
     };
   }
 

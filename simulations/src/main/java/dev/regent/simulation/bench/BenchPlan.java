@@ -52,11 +52,7 @@ record BenchPlan(int runs, List<ComparedSystem> entries, List<Strike> strikes) {
    */
   static BenchPlan of(CommandWords words) throws CommandWords.Wrong {
     long runs = words.between("--runs", RUNS, 1, RUNS_MAX);
-    List<String> wanted = list(words, "--only", "", new Known<>(BenchFaults.names(), name -> name));
-    List<String> faults =
-        BenchFaults.names().stream()
-            .filter(name -> wanted.isEmpty() || wanted.contains(name))
-            .toList();
+    List<String> faults = faults(words, "");
     List<String> loads =
         list(words, "--load", Load.none().name(), new Known<>(Loads.names(), name -> name));
     List<Strike> strikes =
@@ -64,6 +60,15 @@ record BenchPlan(int runs, List<ComparedSystem> entries, List<Strike> strikes) {
             .flatMap(load -> faults.stream().map(fault -> new Strike(fault, load)))
             .toList();
     return new BenchPlan((int) runs, entries(words), strikes);
+  }
+
+  /** Returns the faults that {@code --only} names, in their own order. An empty list means all. */
+  static List<String> faults(CommandWords words, String otherwise) throws CommandWords.Wrong {
+    List<String> wanted =
+        list(words, "--only", otherwise, new Known<>(BenchFaults.names(), name -> name));
+    return BenchFaults.names().stream()
+        .filter(name -> wanted.isEmpty() || wanted.contains(name))
+        .toList();
   }
 
   private static List<ComparedSystem> entries(CommandWords words) throws CommandWords.Wrong {

@@ -66,7 +66,7 @@ final class FailoverSession {
     new Benchmark(site, this::isWanted, this::heard)
         .run(plan.entries(), plan.strikes(), plan.runs());
     screen.print(MarkdownReport.of(report, desk.name()));
-    return isRegentWell() ? ExitCodes.OK : ExitCodes.FAILED;
+    return report.isRegentWell() ? ExitCodes.OK : ExitCodes.FAILED;
   }
 
   private boolean isWanted(ComparedSystem entry, Strike strike, int run) {
@@ -77,15 +77,5 @@ final class FailoverSession {
     screen.say(MarkdownReport.line(outcome));
     report = report.with(outcome);
     desk.keep(report);
-  }
-
-  private boolean isRegentWell() {
-    return report.outcomes().stream()
-        .filter(outcome -> outcome.system().equals("regent"))
-        .allMatch(outcome ->
-            outcome
-                .measured()
-                .filter(seen -> seen.lost() == 0 && seen.bothWritableMs() == 0)
-                .isPresent());
   }
 }

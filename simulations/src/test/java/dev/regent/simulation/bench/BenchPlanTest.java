@@ -75,6 +75,14 @@ class BenchPlanTest {
     assertThatThrownBy(() -> plan("--runs", "0")).hasMessage("--runs must be 1 to 100, got: 0");
   }
 
+  @Test
+  void thePageRepeatsOnlyShortFaults() throws CommandWords.Wrong {
+    List<String> words = List.of("--runs", "2", "--only", "cable-pulled,switchover");
+    assertThat(PageSession.strikes(CommandWords.of("bench", words, PageSession.OPTIONS)))
+        .extracting(Strike::fault)
+        .containsExactly("switchover", "switchover", "cable-pulled");
+  }
+
   private static BenchPlan plan(String... words) throws CommandWords.Wrong {
     return BenchPlan.of(CommandWords.of("bench", List.of(words), BenchPlan.OPTIONS));
   }

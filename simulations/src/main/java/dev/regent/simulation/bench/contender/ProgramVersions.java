@@ -47,7 +47,7 @@ public final class ProgramVersions {
   /** What a system is told that differs between its settings, for the record. */
   public static String settings(ComparedSystem entry) {
     return switch (entry.product()) {
-      case REGENT -> "profile " + entry.level().id();
+      case REGENT -> "profile %s, secured".formatted(entry.level().id());
       case PATRONI -> PatroniFiles.Timers.of(entry.level()).toString();
       case PG_AUTO_FAILOVER ->
           switch (entry.level()) {

@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Regent: daemons on the data nodes and on the witness. */
+/** A Regent cluster that is secured as {@code regent setup} does it, with node keys and TLS. */
 final class RegentCell implements Contender {
   private final LabHosts stage;
   private final LocalCluster cell;
@@ -25,8 +25,7 @@ final class RegentCell implements Contender {
   RegentCell(LabHosts stage, Level level, Replicated mode) {
     this.stage = stage;
     ClusterPlan plan = stage.plan(terms(level, mode));
-    boolean secured = System.getenv().containsKey("REGENT_BENCH_SECURED");
-    this.cell = new LocalCluster(secured ? plan.withKeys() : plan, said -> {});
+    this.cell = new LocalCluster(plan.withKeys(), said -> {});
   }
 
   private static ClusterPlan.Terms terms(Level level, Replicated mode) {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /**
  * What one ready system costs: first at rest, when nobody asks it anything and no client is there;
@@ -55,7 +56,7 @@ public final class CellMeasurement {
    */
   public static CellCost of(LabHosts stage, Contender contender, Subject subject, Duration rest) {
     CellMeasurement measurement = new CellMeasurement(stage, contender, rest);
-    CellCost.Measured measured = measurement.measure();
+    CellCost.Measured measured = measurement.measure(measurement::failover);
     return new CellCost(
         subject.system(),
         subject.run(),
@@ -64,13 +65,22 @@ public final class CellMeasurement {
         measurement.problems);
   }
 
+  /**
+   * Measures only the idle system, and leaves it running.
+   *
+   * @throws DrillFailed when it could not be measured
+   */
+  public static CellCost.Measured atRest(LabHosts stage, Contender contender, Duration rest) {
+    return new CellMeasurement(stage, contender, rest).measure(Optional::empty);
+  }
+
   private List<NodeId> hosts() {
     List<NodeId> hosts = new ArrayList<>(stage.dataNodes());
     hosts.add(stage.witness());
     return hosts;
   }
 
-  private CellCost.Measured measure() {
+  private CellCost.Measured measure(Supplier<Optional<CellCost.FailoverCost>> afterRest) {
     hosts().forEach(node -> WireCounters.count(stage, node));
     if (!Await.holds(CALM_LIMIT, () -> contender.missing().isEmpty())) {
       throw new DrillFailed("not ready: " + contender.missing().orElse(""));
@@ -80,7 +90,7 @@ public final class CellMeasurement {
     try (PeriodicTask _ =
         PeriodicTask.start("standstill", StallDetector.BEAT, Thread::new, standstill)) {
       Rest seen = rest();
-      Optional<CellCost.FailoverCost> failover = failover();
+      Optional<CellCost.FailoverCost> failover = afterRest.get();
       return new CellCost.Measured(
           seen.windowMs(), seen.hosts(), seen.syncs(), failover, standstill.longest().toMillis());
     }

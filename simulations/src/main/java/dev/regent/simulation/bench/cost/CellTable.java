@@ -62,11 +62,11 @@ final class CellTable {
     return lines;
   }
 
-  private static double rss(CellCost.Measured measured) {
+  static double rss(CellCost.Measured measured) {
     return measured.hosts().values().stream().mapToDouble(CellTable::rss).sum();
   }
 
-  private static double rss(CellCost.HostCost host) {
+  static double rss(CellCost.HostCost host) {
     return control(host).stream().mapToLong(CellCost.PartCost::rssKib).sum() / KIB_PER_MIB;
   }
 
@@ -89,7 +89,7 @@ final class CellTable {
     return control(host).stream().mapToLong(CellCost.PartCost::restCpuMs).sum();
   }
 
-  private static double restPercent(CellCost.Measured measured) {
+  static double restPercent(CellCost.Measured measured) {
     long cpuMs = measured.hosts().values().stream().mapToLong(CellTable::cpuMs).sum();
     return 100.0 * cpuMs / measured.restMs();
   }
@@ -103,7 +103,7 @@ final class CellTable {
     return cpuMs / 1000.0 * failover.windowMs() / measured.restMs();
   }
 
-  private static double controlRate(CellCost.Measured measured) {
+  static double controlRate(CellCost.Measured measured) {
     long bytes = measured.hosts().values().stream().mapToLong(it -> it.wire().control()).sum();
     return rate(bytes, measured.restMs()) / measured.hosts().size();
   }

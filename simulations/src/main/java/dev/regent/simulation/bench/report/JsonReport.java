@@ -32,7 +32,7 @@ public final class JsonReport {
    *
    * @throws IOException when they cannot be read, or are none of this kind
    */
-  static <T extends Record> T read(Path file, Class<T> kind) throws IOException {
+  public static <T extends Record> T read(Path file, Class<T> kind) throws IOException {
     return MAPPER.readValue(file.toFile(), kind);
   }
 }

@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 /** The report for people, in Markdown. */
 public final class MarkdownReport {
   /** A prober that stood still for longer says little about what it measured. */
-  private static final long DISTURBED_MS = 200;
+  public static final long DISTURBED_MS = 200;
 
   private final Report report;
   private final String name;

@@ -1,5 +1,6 @@
 package dev.regent.simulation.bench.report;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import dev.regent.simulation.harness.os.CannotStart;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -124,6 +125,18 @@ public record Report(
       }
     });
     return both;
+  }
+
+  /** Returns whether every run of Regent was measured, without a lost row or two primaries. */
+  @JsonIgnore
+  public boolean isRegentWell() {
+    return outcomes.stream()
+        .filter(outcome -> outcome.system().equals(RunOutcome.REGENT))
+        .allMatch(outcome ->
+            outcome
+                .measured()
+                .filter(seen -> seen.lost() == 0 && seen.bothWritableMs() == 0)
+                .isPresent());
   }
 
   /** Whether this run of a fault was measured. */

@@ -60,6 +60,11 @@ public record RunOutcome(
     }
   }
 
+  /** Returns the same outcome with another run number. */
+  public RunOutcome asRun(int number) {
+    return new RunOutcome(system, settings, mode, fault, load, number, measured, problems);
+  }
+
   /** What was done. */
   Strike strike() {
     return new Strike(fault, load.orElse(NO_LOAD));

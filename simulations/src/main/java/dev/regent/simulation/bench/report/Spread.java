@@ -27,7 +27,7 @@ public record Spread(long median, long min, long max) {
   }
 
   /** In seconds, with the ends when there are any. */
-  String text() {
+  public String text() {
     return min == max
         ? seconds(median)
         : "%s (%s–%s)".formatted(seconds(median), seconds(min), seconds(max));

@@ -49,6 +49,11 @@ public final class BenchFaults {
     return ALL.stream().map(BenchFault::name).toList();
   }
 
+  /** Returns whether the fault lasts a fixed time, however soon clients can write again. */
+  public static boolean isLasting(String name) {
+    return !named(name).lasts().isZero();
+  }
+
   /** Whether data nodes need a disk that can be stalled. */
   static boolean stallsDisks(String name) {
     return name.equals("data-disk-stalled");

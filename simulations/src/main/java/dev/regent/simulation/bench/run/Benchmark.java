@@ -27,9 +27,15 @@ public final class Benchmark {
 
   private final LabSetup site;
   private final Wanted wanted;
+  private final Started started;
   private final Consumer<RunOutcome> hears;
 
   public Benchmark(LabSetup site, Wanted wanted, Consumer<RunOutcome> hears) {
+    this(site, wanted, hears, (_, _, _) -> {});
+  }
+
+  public Benchmark(LabSetup site, Wanted wanted, Consumer<RunOutcome> hears, Started started) {
+    this.started = started;
     this.site = site;
     this.wanted = wanted;
     this.hears = hears;
@@ -38,6 +44,11 @@ public final class Benchmark {
   /** Whether one run of a fault is still to be measured. */
   public interface Wanted {
     boolean is(ComparedSystem entry, Strike strike, int run);
+  }
+
+  /** Is called when a system has started, before its first fault. */
+  public interface Started {
+    void on(LabHosts stage, ComparedSystem entry, Contender contender);
   }
 
   /** Every outcome is told as it comes. */
@@ -79,6 +90,7 @@ public final class Benchmark {
         Disks.mountFiles(stage.place(), stage.dataNodes());
       }
       turn.contender().start();
+      started.on(stage, entry, turn.contender());
     } catch (CannotStart | DrillFailed | IOException failed) {
       failed(turn, strikes.getFirst(), "it did not start: " + failed.getMessage());
       return strikes.subList(1, strikes.size());

@@ -1,0 +1,205 @@
+package dev.regent.simulation.bench;
+
+import dev.regent.simulation.bench.contender.Product;
+import dev.regent.simulation.bench.cost.IdleUsage;
+import dev.regent.simulation.bench.report.MarkdownReport;
+import dev.regent.simulation.bench.report.Report;
+import dev.regent.simulation.bench.report.RunOutcome;
+import dev.regent.simulation.bench.report.Spread;
+import dev.regent.simulation.bench.run.BenchFaults;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The manual's benchmark page. Its fields are those of {@code results.json}, and its fixed text is
+ * the resource {@code bench/page.md}.
+ *
+ * @param usage by product
+ * @param idleSeconds how long the usage was measured
+ */
+public record BenchmarkPage(Report failover, SortedMap<String, IdleUsage> usage, long idleSeconds) {
+  private static final String REGENT = Product.REGENT.id();
+  private static final String PATRONI = Product.PATRONI.id();
+  private static final String NOT_MEASURED = "not measured";
+  private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\{(\\w+)}}");
+  private static final Pattern VERSION = Pattern.compile("\\d+(\\.\\d+)+");
+
+  private static final Map<String, String> TITLES =
+      Map.of(
+          "postmaster-killed", "PostgreSQL crashes on the primary",
+          "switchover", "Planned switchover",
+          "node-killed", "The primary's machine crashes",
+          "cable-pulled", "The primary's network link goes down",
+          "daemon-frozen", "The daemon on the primary hangs",
+          "replication-cut", "The data nodes cannot reach each other",
+          "witness-killed", "The third machine crashes",
+          "data-disk-stalled", "The primary's disk stalls",
+          "replay-conflict", "PostgreSQL crashes while a query blocks replay");
+
+  public BenchmarkPage {
+    usage = new TreeMap<>(usage);
+  }
+
+  /** Returns the whole page. */
+  String markdown() {
+    Map<String, String> values = new TreeMap<>();
+    values.put("outages", outages());
+    values.put("safety", safety(REGENT, "Regent") + " " + safety(PATRONI, "Patroni"));
+    values.put("problems", problems());
+    values.put("usage", usageRows());
+    values.put("idle", Long.toString(idleSeconds));
+    values.put("omitted", omitted());
+    values.put("date", fact(Report.BEGUN).replaceFirst("T.*", ""));
+    List.of("cores", "memory").forEach(name -> values.put(name, fact(name)));
+    List.of(PATRONI, "etcd", "postgresql").forEach(name -> values.put(name, version(name)));
+    return PLACEHOLDER
+        .matcher(template())
+        .replaceAll(
+            name -> Matcher.quoteReplacement(Objects.requireNonNull(values.get(name.group(1)))));
+  }
+
+  /** Returns the runs of one fault on one product. */
+  static List<RunOutcome> runs(Report report, String product, String fault) {
+    return report.outcomes().stream()
+        .filter(run -> run.system().equals(product) && run.fault().equals(fault))
+        .toList();
+  }
+
+  /** Returns the client outage, or nothing if no run was measured. */
+  Optional<Spread> outage(String product, String fault) {
+    return Spread.of(
+        measured(runs(failover, product, fault)).map(RunOutcome.Measured::outageMs).toList());
+  }
+
+  private static Stream<RunOutcome.Measured> measured(List<RunOutcome> runs) {
+    return runs.stream().flatMap(run -> run.measured().stream());
+  }
+
+  private List<String> faults() {
+    return failover.outcomes().stream().map(RunOutcome::fault).distinct().toList();
+  }
+
+  private String outages() {
+    return faults().stream()
+        .map(fault ->
+            "| %s (`%s`) | %s | %s |"
+                .formatted(TITLES.get(fault), fault, cell(REGENT, fault), cell(PATRONI, fault)))
+        .collect(Collectors.joining("\n"));
+  }
+
+  private String cell(String product, String fault) {
+    long runs = measured(runs(failover, product, fault)).count();
+    return outage(product, fault)
+        .map(spread -> "%s in %s".formatted(spread.text(), count(runs, "run")))
+        .orElse(NOT_MEASURED);
+  }
+
+  private String safety(String product, String name) {
+    List<RunOutcome.Measured> runs =
+        measured(failover.outcomes().stream().filter(run -> run.system().equals(product)).toList())
+            .toList();
+    if (runs.isEmpty()) {
+      return name + " was not measured.";
+    }
+    long lost = runs.stream().mapToLong(run -> Math.max(0, run.lost())).sum();
+    long unchecked = runs.stream().filter(run -> run.lost() < 0).count();
+    long both = runs.stream().mapToLong(RunOutcome.Measured::bothWritableMs).max().orElse(0);
+    return "%s lost %s%s, and %s."
+        .formatted(
+            name,
+            lost == 0
+                ? "no acknowledged commit"
+                : "**%s**".formatted(count(lost, "acknowledged commit")),
+            unchecked == 0
+                ? ""
+                : " (**%s could not be checked**)".formatted(count(unchecked, "run")),
+            both == 0
+                ? "never had two writable servers"
+                : "had **two writable servers for %s s**".formatted(Spread.seconds(both)));
+  }
+
+  private String problems() {
+    List<String> lines = new ArrayList<>();
+    for (RunOutcome run : failover.outcomes()) {
+      String prefix = "- %s, `%s`, run %d: ".formatted(run.system(), run.fault(), run.run());
+      run.problems().forEach(problem -> lines.add(prefix + problem));
+      run.measured()
+          .map(RunOutcome.Measured::standstillMs)
+          .filter(stall -> stall >= MarkdownReport.DISTURBED_MS)
+          .map(Spread::seconds)
+          .ifPresent(stall ->
+              lines.add(
+                  prefix
+                      + "the measuring process stalled for %s s, so this run's time is unreliable"
+                          .formatted(stall)));
+    }
+    return lines.isEmpty()
+        ? "Both systems became redundant again after every fault."
+        : "These runs had problems:\n\n" + String.join("\n", lines);
+  }
+
+  private String usageRows() {
+    return String.join(
+        "\n",
+        usageRow("Memory on all three hosts", "%.0f MiB", IdleUsage::memoryMib),
+        usageRow("Memory on the third host alone", "%.0f MiB", IdleUsage::witnessMemoryMib),
+        usageRow("CPU on all three hosts", "%.1f%% of a core", IdleUsage::cpuPercent),
+        usageRow("Network traffic per host", "%.1f kB/s", IdleUsage::trafficKbPerSecond));
+  }
+
+  private String usageRow(String title, String format, Function<IdleUsage, Double> figure) {
+    return Stream.of(REGENT, PATRONI)
+        .map(product ->
+            Optional.ofNullable(usage.get(product))
+                .map(idle -> String.format(Locale.ROOT, format, figure.apply(idle)))
+                .orElse(NOT_MEASURED))
+        .collect(Collectors.joining(" | ", "| " + title + " | ", " |"));
+  }
+
+  private String omitted() {
+    String names =
+        BenchFaults.names().stream()
+            .filter(fault -> !faults().contains(fault))
+            .map("`%s`"::formatted)
+            .collect(Collectors.joining(", "));
+    return names.isEmpty()
+        ? "The run included every fault."
+        : "The run left out these faults: %s.".formatted(names);
+  }
+
+  private String fact(String name) {
+    return failover.machine().getOrDefault(name, "unknown");
+  }
+
+  private String version(String program) {
+    Matcher number = VERSION.matcher(failover.versions().getOrDefault(program, ""));
+    return number.find() ? number.group() : "(unknown version)";
+  }
+
+  private static String count(long number, String noun) {
+    return number + " " + noun + (number == 1 ? "" : "s");
+  }
+
+  private static String template() {
+    try (InputStream text = BenchmarkPage.class.getResourceAsStream("/bench/page.md")) {
+      return new String(Objects.requireNonNull(text).readAllBytes(), StandardCharsets.UTF_8);
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
+  }
+}

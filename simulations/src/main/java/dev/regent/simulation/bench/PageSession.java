@@ -1,0 +1,114 @@
+package dev.regent.simulation.bench;
+
+import dev.regent.agent.cli.ExitCodes;
+import dev.regent.agent.cli.Terminal;
+import dev.regent.simulation.bench.contender.ComparedSystem;
+import dev.regent.simulation.bench.contender.Contender;
+import dev.regent.simulation.bench.contender.Level;
+import dev.regent.simulation.bench.contender.PeerPackages;
+import dev.regent.simulation.bench.contender.Product;
+import dev.regent.simulation.bench.contender.ProgramVersions;
+import dev.regent.simulation.bench.contender.Replicated;
+import dev.regent.simulation.bench.cost.IdleUsage;
+import dev.regent.simulation.bench.report.JsonReport;
+import dev.regent.simulation.bench.report.MarkdownReport;
+import dev.regent.simulation.bench.report.Report;
+import dev.regent.simulation.bench.report.RunOutcome;
+import dev.regent.simulation.bench.report.Strike;
+import dev.regent.simulation.bench.run.BenchFaults;
+import dev.regent.simulation.bench.run.Benchmark;
+import dev.regent.simulation.command.CommandWords;
+import dev.regent.simulation.harness.hosts.LabHosts;
+import dev.regent.simulation.harness.os.CannotStart;
+import dev.regent.simulation.harness.postgres.PostgresInstallation;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/** {@code regent bench page}: the one run from which the manual's benchmark page is generated. */
+final class PageSession {
+  static final Map<String, Boolean> OPTIONS =
+      Map.of("--runs", true, "--only", true, "--rest", true, "--out", true, "--id", true);
+  private static final String FAULTS = "postmaster-killed,switchover,node-killed,cable-pulled";
+  private static final List<Product> PRODUCTS = List.of(Product.REGENT, Product.PATRONI);
+
+  /** Patroni 3.0.2, which Debian 12 has, can lose commits after a partition. */
+  private static final Pattern OLD_PATRONI = Pattern.compile("patroni [0-3]\\..*");
+
+  private final Desk desk;
+  private final List<Strike> strikes;
+  private final Duration rest;
+  private final SortedMap<String, IdleUsage> usage = new TreeMap<>();
+  private Report report;
+
+  PageSession(CommandWords words, Terminal terminal) throws CommandWords.Wrong, IOException {
+    this.strikes = strikes(words);
+    this.rest = Duration.ofSeconds(words.between("--rest", 30, 10, 3600));
+    this.desk = Desk.of(words, terminal, "results");
+    LabHosts.check();
+    PeerPackages.provide(PRODUCTS, desk.screen()::say);
+    Path binaries = new PostgresInstallation(desk.screen()::say).find().directory();
+    SortedMap<String, String> versions = ProgramVersions.of(PRODUCTS, binaries);
+    String patroni = versions.getOrDefault(Product.PATRONI.id(), "");
+    if (OLD_PATRONI.matcher(patroni).matches()) {
+      throw new CannotStart(
+          "the benchmark page needs Patroni 4 or later, but this machine has %s; use Debian 13"
+              .formatted(patroni));
+    }
+    this.report = new Report(BenchMachine.facts(), versions, new TreeMap<>(), List.of(), List.of());
+  }
+
+  /** Returns the faults in order. A lasting fault comes once, to keep the benchmark short. */
+  static List<Strike> strikes(CommandWords words) throws CommandWords.Wrong {
+    List<String> faults = BenchPlan.faults(words, FAULTS);
+    List<Strike> strikes = new ArrayList<>();
+    for (long left = words.between("--runs", 3, 1, 100); left > 0; left--) {
+      for (String fault : faults) {
+        if (left == 1 || !BenchFaults.isLasting(fault)) {
+          strikes.add(new Strike(fault, RunOutcome.NO_LOAD));
+        }
+      }
+    }
+    return strikes;
+  }
+
+  int run() throws IOException {
+    List<ComparedSystem> systems =
+        PRODUCTS.stream()
+            .map(product -> new ComparedSystem(product, Level.DEFAULT, Replicated.SYNC))
+            .toList();
+    // All runs of a system share one cluster, because starting it takes longer than most faults.
+    new Benchmark(desk.site(), (_, _, _) -> true, this::record, this::measureIdle)
+        .run(systems, strikes, 1);
+    desk.screen().say("wrote " + desk.out().resolve("README.md"));
+    return report.isRegentWell() ? ExitCodes.OK : ExitCodes.FAILED;
+  }
+
+  private void measureIdle(LabHosts hosts, ComparedSystem system, Contender contender) {
+    usage.computeIfAbsent(system.product().id(), _ -> IdleUsage.measure(hosts, contender, rest));
+  }
+
+  /** Rewrites the page after each fault, so that an interrupted run keeps what it has measured. */
+  private void record(RunOutcome outcome) {
+    int earlier = BenchmarkPage.runs(report, outcome.system(), outcome.fault()).size();
+    RunOutcome numbered = outcome.asRun(earlier + 1);
+    desk.screen().say(MarkdownReport.line(numbered));
+    report = report.with(numbered);
+    BenchmarkPage page = new BenchmarkPage(report, usage, rest.toSeconds());
+    try {
+      Files.createDirectories(desk.out());
+      Files.writeString(desk.json(), JsonReport.of(page));
+      Files.writeString(desk.out().resolve("README.md"), page.markdown());
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
+  }
+}
