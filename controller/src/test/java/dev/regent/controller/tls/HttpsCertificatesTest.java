@@ -84,7 +84,7 @@ class HttpsCertificatesTest {
 
     authority.issue(file, List.of(HOST), tls.own(), 40);
     assertThat(certificates.refresh(inDays(8))).isEmpty();
-    assertThat(certificates.refresh(inDays(10)).orElseThrow()).contains("company.pem ends");
+    assertThat(certificates.refresh(inDays(10)).orElseThrow()).contains("company.pem expires");
     assertThat(verified(HOST)).isNotEqualTo(first);
   }
 
