@@ -12,7 +12,6 @@ import dev.regent.simulation.harness.load.Loads;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -24,20 +23,6 @@ import java.util.stream.Stream;
  * @param strikes in their order
  */
 record BenchPlan(int runs, List<ComparedSystem> entries, List<Strike> strikes) {
-  static final Map<String, Boolean> OPTIONS =
-      Map.ofEntries(
-          Map.entry("--runs", true),
-          Map.entry("--against", true),
-          Map.entry("--systems", true),
-          Map.entry("--only", true),
-          Map.entry("--load", true),
-          Map.entry("--settings", true),
-          Map.entry("--mode", true),
-          Map.entry("--json", true),
-          Map.entry("--out", true),
-          Map.entry("--name", true),
-          Map.entry("--id", true),
-          Map.entry("--continue", false));
   private static final int RUNS = 5;
   private static final int RUNS_MAX = 100;
 

@@ -4,7 +4,6 @@ import dev.regent.simulation.command.CommandWords;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /**
  * What a command line asks to be measured of costs.
@@ -15,16 +14,6 @@ import java.util.Map;
  * @param databases on one witness, in order; empty: not measured
  */
 record CostPlan(int runs, boolean cell, boolean peers, Duration rest, List<Integer> databases) {
-  static final Map<String, Boolean> OPTIONS =
-      Map.of(
-          "--runs", true,
-          "--only", true,
-          "--against", true,
-          "--rest", true,
-          "--databases", true,
-          "--json", true,
-          "--out", true,
-          "--id", true);
   private static final int RUNS_MAX = 100;
   private static final int REST_SECONDS = 60;
   private static final int REST_SECONDS_MIN = 10;

@@ -28,15 +28,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /** {@code regent bench page}: the one run from which the manual's benchmark page is generated. */
 final class PageSession {
-  static final Map<String, Boolean> OPTIONS =
-      Map.of("--runs", true, "--only", true, "--rest", true, "--out", true, "--id", true);
   private static final String FAULTS = "postmaster-killed,switchover,node-killed,cable-pulled";
   private static final List<Product> PRODUCTS = List.of(Product.REGENT, Product.PATRONI);
 

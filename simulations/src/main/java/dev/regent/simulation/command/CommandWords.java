@@ -1,10 +1,8 @@
 package dev.regent.simulation.command;
 
 import dev.regent.agent.cli.syntax.Arguments;
-import dev.regent.agent.cli.syntax.Option;
 import dev.regent.agent.cli.syntax.Syntax;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** The arguments of a command of this module, with checks of their values. */
@@ -30,19 +28,6 @@ public record CommandWords(Arguments arguments) {
       case Syntax.Parsed.Bad(var message) ->
           throw new Wrong(message + "; see regent help " + syntax.command());
     };
-  }
-
-  /** Parses a command line, given the options and whether each has a value. */
-  public static CommandWords of(String command, List<String> words, Map<String, Boolean> known)
-      throws Wrong {
-    List<Option> options =
-        known.entrySet().stream()
-            .map(it ->
-                it.getValue()
-                    ? Option.value(it.getKey(), "VALUE", "")
-                    : Option.flag(it.getKey(), ""))
-            .toList();
-    return of(new Syntax(command, "", options, "COMMAND"), words);
   }
 
   /** Returns the operands, in order. */

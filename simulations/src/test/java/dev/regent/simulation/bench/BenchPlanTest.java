@@ -78,12 +78,12 @@ class BenchPlanTest {
   @Test
   void thePageRepeatsOnlyShortFaults() throws CommandWords.Wrong {
     List<String> words = List.of("--runs", "2", "--only", "cable-pulled,switchover");
-    assertThat(PageSession.strikes(CommandWords.of("bench", words, PageSession.OPTIONS)))
+    assertThat(PageSession.strikes(CommandWords.of(BenchSyntax.PAGE, words)))
         .extracting(Strike::fault)
         .containsExactly("switchover", "switchover", "cable-pulled");
   }
 
   private static BenchPlan plan(String... words) throws CommandWords.Wrong {
-    return BenchPlan.of(CommandWords.of("bench", List.of(words), BenchPlan.OPTIONS));
+    return BenchPlan.of(CommandWords.of(BenchSyntax.FAILOVER, List.of(words)));
   }
 }

@@ -33,6 +33,6 @@ class CostPlanTest {
   }
 
   private static CostPlan plan(String... words) throws CommandWords.Wrong {
-    return CostPlan.of(CommandWords.of("bench", List.of(words), CostPlan.OPTIONS));
+    return CostPlan.of(CommandWords.of(BenchSyntax.COST, List.of(words)));
   }
 }

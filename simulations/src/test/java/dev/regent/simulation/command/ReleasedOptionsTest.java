@@ -38,6 +38,7 @@ class ReleasedOptionsTest {
           bench failover   | --settings=fast --mode=sync --json=x --out=x --name=x --id=x --continue
           bench cost       | --runs=1 --only=cell --against=none --rest=10 --databases=1
           bench cost       | --json=x --out=x --id=x
+          bench page       | --runs=1 --only=x --rest=10 --out=x --id=x
           bench join       | x y --json=x --out=x --name=x --id=x
           """)
   void everyOptionIsAcceptedAndMayBeRepeated(String command, String options) {
