@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -45,25 +46,34 @@ record HostImage(Path root, PostgresBinaries programs, Path file) {
     }
     Installation wanted = site.installation().get();
     Path root = KEPT.resolve(wanted.debian());
-    if (Files.notExists(root)) {
-      if (!Shell.has(TOOL)) {
-        throw new CannotStart(
-            "%s is missing; install it: apt-get install %s".formatted(TOOL, TOOL));
-      }
-      site.say().accept("making a Debian %s in %s, once".formatted(wanted.debian(), root));
-      make(wanted.debian().equals(BEFORE) ? "bookworm" : "trixie", root);
-    }
+    provide(root, wanted.debian().equals(BEFORE) ? "bookworm" : "trixie", "postgresql", site.say());
     return Optional.of(new HostImage(root, programs(root), wanted.file()));
   }
 
-  /** Aside first: where it is, all is there. */
-  private static void make(String suite, Path root) throws IOException {
+  /** Returns the files of a Debian 13 machine that boots with systemd and has PostgreSQL. */
+  static Path withSystemd(Consumer<String> say) throws IOException {
+    Path root = KEPT.resolve(NEWEST + "-systemd");
+    provide(
+        root, "trixie", "systemd-sysv,dbus,libpam-systemd,sudo,iproute2,procps,postgresql", say);
+    return root;
+  }
+
+  /** Builds a missing image under another name first, so that an existing one is complete. */
+  private static void provide(Path root, String suite, String packages, Consumer<String> say)
+      throws IOException {
+    if (Files.exists(root)) {
+      return;
+    }
+    if (!Shell.has(TOOL)) {
+      throw new CannotStart("%s is missing; install it: apt-get install %s".formatted(TOOL, TOOL));
+    }
+    say.accept("making a Debian %s in %s, once".formatted(suite, root));
     Path draft = root.resolveSibling(root.getFileName() + ".new");
     ClusterFiles.deleteTree(draft);
     Files.createDirectories(draft);
     Shell.run(
         "%s of %s".formatted(TOOL, suite),
-        List.of(TOOL, "--variant=minbase", "--include=postgresql", suite, draft.toString()),
+        List.of(TOOL, "--variant=minbase", "--include=" + packages, suite, draft.toString()),
         "",
         LIMIT);
     Files.move(draft, root);

@@ -1,0 +1,282 @@
+package dev.regent.simulation.harness.hosts;
+
+import dev.regent.protocol.MonotonicTime;
+import dev.regent.protocol.NodeId;
+import dev.regent.simulation.harness.os.Await;
+import dev.regent.simulation.harness.os.CannotStart;
+import dev.regent.simulation.harness.os.DrillFailed;
+import dev.regent.simulation.harness.os.NetworkNamespaces;
+import dev.regent.simulation.harness.os.ProbeClock;
+import dev.regent.simulation.harness.os.Shell;
+import dev.regent.simulation.harness.os.ShutdownHook;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadFactory;
+import java.util.function.Consumer;
+
+/**
+ * Debian 13 machines that boot with a real systemd as process 1, on the lab's network.
+ *
+ * <p>Each machine has its own namespaces and control group, and its disk is an overlay of a {@link
+ * HostImage}. The network has no route to anywhere else. All machines share this machine's kernel,
+ * so a power cut kills their processes but does not empty the page cache.
+ */
+public final class SystemdHosts implements AutoCloseable {
+  private static final Duration LIMIT = Duration.ofMinutes(10);
+  private static final Duration POLL = Duration.ofMillis(250);
+
+  /** Drops the capabilities with which a machine could affect the shared kernel. */
+  private static final String CONFINED =
+      "setpriv --bounding-set=-sys_time,-sys_module,-sys_rawio,-mknod,-syslog,-wake_alarm,"
+          + "-block_suspend,-mac_admin,-mac_override,-audit_control,-audit_read,-bpf,-perfmon";
+
+  /** Moves the shell into the control group {@code $0}, and runs its arguments. */
+  private static final String IN_GROUP =
+      "mkdir -p \"$0\" && echo 0 >\"$0/cgroup.procs\" && exec \"$@\"";
+
+  /** Prepares the file systems and becomes systemd. The arguments are the name and the image. */
+  private static final String INIT =
+      """
+      set -e
+      mount -t overlay -o "lowerdir=$1,upperdir=disk,workdir=work" overlay root
+      cd root
+      mount -t proc proc proc
+      for path in proc/sys proc/sysrq-trigger proc/irq proc/bus proc/fs proc/acpi; do
+        [ ! -e $path ] || mount --bind -o ro $path $path
+      done
+      mount -t sysfs -o ro sysfs sys
+      mount -t cgroup2 cgroup2 sys/fs/cgroup
+      mount -t tmpfs -o mode=755 tmpfs run
+      mount -t tmpfs -o mode=755 tmpfs dev
+      cp -a /dev/null /dev/zero /dev/full /dev/random /dev/urandom /dev/tty dev
+      mkdir dev/pts dev/shm
+      mount -t devpts -o newinstance,ptmxmode=666 devpts dev/pts
+      ln -s pts/ptmx dev/ptmx
+      cat /proc/sys/kernel/random/uuid >run/boot_id
+      mount --bind -o ro run/boot_id proc/sys/kernel/random/boot_id
+      hostname "$0"
+      pivot_root . .
+      umount -l .
+      cd /
+      exec env -i --default-signal container=other %s /usr/lib/systemd/systemd
+      """
+          .formatted(CONFINED);
+
+  /** Takes the link down during a shutdown, at the point where a network manager would. */
+  private static final String LINK_UNIT =
+      """
+      [Unit]
+      Before=network.target network-online.target
+      [Service]
+      Type=oneshot
+      RemainAfterExit=yes
+      ExecStop=ip link set eth0 down
+      """;
+
+  private final Network network;
+  private final Path directory;
+  private final Path image;
+  private final Path groups;
+  private final Map<NodeId, Process> machines = new ConcurrentHashMap<>();
+  private final ShutdownHook hook;
+
+  private SystemdHosts(Topology topology, Path directory, Path image) {
+    this.network = new Network(topology);
+    this.directory = directory;
+    this.image = image;
+    String mounted = Shell.run(Topology.words("findmnt -nft cgroup2 -o TARGET")).strip();
+    this.groups = Path.of(mounted, "regent-" + topology.id());
+    this.hook = ShutdownHook.watch(this::remove);
+  }
+
+  /**
+   * Boots a machine for each node of the topology.
+   *
+   * @param directory an empty directory for their disks
+   * @throws CannotStart if this machine lacks something that is needed
+   */
+  public static SystemdHosts boot(Topology topology, Path directory, Consumer<String> say)
+      throws IOException {
+    Network.check();
+    SystemdHosts hosts = new SystemdHosts(topology, directory, HostImage.withSystemd(say));
+    try {
+      hosts.remove();
+      hosts.network.build();
+      for (Host host : topology.nodes()) {
+        hosts.makeDisk(new NodeId(host.name()));
+        hosts.powerOn(new NodeId(host.name()));
+      }
+      return hosts;
+    } catch (IOException | RuntimeException failed) {
+      hosts.close();
+      throw failed;
+    }
+  }
+
+  private void makeDisk(NodeId node) throws IOException {
+    Path home = directory.resolve(node.name());
+    Path etc = home.resolve("disk/etc");
+    Path wanted = Files.createDirectories(etc.resolve("systemd/system/multi-user.target.wants"));
+    Files.createDirectories(home.resolve("work"));
+    Files.createDirectories(home.resolve("root"));
+    Files.writeString(
+        etc.resolve("machine-id"), UUID.randomUUID().toString().replace("-", "") + "\n");
+    Files.writeString(etc.resolve("hostname"), node.name() + "\n");
+    Files.writeString(etc.resolve("hosts"), "127.0.0.1 localhost\n127.0.1.1 " + node.name() + "\n");
+    Files.writeString(wanted.resolveSibling("link.service"), LINK_UNIT);
+    Files.createSymbolicLink(wanted.resolve("link.service"), Path.of("../link.service"));
+  }
+
+  /** Starts a machine that is off, and waits until systemd accepts commands. */
+  public void powerOn(NodeId node) throws IOException {
+    start(node);
+    awaitBoot(node);
+  }
+
+  private void start(NodeId node) throws IOException {
+    String namespace = network.topology().namespace(node.name());
+    removeGroups(group(node));
+    network.forgetVip(node.name());
+    network.setCarrier(node.name(), true);
+    Shell.run(List.of("ip", "-n", namespace, "link", "set", Topology.DEVICE, "up"));
+    List<String> command =
+        new ArrayList<>(List.of("setsid", "nsenter", "--net=/run/netns/" + namespace));
+    command.addAll(Topology.words("unshare --pid --fork --mount --uts --ipc"));
+    command.addAll(List.of("sh", "-c", IN_GROUP, group(node).toString()));
+    command.addAll(List.of("unshare", "--cgroup", "sh", "-c", INIT, node.name(), image.toString()));
+    machines.put(
+        node,
+        new ProcessBuilder(command)
+            .directory(directory.resolve(node.name()).toFile())
+            .redirectInput(new File("/dev/null"))
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(console(node).toFile()))
+            .start());
+  }
+
+  private void awaitBoot(NodeId node) throws IOException {
+    // Until systemd has moved there, the machine's root may still be this machine's.
+    Path scope = group(node).resolve("init.scope");
+    Await.holds(LIMIT, () -> Files.exists(scope) || !machine(node).isAlive());
+    if (!Files.exists(scope)) {
+      throw new CannotStart("%s did not boot: %s".formatted(node, Files.readString(console(node))));
+    }
+    await(node, "systemctl is-system-running | grep -qxE 'running|degraded'");
+  }
+
+  /** Reboots these machines at the same time, each with an orderly shutdown. */
+  public void reboot(List<NodeId> nodes) throws IOException {
+    // The command may be killed by the shutdown that it starts, so the signal is sent instead.
+    List<String> command = new ArrayList<>(List.of("bash", "-c", "kill -s RTMIN+5 \"$@\"", "kill"));
+    nodes.forEach(node -> command.add(Long.toString(init(node).pid())));
+    Shell.run(command);
+    nodes.forEach(this::awaitOff);
+    for (NodeId node : nodes) {
+      start(node);
+    }
+    for (NodeId node : nodes) {
+      awaitBoot(node);
+    }
+  }
+
+  /** Cuts a machine's power: it falls silent, and then all its processes are killed. */
+  public void cutPower(NodeId node) {
+    network.setCarrier(node.name(), false);
+    init(node).destroyForcibly();
+    awaitOff(node);
+  }
+
+  private void awaitOff(NodeId node) {
+    Await.until(LIMIT, node + " is off", () -> !machine(node).isAlive());
+  }
+
+  /** Runs a shell command as root on a machine, and returns its output. It must succeed. */
+  public String run(NodeId node, String command) {
+    return run(node, command, "");
+  }
+
+  /** Runs a shell command with this standard input. */
+  public String run(NodeId node, String command, String input) {
+    List<String> words = new ArrayList<>(List.of("sh", "-c", IN_GROUP, group(node) + "/shell"));
+    words.addAll(Topology.words("nsenter -m -u -i -n -p -C -t " + init(node).pid()));
+    words.addAll(Topology.words(CONFINED + " env -i -C /root HOME=/root USER=root LANG=C.UTF-8"));
+    words.addAll(List.of("PATH=/usr/sbin:/usr/bin", "bash", "-c", command));
+    return Shell.run("%s on %s".formatted(command, node), words, input, LIMIT);
+  }
+
+  /** Repeats a shell command until it succeeds, and returns its output. */
+  public String await(NodeId node, String command) {
+    MonotonicTime end = ProbeClock.now().plus(LIMIT.dividedBy(2));
+    while (true) {
+      try {
+        return run(node, command);
+      } catch (DrillFailed failed) {
+        if (ProbeClock.now().isAtLeast(end) || Thread.currentThread().isInterrupted()) {
+          throw failed;
+        }
+        Await.pass(POLL);
+      }
+    }
+  }
+
+  /** Copies a file into root's home directory on a machine. */
+  public void copy(Path file, NodeId node, String name) throws IOException {
+    Path home = Path.of("/proc", Long.toString(init(node).pid()), "root", "root");
+    Files.copy(file, home.resolve(name), StandardCopyOption.REPLACE_EXISTING);
+  }
+
+  /** Returns a factory of threads whose sockets are on a machine or a client of the topology. */
+  public ThreadFactory threads(String host) {
+    return NetworkNamespaces.threads(network.topology().namespace(host));
+  }
+
+  private Process machine(NodeId node) {
+    return Objects.requireNonNull(machines.get(node));
+  }
+
+  private ProcessHandle init(NodeId node) {
+    return machine(node)
+        .children()
+        .findFirst()
+        .orElseThrow(() -> new DrillFailed(node + " is off"));
+  }
+
+  private Path group(NodeId node) {
+    return groups.resolve(node.name());
+  }
+
+  private Path console(NodeId node) {
+    return directory.resolve(node.name()).resolve("console");
+  }
+
+  /** A control group stays busy for a moment after its last process has ended. */
+  private static void removeGroups(Path top) {
+    String remove = "[ ! -d \"$0\" ] || find \"$0\" -depth -type d -delete 2>&1 || true";
+    Await.until(
+        Duration.ofMinutes(1),
+        "the control group %s is removed".formatted(top),
+        () -> Shell.run(List.of("sh", "-c", remove, top.toString())).isEmpty());
+  }
+
+  private void remove() {
+    Network.remove(network.topology().id());
+    removeGroups(groups);
+  }
+
+  /** Switches all machines off and removes the network. The caller deletes the disks. */
+  @Override
+  public void close() {
+    hook.close();
+    remove();
+  }
+}
