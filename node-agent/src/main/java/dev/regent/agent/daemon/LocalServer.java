@@ -8,7 +8,7 @@ import dev.regent.agent.os.Account;
 import dev.regent.agent.os.PathControl;
 import dev.regent.agent.os.Volumes;
 import dev.regent.agent.postgres.DataPlace;
-import dev.regent.agent.postgres.PgBouncers;
+import dev.regent.agent.postgres.PgBouncerAccess;
 import dev.regent.agent.postgres.PostgresSettings;
 import dev.regent.agent.postgres.ServerSecurity;
 import dev.regent.config.load.LoadResult;
@@ -169,10 +169,10 @@ public record LocalServer(
         .anyMatch(node -> node.endpoint().equals(endpoint));
   }
 
-  private PgBouncers.Access pgbouncers() throws Refused {
+  private PgBouncerAccess pgbouncers() throws Refused {
     return postgres.pgbouncers().isEmpty()
-        ? PgBouncers.Access.NONE
-        : new PgBouncers.Access(
+        ? PgBouncerAccess.NONE
+        : new PgBouncerAccess(
             postgres.pgbouncers(), SecretStore.pgbouncer(settings.local().secrets()));
   }
 

@@ -22,6 +22,9 @@ import java.util.stream.Stream;
  * Regent's keys are removed.
  */
 final class ConfigFiles {
+  /** Cannot be a node's name, which begins with a letter: nobody ever confirms (S4). */
+  static final String NOBODY = "\"_regent_nobody\"";
+
   private final PostgresSettings settings;
   private final Layout layout;
   private final PostgresFiles files;
@@ -83,7 +86,7 @@ final class ConfigFiles {
     return new Dynamic(
         upstream.map(this::streaming).orElse(""),
         upstream.isPresent() ? PostgresSettings.slotOf(settings.node()) : "",
-        SyncControl.names(rule));
+        standbyNames(rule));
   }
 
   Dynamic dynamic() throws IOException {
@@ -203,5 +206,17 @@ final class ConfigFiles {
     } catch (FileSyntaxException notText) {
       return value;
     }
+  }
+
+  static String standbyNames(SyncRule rule) {
+    if (rule.required() == 0) {
+      return "";
+    }
+    // Quoted: a node may be called "first" or "any", or have a "-" in its name.
+    String names =
+        rule.standbys().stream()
+            .map(node -> Quote.name(node.name()))
+            .collect(Collectors.joining(", "));
+    return "ANY %d (%s)".formatted(rule.required(), names.isEmpty() ? NOBODY : names);
   }
 }

@@ -26,8 +26,6 @@ record Copy(ServerContext server, Directory directory) {
   static final Duration LIMIT = Duration.ofDays(2);
   private static final String FRESH = "copied";
   private static final String NEW = "new";
-  static final String KEPT = "kept";
-  static final String KEPT_BEFORE = "kept_before";
 
   /** Goes on with a swap that was interrupted. */
   void resume() throws IOException {
@@ -130,7 +128,7 @@ record Copy(ServerContext server, Directory directory) {
 
   /** The replaced directory of the time before goes only when its replacement streams (D1). */
   void removeOldKept() throws IOException {
-    server.files().deleteTree(server.layout().sibling(KEPT_BEFORE));
+    server.files().deleteTree(server.layout().sibling(Directory.KEPT_BEFORE));
   }
 
   private void swap(Path ready) throws JobFailed, IOException {
@@ -223,7 +221,7 @@ record Copy(ServerContext server, Directory directory) {
         "no-space",
         "a base backup needs %d bytes in %s, but only %d are free; free some space"
                 .formatted(need.bytes(), need.place(), need.usable())
-            + " of %s*".formatted(server.layout().sibling(KEPT)));
+            + " of %s*".formatted(server.layout().sibling(Directory.KEPT)));
   }
 
   private void requireSame(UpstreamServer upstream, Path side) throws JobFailed {

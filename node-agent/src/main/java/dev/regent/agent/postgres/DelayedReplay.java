@@ -19,8 +19,6 @@ import org.slf4j.LoggerFactory;
 final class DelayedReplay implements Checks.Check {
   private static final Logger LOG = LoggerFactory.getLogger(DelayedReplay.class);
 
-  static final String SETTING = "recovery_min_apply_delay";
-
   /** Recovery works, or waits for its delay: there is WAL here that it has not applied. */
   private static final String APPLIES =
       "SELECT NOT EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup'"
@@ -37,14 +35,9 @@ final class DelayedReplay implements Checks.Check {
     this.server = server;
   }
 
-  /** Whether the server of this layout applies late. */
-  static boolean isOrdered(Layout layout) {
-    return layout.files().exists(layout.delay());
-  }
-
   /** Whether a standby without a receiver has WAL to apply before it asks for more. */
   static boolean appliesFirst(ServerContext server, SqlSession session) throws JobFailed {
-    return isOrdered(server.layout()) && session.isTrue(APPLIES);
+    return RegentSettings.isDelayed(server.layout()) && session.isTrue(APPLIES);
   }
 
   /**
@@ -60,7 +53,7 @@ final class DelayedReplay implements Checks.Check {
             "SELECT name, current_setting(name), ? FROM pg_settings WHERE name = ?"
                 + " AND (source = 'command line' OR current_setting('config_file') <> ?)",
             valueOf(ordered.get()),
-            SETTING,
+            RegentSettings.APPLY_DELAY,
             server.layout().config());
   }
 
@@ -104,13 +97,13 @@ final class DelayedReplay implements Checks.Check {
   private synchronized boolean write() throws IOException {
     Optional<Duration> delay = wanted;
     if (delay.filter(Duration::isPositive).isPresent()) {
-      String text = "%s = '%dms'\n".formatted(SETTING, delay.get().toMillis());
+      String text = "%s = '%dms'\n".formatted(RegentSettings.APPLY_DELAY, delay.get().toMillis());
       needsReload |= server.files().writeIfDifferent(server.layout().delay(), text);
-    } else if (delay.isPresent() && isOrdered(server.layout())) {
+    } else if (delay.isPresent() && RegentSettings.isDelayed(server.layout())) {
       server.files().delete(server.layout().delay());
       needsReload = true;
     }
-    if ((needsReload || isOrdered(server.layout()))
+    if ((needsReload || RegentSettings.isDelayed(server.layout()))
         && server.files().exists(server.layout().owner())) {
       needsReload |= server.config().writeSettings(Versions.of(server.layout()));
     }

@@ -10,6 +10,10 @@ import java.util.Optional;
 
 /** What the data directory is, and the durable notes about it. */
 public record Directory(PostgresSettings settings, Layout layout, PostgresFiles files) {
+  static final String KEPT_BEFORE = "kept_before";
+
+  static final String KEPT = "kept";
+
   /** Why a directory is not intact in which nothing was changed yet. */
   static final String TO_BE_REWOUND = "to-be-rewound";
 
@@ -52,10 +56,10 @@ public record Directory(PostgresSettings settings, Layout layout, PostgresFiles 
    * Keeps it beside its place; what was kept there before stays until the next one streams (D1).
    */
   public void putAside() throws IOException {
-    Path kept = layout.sibling(Copy.KEPT);
+    Path kept = layout.sibling(KEPT);
     if (files.isDirectory(kept)) {
-      files.deleteTree(layout.sibling(Copy.KEPT_BEFORE));
-      files.rename(kept, layout.sibling(Copy.KEPT_BEFORE));
+      files.deleteTree(layout.sibling(KEPT_BEFORE));
+      files.rename(kept, layout.sibling(KEPT_BEFORE));
     }
     files.rename(layout.place(), kept);
   }

@@ -101,7 +101,7 @@ record Floors(ServerContext server) {
             floor.getKey(),
             value,
             floor.getValue());
-        Switchover.stop(server, STOP_LIMIT);
+        FastShutdown.stop(server, STOP_LIMIT);
         return true;
       }
     }

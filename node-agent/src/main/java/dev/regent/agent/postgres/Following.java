@@ -69,7 +69,7 @@ record Following(ServerContext server, Optional<Upstream> through) {
 
   private boolean follows(Upstream upstream, Lsn target) throws JobFailed, IOException {
     // The received LSN alone does not move while the stream repeats WAL that is here already.
-    if (DelayedReplay.isOrdered(server.layout())) {
+    if (RegentSettings.isDelayed(server.layout())) {
       return isReceiving(upstream) || DelayedReplay.appliesFirst(server, server.sql());
     }
     boolean follows =

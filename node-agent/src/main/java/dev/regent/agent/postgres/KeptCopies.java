@@ -22,7 +22,7 @@ record KeptCopies(Layout layout, Directory directory) {
     if (directory.isAbsent() || !directory.isIntact()) {
       return false;
     }
-    for (String name : List.of(Copy.KEPT_BEFORE, Copy.KEPT)) {
+    for (String name : List.of(Directory.KEPT_BEFORE, Directory.KEPT)) {
       for (Path place : layout.places()) {
         Path kept = Layout.beside(place, name);
         Path expired = Layout.beside(place, EXPIRED);

@@ -45,7 +45,7 @@ final class NewSessions {
   /** With each look; gives whether none was taken when it was asked last. */
   boolean areRefused() {
     asked.filter(Question::isOver).ifPresent(this::judge);
-    if (asked.isPresent() && server.waits().passed(askedAt, Sessions.ANSWER)) {
+    if (asked.isPresent() && server.waits().passed(askedAt, SqlSession.ANSWER)) {
       judge(asked.get());
     }
     if (asked.isEmpty() && server.processes().isWaitingForClients()) {

@@ -43,31 +43,12 @@ public final class PgBouncers {
   private boolean resumed;
 
   PgBouncers(ServerContext server) throws IOException {
-    Access access = server.settings().pgbouncers();
+    PgBouncerAccess access = server.settings().pgbouncers();
     this.server = server;
     this.all = access.all();
     this.passfile = server.layout().run().resolve("pgbouncer.passfile");
     if (!all.isEmpty()) {
       server.files().replaceIfDifferent(passfile, Quote.passfileLine(ROLE, access.password()));
-    }
-  }
-
-  /**
-   * How to command them.
-   *
-   * @param password of the role {@code regent_pgbouncer}, at each of them
-   */
-  public record Access(List<PgBouncer> all, String password) {
-    /** Of a server that has none. */
-    public static final Access NONE = new Access(List.of(), "");
-
-    public Access {
-      all = List.copyOf(all);
-    }
-
-    @Override
-    public String toString() {
-      return all.size() + " PgBouncer instances";
     }
   }
 

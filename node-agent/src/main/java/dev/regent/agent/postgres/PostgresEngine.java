@@ -249,7 +249,7 @@ public final class PostgresEngine implements ManagedEngine {
   private void restart() throws JobFailed, IOException {
     hasSuccessor = false;
     pgbouncers.pauseIfPrimary();
-    if (!Switchover.stop(server, STOP_LIMIT)) {
+    if (!FastShutdown.stop(server, STOP_LIMIT)) {
       throw JobFailed.retry(
           "still-stopping",
           "PostgreSQL is still shutting down after " + DurationFormat.of(STOP_LIMIT));
@@ -261,7 +261,7 @@ public final class PostgresEngine implements ManagedEngine {
     if (major.isEmpty()
         || (server.settings().container().isPresent()
             && server.processes().postmaster().isEmpty())) {
-      major = OptionalInt.of(Versions.majorOf(server));
+      major = OptionalInt.of(ProgramVersion.majorOf(server));
     }
     return new Starter(server, directory, sync, major.getAsInt());
   }

@@ -54,7 +54,7 @@ public record PostgresSettings(
     RolePasswords secrets,
     ProtectionMode mode,
     Duration leaseTtl,
-    PgBouncers.Access pgbouncers,
+    PgBouncerAccess pgbouncers,
     Optional<Path> copyProgram,
     Map<String, String> extraSettings,
     Optional<ServerSecurity> security,

@@ -50,7 +50,7 @@ record PromotionJob(ServerContext server, Directory directory, SyncControl sync)
   private void prepare(Job.Promote job) throws JobFailed, IOException {
     ConfigFiles config = server.config();
     ConfigFiles.Dynamic wanted =
-        config.dynamic().followingNothing().withSync(SyncControl.names(job.initial()));
+        config.dynamic().followingNothing().withSync(ConfigFiles.standbyNames(job.initial()));
     config.writeDynamic(wanted);
     config.writeHba(false);
     sync.promotingUnder(job.initial());

@@ -22,6 +22,8 @@ import org.slf4j.LoggerFactory;
  * file.
  */
 final class RegentSettings {
+  static final String APPLY_DELAY = "recovery_min_apply_delay";
+
   private static final Logger LOG = LoggerFactory.getLogger(RegentSettings.class);
 
   private static final Duration SHORTEST_REPLICATION_TIMEOUT = Duration.ofSeconds(5);
@@ -75,9 +77,9 @@ final class RegentSettings {
     user.forEach((key, value) -> line(text, key, value));
     tls.fixed().forEach((key, value) -> line(text, key, value));
     text.append("\ninclude = ").append(path(layout.dynamic())).append('\n');
-    line(text, DelayedReplay.SETTING, "0");
+    line(text, APPLY_DELAY, "0");
     // Of a file that is missing every process would log a line at every reload.
-    if (DelayedReplay.isOrdered(layout)) {
+    if (isDelayed(layout)) {
       text.append("include_if_exists = ").append(path(layout.delay())).append('\n');
     }
     return text.toString();
@@ -170,5 +172,10 @@ final class RegentSettings {
 
   private static String path(Path path) {
     return Quote.setting(path.toString());
+  }
+
+  /** Whether the server of this layout applies late. */
+  static boolean isDelayed(Layout layout) {
+    return layout.files().exists(layout.delay());
   }
 }

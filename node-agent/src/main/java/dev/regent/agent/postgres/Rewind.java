@@ -68,7 +68,7 @@ record Rewind(ServerContext server, Directory directory) {
   }
 
   private boolean stopCleanly() throws JobFailed, IOException {
-    if (Switchover.stop(server, STOP_LIMIT)) {
+    if (FastShutdown.stop(server, STOP_LIMIT)) {
       return true;
     }
     server.kill();

@@ -4,7 +4,6 @@ import dev.regent.agent.sql.Quote;
 import dev.regent.protocol.Endpoint;
 import java.sql.DriverManager;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.Properties;
@@ -21,8 +20,6 @@ import java.util.Set;
  * runs have one each.
  */
 final class Sessions implements AutoCloseable {
-  /** The deadline of an ordinary answer; a server that misses it is unresponsive. */
-  static final Duration ANSWER = Duration.ofMillis(900);
 
   /**
    * These override the settings of the server, of the role and of the database, whose owner need
@@ -207,7 +204,8 @@ final class Sessions implements AutoCloseable {
     }
     String url = Quote.jdbcUrl(endpoint, database);
     try {
-      return new SqlSession(DriverManager.getConnection(url, properties)).answerWithin(ANSWER);
+      return new SqlSession(DriverManager.getConnection(url, properties))
+          .answerWithin(SqlSession.ANSWER);
     } catch (SQLException failed) {
       throw SqlSession.failure("connect to " + url, failed);
     }

@@ -25,6 +25,9 @@ import java.util.Map;
  * every further call throws; {@link Sessions} opens another one.
  */
 final class SqlSession implements AutoCloseable {
+  /** The deadline of an ordinary answer; a server that misses it is unresponsive. */
+  static final Duration ANSWER = Duration.ofMillis(900);
+
   /** Stands for bytes that are not valid UTF-8. */
   static final char UNREADABLE = 0xFFFD;
 
@@ -143,12 +146,12 @@ final class SqlSession implements AutoCloseable {
 
   private void extendDeadline(Duration limit) throws JobFailed {
     run("SET statement_timeout = ?", limit.toMillis());
-    answerWithin(limit.plus(Sessions.ANSWER));
+    answerWithin(limit.plus(ANSWER));
   }
 
   private void restoreDeadline() throws JobFailed {
     if (!isBroken()) {
-      answerWithin(Sessions.ANSWER);
+      answerWithin(ANSWER);
       run("RESET statement_timeout");
     }
   }

@@ -48,7 +48,7 @@ record Starter(ServerContext server, Directory directory, SyncControl sync, int 
     }
     start(Optional.empty());
     server.requireRecovery();
-    if (DelayedReplay.isOrdered(server.layout())) {
+    if (RegentSettings.isDelayed(server.layout())) {
       // It is no candidate, and may be at it for days.
       return;
     }

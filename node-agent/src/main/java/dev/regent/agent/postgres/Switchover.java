@@ -5,7 +5,6 @@ import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.guard.Guard;
 import dev.regent.agent.postgres.MachineNeeds.Finding;
 import dev.regent.agent.postgres.PostgresSettings.Peer;
-import dev.regent.agent.process.Libc;
 import dev.regent.protocol.text.DurationFormat;
 import java.io.IOException;
 import java.time.Duration;
@@ -38,7 +37,7 @@ record Switchover(ServerContext server, PgBouncers pgbouncers) {
   JobResult run(Job.StopForSwitchover job) throws JobFailed, IOException {
     if (!server.processes().left().isEmpty()) {
       prepareUnlessStopping(job);
-      if (!stop(server, job.bound())) {
+      if (!FastShutdown.stop(server, job.bound())) {
         throw boundReached(job);
       }
     }
@@ -109,27 +108,6 @@ record Switchover(ServerContext server, PgBouncers pgbouncers) {
       throw stillOpen;
     }
     endOtherWalSenders(job);
-  }
-
-  /**
-   * Stops the server fast; returns whether no process was left within the bound. PostgreSQL waits,
-   * up to authentication_timeout, for clients that connected too late, or when there were too many,
-   * and say nothing; it sends their processes no signal. Once all is on disk they get theirs here.
-   */
-  static boolean stop(ServerContext server, Duration bound) throws JobFailed, IOException {
-    server.sessions().dropWorking();
-    server.processes().signalPostmaster(Libc.SIGINT);
-    return server.waits().until(() -> isOver(server), STEP, bound);
-  }
-
-  private static boolean isOver(ServerContext server) {
-    if (ControlFile.isShutDown(server.layout())) {
-      server
-          .processes()
-          .waitingForClients()
-          .forEach(pid -> server.processes().signal(pid, Libc.SIGTERM));
-    }
-    return server.processes().left().isEmpty();
   }
 
   /** A checkpoint that was quick leaves little to write for the one at shutdown. */

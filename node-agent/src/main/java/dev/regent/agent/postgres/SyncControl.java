@@ -2,14 +2,12 @@ package dev.regent.agent.postgres;
 
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
-import dev.regent.agent.sql.Quote;
 import dev.regent.agent.sql.Sql;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.SyncRule;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
  * Puts {@code synchronous_standby_names} in force for every backend (S1).
@@ -27,8 +25,6 @@ import java.util.stream.Collectors;
  * <p>{@code sync_state} of pg_stat_replication proves nothing (measured: 100 of 100 rows lacking).
  */
 final class SyncControl {
-  /** Cannot be a node's name, which begins with a letter: nobody ever confirms (S4). */
-  private static final String NOBODY = "\"_regent_nobody\"";
 
   private static final Duration STEP = Duration.ofMillis(2);
   private static final Duration SELF_LIMIT = Duration.ofMillis(500);
@@ -45,18 +41,6 @@ final class SyncControl {
 
   SyncControl(ServerContext server) {
     this.server = server;
-  }
-
-  static String names(SyncRule rule) {
-    if (rule.required() == 0) {
-      return "";
-    }
-    // Quoted: a node may be called "first" or "any", or have a "-" in its name.
-    String names =
-        rule.standbys().stream()
-            .map(node -> Quote.name(node.name()))
-            .collect(Collectors.joining(", "));
-    return "ANY %d (%s)".formatted(rule.required(), names.isEmpty() ? NOBODY : names);
   }
 
   /** Another life of the server: every process of it starts with these names. */
@@ -81,7 +65,7 @@ final class SyncControl {
         rule.required() == 0 || (flagIsSet && proven.filter(old -> implies(old, rule)).isPresent());
     proven = Optional.empty();
     ConfigFiles config = server.config();
-    config.writeDynamic(config.dynamic().withSync(names(rule)));
+    config.writeDynamic(config.dynamic().withSync(ConfigFiles.standbyNames(rule)));
     if (lessAsked) {
       relax(rule);
     } else {
@@ -126,7 +110,9 @@ final class SyncControl {
   }
 
   private static boolean isSet(SqlSession session, SyncRule rule) throws JobFailed {
-    return session.value("SELECT current_setting('synchronous_standby_names')").equals(names(rule));
+    return session
+        .value("SELECT current_setting('synchronous_standby_names')")
+        .equals(ConfigFiles.standbyNames(rule));
   }
 
   /** Someone used ALTER SYSTEM: postgresql.auto.conf is read last. */
@@ -138,7 +124,7 @@ final class SyncControl {
         throw JobFailed.stop(
             "setting-overridden",
             "synchronous_standby_names is overridden, see pg_settings.sourcefile; expected "
-                + names(rule));
+                + ConfigFiles.standbyNames(rule));
       }
     }
   }

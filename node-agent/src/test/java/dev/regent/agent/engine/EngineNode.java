@@ -12,7 +12,7 @@ import dev.regent.agent.guard.client.GuardClient;
 import dev.regent.agent.guard.client.GuardLauncher;
 import dev.regent.agent.os.Account;
 import dev.regent.agent.os.TestFiles;
-import dev.regent.agent.postgres.PgBouncers;
+import dev.regent.agent.postgres.PgBouncerAccess;
 import dev.regent.agent.postgres.PostgresSettings;
 import dev.regent.agent.postgres.RolePasswords;
 import dev.regent.agent.process.Killer;
@@ -92,7 +92,7 @@ public final class EngineNode implements AutoCloseable {
             new RolePasswords("one", "two", "three"),
             ProtectionMode.AVAILABILITY,
             Duration.ofSeconds(10),
-            PgBouncers.Access.NONE,
+            PgBouncerAccess.NONE,
             Optional.empty(),
             Map.of("shared_buffers", "16MB", "listen_addresses", "127.0.0.1"),
             Optional.empty(),

@@ -139,7 +139,7 @@ class BackupCopyTest {
 
       b.must(new Job.CopyAnew(new Revision(new Term(1), 1), follow, Optional.empty()));
 
-      assertThat(Layout.of(b.settings).sibling(Copy.KEPT).resolve("of-before")).exists();
+      assertThat(Layout.of(b.settings).sibling(Directory.KEPT).resolve("of-before")).exists();
       assertThat(b.observe().warnings().toString()).contains("copy-program gave no usable backup");
       assertThat(b.query("SELECT count(*) FROM rows")).isEqualTo("2");
       assertThat(b.settings.dataDirectory().resolve("of-the-backup")).doesNotExist();

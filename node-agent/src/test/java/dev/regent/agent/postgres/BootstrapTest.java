@@ -97,7 +97,7 @@ class BootstrapTest {
               settings.secrets(),
               settings.mode(),
               settings.leaseTtl(),
-              PgBouncers.Access.NONE,
+              PgBouncerAccess.NONE,
               Optional.empty(),
               settings.extraSettings(),
               Optional.empty(),

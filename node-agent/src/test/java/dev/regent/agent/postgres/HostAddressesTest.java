@@ -108,7 +108,7 @@ class HostAddressesTest {
         new RolePasswords("a", "b", "c"),
         ProtectionMode.AVAILABILITY,
         Duration.ofSeconds(4),
-        PgBouncers.Access.NONE,
+        PgBouncerAccess.NONE,
         Optional.empty(),
         Map.of(),
         Optional.empty(),

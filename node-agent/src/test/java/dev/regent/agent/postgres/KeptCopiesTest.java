@@ -52,7 +52,7 @@ class KeptCopiesTest {
         new RolePasswords("one", "two", "three"),
         ProtectionMode.AVAILABILITY,
         Duration.ofSeconds(3),
-        PgBouncers.Access.NONE,
+        PgBouncerAccess.NONE,
         Optional.empty(),
         Map.of(),
         Optional.empty(),

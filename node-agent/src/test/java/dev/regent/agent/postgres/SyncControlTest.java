@@ -13,9 +13,10 @@ class SyncControlTest {
 
   @Test
   void namesAreThoseThatPostgresReads() {
-    assertThat(SyncControl.names(SyncRule.NONE)).isEmpty();
-    assertThat(SyncControl.names(new SyncRule(1, List.of(C, B)))).isEqualTo("ANY 1 (\"b\", \"c\")");
-    assertThat(SyncControl.names(SyncRule.BLOCK)).isEqualTo("ANY 1 (\"_regent_nobody\")");
+    assertThat(ConfigFiles.standbyNames(SyncRule.NONE)).isEmpty();
+    assertThat(ConfigFiles.standbyNames(new SyncRule(1, List.of(C, B))))
+        .isEqualTo("ANY 1 (\"b\", \"c\")");
+    assertThat(ConfigFiles.standbyNames(SyncRule.BLOCK)).isEqualTo("ANY 1 (\"_regent_nobody\")");
   }
 
   @Test

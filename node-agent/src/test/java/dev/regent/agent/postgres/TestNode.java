@@ -70,7 +70,7 @@ final class TestNode implements AutoCloseable {
             new RolePasswords("super:se\\cret", "repl'icate", "re wind"),
             ProtectionMode.AVAILABILITY,
             Duration.ofSeconds(3),
-            PgBouncers.Access.NONE,
+            PgBouncerAccess.NONE,
             Optional.empty(),
             Map.of(
                 "shared_buffers", "16MB",
