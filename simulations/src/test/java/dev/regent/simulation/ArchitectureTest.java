@@ -249,6 +249,15 @@ class ArchitectureTest {
   }
 
   @Test
+  void subPackagesOfTheEngineTheSettingsAndTheActorsHaveNoCycles() {
+    for (String parent :
+        List.of("agent.postgres", "config.settings", "controller.actor", "controller.role")) {
+      String name = "dev.regent." + parent;
+      check(slices().matching(name + ".(*)..").should().beFreeOfCycles());
+    }
+  }
+
+  @Test
   void theHarnessDependsOnlyOnItsLowerLayers() {
     List<String> layers =
         Stream.of(

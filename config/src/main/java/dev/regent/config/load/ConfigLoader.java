@@ -2,9 +2,9 @@ package dev.regent.config.load;
 
 import com.typesafe.config.ConfigObject;
 import dev.regent.config.settings.CellSettings;
-import dev.regent.config.settings.LocalRules;
-import dev.regent.config.settings.LocalSettings;
 import dev.regent.config.settings.SettingsHash;
+import dev.regent.config.settings.local.LocalRules;
+import dev.regent.config.settings.local.LocalSettings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.UnaryOperator;

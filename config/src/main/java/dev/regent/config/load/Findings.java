@@ -1,6 +1,6 @@
 package dev.regent.config.load;
 
-import dev.regent.config.settings.Violation;
+import dev.regent.config.settings.check.Violation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

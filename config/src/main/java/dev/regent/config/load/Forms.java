@@ -6,14 +6,14 @@ import com.typesafe.config.ConfigValueFactory;
 import dev.regent.config.settings.AccessRole;
 import dev.regent.config.settings.AccessToken;
 import dev.regent.config.settings.DataNodeSettings;
-import dev.regent.config.settings.DurationText;
-import dev.regent.config.settings.EngineKind;
-import dev.regent.config.settings.LeaseTimingRules;
 import dev.regent.config.settings.NodeRole;
-import dev.regent.config.settings.PgBouncer;
 import dev.regent.config.settings.PostgresTls;
-import dev.regent.config.settings.Texts;
-import dev.regent.config.settings.WatchdogSettings;
+import dev.regent.config.settings.check.DurationText;
+import dev.regent.config.settings.check.ValueFormats;
+import dev.regent.config.settings.local.EngineKind;
+import dev.regent.config.settings.local.PgBouncer;
+import dev.regent.config.settings.local.WatchdogSettings;
+import dev.regent.config.settings.timing.LeaseTimingRules;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.KeyDigest;
@@ -55,11 +55,15 @@ final class Forms {
   static final Form<JournalKind> JOURNAL = Form.word(JournalKind.values());
 
   static final Form<String> CELL_NAME =
-      Form.text(Texts.CELL_NAME_ALLOWED, "unknown", Texts::isCellName);
-  static final Form<String> HOST = Form.text(Texts.HOST_ALLOWED, "unknown", Texts::isHost);
-  static final Form<String> VIP = Form.text(Texts.VIP_ALLOWED, "10.0.0.1/32", Texts::isVip);
-  static final Form<String> DEVICE = Form.text(Texts.DEVICE_ALLOWED, "lo", Texts::isDevice);
-  static final Form<String> USER = Form.text(Texts.USER_ALLOWED, "postgres", Texts::isUser);
+      Form.text(ValueFormats.CELL_NAME_ALLOWED, "unknown", ValueFormats::isCellName);
+  static final Form<String> HOST =
+      Form.text(ValueFormats.HOST_ALLOWED, "unknown", ValueFormats::isHost);
+  static final Form<String> VIP =
+      Form.text(ValueFormats.VIP_ALLOWED, "10.0.0.1/32", ValueFormats::isVip);
+  static final Form<String> DEVICE =
+      Form.text(ValueFormats.DEVICE_ALLOWED, "lo", ValueFormats::isDevice);
+  static final Form<String> USER =
+      Form.text(ValueFormats.USER_ALLOWED, "postgres", ValueFormats::isUser);
   static final Form<String> CONTAINER =
       Form.text(
           "the name of a container, such as pg0",
@@ -81,7 +85,7 @@ final class Forms {
       Form.text(
           "the name of a PostgreSQL setting, such as work_mem or auto_explain.log_format",
           "unknown",
-          Texts::isSettingName);
+          ValueFormats::isSettingName);
   static final Form<String> JDBC_URL =
       Form.text(
           "jdbc:postgresql://HOST:PORT/DATABASE without a user and a password in it",
@@ -99,7 +103,7 @@ final class Forms {
           "HOST:PORT, such as 10.0.1.1:7480", new Endpoint("unknown", 7480), Forms::endpoint);
   static final Form<String> PATH = Form.text("a path; ~ is not expanded", "/", Forms::isPath);
 
-  static final Form<Integer> PORT = integer(1, 65535, Texts.PORT_ALLOWED);
+  static final Form<Integer> PORT = integer(1, 65535, ValueFormats.PORT_ALLOWED);
   static final Form<Integer> SITE = integer(1, 2, "1 or 2");
   static final Form<Integer> PRIORITY =
       integer(0, DataNodeSettings.HIGHEST_PRIORITY, "a whole number from 0 to 1000");

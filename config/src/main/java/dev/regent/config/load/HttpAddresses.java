@@ -2,7 +2,7 @@ package dev.regent.config.load;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
-import dev.regent.config.settings.Texts;
+import dev.regent.config.settings.check.ValueFormats;
 import dev.regent.protocol.Endpoint;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -42,7 +42,7 @@ public final class HttpAddresses {
       for (Config node : file.getConfigList("regent.cell.nodes")) {
         String host = node.getString("host");
         int port = node.hasPath(PORT) ? node.getInt(PORT) : USUAL_PORT;
-        if (!Texts.isHost(host) || !Texts.isPort(port)) {
+        if (!ValueFormats.isHost(host) || !ValueFormats.isPort(port)) {
           return Optional.empty();
         }
         found.add(new Endpoint(host, port));

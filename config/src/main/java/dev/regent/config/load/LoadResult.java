@@ -1,7 +1,7 @@
 package dev.regent.config.load;
 
 import dev.regent.config.settings.CellSettings;
-import dev.regent.config.settings.LocalSettings;
+import dev.regent.config.settings.local.LocalSettings;
 import java.util.List;
 import java.util.stream.Collectors;
 

@@ -1,13 +1,13 @@
 package dev.regent.config.load;
 
-import dev.regent.config.settings.ContainerSettings;
-import dev.regent.config.settings.Hooks;
-import dev.regent.config.settings.JournalSettings;
-import dev.regent.config.settings.LocalPostgres;
-import dev.regent.config.settings.LocalSettings;
-import dev.regent.config.settings.OtherCell;
-import dev.regent.config.settings.SecretFiles;
-import dev.regent.config.settings.WatchdogSettings;
+import dev.regent.config.settings.local.ContainerSettings;
+import dev.regent.config.settings.local.Hooks;
+import dev.regent.config.settings.local.JournalSettings;
+import dev.regent.config.settings.local.LocalPostgres;
+import dev.regent.config.settings.local.LocalSettings;
+import dev.regent.config.settings.local.OtherCell;
+import dev.regent.config.settings.local.SecretFiles;
+import dev.regent.config.settings.local.WatchdogSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

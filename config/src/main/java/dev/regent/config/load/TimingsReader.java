@@ -1,12 +1,12 @@
 package dev.regent.config.load;
 
 import dev.regent.config.settings.CellRules;
-import dev.regent.config.settings.ElectionRules;
-import dev.regent.config.settings.ElectionTimings;
-import dev.regent.config.settings.LeaseTimingRules;
-import dev.regent.config.settings.LeaseTimings;
-import dev.regent.config.settings.Profile;
-import dev.regent.config.settings.Violation;
+import dev.regent.config.settings.check.Violation;
+import dev.regent.config.settings.timing.ElectionRules;
+import dev.regent.config.settings.timing.ElectionTimings;
+import dev.regent.config.settings.timing.LeaseTimingRules;
+import dev.regent.config.settings.timing.LeaseTimings;
+import dev.regent.config.settings.timing.Profile;
 import java.time.Duration;
 import java.util.List;
 

@@ -1,5 +1,7 @@
 package dev.regent.config.settings;
 
+import dev.regent.config.settings.check.Keys;
+import dev.regent.config.settings.check.Violation;
 import dev.regent.protocol.Endpoint;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,5 +1,9 @@
 package dev.regent.config.settings;
 
+import dev.regent.config.settings.check.Keys;
+import dev.regent.config.settings.check.Violation;
+import dev.regent.config.settings.timing.ElectionTimings;
+import dev.regent.config.settings.timing.LeaseTimings;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -1,5 +1,9 @@
 package dev.regent.config.settings;
 
+import dev.regent.config.settings.check.InvalidSettings;
+import dev.regent.config.settings.check.ValueFormats;
+import dev.regent.config.settings.timing.ElectionTimings;
+import dev.regent.config.settings.timing.LeaseTimings;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Invariants;
 import dev.regent.protocol.NodeId;
@@ -24,8 +28,8 @@ public record CellSettings(
     Optional<CellSecurity> security) {
   public CellSettings {
     Invariants.require(
-        Texts.isCellName(name),
-        "the cluster's name is " + Texts.CELL_NAME_ALLOWED + ", got: " + name);
+        ValueFormats.isCellName(name),
+        "the cluster's name is " + ValueFormats.CELL_NAME_ALLOWED + ", got: " + name);
     nodes = nodes.stream().sorted(Comparator.comparing(NodeSettings::id)).toList();
     databases =
         databases.stream()

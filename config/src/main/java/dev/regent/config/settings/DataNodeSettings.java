@@ -1,5 +1,6 @@
 package dev.regent.config.settings;
 
+import dev.regent.config.settings.check.ValueFormats;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.Invariants;
 import dev.regent.protocol.NodeId;
@@ -15,7 +16,8 @@ public record DataNodeSettings(NodeId node, Endpoint endpoint, int priority) {
 
   public DataNodeSettings {
     Invariants.require(
-        Texts.isHost(endpoint.host()), "host is " + Texts.HOST_ALLOWED + ", got: " + endpoint);
+        ValueFormats.isHost(endpoint.host()),
+        "host is " + ValueFormats.HOST_ALLOWED + ", got: " + endpoint);
     Invariants.require(
         priority >= 0 && priority <= HIGHEST_PRIORITY, "priority in 0..1000, got: " + priority);
   }

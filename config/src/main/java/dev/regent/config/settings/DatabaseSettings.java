@@ -1,5 +1,6 @@
 package dev.regent.config.settings;
 
+import dev.regent.config.settings.timing.RoleTimings;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Invariants;
 import dev.regent.protocol.NodeId;

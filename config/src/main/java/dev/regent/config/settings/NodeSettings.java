@@ -1,5 +1,6 @@
 package dev.regent.config.settings;
 
+import dev.regent.config.settings.check.ValueFormats;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.Invariants;
 import dev.regent.protocol.NodeId;
@@ -15,10 +16,12 @@ import dev.regent.protocol.NodeId;
 public record NodeSettings(
     NodeId id, NodeRole role, String host, int clusterPort, int httpPort, int httpsPort) {
   public NodeSettings {
-    Invariants.require(Texts.isHost(host), "host is " + Texts.HOST_ALLOWED + ", got: " + host);
-    Invariants.require(Texts.isPort(clusterPort), "cluster port in 1..65535: " + clusterPort);
-    Invariants.require(Texts.isPort(httpPort), "http port in 1..65535: " + httpPort);
-    Invariants.require(Texts.isPort(httpsPort), "https port in 1..65535: " + httpsPort);
+    Invariants.require(
+        ValueFormats.isHost(host), "host is " + ValueFormats.HOST_ALLOWED + ", got: " + host);
+    Invariants.require(
+        ValueFormats.isPort(clusterPort), "cluster port in 1..65535: " + clusterPort);
+    Invariants.require(ValueFormats.isPort(httpPort), "http port in 1..65535: " + httpPort);
+    Invariants.require(ValueFormats.isPort(httpsPort), "https port in 1..65535: " + httpsPort);
   }
 
   public Endpoint clusterEndpoint() {

@@ -1,5 +1,7 @@
 package dev.regent.config.settings;
 
+import dev.regent.config.settings.check.Keys;
+import dev.regent.config.settings.check.Violation;
 import dev.regent.protocol.KeyDigest;
 import dev.regent.protocol.NodeId;
 import java.util.ArrayList;

@@ -1,5 +1,8 @@
 package dev.regent.config.settings;
 
+import dev.regent.config.settings.timing.ElectionTimings;
+import dev.regent.config.settings.timing.LeaseTimings;
+import dev.regent.config.settings.timing.RoleTimings;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

@@ -1,5 +1,11 @@
 package dev.regent.config.settings;
 
+import dev.regent.config.settings.check.Durations;
+import dev.regent.config.settings.check.Keys;
+import dev.regent.config.settings.check.Violation;
+import dev.regent.config.settings.timing.ElectionTimings;
+import dev.regent.config.settings.timing.LeaseTimings;
+import dev.regent.config.settings.timing.RoleTimings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package dev.regent.config.settings;
 
+import dev.regent.config.settings.check.ValueFormats;
 import dev.regent.protocol.Invariants;
 import java.util.List;
 import java.util.stream.Stream;
@@ -20,9 +21,11 @@ public record VipSettings(List<String> addresses, String device, List<String> re
     Stream.concat(addresses.stream(), readers.stream())
         .forEach(address ->
             Invariants.require(
-                Texts.isVip(address), "VIP is " + Texts.VIP_ALLOWED + ", got: " + address));
+                ValueFormats.isVip(address),
+                "VIP is " + ValueFormats.VIP_ALLOWED + ", got: " + address));
     Invariants.require(
-        Texts.isDevice(device), "device is " + Texts.DEVICE_ALLOWED + ", got: " + device);
+        ValueFormats.isDevice(device),
+        "device is " + ValueFormats.DEVICE_ALLOWED + ", got: " + device);
   }
 
   /** One address, of the primary. */

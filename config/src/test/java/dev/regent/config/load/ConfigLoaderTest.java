@@ -2,10 +2,10 @@ package dev.regent.config.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.config.settings.JournalSettings;
-import dev.regent.config.settings.LocalPostgres;
-import dev.regent.config.settings.Profile;
 import dev.regent.config.settings.VipSettings;
+import dev.regent.config.settings.local.JournalSettings;
+import dev.regent.config.settings.local.LocalPostgres;
+import dev.regent.config.settings.timing.Profile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

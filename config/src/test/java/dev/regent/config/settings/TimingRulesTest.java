@@ -2,6 +2,9 @@ package dev.regent.config.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.config.settings.timing.ElectionTimings;
+import dev.regent.config.settings.timing.Profile;
+import dev.regent.config.settings.timing.RoleTimings;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.ProtectionMode;
 import java.time.Duration;

@@ -1,6 +1,7 @@
 package dev.regent.controller.actor;
 
 import dev.regent.config.settings.CellSettings;
+import dev.regent.controller.actor.voter.VoterView;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeId;

@@ -5,6 +5,9 @@ import akka.actor.ActorSelection;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
 import dev.regent.config.settings.CellSettings;
+import dev.regent.controller.actor.transport.EnvelopeSender;
+import dev.regent.controller.actor.transport.NodeInbox;
+import dev.regent.controller.actor.transport.Router;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.message.Bundle;
@@ -57,7 +60,7 @@ final class ArteryRouter implements Router {
   private EnvelopeSender sender(Endpoint node) {
     ActorSelection door =
         system.actorSelection(
-            "akka://%s@%s:%d%s".formatted(cell.name(), node.host(), node.port(), NodeDoor.PATH));
+            "akka://%s@%s:%d%s".formatted(cell.name(), node.host(), node.port(), NodeInbox.PATH));
     Consumer<Bundle> road = bundle -> door.tell(bundle, ActorRef.noSender());
     return cell.databases().size() < MANY
         ? EnvelopeSender.prompt(road)

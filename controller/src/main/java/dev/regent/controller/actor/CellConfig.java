@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.regent.config.settings.CellSettings;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.NodeSettings;
+import dev.regent.controller.actor.transport.NodeInbox;
 import dev.regent.controller.journal.Journal;
 import dev.regent.protocol.Endpoint;
 import java.net.InetAddress;
@@ -40,7 +41,7 @@ final class CellConfig {
     return at(self.clusterEndpoint())
         .withFallback(
             ConfigFactory.parseMap(
-                Map.of("akka.remote.artery.trusted-selection-paths", List.of(NodeDoor.PATH))));
+                Map.of("akka.remote.artery.trusted-selection-paths", List.of(NodeInbox.PATH))));
   }
 
   /** In a secured cell TLS, and from the address at which the others let this node in. */

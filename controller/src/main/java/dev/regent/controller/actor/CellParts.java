@@ -3,6 +3,8 @@ package dev.regent.controller.actor;
 import dev.regent.config.settings.CellSettings;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.SettingsHash;
+import dev.regent.controller.actor.voter.DatabaseSetup;
+import dev.regent.controller.actor.voter.VoterLogic;
 import dev.regent.controller.journal.MarkFile;
 import dev.regent.controller.voter.VoterSetup;
 import dev.regent.protocol.Member;

@@ -7,6 +7,11 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.remote.artery.ThisActorSystemQuarantinedEvent;
 import dev.regent.config.settings.DatabaseSettings;
+import dev.regent.controller.actor.transport.NodeInbox;
+import dev.regent.controller.actor.transport.Router;
+import dev.regent.controller.actor.voter.DatabaseActor;
+import dev.regent.controller.actor.voter.DatabaseCommand;
+import dev.regent.controller.actor.voter.DatabasePorts;
 import dev.regent.controller.voter.VoterInput;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.NodeId;
@@ -27,7 +32,7 @@ final class CellRoot {
     this.parts = parts;
     this.router = new ArteryRouter(context.getSystem(), parts.cell(), parts.addresses());
     this.voters = voters();
-    context.spawn(NodeDoor.create(parts.self(), this::deliver), NodeDoor.NAME);
+    context.spawn(NodeInbox.create(parts.self(), this::deliver), NodeInbox.NAME);
     context
         .getSystem()
         .eventStream()

@@ -7,6 +7,8 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.regent.config.settings.CellSettings;
 import dev.regent.config.settings.NodeSettings;
+import dev.regent.controller.actor.transport.NodeInbox;
+import dev.regent.controller.actor.transport.Router;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.message.Envelope;
 import java.util.List;
@@ -68,7 +70,7 @@ public final class CellWire implements AutoCloseable {
 
   private static Behavior<Void> guardian(Part part) {
     return Behaviors.setup(context -> {
-      context.spawn(NodeDoor.create(part.self(), part.inbox()), NodeDoor.NAME);
+      context.spawn(NodeInbox.create(part.self(), part.inbox()), NodeInbox.NAME);
       return Behaviors.empty();
     });
   }

@@ -1,5 +1,7 @@
 package dev.regent.controller.actor;
 
+import dev.regent.controller.actor.metrics.Milestones;
+import dev.regent.controller.actor.voter.VoterView;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.DatabaseName;
 import java.time.InstantSource;

@@ -2,9 +2,9 @@ package dev.regent.controller.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.regent.controller.http.view.DelayText;
-import dev.regent.controller.http.view.TimeText;
-import dev.regent.controller.http.view.Words;
+import dev.regent.controller.http.view.text.DelayText;
+import dev.regent.controller.http.view.text.TimeText;
+import dev.regent.controller.http.view.text.Words;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.Revision;

@@ -1,7 +1,7 @@
 package dev.regent.controller.http;
 
 import akka.http.javadsl.model.HttpResponse;
-import dev.regent.config.settings.OtherCell;
+import dev.regent.config.settings.local.OtherCell;
 import dev.regent.controller.http.view.CellsView;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.MonotonicTime;

@@ -25,7 +25,7 @@ final class CommandGate {
   private static final JsonFactory JSON = new JsonFactory();
 
   private final Materializer materializer;
-  private final SiteCheck sites;
+  private final OriginCheck sites;
   private final Semaphore largeBodies = new Semaphore(LARGE_BODIES_MAX);
 
   /** How large the body of a request may be. */
@@ -52,7 +52,7 @@ final class CommandGate {
 
   CommandGate(HttpOptions options, Materializer materializer) {
     this.materializer = materializer;
-    this.sites = new SiteCheck(options.names());
+    this.sites = new OriginCheck(options.names());
   }
 
   /** Hands the body to {@code command}, or answers why it is not taken. */

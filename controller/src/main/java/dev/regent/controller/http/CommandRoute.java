@@ -6,7 +6,7 @@ import akka.http.javadsl.model.HttpResponse;
 import dev.regent.config.settings.AccessToken;
 import dev.regent.controller.http.view.HistoryViews;
 import dev.regent.controller.http.view.Quorum;
-import dev.regent.controller.http.view.Words;
+import dev.regent.controller.http.view.text.Words;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.IdempotencyKey;
@@ -127,7 +127,7 @@ final class CommandRoute {
           Reply.error(
               400, "invalid", "an Idempotency-Key must have 1 to 255 visible ASCII characters"));
     }
-    String whole = Needed.segments(request) + new String(body, StandardCharsets.UTF_8);
+    String whole = RequiredRole.segments(request) + new String(body, StandardCharsets.UTF_8);
     Command given =
         key.<Command>map(name ->
                 new Command.Once(command, new IdempotencyKey(digest(name), digest(name + whole))))

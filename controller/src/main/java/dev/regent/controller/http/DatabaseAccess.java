@@ -1,10 +1,10 @@
 package dev.regent.controller.http;
 
-import dev.regent.controller.actor.Measures;
-import dev.regent.controller.actor.Milestones;
+import dev.regent.controller.actor.metrics.Milestones;
+import dev.regent.controller.actor.metrics.VoterMetrics;
 import dev.regent.controller.http.patroni.Local;
 import dev.regent.controller.journal.History;
-import dev.regent.controller.role.Observations;
+import dev.regent.controller.role.view.Observations;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.DatabaseName;
@@ -62,7 +62,7 @@ public interface DatabaseAccess {
   List<Milestones.Reached> milestones(DatabaseName database);
 
   /** What this node measured. */
-  Measures measures(DatabaseName database);
+  VoterMetrics measures(DatabaseName database);
 
   /** The clock of {@link #view} and {@link #localReport}. */
   MonotonicTime now();

@@ -13,7 +13,7 @@ import dev.regent.controller.http.view.MilestonesView;
 import dev.regent.controller.http.view.SettingsView;
 import dev.regent.controller.http.view.StatusViews;
 import dev.regent.controller.http.view.SummaryView;
-import dev.regent.controller.http.view.Words;
+import dev.regent.controller.http.view.text.Words;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Revision;
@@ -172,7 +172,7 @@ final class DatabaseRoutes {
               "Last-Event-ID must be a revision, such as 3.18, got: " + Words.excerpt(last.get())));
     }
     EventFeed feed = new EventFeed(access, history, database, last.flatMap(Revision::parse));
-    BooleanSupplier isAllowed = () -> options.door().caller(request).may(Needed.by(request));
+    BooleanSupplier isAllowed = () -> options.door().caller(request).may(RequiredRole.by(request));
     return done(
         Reply.empty(200)
             .withEntity(HttpEntities.create(EVENT_STREAM, feed.events(options, isAllowed))));

@@ -30,7 +30,7 @@ final class HttpApi implements Function<HttpRequest, CompletionStage<HttpRespons
   private final transient PatroniRoutes patroni;
   private final transient PageRoutes pages;
   private final transient CellsRoute cells;
-  private final transient Door door;
+  private final transient HttpAuthenticator door;
   private final transient Materializer materializer;
 
   HttpApi(DatabaseAccess access, HttpOptions options, Materializer materializer) {
@@ -53,7 +53,7 @@ final class HttpApi implements Function<HttpRequest, CompletionStage<HttpRespons
 
   private CompletionStage<HttpResponse> answer(HttpRequest request) {
     Caller caller = door.caller(request);
-    Optional<AccessRole> needed = Needed.by(request);
+    Optional<AccessRole> needed = RequiredRole.by(request);
     if (!caller.may(needed)) {
       request.discardEntityBytes(materializer);
       return CompletableFuture.completedFuture(door.refusal(caller, needed.orElseThrow()));
@@ -67,7 +67,7 @@ final class HttpApi implements Function<HttpRequest, CompletionStage<HttpRespons
   }
 
   private CompletionStage<HttpResponse> route(HttpRequest request) {
-    List<String> segments = Needed.segments(request);
+    List<String> segments = RequiredRole.segments(request);
     if (segments.equals(CellsRoute.PATH)) {
       return DatabaseRoutes.reading(request, cells::answer);
     }
@@ -96,7 +96,7 @@ final class HttpApi implements Function<HttpRequest, CompletionStage<HttpRespons
     boolean wasRead =
         WITH_BODY.contains(method)
             || (method.equals("DELETE")
-                && PatroniOrders.Verb.of(method, String.join("/", Needed.segments(request)))
+                && PatroniOrders.Verb.of(method, String.join("/", RequiredRole.segments(request)))
                     .isPresent());
     if (!wasRead) {
       request.discardEntityBytes(materializer);

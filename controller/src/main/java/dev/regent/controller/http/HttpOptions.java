@@ -1,9 +1,9 @@
 package dev.regent.controller.http;
 
 import dev.regent.config.settings.CellSettings;
-import dev.regent.config.settings.LocalSettings;
 import dev.regent.config.settings.NodeSettings;
-import dev.regent.config.settings.OtherCell;
+import dev.regent.config.settings.local.LocalSettings;
+import dev.regent.config.settings.local.OtherCell;
 import dev.regent.controller.tls.MemberTls;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.Invariants;
@@ -27,7 +27,7 @@ public record HttpOptions(
     Endpoint listen,
     Duration commandTimeout,
     String version,
-    Door door,
+    HttpAuthenticator door,
     ServedNames names,
     List<OtherCell> cells) {
   /** Below Akka HTTP's own request timeout of 20 s, which would answer without saying anything. */
@@ -42,7 +42,10 @@ public record HttpOptions(
   /** Of the port for plain HTTP. */
   public static HttpOptions of(CellSettings cell, LocalSettings local) {
     NodeSettings self = cell.node(local.self()).orElseThrow();
-    Door door = cell.security().isEmpty() ? new Door.Open() : new Door.Plain(self.httpsEndpoint());
+    HttpAuthenticator door =
+        cell.security().isEmpty()
+            ? new HttpAuthenticator.Open()
+            : new HttpAuthenticator.Plain(self.httpsEndpoint());
     return usual(self.httpEndpoint(), door, cell, local);
   }
 
@@ -55,13 +58,13 @@ public record HttpOptions(
       CellSettings cell, LocalSettings local, MemberTls tls, Supplier<CellSettings> latest) {
     return usual(
         cell.node(local.self()).orElseThrow().httpsEndpoint(),
-        new Door.Keyed(tls, latest),
+        new HttpAuthenticator.Keyed(tls, latest),
         cell,
         local);
   }
 
   private static HttpOptions usual(
-      Endpoint listen, Door door, CellSettings cell, LocalSettings local) {
+      Endpoint listen, HttpAuthenticator door, CellSettings cell, LocalSettings local) {
     ServedNames names = ServedNames.of(cell, local.httpNames());
     OtherCell own = new OtherCell(cell.name(), List.copyOf(names.nodes().values()));
     List<OtherCell> cells =

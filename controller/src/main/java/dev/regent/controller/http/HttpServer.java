@@ -91,7 +91,8 @@ public final class HttpServer {
   public static CompletionStage<Tcp.ServerBinding> start(
       ActorSystem<?> system, DatabaseAccess access, HttpOptions options) {
     Materializer usual = SystemMaterializer.get(system).materializer();
-    Materializer materializer = options.door() instanceof Door.Keyed ? apart(system) : usual;
+    Materializer materializer =
+        options.door() instanceof HttpAuthenticator.Keyed ? apart(system) : usual;
     ServerSettings settings =
         forEveryClient(ServerSettings.create(QUIET.withFallback(system.settings().config())));
     Flow<ByteString, ByteString, NotUsed> conversation =
@@ -139,8 +140,8 @@ public final class HttpServer {
 
   private static BidiFlow<
           TLSProtocol.SslTlsOutbound, ByteString, ByteString, TLSProtocol.SslTlsInbound, NotUsed>
-      transport(Door door) {
-    return door instanceof Door.Keyed keyed
+      transport(HttpAuthenticator door) {
+    return door instanceof HttpAuthenticator.Keyed keyed
         ? BidiFlow.fromFlows(
                 Flow.<TLSProtocol.SslTlsOutbound>create().mapConcat(HttpServer::inChunks),
                 Flow.<TLSProtocol.SslTlsInbound>create())

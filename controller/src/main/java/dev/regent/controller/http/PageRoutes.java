@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  *   <li>No other site can put the page into a frame, where a click would be led to its buttons.
  *   <li>The page runs no script and loads nothing but this node's own.
  *   <li>It may read from the other nodes of the cell, as they say; commands stay with the node that
- *       served it, see {@link SiteCheck}.
+ *       served it, see {@link OriginCheck}.
  * </ol>
  */
 final class PageRoutes {
@@ -69,7 +69,9 @@ final class PageRoutes {
    * Where the page is, when it is not at this port: it asks for what only the other one answers.
    */
   private String site() {
-    return options.door() instanceof Door.Plain(var commands) ? "https://" + commands : "";
+    return options.door() instanceof HttpAuthenticator.Plain(var commands)
+        ? "https://" + commands
+        : "";
   }
 
   private static HttpResponse moved(String site) {
@@ -107,7 +109,7 @@ final class PageRoutes {
    * A browser knows no keys of nodes, so in a secured cell it reaches one by a person's word only.
    */
   private List<String> sites() {
-    if (!(options.door() instanceof Door.Open)) {
+    if (!(options.door() instanceof HttpAuthenticator.Open)) {
       return List.of();
     }
     return access.databases().stream()

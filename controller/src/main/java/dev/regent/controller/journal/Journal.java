@@ -1,7 +1,7 @@
 package dev.regent.controller.journal;
 
 import com.typesafe.config.Config;
-import dev.regent.config.settings.JournalSettings;
+import dev.regent.config.settings.local.JournalSettings;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.NodeId;
 

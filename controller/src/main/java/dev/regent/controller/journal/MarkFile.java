@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Failure modes.</b> What cannot be written or read is logged, and taken for none.
  */
-public final class MarkFile implements SecondPlace {
+public final class MarkFile implements HighWaterMarkStore {
   private static final Logger LOG = LoggerFactory.getLogger(MarkFile.class);
   private static final Pattern FORM =
       Pattern.compile(

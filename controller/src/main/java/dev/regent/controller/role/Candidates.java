@@ -1,6 +1,8 @@
 package dev.regent.controller.role;
 
 import dev.regent.config.settings.DataNodeSettings;
+import dev.regent.controller.role.view.Backlog;
+import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProtectionMode;

@@ -1,5 +1,7 @@
 package dev.regent.controller.role;
 
+import dev.regent.controller.role.view.Backlog;
+import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.NodeId;

@@ -1,6 +1,7 @@
 package dev.regent.controller.role;
 
-import dev.regent.config.settings.RoleTimings;
+import dev.regent.config.settings.timing.RoleTimings;
+import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Session;
 import dev.regent.protocol.Token;

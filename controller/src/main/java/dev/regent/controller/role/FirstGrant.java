@@ -1,6 +1,7 @@
 package dev.regent.controller.role;
 
 import dev.regent.config.settings.DataNodeSettings;
+import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.event.GrantReason;

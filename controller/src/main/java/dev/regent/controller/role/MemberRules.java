@@ -2,6 +2,7 @@ package dev.regent.controller.role;
 
 import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.controller.role.CommandRules.Verdict;
+import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeId;

@@ -1,5 +1,7 @@
 package dev.regent.controller.role;
 
+import dev.regent.controller.role.view.Observations;
+import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTask;

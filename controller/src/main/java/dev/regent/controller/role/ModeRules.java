@@ -1,6 +1,7 @@
 package dev.regent.controller.role;
 
 import dev.regent.controller.role.CommandRules.Verdict;
+import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.event.LedgerEvent;

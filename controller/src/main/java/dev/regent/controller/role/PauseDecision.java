@@ -1,5 +1,6 @@
 package dev.regent.controller.role;
 
+import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.report.NodeReport;

@@ -1,5 +1,7 @@
 package dev.regent.controller.role;
 
+import dev.regent.controller.role.view.Backlog;
+import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.SyncSet;

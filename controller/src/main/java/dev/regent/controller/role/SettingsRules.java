@@ -1,7 +1,8 @@
 package dev.regent.controller.role;
 
-import dev.regent.config.settings.ServerParameters;
+import dev.regent.config.settings.parameters.ServerParameters;
 import dev.regent.controller.role.CommandRules.Verdict;
+import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.ServerSettings;

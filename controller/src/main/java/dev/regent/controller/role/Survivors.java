@@ -1,5 +1,6 @@
 package dev.regent.controller.role;
 
+import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.state.Phase;

@@ -1,5 +1,7 @@
 package dev.regent.controller.role;
 
+import dev.regent.controller.role.view.RoleView;
+import dev.regent.controller.role.view.StandbyHealth;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProtectionMode;

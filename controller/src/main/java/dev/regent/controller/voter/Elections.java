@@ -3,7 +3,7 @@ package dev.regent.controller.voter;
 import dev.regent.controller.ledger.Acceptor;
 import dev.regent.controller.ledger.Ballot;
 import dev.regent.controller.ledger.Leadership;
-import dev.regent.controller.role.Observations;
+import dev.regent.controller.role.view.Observations;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Revision;

@@ -3,8 +3,8 @@ package dev.regent.controller.voter;
 import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.controller.ledger.Leadership;
 import dev.regent.controller.role.Instructions;
-import dev.regent.controller.role.LeaderMemory;
-import dev.regent.controller.role.Observations;
+import dev.regent.controller.role.view.LeaderMemory;
+import dev.regent.controller.role.view.Observations;
 import dev.regent.protocol.Format;
 import dev.regent.protocol.Milestone;
 import dev.regent.protocol.MonotonicTime;
@@ -213,7 +213,7 @@ final class Leader {
       return;
     }
     turn.become(leading.beating(turn.now()));
-    var roll = Optional.of(Roll.of(turn.state(), turn.now()));
+    var roll = Optional.of(VoterHealthReport.of(turn.state(), turn.now()));
     var format = Optional.of(Format.NEWEST);
     for (NodeId node : turn.setup().audience()) {
       turn.send(

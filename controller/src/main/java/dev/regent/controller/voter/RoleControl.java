@@ -2,12 +2,12 @@ package dev.regent.controller.voter;
 
 import dev.regent.controller.ledger.Leadership;
 import dev.regent.controller.role.FailoverDecision;
-import dev.regent.controller.role.LeaderMemory;
 import dev.regent.controller.role.LeaderPlacement;
-import dev.regent.controller.role.Observations;
 import dev.regent.controller.role.RoleDecision;
-import dev.regent.controller.role.RoleView;
-import dev.regent.controller.role.StandbyHealth;
+import dev.regent.controller.role.view.LeaderMemory;
+import dev.regent.controller.role.view.Observations;
+import dev.regent.controller.role.view.RoleView;
+import dev.regent.controller.role.view.StandbyHealth;
 import dev.regent.protocol.Milestone;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;

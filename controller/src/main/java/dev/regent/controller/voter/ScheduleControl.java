@@ -2,8 +2,8 @@ package dev.regent.controller.voter;
 
 import dev.regent.controller.ledger.Leadership;
 import dev.regent.controller.role.CommandRules;
-import dev.regent.controller.role.RoleView;
 import dev.regent.controller.role.ScheduleRules;
+import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.event.LedgerEvent;

@@ -1,8 +1,8 @@
 package dev.regent.controller.voter;
 
 import dev.regent.controller.ledger.Leadership;
-import dev.regent.controller.role.Observations;
-import dev.regent.controller.role.SettingsTransfers;
+import dev.regent.controller.role.view.Observations;
+import dev.regent.controller.role.view.SettingsTransfers;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ServerSettings;

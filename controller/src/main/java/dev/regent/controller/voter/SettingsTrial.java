@@ -1,7 +1,7 @@
 package dev.regent.controller.voter;
 
 import dev.regent.controller.role.CommandRules.Verdict;
-import dev.regent.controller.role.RoleView;
+import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.message.CommandResult;

@@ -6,14 +6,14 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** An ActorSystem for each test; Akka brings only one for JUnit 4. */
-final class ActorSystemExtension implements AfterEachCallback {
+public final class ActorSystemExtension implements AfterEachCallback {
   private final ActorTestKit kit;
 
-  ActorSystemExtension(Config config) {
+  public ActorSystemExtension(Config config) {
     this.kit = ActorTestKit.create("test", config);
   }
 
-  ActorTestKit kit() {
+  public ActorTestKit kit() {
     return kit;
   }
 

@@ -6,7 +6,7 @@ import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.NodeRole;
 import dev.regent.config.settings.NodeSettings;
-import dev.regent.config.settings.Profile;
+import dev.regent.config.settings.timing.Profile;
 import dev.regent.controller.TestPorts;
 import dev.regent.controller.voter.VoterSetup;
 import dev.regent.protocol.DatabaseName;
@@ -18,11 +18,11 @@ import java.util.List;
 import java.util.Optional;
 
 /** A cell of two data nodes and a witness, on loopback addresses of their own. */
-final class Cells {
-  static final DatabaseName ORDERS = new DatabaseName("orders");
-  static final NodeId A = new NodeId("a");
-  static final NodeId B = new NodeId("b");
-  static final NodeId W = new NodeId("w");
+public final class Cells {
+  public static final DatabaseName ORDERS = new DatabaseName("orders");
+  public static final NodeId A = new NodeId("a");
+  public static final NodeId B = new NodeId("b");
+  public static final NodeId W = new NodeId("w");
 
   private Cells() {}
 
@@ -60,7 +60,7 @@ final class Cells {
         Optional.empty());
   }
 
-  static VoterSetup setup(NodeId self) {
+  public static VoterSetup setup(NodeId self) {
     return new VoterSetup(
         self,
         orders(),
@@ -73,7 +73,7 @@ final class Cells {
   }
 
   /** A clock for tests: nanoTime does for one machine that is not suspended. */
-  static MonotonicTime now() {
+  public static MonotonicTime now() {
     return new MonotonicTime(System.nanoTime());
   }
 

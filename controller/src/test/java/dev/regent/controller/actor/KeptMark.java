@@ -1,11 +1,11 @@
 package dev.regent.controller.actor;
 
-import dev.regent.controller.journal.SecondPlace;
+import dev.regent.controller.journal.HighWaterMarkStore;
 import dev.regent.protocol.journal.HighWaterMark;
 import java.util.Optional;
 
 /** A second place in memory. */
-final class KeptMark implements SecondPlace {
+public final class KeptMark implements HighWaterMarkStore {
   private volatile Optional<HighWaterMark> mark = Optional.empty();
 
   @Override

@@ -2,7 +2,7 @@ package dev.regent.controller.actor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.config.settings.JournalSettings;
+import dev.regent.config.settings.local.JournalSettings;
 import dev.regent.controller.journal.Journal;
 import dev.regent.controller.journal.Ledgers;
 import dev.regent.controller.ledger.Ballot;

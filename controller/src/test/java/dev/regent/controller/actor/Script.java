@@ -1,5 +1,6 @@
 package dev.regent.controller.actor;
 
+import dev.regent.controller.actor.voter.VoterLogic;
 import dev.regent.controller.ledger.Replica;
 import dev.regent.controller.voter.Effect;
 import dev.regent.controller.voter.VoterInput;
@@ -17,18 +18,18 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
 /** A core whose answers a test writes; it remembers its inputs and how many lives it had. */
-final class Script implements VoterLogic {
-  final List<VoterInput> inputs = new CopyOnWriteArrayList<>();
-  final AtomicInteger lives = new AtomicInteger();
+public final class Script implements VoterLogic {
+  public final List<VoterInput> inputs = new CopyOnWriteArrayList<>();
+  public final AtomicInteger lives = new AtomicInteger();
   private final Function<VoterInput, Answer> answers;
 
-  Script(Function<VoterInput, Answer> answers) {
+  public Script(Function<VoterInput, Answer> answers) {
     this.answers = answers;
   }
 
   /** What to store, and what to do before and after. */
-  record Answer(List<JournalEvent> persist, List<Effect> early, List<Effect> effects) {
-    static final Answer NOTHING = new Answer(List.of(), List.of(), List.of());
+  public record Answer(List<JournalEvent> persist, List<Effect> early, List<Effect> effects) {
+    public static final Answer NOTHING = new Answer(List.of(), List.of(), List.of());
   }
 
   @Override

@@ -1,9 +1,9 @@
 package dev.regent.controller.http;
 
-import dev.regent.controller.actor.Measures;
-import dev.regent.controller.actor.Milestones;
+import dev.regent.controller.actor.metrics.Milestones;
+import dev.regent.controller.actor.metrics.VoterMetrics;
 import dev.regent.controller.journal.History;
-import dev.regent.controller.role.Observations;
+import dev.regent.controller.role.view.Observations;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.DatabaseName;
@@ -43,7 +43,7 @@ final class FakeAccess implements DatabaseAccess {
   volatile Optional<String> stopRefusal = Optional.empty();
   volatile Optional<ServerInfo> serverInfo = Optional.empty();
 
-  final Measures measures = new Measures();
+  final VoterMetrics measures = new VoterMetrics();
   final List<Command> asked = new ArrayList<>();
 
   @Override
@@ -139,7 +139,7 @@ final class FakeAccess implements DatabaseAccess {
   }
 
   @Override
-  public Measures measures(DatabaseName database) {
+  public VoterMetrics measures(DatabaseName database) {
     return measures;
   }
 

@@ -3,9 +3,9 @@ package dev.regent.controller.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.regent.config.settings.Profile;
+import dev.regent.config.settings.timing.Profile;
 import dev.regent.controller.ledger.Leadership;
-import dev.regent.controller.role.Observations;
+import dev.regent.controller.role.view.Observations;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.state.Phase;
 import java.util.List;

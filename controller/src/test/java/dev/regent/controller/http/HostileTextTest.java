@@ -11,7 +11,7 @@ import dev.regent.controller.http.OpenApiTest.Operation;
 import dev.regent.controller.http.RunningServer.Answer;
 import dev.regent.controller.ledger.Leadership;
 import dev.regent.controller.role.CommandRules;
-import dev.regent.controller.role.Observations;
+import dev.regent.controller.role.view.Observations;
 import dev.regent.controller.serialization.WireFormat;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.Command;

@@ -29,7 +29,7 @@ class HttpServerTest {
                 new Endpoint("127.0.0.1", 7401),
                 Duration.ofSeconds(16),
                 "1",
-                new Door.Open(),
+                new HttpAuthenticator.Open(),
                 Samples.NAMES,
                 List.of()))
         .isInstanceOf(Invariants.InvariantViolation.class)

@@ -2,7 +2,7 @@ package dev.regent.controller.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.controller.actor.Milestones;
+import dev.regent.controller.actor.metrics.Milestones;
 import dev.regent.protocol.Milestone;
 import java.time.Instant;
 import java.util.List;

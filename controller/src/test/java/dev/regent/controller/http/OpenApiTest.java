@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.networknt.schema.JsonSchema;
 import com.networknt.schema.JsonSchemaFactory;
 import com.networknt.schema.SpecVersion;
-import dev.regent.controller.actor.Milestones;
+import dev.regent.controller.actor.metrics.Milestones;
 import dev.regent.controller.http.RunningServer.Answer;
 import dev.regent.protocol.Milestone;
 import dev.regent.protocol.event.LedgerEvent;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.controller.http.view.ReadersSeat;
 import dev.regent.controller.ledger.Leadership;
-import dev.regent.controller.role.Observations;
+import dev.regent.controller.role.view.Observations;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTags;

@@ -67,7 +67,9 @@ class RevokedAccessTest {
             PostgresTls.OFF);
     security = complete;
     MemberTls tls = MemberTls.of(Samples.A, node, () -> security, (_, _) -> {});
-    server = new RunningServer(new Door.Keyed(tls, () -> SecuredDoorsTest.settings(security)));
+    server =
+        new RunningServer(
+            new HttpAuthenticator.Keyed(tls, () -> SecuredDoorsTest.settings(security)));
     anonymous = MemberTls.visiting(node.digest());
     CellSecurity ofClient =
         new CellSecurity(

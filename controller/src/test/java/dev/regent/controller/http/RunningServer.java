@@ -50,10 +50,10 @@ final class RunningServer implements AutoCloseable {
 
   /** Of an open cell. */
   RunningServer() {
-    this(new Door.Open());
+    this(new HttpAuthenticator.Open());
   }
 
-  RunningServer(Door door) {
+  RunningServer(HttpAuthenticator door) {
     options =
         new HttpOptions(address, Duration.ofMillis(700), "1.2.3", door, Samples.NAMES, List.of());
     binding = HttpServer.start(kit.system(), access, options).toCompletableFuture().join();

@@ -2,12 +2,12 @@ package dev.regent.controller.http;
 
 import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.config.settings.DatabaseSettings;
-import dev.regent.config.settings.Profile;
+import dev.regent.config.settings.timing.Profile;
 import dev.regent.controller.lease.LeaseSlot;
 import dev.regent.controller.ledger.Leadership;
 import dev.regent.controller.ledger.Replica;
-import dev.regent.controller.role.LeaderMemory;
-import dev.regent.controller.role.Observations;
+import dev.regent.controller.role.view.LeaderMemory;
+import dev.regent.controller.role.view.Observations;
 import dev.regent.controller.voter.VoterSetup;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.controller.voter.Watch;

@@ -14,7 +14,7 @@ import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.NodeRole;
 import dev.regent.config.settings.NodeSettings;
 import dev.regent.config.settings.PostgresTls;
-import dev.regent.config.settings.Profile;
+import dev.regent.config.settings.timing.Profile;
 import dev.regent.controller.http.patroni.Probe;
 import dev.regent.controller.tls.KeyMaker;
 import dev.regent.controller.tls.MemberKey;
@@ -135,8 +135,10 @@ class SecuredDoorsTest {
     cell =
         new CellSecurity(
             digests, new TreeMap<>(TOKENS), new TreeMap<>(Map.of("carl", client)), PostgresTls.OFF);
-    plain = new RunningServer(new Door.Plain(new Endpoint("10.0.0.1", 7481)));
-    keyed = new RunningServer(new Door.Keyed(tls(Samples.A, key(Samples.A)), () -> settings(cell)));
+    plain = new RunningServer(new HttpAuthenticator.Plain(new Endpoint("10.0.0.1", 7481)));
+    keyed =
+        new RunningServer(
+            new HttpAuthenticator.Keyed(tls(Samples.A, key(Samples.A)), () -> settings(cell)));
   }
 
   @AfterAll
@@ -219,7 +221,9 @@ class SecuredDoorsTest {
   /** Of the API's description, so that a new route is tried without anybody thinking of it. */
   private static List<String> routes(String method) throws IOException {
     JsonNode paths =
-        new ObjectMapper().readTree(Door.class.getResource("openapi.json")).get("paths");
+        new ObjectMapper()
+            .readTree(HttpAuthenticator.class.getResource("openapi.json"))
+            .get("paths");
     List<String> all = new ArrayList<>();
     paths.fieldNames().forEachRemaining(all::add);
     List<String> found =

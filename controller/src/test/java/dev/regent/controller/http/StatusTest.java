@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.regent.controller.http.RunningServer.Answer;
 import dev.regent.controller.ledger.Leadership;
-import dev.regent.controller.role.Observations;
+import dev.regent.controller.role.view.Observations;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.SyncSet;

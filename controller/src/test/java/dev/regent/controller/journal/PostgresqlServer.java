@@ -1,6 +1,6 @@
 package dev.regent.controller.journal;
 
-import dev.regent.config.settings.JournalSettings;
+import dev.regent.config.settings.local.JournalSettings;
 import dev.regent.controller.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package dev.regent.controller.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.config.settings.JournalSettings;
+import dev.regent.config.settings.local.JournalSettings;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

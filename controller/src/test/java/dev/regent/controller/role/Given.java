@@ -2,9 +2,9 @@ package dev.regent.controller.role;
 
 import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.config.settings.DatabaseSettings;
-import dev.regent.config.settings.ElectionTimings;
-import dev.regent.config.settings.LeaseTimings;
-import dev.regent.config.settings.Profile;
+import dev.regent.config.settings.timing.ElectionTimings;
+import dev.regent.config.settings.timing.LeaseTimings;
+import dev.regent.config.settings.timing.Profile;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Endpoint;

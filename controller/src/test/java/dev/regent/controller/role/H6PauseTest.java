@@ -7,6 +7,8 @@ import static dev.regent.controller.role.Outcome.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.regent.controller.role.view.LeaderMemory;
+import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.Invariants;
 import dev.regent.protocol.Lsn;

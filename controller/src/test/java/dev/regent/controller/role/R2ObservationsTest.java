@@ -2,6 +2,8 @@ package dev.regent.controller.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.controller.role.view.Observations;
+import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.message.Message;
 import dev.regent.protocol.report.NodeReport;
 import java.time.Duration;

@@ -3,6 +3,8 @@ package dev.regent.controller.role;
 import static dev.regent.controller.role.Outcome.hold;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.controller.role.view.LeaderMemory;
+import dev.regent.controller.role.view.Observations;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.event.LedgerEvent;

@@ -5,6 +5,7 @@ import static dev.regent.controller.role.Outcome.hold;
 import static dev.regent.controller.role.Outcome.proposed;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.controller.role.view.LeaderMemory;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.event.LedgerEvent;

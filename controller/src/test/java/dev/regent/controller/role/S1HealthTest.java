@@ -2,6 +2,7 @@ package dev.regent.controller.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.controller.role.view.StandbyHealth;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.report.PostgresStatus;

@@ -1,8 +1,12 @@
 package dev.regent.controller.role;
 
 import dev.regent.config.settings.DatabaseSettings;
-import dev.regent.config.settings.RoleTimings;
 import dev.regent.config.settings.SiteSettings;
+import dev.regent.config.settings.timing.RoleTimings;
+import dev.regent.controller.role.view.LeaderMemory;
+import dev.regent.controller.role.view.Observations;
+import dev.regent.controller.role.view.RoleView;
+import dev.regent.controller.role.view.StandbyHealth;
 import dev.regent.protocol.Member;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;

@@ -3,9 +3,9 @@ package dev.regent.controller.voter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.controller.role.Given;
-import dev.regent.controller.role.LeaderMemory;
 import dev.regent.controller.role.ReportBuilder;
-import dev.regent.controller.role.StandbyHealth;
+import dev.regent.controller.role.view.LeaderMemory;
+import dev.regent.controller.role.view.StandbyHealth;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.Format;
 import dev.regent.protocol.MonotonicTime;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.controller.lease.LeaseSlot;
 import dev.regent.controller.ledger.Replica;
 import dev.regent.controller.role.Given;
-import dev.regent.controller.role.Observations;
+import dev.regent.controller.role.view.Observations;
 import dev.regent.protocol.Format;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Revision;

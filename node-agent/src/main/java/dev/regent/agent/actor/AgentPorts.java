@@ -5,7 +5,7 @@ import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.guard.Guard;
 import dev.regent.agent.holder.AgentSetup;
-import dev.regent.controller.actor.Measures;
+import dev.regent.controller.actor.metrics.VoterMetrics;
 import dev.regent.protocol.Milestone;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.Token;
@@ -45,4 +45,4 @@ public record AgentPorts(
     BiConsumer<Milestone, Token> milestones,
     Consumer<String> lost,
     Function<Job.Promote, Optional<JobResult>> gate,
-    Measures measures) {}
+    VoterMetrics measures) {}

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 
 /**
  * An address that moves with a role, on this machine. Whoever adds it has asked for it before, by
- * {@link Inquiry}.
+ * {@link DuplicateAddressProbe}.
  *
  * <p><b>Failure modes.</b> Every change says what went wrong. The kernel's own lifetime is the
  * backstop (P1).

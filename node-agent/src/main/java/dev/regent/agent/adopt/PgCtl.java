@@ -1,6 +1,6 @@
 package dev.regent.agent.adopt;
 
-import dev.regent.agent.postgres.PostgresSettings;
+import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.agent.process.Commands;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.regent.agent.adopt;
 
 import dev.regent.agent.postgres.Adoption;
-import dev.regent.agent.postgres.PlainSql;
+import dev.regent.agent.postgres.sql.PlainSql;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,8 +2,8 @@ package dev.regent.agent.adopt;
 
 import dev.regent.agent.os.Account;
 import dev.regent.agent.os.PathControl;
-import dev.regent.agent.postgres.PostgresSettings;
-import dev.regent.agent.postgres.Versions;
+import dev.regent.agent.postgres.layout.PostgresSettings;
+import dev.regent.agent.postgres.layout.Versions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package dev.regent.agent.daemon;
 
 import dev.regent.config.load.LoadResult;
-import dev.regent.config.settings.LocalSettings;
 import dev.regent.config.settings.VipSettings;
+import dev.regent.config.settings.local.LocalSettings;
 import dev.regent.controller.task.Periodic;
 import dev.regent.controller.tls.Authority;
 import dev.regent.controller.tls.HttpsCertificates;

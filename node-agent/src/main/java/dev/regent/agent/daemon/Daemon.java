@@ -4,15 +4,15 @@ import akka.actor.typed.ActorSystem;
 import dev.regent.agent.clock.BootClock;
 import dev.regent.agent.guard.GuardFiles;
 import dev.regent.agent.hook.DatabaseHooks;
-import dev.regent.agent.postgres.DataPlace;
+import dev.regent.agent.postgres.layout.DataLocation;
 import dev.regent.agent.process.Supervisor;
 import dev.regent.agent.shutdown.NodeShutdown;
 import dev.regent.agent.systemd.ServiceUnit;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.DatabaseSettings;
-import dev.regent.config.settings.LocalPostgres;
 import dev.regent.config.settings.NodeSettings;
+import dev.regent.config.settings.local.LocalPostgres;
 import dev.regent.controller.actor.CellRefused;
 import dev.regent.controller.actor.CellSetup;
 import dev.regent.controller.actor.CellSystem;
@@ -61,7 +61,7 @@ public final class Daemon implements AutoCloseable {
   /** For so long HTTP and the membership leave the processors to a lease that is running out. */
   private static final Duration LEASE_FIRST = Duration.ofMillis(1500);
 
-  private final LiveCell latest;
+  private final CredentialReloader latest;
   private final LoadResult.Loaded settings;
   private final BootClock clock = BootClock.open();
   private final CountDownLatch ended = new CountDownLatch(1);
@@ -79,7 +79,7 @@ public final class Daemon implements AutoCloseable {
   private volatile boolean exiting;
 
   private Daemon(Path file, LoadResult.Loaded settings) throws Refused {
-    this.latest = new LiveCell(file, settings.cell());
+    this.latest = new CredentialReloader(file, settings.cell());
     this.settings = settings;
     awaitVolumes();
     this.lock = DirectoryLock.inside(Path.of(settings.local().stateDirectory()));
@@ -135,8 +135,8 @@ public final class Daemon implements AutoCloseable {
       services.forEach((name, taker) -> daemon.listen(run -> RootSocket.open(run, name, taker)));
       LOG.info("ready node={} http={}", settings.local().self(), daemon.http());
       Supervisor.of(System.getenv())
-          .map(it -> new SignsOfLife(it, () -> daemon.cell.system().executionContext()))
-          .ifPresent(SignsOfLife::start);
+          .map(it -> new SupervisorHeartbeat(it, () -> daemon.cell.system().executionContext()))
+          .ifPresent(SupervisorHeartbeat::start);
       daemon.ended.await();
       return 0;
     } catch (Refused | JournalRefused | CellRefused | HttpServer.CannotListen refused) {
@@ -147,7 +147,7 @@ public final class Daemon implements AutoCloseable {
       Thread.currentThread().interrupt();
       return 0;
     } finally {
-      LastWords.print();
+      LogFlusher.print();
     }
   }
 
@@ -192,7 +192,7 @@ public final class Daemon implements AutoCloseable {
   private void end() {
     exiting = true;
     ended.countDown();
-    LastWords.print();
+    LogFlusher.print();
   }
 
   private void createDirectories() throws Refused {
@@ -222,7 +222,7 @@ public final class Daemon implements AutoCloseable {
 
   private static LocalPostgres placed(LocalPostgres postgres) throws Refused {
     try {
-      return DataPlace.of(postgres);
+      return DataLocation.of(postgres);
     } catch (IOException e) {
       throw new Refused("%s: %s".formatted(postgres.dataDirectory(), e.getMessage()), e);
     }
@@ -314,7 +314,7 @@ public final class Daemon implements AutoCloseable {
       return;
     }
     LOG.error("the daemon is exiting: {}", why);
-    LastWords.print();
+    LogFlusher.print();
     Runtime.getRuntime().halt(TRY_AGAIN);
   }
 
@@ -331,13 +331,13 @@ public final class Daemon implements AutoCloseable {
             .toList();
     services.forEach(cell::listen);
     NodeSettings self = settings.cell().node(settings.local().self()).orElseThrow();
-    tls.ifPresent(keys -> listen(run -> LocalDoor.open(run, keys, self)));
+    tls.ifPresent(keys -> listen(run -> LocalHttpProxy.open(run, keys, self)));
     boolean running = dataNodes.stream().anyMatch(DataNode::wasRunning);
     if (!running) {
       services.forEach(HttpService::requireFirst);
     }
     if (tls.isPresent()) {
-      latest.watch(found -> tell(LiveCell.WARNING, found));
+      latest.watch(found -> tell(CredentialReloader.WARNING, found));
       CertificateWatch.start(settings, tls.get(), found -> tell(CertificateWatch.WARNING, found));
     }
   }

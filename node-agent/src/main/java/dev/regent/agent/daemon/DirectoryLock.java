@@ -3,8 +3,8 @@ package dev.regent.agent.daemon;
 import dev.regent.agent.os.Account;
 import dev.regent.agent.os.LockFile;
 import dev.regent.agent.os.PostgresFiles;
-import dev.regent.agent.postgres.DataPlace;
-import dev.regent.config.settings.LocalPostgres;
+import dev.regent.agent.postgres.layout.DataLocation;
+import dev.regent.config.settings.local.LocalPostgres;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +33,7 @@ final class DirectoryLock implements AutoCloseable {
    */
   static DirectoryLock of(LocalPostgres postgres) throws Refused {
     Path data = Path.of(postgres.dataDirectory());
-    return new DirectoryLock(List.of(take(DataPlace.files(postgres), data, beside(data))));
+    return new DirectoryLock(List.of(take(DataLocation.files(postgres), data, beside(data))));
   }
 
   /**

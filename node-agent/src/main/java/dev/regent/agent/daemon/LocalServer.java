@@ -7,21 +7,21 @@ import dev.regent.agent.guard.ServerKind;
 import dev.regent.agent.os.Account;
 import dev.regent.agent.os.PathControl;
 import dev.regent.agent.os.Volumes;
-import dev.regent.agent.postgres.DataPlace;
-import dev.regent.agent.postgres.PgBouncerAccess;
-import dev.regent.agent.postgres.PostgresSettings;
-import dev.regent.agent.postgres.ServerSecurity;
+import dev.regent.agent.postgres.layout.DataLocation;
+import dev.regent.agent.postgres.layout.PgBouncerAccess;
+import dev.regent.agent.postgres.layout.PostgresSettings;
+import dev.regent.agent.postgres.layout.ServerSecurity;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.CellSecurity;
 import dev.regent.config.settings.CellSettings;
 import dev.regent.config.settings.DatabaseSettings;
-import dev.regent.config.settings.EngineKind;
-import dev.regent.config.settings.LeaseTimings;
-import dev.regent.config.settings.LocalPostgres;
-import dev.regent.config.settings.LocalSettings;
 import dev.regent.config.settings.PostgresTls;
 import dev.regent.config.settings.VipSettings;
-import dev.regent.config.settings.WatchdogSettings;
+import dev.regent.config.settings.local.EngineKind;
+import dev.regent.config.settings.local.LocalPostgres;
+import dev.regent.config.settings.local.LocalSettings;
+import dev.regent.config.settings.local.WatchdogSettings;
+import dev.regent.config.settings.timing.LeaseTimings;
 import dev.regent.controller.tls.Authority;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
@@ -54,7 +54,7 @@ public record LocalServer(
           case POSTGRESQL -> ServerKind.POSTGRESQL;
           case OPENGAUSS -> ServerKind.OPENGAUSS;
         },
-        DataPlace.account(postgres));
+        DataLocation.account(postgres));
   }
 
   private static Optional<GuardSettings.WatchdogSettings> watchdog(
@@ -181,7 +181,7 @@ public record LocalServer(
    * node still starts, so that an upgrade does not take it out of service.
    */
   public Optional<String> exposure() throws IOException {
-    Account account = DataPlace.account(postgres);
+    Account account = DataLocation.account(postgres);
     LocalSettings local = settings.local();
     for (String directory : List.of(local.stateDirectory(), local.runDirectory())) {
       Optional<Path> changeable =
@@ -210,7 +210,7 @@ public record LocalServer(
    * not for a database that somebody named here while it serves its clients.
    */
   void requireNoStranger() throws Refused, IOException {
-    Optional<Long> stranger = DataPlace.stranger(postgres);
+    Optional<Long> stranger = DataLocation.stranger(postgres);
     if (stranger.isPresent() && !new GuardFiles(guard()).isPaused()) {
       throw new Refused(
           "PostgreSQL runs in %s (process %d), but Regent did not start it; take it over with"

@@ -6,12 +6,12 @@ import dev.regent.config.settings.CellSecurity;
 import dev.regent.config.settings.CellSettings;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.controller.actor.CellSystem;
-import dev.regent.controller.actor.Measures;
-import dev.regent.controller.actor.Milestones;
-import dev.regent.controller.actor.VoterView;
+import dev.regent.controller.actor.metrics.Milestones;
+import dev.regent.controller.actor.metrics.VoterMetrics;
+import dev.regent.controller.actor.voter.VoterView;
 import dev.regent.controller.http.DatabaseAccess;
 import dev.regent.controller.journal.History;
-import dev.regent.controller.role.Observations;
+import dev.regent.controller.role.view.Observations;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.DatabaseName;
@@ -169,7 +169,7 @@ final class NodeAccess implements DatabaseAccess {
   }
 
   @Override
-  public Measures measures(DatabaseName database) {
+  public VoterMetrics measures(DatabaseName database) {
     return system.view(database).measures();
   }
 }

@@ -1,6 +1,6 @@
 package dev.regent.agent.daemon;
 
-import dev.regent.agent.process.Passage;
+import dev.regent.agent.process.TraversableDirectories;
 import dev.regent.controller.journal.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -20,9 +20,9 @@ record NodeDirectories(Path state, Path run, Path log) {
   /** Creates what is missing, and closes the files that an older release left open to all users. */
   void prepare() throws Refused {
     try {
-      Passage.make(state);
-      Passage.makeOwn(run);
-      Passage.make(log);
+      TraversableDirectories.make(state);
+      TraversableDirectories.makeOwn(run);
+      TraversableDirectories.make(log);
     } catch (IOException e) {
       throw new Refused("cannot create a directory: " + e.getMessage(), e);
     }

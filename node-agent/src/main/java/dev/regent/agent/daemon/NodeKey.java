@@ -2,7 +2,7 @@ package dev.regent.agent.daemon;
 
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.CellSettings;
-import dev.regent.config.settings.LocalSettings;
+import dev.regent.config.settings.local.LocalSettings;
 import dev.regent.controller.tls.MemberKey;
 import dev.regent.controller.tls.MemberTls;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package dev.regent.agent.daemon;
 
 import dev.regent.agent.os.Account;
-import dev.regent.agent.postgres.Versions;
+import dev.regent.agent.postgres.layout.Versions;
 import dev.regent.agent.process.Commands;
-import dev.regent.config.settings.EngineKind;
-import dev.regent.config.settings.LocalPostgres;
+import dev.regent.config.settings.local.EngineKind;
+import dev.regent.config.settings.local.LocalPostgres;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

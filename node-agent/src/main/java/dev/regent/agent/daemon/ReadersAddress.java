@@ -1,6 +1,6 @@
 package dev.regent.agent.daemon;
 
-import dev.regent.agent.address.Inquiry;
+import dev.regent.agent.address.DuplicateAddressProbe;
 import dev.regent.agent.address.VirtualAddress;
 import dev.regent.agent.engine.Warnings;
 import dev.regent.config.settings.VipSettings;
@@ -59,7 +59,7 @@ final class ReadersAddress {
   }
 
   private Optional<String> take() {
-    Inquiry asked = Inquiry.about(addresses);
+    DuplicateAddressProbe asked = DuplicateAddressProbe.about(addresses);
     return first(asked.free().stream().map(address -> address.add(LIFETIME)).toList())
         .or(asked::objection);
   }

@@ -1,9 +1,9 @@
 package dev.regent.agent.daemon;
 
-import dev.regent.agent.postgres.RolePasswords;
+import dev.regent.agent.postgres.layout.RolePasswords;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.CellSecurity;
-import dev.regent.config.settings.SecretFiles;
+import dev.regent.config.settings.local.SecretFiles;
 import dev.regent.controller.tls.Authority;
 import java.io.IOException;
 import java.nio.file.Files;

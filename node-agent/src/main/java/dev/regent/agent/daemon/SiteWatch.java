@@ -1,7 +1,7 @@
 package dev.regent.agent.daemon;
 
 import dev.regent.agent.postgres.PostgresEngine;
-import dev.regent.agent.postgres.SiteLine;
+import dev.regent.agent.postgres.SiteChannel;
 import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.SiteSettings;
@@ -69,19 +69,19 @@ final class SiteWatch {
         .toList();
   }
 
-  private Thread repeat(Function<SiteLine, Duration> step) {
+  private Thread repeat(Function<SiteChannel, Duration> step) {
     return Thread.ofPlatform()
         .daemon()
         .name("site-" + database.name())
         .start(() -> {
-          try (SiteLine line = engine.siteLine()) {
+          try (SiteChannel line = engine.siteLine()) {
             Periodic.repeat(SLOWLY, () -> step.apply(line));
           }
         });
   }
 
   /** X2: never what is only proposed. */
-  private Duration tell(SiteLine line) {
+  private Duration tell(SiteChannel line) {
     Optional<VoterState> voter =
         cell.view(database.name())
             .state()
@@ -100,7 +100,7 @@ final class SiteWatch {
   }
 
   /** News at once; the same again only because a server that restarts forgets it. */
-  private void tell(SiteLine line, SiteReport report) {
+  private void tell(SiteChannel line, SiteReport report) {
     MonotonicTime now = wiring.clock().now();
     if (told.filter(last -> last.report().equals(report) && now.isBefore(last.until())).isEmpty()) {
       told = line.tell(report) ? Optional.of(new Told(report, now.plus(SLOWLY))) : Optional.empty();
@@ -118,7 +118,7 @@ final class SiteWatch {
     return state.site().flatMap(site -> state.systemId().map(id -> site.report(id, primary)));
   }
 
-  private Duration ask(SiteLine line, DataNodeSettings node) {
+  private Duration ask(SiteChannel line, DataNodeSettings node) {
     Optional<DatabaseState> state =
         cell.view(database.name()).state().flatMap(voter -> voter.replica().state());
     if (state.flatMap(DatabaseState::site).isEmpty()) {

@@ -2,11 +2,11 @@ package dev.regent.agent.doctor;
 
 import dev.regent.agent.daemon.LocalServer;
 import dev.regent.agent.os.Account;
-import dev.regent.agent.postgres.DataPlace;
+import dev.regent.agent.postgres.layout.DataLocation;
 import dev.regent.agent.process.KernelRelease;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.DatabaseSettings;
-import dev.regent.config.settings.LocalPostgres;
+import dev.regent.config.settings.local.LocalPostgres;
 import dev.regent.protocol.NodeId;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -91,8 +91,8 @@ public final class Doctor {
         .flatMap(one -> ServerChecks.exposure(new LocalServer(settings, one, postgres)))
         .ifPresent(findings::add);
     findings.add(
-        DiskChecks.speed("disk of the data directory", () -> DataPlace.account(postgres), data));
-    findings.add(DiskChecks.room(DataPlace.files(postgres), data));
+        DiskChecks.speed("disk of the data directory", () -> DataLocation.account(postgres), data));
+    findings.add(DiskChecks.room(DataLocation.files(postgres), data));
     database
         .flatMap(one -> one.dataNode(settings.local().self()))
         .map(node -> node.endpoint().port())

@@ -1,10 +1,10 @@
 package dev.regent.agent.doctor;
 
-import dev.regent.agent.address.Inquiry;
+import dev.regent.agent.address.DuplicateAddressProbe;
 import dev.regent.agent.address.VirtualAddress;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.VipSettings;
-import dev.regent.controller.http.patroni.Metrics;
+import dev.regent.controller.http.metrics.Metrics;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
@@ -78,7 +78,7 @@ record OtherNodes(Map<NodeId, String> metrics) {
         .anyMatch(line -> line.startsWith(primary) && line.endsWith(" 1"))) {
       return Optional.empty();
     }
-    return Inquiry.about(
+    return DuplicateAddressProbe.about(
             vip.addresses().stream().map(one -> new VirtualAddress(one, vip.device())).toList())
         .objection()
         .map(why ->

@@ -2,8 +2,8 @@ package dev.regent.agent.holder;
 
 import dev.regent.config.settings.DataNodes;
 import dev.regent.config.settings.DatabaseSettings;
-import dev.regent.config.settings.ElectionTimings;
-import dev.regent.config.settings.LeaseTimings;
+import dev.regent.config.settings.timing.ElectionTimings;
+import dev.regent.config.settings.timing.LeaseTimings;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.message.Instruction;
 

@@ -1,7 +1,7 @@
 package dev.regent.agent.holder;
 
-import dev.regent.config.settings.LeaseTimings;
-import dev.regent.config.settings.RoleTimings;
+import dev.regent.config.settings.timing.LeaseTimings;
+import dev.regent.config.settings.timing.RoleTimings;
 import dev.regent.protocol.Milestone;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;

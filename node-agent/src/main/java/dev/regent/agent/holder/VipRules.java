@@ -1,6 +1,6 @@
 package dev.regent.agent.holder;
 
-import dev.regent.config.settings.LeaseTimings;
+import dev.regent.config.settings.timing.LeaseTimings;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.message.Desired;
 import java.time.Duration;

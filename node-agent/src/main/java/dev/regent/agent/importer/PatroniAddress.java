@@ -1,6 +1,6 @@
 package dev.regent.agent.importer;
 
-import dev.regent.config.settings.Texts;
+import dev.regent.config.settings.check.ValueFormats;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -33,7 +33,7 @@ record PatroniAddress(List<String> hosts, int port) {
 
   /** Returns the hosts by which another machine can reach this one. */
   Stream<String> remoteHosts() {
-    return hosts.stream().filter(Texts::isHost).filter(LOOPBACK.asMatchPredicate().negate());
+    return hosts.stream().filter(ValueFormats::isHost).filter(LOOPBACK.asMatchPredicate().negate());
   }
 
   boolean listensEverywhere() {

@@ -2,7 +2,7 @@ package dev.regent.agent.importer;
 
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
-import dev.regent.config.settings.Texts;
+import dev.regent.config.settings.check.ValueFormats;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -80,7 +80,7 @@ public final class PatroniImport {
       String[] parts = option.split("=", 2);
       if (parts.length != 2
           || !PatroniMember.name(parts[0]).equals(parts[0])
-          || !Texts.isHost(parts[1])) {
+          || !ValueFormats.isHost(parts[1])) {
         throw new Unreadable("--witness needs a node name and a host, such as w=10.0.0.9");
       }
       witnesses.add(new ConfigurationText.Witness(parts[0], parts[1]));

@@ -1,6 +1,6 @@
 package dev.regent.agent.importer;
 
-import dev.regent.config.settings.Texts;
+import dev.regent.config.settings.check.ValueFormats;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -39,7 +39,7 @@ record PatroniMember(
     PatroniAddress server =
         connect.or(() -> listen).orElseThrow(() -> file.problem("postgresql.listen", "is missing"));
     String host = connect.isPresent() ? server.hosts().getFirst() : hostOf(server, rest);
-    if (!Texts.isHost(host)) {
+    if (!ValueFormats.isHost(host)) {
       throw file.problem("postgresql.connect_address", "must name a host or an IPv4 address");
     }
     boolean isSpilo = file.text("name").isEmpty() && file.text("postgresql.name").isPresent();

@@ -5,10 +5,10 @@ import static dev.regent.agent.importer.KeyFate.Kind.IMPORTED;
 import static dev.regent.agent.importer.KeyFate.Kind.MANUAL;
 import static dev.regent.agent.importer.KeyFate.Kind.UNNEEDED;
 
-import dev.regent.agent.postgres.Versions;
+import dev.regent.agent.postgres.layout.Versions;
 import dev.regent.config.patroni.PatroniValues;
-import dev.regent.config.settings.ServerParameters;
-import dev.regent.config.settings.Texts;
+import dev.regent.config.settings.check.ValueFormats;
+import dev.regent.config.settings.parameters.ServerParameters;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -77,7 +77,7 @@ record PatroniParameters(Map<String, String> settings, List<KeyFate> fates) {
   }
 
   private KeyFate take(String section, String name, YamlValue value) {
-    if (!Texts.isSettingName(name)) {
+    if (!ValueFormats.isSettingName(name)) {
       return new KeyFate(section, IGNORED, "A key here is not the name of a PostgreSQL setting.");
     }
     String path = section + "." + name;

@@ -2,8 +2,8 @@ package dev.regent.agent.opengauss;
 
 import dev.regent.agent.guard.ServerKind;
 import dev.regent.agent.os.RawText;
-import dev.regent.agent.postgres.JobFailed;
-import dev.regent.agent.postgres.PostgresSettings;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.agent.process.Commands;
 import dev.regent.protocol.text.DurationFormat;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package dev.regent.agent.opengauss;
 
 import dev.regent.agent.engine.Job;
-import dev.regent.agent.postgres.ControlFile;
-import dev.regent.agent.postgres.JobFailed;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.server.ControlFile;
 import dev.regent.protocol.SyncRule;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package dev.regent.agent.opengauss;
 
 import dev.regent.agent.engine.Warnings;
-import dev.regent.agent.postgres.IdleSlots;
-import dev.regent.agent.postgres.JobFailed;
-import dev.regent.agent.postgres.Waits;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.job.Waits;
+import dev.regent.agent.postgres.slots.IdleSlots;
 import dev.regent.protocol.Lsn;
 import java.io.IOException;
 import java.time.Duration;

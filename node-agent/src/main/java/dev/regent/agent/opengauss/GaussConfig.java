@@ -1,6 +1,6 @@
 package dev.regent.agent.opengauss;
 
-import dev.regent.agent.postgres.JobFailed;
+import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.process.Libc;
 import dev.regent.agent.sql.Quote;
 import dev.regent.agent.sql.Sql;

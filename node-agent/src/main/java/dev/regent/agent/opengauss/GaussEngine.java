@@ -1,6 +1,6 @@
 package dev.regent.agent.opengauss;
 
-import static dev.regent.agent.postgres.JobRunner.done;
+import static dev.regent.agent.postgres.server.JobRunner.done;
 
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
@@ -8,9 +8,9 @@ import dev.regent.agent.engine.ManagedEngine;
 import dev.regent.agent.engine.Observation;
 import dev.regent.agent.engine.Warnings;
 import dev.regent.agent.guard.Guard;
-import dev.regent.agent.postgres.JobFailed;
-import dev.regent.agent.postgres.JobRunner;
-import dev.regent.agent.postgres.PostgresSettings;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.layout.PostgresSettings;
+import dev.regent.agent.postgres.server.JobRunner;
 import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.text.DurationFormat;

@@ -1,9 +1,9 @@
 package dev.regent.agent.opengauss;
 
 import dev.regent.agent.engine.Job;
-import dev.regent.agent.postgres.ControlFile;
-import dev.regent.agent.postgres.JobFailed;
-import dev.regent.agent.postgres.Waits;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.job.Waits;
+import dev.regent.agent.postgres.server.ControlFile;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.SystemId;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package dev.regent.agent.opengauss;
 
-import dev.regent.agent.postgres.PostgresSettings;
+import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
 import java.io.IOException;

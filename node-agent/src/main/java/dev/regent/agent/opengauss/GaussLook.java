@@ -1,6 +1,6 @@
 package dev.regent.agent.opengauss;
 
-import dev.regent.agent.postgres.JobFailed;
+import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.WalPosition;

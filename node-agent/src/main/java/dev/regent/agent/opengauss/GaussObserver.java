@@ -2,10 +2,10 @@ package dev.regent.agent.opengauss;
 
 import dev.regent.agent.engine.Observation;
 import dev.regent.agent.engine.Warnings;
-import dev.regent.agent.postgres.ControlFile;
-import dev.regent.agent.postgres.DataProcesses;
-import dev.regent.agent.postgres.DeathWatch;
-import dev.regent.agent.postgres.JobFailed;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.process.DataProcesses;
+import dev.regent.agent.postgres.process.ProcessExitWatch;
+import dev.regent.agent.postgres.server.ControlFile;
 import dev.regent.agent.process.ProcessWork;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.Revision;
@@ -28,7 +28,7 @@ final class GaussObserver implements AutoCloseable {
   private final GaussConfig config;
   private final Warnings warnings;
   private final Gsql sql;
-  private final DeathWatch deathWatch;
+  private final ProcessExitWatch deathWatch;
   private final GaussChecks checks;
 
   /** The life of the server that answered last. */
@@ -42,7 +42,7 @@ final class GaussObserver implements AutoCloseable {
     this.warnings = warnings;
     this.sql = new Gsql(server, Duration.ofSeconds(1));
     this.checks = new GaussChecks(server.waits(), warnings);
-    this.deathWatch = new DeathWatch(died);
+    this.deathWatch = new ProcessExitWatch(died);
   }
 
   synchronized Observation observe() {

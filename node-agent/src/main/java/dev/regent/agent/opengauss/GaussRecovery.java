@@ -1,8 +1,8 @@
 package dev.regent.agent.opengauss;
 
 import dev.regent.agent.guard.Guard;
-import dev.regent.agent.postgres.JobFailed;
-import dev.regent.agent.postgres.Waits;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.job.Waits;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.SyncRule;

@@ -2,13 +2,13 @@ package dev.regent.agent.opengauss;
 
 import dev.regent.agent.guard.ServerKind;
 import dev.regent.agent.os.PostgresFiles;
-import dev.regent.agent.postgres.DataProcesses;
-import dev.regent.agent.postgres.Directory;
-import dev.regent.agent.postgres.Helpers;
-import dev.regent.agent.postgres.JobFailed;
-import dev.regent.agent.postgres.Layout;
-import dev.regent.agent.postgres.PostgresSettings;
-import dev.regent.agent.postgres.Waits;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.job.Waits;
+import dev.regent.agent.postgres.layout.Layout;
+import dev.regent.agent.postgres.layout.PostgresSettings;
+import dev.regent.agent.postgres.process.DataProcesses;
+import dev.regent.agent.postgres.process.ToolRunner;
+import dev.regent.agent.postgres.server.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,7 +19,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The files, processes and programs of one openGauss server. */
-record GaussServer(PostgresSettings settings, Directory directory, Helpers helpers, Waits waits) {
+record GaussServer(
+    PostgresSettings settings, DataDirectory directory, ToolRunner helpers, Waits waits) {
   static final Duration STEP = Duration.ofMillis(10);
 
   static GaussServer of(PostgresSettings settings, LongSupplier nanos) throws IOException {
@@ -27,8 +28,8 @@ record GaussServer(PostgresSettings settings, Directory directory, Helpers helpe
     files.makeDirectory(settings.runDirectory());
     return new GaussServer(
         settings,
-        new Directory(settings, Layout.of(settings), files),
-        new Helpers(settings, files),
+        new DataDirectory(settings, Layout.of(settings), files),
+        new ToolRunner(settings, files),
         new Waits(nanos));
   }
 

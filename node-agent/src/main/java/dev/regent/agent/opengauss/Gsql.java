@@ -1,8 +1,8 @@
 package dev.regent.agent.opengauss;
 
 import com.google.errorprone.annotations.CompileTimeConstant;
-import dev.regent.agent.postgres.DataProcesses;
-import dev.regent.agent.postgres.JobFailed;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.process.DataProcesses;
 import dev.regent.agent.process.Failure;
 import dev.regent.agent.sql.Sql;
 import dev.regent.protocol.text.DurationFormat;

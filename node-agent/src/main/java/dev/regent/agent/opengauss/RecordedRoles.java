@@ -1,7 +1,7 @@
 package dev.regent.agent.opengauss;
 
 import dev.regent.agent.engine.Warnings;
-import dev.regent.agent.postgres.JobFailed;
+import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.report.PostgresView;
 import java.io.IOException;

@@ -2,6 +2,17 @@ package dev.regent.agent.postgres;
 
 import com.google.errorprone.annotations.CompileTimeConstant;
 import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.postgres.hba.HbaRules;
+import dev.regent.agent.postgres.hba.HbaText;
+import dev.regent.agent.postgres.hba.HostAddresses;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.layout.Layout;
+import dev.regent.agent.postgres.layout.OtherDataNodes;
+import dev.regent.agent.postgres.layout.PostgresSettings;
+import dev.regent.agent.postgres.layout.Versions;
+import dev.regent.agent.postgres.server.Sessions;
+import dev.regent.agent.postgres.sql.Roles;
+import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.sql.Quote;
 import dev.regent.agent.sql.Sql;
 import dev.regent.protocol.NodeId;
@@ -68,11 +79,11 @@ public final class Adoption {
     addresses.begin();
     files.write(layout.startedBefore(), own.text());
     bringHere(own);
-    String rules = Hba.own(addresses.all());
-    write(own.hba(), MarkedLines.first(read(own.hba()), rules));
+    String rules = HbaText.own(addresses.all());
+    write(own.hba(), ManagedLines.first(read(own.hba()), rules));
     if (writable) {
       String dynamic = "include_if_exists = " + Quote.setting(layout.dynamic().toString());
-      write(own.config(), MarkedLines.last(read(own.config()), dynamic + "\n"));
+      write(own.config(), ManagedLines.last(read(own.config()), dynamic + "\n"));
     }
   }
 
@@ -81,7 +92,7 @@ public final class Adoption {
    * it: the value stays in force when ALTER SYSTEM has it no more, and until Regent has another.
    */
   public void keepInFile(Path config, String name, String value) throws IOException {
-    String text = MarkedLines.without(read(config));
+    String text = ManagedLines.without(read(config));
     String line = "%s = %s # was set by ALTER SYSTEM%n".formatted(name, Quote.setting(value));
     if (!text.endsWith(line)) {
       write(config, text + (text.endsWith("\n") ? "" : "\n") + line);
@@ -115,7 +126,7 @@ public final class Adoption {
     files.delete(layout.owner());
     files.delete(layout.dynamic());
     for (Path file : List.of(own.config(), own.hba())) {
-      write(file, MarkedLines.without(read(file)));
+      write(file, ManagedLines.without(read(file)));
     }
     for (String name : List.of("postgresql.conf", "pg_hba.conf", "pg_ident.conf")) {
       Path here = layout.data().resolve(name);
@@ -170,13 +181,13 @@ public final class Adoption {
    */
   public void handBack(boolean writable) throws IOException {
     ServerFiles own = startedBefore();
-    new HandBack(settings, files).prepare(writable);
-    String users = MarkedLines.without(read(layout.userRules()));
+    new DirectoryRelease(settings, files).prepare(writable);
+    String users = ManagedLines.without(read(layout.userRules()));
     HostAddresses addresses =
         new HostAddresses(settings, new OtherDataNodes(settings), files, InetAddress::getAllByName);
     addresses.begin();
-    write(own.hba(), MarkedLines.first(users, Hba.replication(addresses.all())));
-    write(own.config(), MarkedLines.without(read(own.config())));
+    write(own.hba(), ManagedLines.first(users, HbaText.replication(addresses.all())));
+    write(own.config(), ManagedLines.without(read(own.config())));
   }
 
   /** Forgets that the data directory was Regent's; the last step. */
@@ -244,7 +255,7 @@ public final class Adoption {
 
   /** A name in it that is relative would lead elsewhere from the data directory. */
   private String rules(Path hba) throws IOException {
-    String text = MarkedLines.without(read(hba));
+    String text = ManagedLines.without(read(hba));
     boolean refersToOthers = text.contains("@") || text.contains("include");
     return refersToOthers ? HbaRules.read(files, hba, Versions.of(layout)).text() : text;
   }

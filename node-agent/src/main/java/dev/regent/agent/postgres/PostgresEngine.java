@@ -1,6 +1,6 @@
 package dev.regent.agent.postgres;
 
-import static dev.regent.agent.postgres.JobRunner.done;
+import static dev.regent.agent.postgres.server.JobRunner.done;
 
 import dev.regent.agent.engine.Engine;
 import dev.regent.agent.engine.Job;
@@ -9,6 +9,41 @@ import dev.regent.agent.engine.ManagedEngine;
 import dev.regent.agent.engine.Observation;
 import dev.regent.agent.engine.Warnings;
 import dev.regent.agent.guard.Guard;
+import dev.regent.agent.postgres.auth.ClientAccess;
+import dev.regent.agent.postgres.auth.HbaReloader;
+import dev.regent.agent.postgres.auth.RolesCheck;
+import dev.regent.agent.postgres.health.Observer;
+import dev.regent.agent.postgres.health.StandbyReadiness;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.job.Waits;
+import dev.regent.agent.postgres.layout.PostgresSettings;
+import dev.regent.agent.postgres.primary.Bootstrap;
+import dev.regent.agent.postgres.primary.PgBouncers;
+import dev.regent.agent.postgres.primary.PromotionJob;
+import dev.regent.agent.postgres.primary.Switchover;
+import dev.regent.agent.postgres.recovery.DelayedReplay;
+import dev.regent.agent.postgres.recovery.RecoveryMinimums;
+import dev.regent.agent.postgres.recovery.Replay;
+import dev.regent.agent.postgres.recovery.SlowStartWatch;
+import dev.regent.agent.postgres.recovery.Starter;
+import dev.regent.agent.postgres.recovery.SyncControl;
+import dev.regent.agent.postgres.recovery.WalReceiverStop;
+import dev.regent.agent.postgres.server.DataDirectory;
+import dev.regent.agent.postgres.server.FastShutdown;
+import dev.regent.agent.postgres.server.JobRunner;
+import dev.regent.agent.postgres.server.LoginRepair;
+import dev.regent.agent.postgres.server.PeriodicChecks;
+import dev.regent.agent.postgres.server.ProgramVersion;
+import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.postgres.server.ServerTls;
+import dev.regent.agent.postgres.settings.PendingRestart;
+import dev.regent.agent.postgres.settings.SettingsCheck;
+import dev.regent.agent.postgres.settings.SettingsValidator;
+import dev.regent.agent.postgres.settings.SharedSettings;
+import dev.regent.agent.postgres.settings.SignedSettings;
+import dev.regent.agent.postgres.sql.SqlSession;
+import dev.regent.agent.postgres.standby.Cascading;
+import dev.regent.agent.postgres.standby.Rejoin;
 import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.report.PostgresStatus;
@@ -32,16 +67,16 @@ public final class PostgresEngine implements ManagedEngine {
   private static final Duration SUCCESSOR_FIRST = Duration.ofMillis(500);
 
   private final ServerContext server;
-  private final Directory directory;
+  private final DataDirectory directory;
   private final SyncControl sync;
   private final Observer observer;
-  private final StartWatch starts;
-  private final StandbyNeeds needs;
-  private final Checks checks;
+  private final SlowStartWatch starts;
+  private final StandbyReadiness needs;
+  private final PeriodicChecks checks;
   private final SharedSettings shared;
   private final DelayedReplay delay;
   private final Cascading cascading;
-  private final SettingsJudge judge;
+  private final SettingsValidator judge;
   private final PgBouncers pgbouncers;
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private final JobRunner jobs = new JobRunner();
@@ -57,20 +92,20 @@ public final class PostgresEngine implements ManagedEngine {
 
   private PostgresEngine(ServerContext server) throws IOException {
     this.server = server;
-    this.directory = Directory.of(server);
+    this.directory = DataDirectory.of(server);
     this.pgbouncers = new PgBouncers(server);
     this.sync = new SyncControl(server);
     LoginRepair logins = new LoginRepair(server);
     this.observer = new Observer(server, logins, this::changed);
-    UserRules rules = new UserRules(server);
+    HbaReloader rules = new HbaReloader(server);
     this.shared = new SharedSettings(server);
     this.delay = new DelayedReplay(server);
     this.cascading = new Cascading(server, directory);
-    this.judge = new SettingsJudge(server, rules);
+    this.judge = new SettingsValidator(server, rules);
     ServerTls tls = new ServerTls(server.settings());
-    Checks.Check stream = _ -> jobs.unlessBusy(() -> tls.renewStream(server));
+    PeriodicChecks.Check stream = _ -> jobs.unlessBusy(() -> tls.renewStream(server));
     this.checks =
-        new Checks(
+        new PeriodicChecks(
             server,
             logins,
             List.of(
@@ -84,9 +119,10 @@ public final class PostgresEngine implements ManagedEngine {
                 new PendingRestart(server).oncePer(2),
                 _ -> server.addresses().refresh(server.warnings()),
                 new SettingsCheck(server).oncePer(10),
-                session -> jobs.unlessBusy(() -> new Floors(server).stopIfTooLow(session))));
-    this.starts = new StartWatch(server);
-    this.needs = new StandbyNeeds(server);
+                session ->
+                    jobs.unlessBusy(() -> new RecoveryMinimums(server).stopIfTooLow(session))));
+    this.starts = new SlowStartWatch(server);
+    this.needs = new StandbyReadiness(server);
     server.guard().onPostgresGone(this::changed);
   }
 
@@ -100,7 +136,7 @@ public final class PostgresEngine implements ManagedEngine {
       throws IOException {
     ServerContext server = ServerContext.create(settings, guard, nanos);
     server.helpers().endLeftovers();
-    server.warnings().set("mount-point", Directory.of(server).mountPoint());
+    server.warnings().set("mount-point", DataDirectory.of(server).mountPoint());
     return new PostgresEngine(server);
   }
 
@@ -132,8 +168,8 @@ public final class PostgresEngine implements ManagedEngine {
   }
 
   /** A new one, for its caller to close. */
-  public SiteLine siteLine() {
-    return new SiteLine(server.sessions());
+  public SiteChannel siteLine() {
+    return new SiteChannel(server.sessions());
   }
 
   /** Those before this server, who have to be told when it serves. */
@@ -206,7 +242,8 @@ public final class PostgresEngine implements ManagedEngine {
     return switch (job) {
       case Job.Bootstrap() -> done(new Bootstrap(server)::run);
       case Job.Start() -> done(this::start);
-      case Job.Cut(var revision) -> done(() -> new Receiving(server, directory).cut(revision));
+      case Job.Cut(var revision) ->
+          done(() -> new WalReceiverStop(server, directory).cut(revision));
       case Job.Follow follow -> follow(follow);
       case Job.Replay() -> done(new Replay(server)::alone);
       case Job.Promote promote -> new PromotionJob(server, directory, sync).run(promote);
@@ -215,7 +252,7 @@ public final class PostgresEngine implements ManagedEngine {
         hasSuccessor = apply.rule().required() > 0 && !apply.rule().isBlocking();
         yield sync.apply(apply);
       }
-      case Job.Open() -> done(new Access(server)::open);
+      case Job.Open() -> done(new ClientAccess(server)::open);
       case Job.Close() -> done(server::close);
       case Job.Checkpoint() -> done(() -> server.sql().runWithin(CHECKPOINT_LIMIT, "CHECKPOINT"));
       case Job.StopForSwitchover stop -> new Switchover(server, pgbouncers).run(stop);

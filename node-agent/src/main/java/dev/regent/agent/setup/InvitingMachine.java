@@ -3,7 +3,7 @@ package dev.regent.agent.setup;
 import dev.regent.agent.daemon.NodeKey;
 import dev.regent.agent.daemon.Refused;
 import dev.regent.agent.daemon.SecretStore;
-import dev.regent.agent.postgres.RolePasswords;
+import dev.regent.agent.postgres.layout.RolePasswords;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.CellSecurity;
 import dev.regent.config.settings.CellSettings;

@@ -1,6 +1,6 @@
 package dev.regent.agent.setup;
 
-import dev.regent.agent.postgres.RolePasswords;
+import dev.regent.agent.postgres.layout.RolePasswords;
 import dev.regent.controller.tls.Authority;
 import dev.regent.protocol.DatabaseName;
 import java.io.DataInputStream;

@@ -7,7 +7,7 @@ import com.typesafe.config.ConfigUtil;
 import dev.regent.agent.doctor.Diagnosis;
 import dev.regent.agent.doctor.DistributionCluster;
 import dev.regent.agent.doctor.Doctor;
-import dev.regent.agent.postgres.RolePasswords;
+import dev.regent.agent.postgres.layout.RolePasswords;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
 import dev.regent.controller.tls.Authority;

@@ -2,7 +2,7 @@ package dev.regent.agent.shutdown;
 
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.controller.http.DatabaseAccess;
-import dev.regent.controller.role.Observations;
+import dev.regent.controller.role.view.Observations;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.MonotonicTime;

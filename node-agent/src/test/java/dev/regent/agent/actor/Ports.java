@@ -7,8 +7,8 @@ import dev.regent.agent.holder.AgentSetup;
 import dev.regent.agent.holder.AgentState;
 import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.config.settings.DatabaseSettings;
-import dev.regent.config.settings.Profile;
-import dev.regent.controller.actor.Measures;
+import dev.regent.config.settings.timing.Profile;
+import dev.regent.controller.actor.metrics.VoterMetrics;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.MonotonicTime;
@@ -58,7 +58,7 @@ final class Ports {
         (milestone, token) -> {},
         why -> {},
         _ -> Optional.empty(),
-        new Measures());
+        new VoterMetrics());
   }
 
   static AgentState state() {

@@ -3,7 +3,7 @@ package dev.regent.agent.daemon;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.regent.agent.postgres.ServerSecurity;
+import dev.regent.agent.postgres.layout.ServerSecurity;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
 import dev.regent.controller.tls.Authority;

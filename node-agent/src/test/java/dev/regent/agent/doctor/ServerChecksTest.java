@@ -2,7 +2,7 @@ package dev.regent.agent.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.controller.http.patroni.Metrics;
+import dev.regent.controller.http.metrics.Metrics;
 import dev.regent.protocol.NodeId;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package dev.regent.agent.importer;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.DatabaseSettings;
-import dev.regent.config.settings.LocalPostgres;
+import dev.regent.config.settings.local.LocalPostgres;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

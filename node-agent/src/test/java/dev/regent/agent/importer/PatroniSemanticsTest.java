@@ -3,7 +3,7 @@ package dev.regent.agent.importer;
 import static dev.regent.agent.importer.ImportedCluster.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.config.settings.WatchdogSettings;
+import dev.regent.config.settings.local.WatchdogSettings;
 import dev.regent.protocol.ProtectionMode;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -9,7 +9,7 @@ import dev.regent.agent.engine.Job;
 import dev.regent.agent.guard.Guard;
 import dev.regent.agent.guard.ServerKind;
 import dev.regent.agent.os.PostgresFiles;
-import dev.regent.agent.postgres.PostgresSettings;
+import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.agent.process.Commands;
 import dev.regent.protocol.message.Remedy;
 import dev.regent.protocol.report.PostgresStatus;

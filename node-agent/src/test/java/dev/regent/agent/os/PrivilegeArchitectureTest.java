@@ -90,7 +90,7 @@ class PrivilegeArchitectureTest {
                     || is(access, "ProcessHandle", "destroy.*")))
         .isSubsetOf(
             // Its own child processes:
-            "Helpers",
+            "ToolRunner",
             "HookProgram",
             // A guard, after checking that it is one:
             "OldGuard");
@@ -108,7 +108,7 @@ class PrivilegeArchitectureTest {
             // As PostgreSQL's user, or the hook's, by the prefix of an Account:
             "ChildStarter",
             "GaussAdoption",
-            "Helpers",
+            "ToolRunner",
             "HookProgram",
             "PgCtl",
             "PlainSql",

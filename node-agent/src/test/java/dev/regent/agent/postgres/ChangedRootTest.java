@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.regent.agent.os.Account;
 import dev.regent.agent.os.Volumes;
-import dev.regent.config.settings.JournalSettings;
+import dev.regent.config.settings.local.JournalSettings;
 import dev.regent.controller.journal.Journal;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

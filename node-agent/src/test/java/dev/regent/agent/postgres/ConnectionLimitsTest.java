@@ -3,6 +3,7 @@ package dev.regent.agent.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.agent.engine.Job;
+import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.message.Remedy;
 import java.sql.Connection;

@@ -2,7 +2,7 @@ package dev.regent.agent.postgres;
 
 import dev.regent.agent.container.Container;
 import dev.regent.agent.process.Commands;
-import dev.regent.config.settings.ContainerSettings;
+import dev.regent.config.settings.local.ContainerSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,8 @@
 package dev.regent.agent.postgres;
 
 import dev.regent.agent.guard.Guard;
+import dev.regent.agent.postgres.layout.Layout;
+import dev.regent.agent.postgres.process.DataProcesses;
 import dev.regent.agent.process.Libc;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
@@ -21,7 +23,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /** A guard inside the test: starts, promotes and kills, without any lease. */
-final class DirectGuard implements Guard {
+public final class DirectGuard implements Guard {
   private static final int SIGQUIT = 3;
   private static final int SIGUSR1 = 10;
 
@@ -33,7 +35,7 @@ final class DirectGuard implements Guard {
   private final ExecutorService starter =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().factory());
 
-  volatile boolean refusesPromotion;
+  public volatile boolean refusesPromotion;
 
   DirectGuard(Layout layout) {
     this.layout = layout;

@@ -3,6 +3,9 @@ package dev.regent.agent.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.agent.engine.Job;
+import dev.regent.agent.postgres.layout.Layout;
+import dev.regent.agent.postgres.process.DataProcesses;
+import dev.regent.agent.postgres.standby.StandbyTest;
 import dev.regent.agent.process.Libc;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.TimelineId;

@@ -5,6 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.agent.os.RawText;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.server.Sessions;
+import dev.regent.agent.postgres.slots.SlotNotes;
+import dev.regent.agent.postgres.slots.UserSlot;
+import dev.regent.agent.postgres.sql.PlainSql;
+import dev.regent.agent.postgres.sql.Roles;
+import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.sql.Quote;
 import dev.regent.agent.sql.Sql;
 import dev.regent.protocol.Endpoint;

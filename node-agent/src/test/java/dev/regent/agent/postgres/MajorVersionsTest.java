@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
+import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.message.Remedy;
 import java.io.IOException;
@@ -25,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("process")
 @Tag("versions")
-class MajorVersionsTest {
+public class MajorVersionsTest {
   static Stream<Path> programs() {
     String wanted = System.getProperty("regent.postgresql.majors", "");
     return wanted.isEmpty()
@@ -64,7 +65,7 @@ class MajorVersionsTest {
     }
   }
 
-  static void switchOver(TestNode from, TestNode to, int timeline) {
+  public static void switchOver(TestNode from, TestNode to, int timeline) {
     JobResult.Stopped stopped =
         from.must(
             new Job.StopForSwitchover(to.id, Duration.ofSeconds(30), false),

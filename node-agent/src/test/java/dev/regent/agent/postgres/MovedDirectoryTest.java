@@ -6,8 +6,12 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.os.TestFiles;
-import dev.regent.config.settings.EngineKind;
-import dev.regent.config.settings.LocalPostgres;
+import dev.regent.agent.postgres.layout.DataLocation;
+import dev.regent.agent.postgres.layout.RelocatedDirectories;
+import dev.regent.agent.postgres.server.DataDirectory;
+import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.config.settings.local.EngineKind;
+import dev.regent.config.settings.local.LocalPostgres;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.message.Remedy;
 import java.io.IOException;
@@ -56,7 +60,7 @@ class MovedDirectoryTest {
 
       // A directory of which something is missing is replaced by a copy.
       b.must(new Job.Kill());
-      Directory.of(server(b)).markNotIntact("test");
+      DataDirectory.of(server(b)).markNotIntact("test");
       b.follow(a, Remedy.COPY);
       assertThat(b.query("SELECT count(*) FROM rows")).isEqualTo("1");
       assertThat(second.resolve("PG_VERSION")).exists();
@@ -82,7 +86,7 @@ class MovedDirectoryTest {
 
   @Test
   void aVolumeOfItsOwnHasTheDatabaseInADirectory() throws Exception {
-    assumeThat(Places.isMountPoint(TestFiles.OWN, OTHER_VOLUME)).isTrue();
+    assumeThat(RelocatedDirectories.isMountPoint(TestFiles.OWN, OTHER_VOLUME)).isTrue();
     LocalPostgres postgres =
         new LocalPostgres(
             new DatabaseName("orders"),
@@ -95,15 +99,15 @@ class MovedDirectoryTest {
             Optional.empty(),
             EngineKind.POSTGRESQL,
             Optional.empty());
-    assertThat(DataPlace.of(postgres).dataDirectory())
+    assertThat(DataLocation.of(postgres).dataDirectory())
         .isEqualTo(OTHER_VOLUME.resolve("orders").toString());
     LocalPostgres below = postgres.at(big.toString());
-    assertThat(DataPlace.of(below)).isEqualTo(below);
+    assertThat(DataLocation.of(below)).isEqualTo(below);
   }
 
   @Test
   void aMountPointIsNamedAsTheReason() throws Exception {
-    assumeThat(Places.isMountPoint(TestFiles.OWN, OTHER_VOLUME)).isTrue();
+    assumeThat(RelocatedDirectories.isMountPoint(TestFiles.OWN, OTHER_VOLUME)).isTrue();
     try (TestCluster cluster = new TestCluster("a")) {
       TestNode a = cluster.get(0);
       Files.createSymbolicLink(a.settings.dataDirectory(), OTHER_VOLUME);

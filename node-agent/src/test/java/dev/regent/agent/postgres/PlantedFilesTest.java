@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.regent.agent.engine.Job;
+import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.ServerSettings;
 import java.io.IOException;

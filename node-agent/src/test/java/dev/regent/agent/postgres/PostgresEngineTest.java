@@ -4,6 +4,7 @@ import dev.regent.agent.engine.Engine;
 import dev.regent.agent.engine.EngineContract;
 import dev.regent.agent.guard.Guard;
 import dev.regent.agent.guard.ServerKind;
+import dev.regent.agent.postgres.layout.PostgresSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 

@@ -30,7 +30,7 @@ public final class Programs {
   }
 
   /** The programs of a major version, which may not be there. */
-  static Path of(int major) {
+  public static Path of(int major) {
     return Stream.of(INSTALLED, BESIDE)
         .map(place -> place.resolve(Integer.toString(major)).resolve("bin"))
         .filter(Programs::areIn)
@@ -39,14 +39,14 @@ public final class Programs {
   }
 
   /** Of all major versions that are here. */
-  static List<Path> all() {
+  public static List<Path> all() {
     return IntStream.rangeClosed(OLDEST, NEWEST)
         .mapToObj(Programs::of)
         .filter(Programs::areIn)
         .toList();
   }
 
-  static boolean areIn(Path bin) {
+  public static boolean areIn(Path bin) {
     return Files.isExecutable(bin.resolve("postgres"));
   }
 

@@ -12,6 +12,7 @@ import dev.regent.agent.guard.ServerKind;
 import dev.regent.agent.guard.client.GuardClient;
 import dev.regent.agent.guard.client.GuardLauncher;
 import dev.regent.agent.os.Account;
+import dev.regent.agent.postgres.standby.StandbyTest;
 import dev.regent.agent.process.Libc;
 import dev.regent.agent.process.Processes;
 import dev.regent.protocol.SyncRule;

@@ -1,6 +1,7 @@
 package dev.regent.agent.postgres;
 
 import dev.regent.agent.os.TestFiles;
+import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
 import java.io.IOException;
@@ -25,18 +26,18 @@ public final class TestCluster implements AutoCloseable {
   private static final AtomicInteger PORTS =
       new AtomicInteger((int) (ProcessHandle.current().pid() * 101 % PORT_COUNT));
 
-  final Path root;
+  public final Path root;
   final List<TestNode> nodes = new ArrayList<>();
   private final List<PostgresSettings.Peer> all = new ArrayList<>();
 
   private final Path programs;
   private final String walLevel;
 
-  TestCluster(String... names) throws IOException {
+  public TestCluster(String... names) throws IOException {
     this(Programs.chosen(), "replica", List.of(names));
   }
 
-  TestCluster(Path programs, String walLevel, List<String> names) throws IOException {
+  public TestCluster(Path programs, String walLevel, List<String> names) throws IOException {
     this.programs = programs;
     this.walLevel = walLevel;
     root = Files.createTempDirectory("regent-pg-");
@@ -56,7 +57,7 @@ public final class TestCluster implements AutoCloseable {
     return new TestNode(new NodeId(name), place, all, database);
   }
 
-  TestNode get(int index) {
+  public TestNode get(int index) {
     return nodes.get(index);
   }
 

@@ -3,6 +3,11 @@ package dev.regent.agent.postgres;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.engine.Observation;
+import dev.regent.agent.postgres.layout.Layout;
+import dev.regent.agent.postgres.layout.PgBouncerAccess;
+import dev.regent.agent.postgres.layout.PostgresSettings;
+import dev.regent.agent.postgres.layout.RolePasswords;
+import dev.regent.agent.postgres.layout.ServerSecurity;
 import dev.regent.config.settings.PostgresTls;
 import dev.regent.controller.tls.Authority;
 import dev.regent.protocol.DatabaseName;
@@ -32,18 +37,18 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /** A node of the test: an engine, its directories, and clients of its server. */
-final class TestNode implements AutoCloseable {
-  static final Duration LIMIT = Duration.ofSeconds(60);
+public final class TestNode implements AutoCloseable {
+  public static final Duration LIMIT = Duration.ofSeconds(60);
 
-  final NodeId id;
-  final Endpoint endpoint;
-  final Path root;
-  final DirectGuard guard;
-  final PostgresSettings settings;
-  PostgresEngine engine;
+  public final NodeId id;
+  public final Endpoint endpoint;
+  public final Path root;
+  public final DirectGuard guard;
+  public final PostgresSettings settings;
+  public PostgresEngine engine;
 
   /** After the last change of its file. */
-  PostgresSettings latest;
+  public PostgresSettings latest;
 
   private long revision = 1;
 
@@ -85,19 +90,19 @@ final class TestNode implements AutoCloseable {
   }
 
   /** As a daemon whose file names a program for copies. */
-  void copyBy(Path program) throws IOException {
+  public void copyBy(Path program) throws IOException {
     reopen(Optional.of(program), Optional.empty(), settings.extraSettings());
   }
 
   /** As a daemon whose file leaves that setting to the whole database. */
-  void leaveToDatabase(String setting) throws IOException {
+  public void leaveToDatabase(String setting) throws IOException {
     Map<String, String> rest = new TreeMap<>(settings.extraSettings());
     rest.remove(setting);
     reopen(Optional.empty(), Optional.empty(), rest);
   }
 
   /** As a daemon of a cell with that authority, whose file names this node's peers. */
-  void secure(PostgresTls tls, Authority authority) throws IOException {
+  public void secure(PostgresTls tls, Authority authority) throws IOException {
     Predicate<Endpoint> known =
         other -> settings.peers().stream().anyMatch(peer -> peer.endpoint().equals(other));
     reopen(
@@ -135,17 +140,17 @@ final class TestNode implements AutoCloseable {
   }
 
   /** As a daemon that restarts. */
-  void restartEngine() throws IOException {
+  public void restartEngine() throws IOException {
     engine.close();
     engine = PostgresEngine.open(settings, guard, System::nanoTime);
   }
 
-  JobResult run(Job job) {
+  public JobResult run(Job job) {
     return engine.run(job);
   }
 
   /** Runs a job that has to succeed. */
-  <R extends JobResult> R must(Job job, Class<R> kind) {
+  public <R extends JobResult> R must(Job job, Class<R> kind) {
     JobResult result = engine.run(job);
     if (!kind.isInstance(result)) {
       throw new AssertionError(id + " " + job + " gave " + result);
@@ -153,30 +158,30 @@ final class TestNode implements AutoCloseable {
     return kind.cast(result);
   }
 
-  void must(Job job) {
+  public void must(Job job) {
     must(job, JobResult.Done.class);
   }
 
-  JobResult.Promoted promote(int timeline) {
+  public JobResult.Promoted promote(int timeline) {
     return must(
         new Job.Promote(new Token(next()), new TimelineId(timeline), SyncRule.BLOCK),
         JobResult.Promoted.class);
   }
 
-  JobResult.SyncInForce sync(SyncRule rule) {
+  public JobResult.SyncInForce sync(SyncRule rule) {
     return must(new Job.ApplySync(next(), rule), JobResult.SyncInForce.class);
   }
 
-  void cut() {
+  public void cut() {
     must(new Job.Cut(next()));
   }
 
-  void follow(TestNode primary, Remedy remedy) {
+  public void follow(TestNode primary, Remedy remedy) {
     must(new Job.Follow(primary.upstream(), remedy, true));
   }
 
   /** A first primary, on timeline 2, alone and open. */
-  void becomeFirstPrimary() throws SQLException {
+  public void becomeFirstPrimary() throws SQLException {
     must(new Job.Bootstrap());
     must(new Job.Start());
     promote(2);
@@ -188,7 +193,7 @@ final class TestNode implements AutoCloseable {
     }
   }
 
-  Job.Upstream upstream() {
+  public Job.Upstream upstream() {
     PostgresView view = observe().postgres();
     return new Job.Upstream(
         id,
@@ -198,23 +203,23 @@ final class TestNode implements AutoCloseable {
         Lsn.ZERO);
   }
 
-  Observation observe() {
+  public Observation observe() {
     return engine.observe();
   }
 
-  PostgresView view() {
+  public PostgresView view() {
     return observe().postgres();
   }
 
-  Revision next() {
+  public Revision next() {
     return new Revision(new Term(1), revision++);
   }
 
-  Connection admin() throws SQLException {
+  public Connection admin() throws SQLException {
     return connect("regent", settings.secrets().superuser());
   }
 
-  Connection client() throws SQLException {
+  public Connection client() throws SQLException {
     return connect("app", "app");
   }
 
@@ -225,13 +230,13 @@ final class TestNode implements AutoCloseable {
         password);
   }
 
-  void insert(int row) throws SQLException {
+  public void insert(int row) throws SQLException {
     try (Connection client = client()) {
       client.createStatement().execute("INSERT INTO rows VALUES (" + row + ")");
     }
   }
 
-  String query(String sql) throws SQLException {
+  public String query(String sql) throws SQLException {
     try (Connection admin = admin();
         var result = admin.createStatement().executeQuery(sql)) {
       result.next();
@@ -239,11 +244,11 @@ final class TestNode implements AutoCloseable {
     }
   }
 
-  void await(Predicate<PostgresView> condition) {
+  public void await(Predicate<PostgresView> condition) {
     await(() -> condition.test(view()), id + " last seen: " + view());
   }
 
-  static void await(BooleanSupplier condition, String what) {
+  public static void await(BooleanSupplier condition, String what) {
     long start = System.nanoTime();
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() - start > LIMIT.toNanos()) {

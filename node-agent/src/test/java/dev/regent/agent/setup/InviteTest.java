@@ -3,7 +3,7 @@ package dev.regent.agent.setup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.regent.agent.postgres.RolePasswords;
+import dev.regent.agent.postgres.layout.RolePasswords;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.DatabaseSettings;

@@ -6,7 +6,7 @@ import dev.regent.agent.actor.AgentCommand;
 import dev.regent.agent.actor.AgentPorts;
 import dev.regent.agent.holder.AgentSetup;
 import dev.regent.agent.holder.AgentState;
-import dev.regent.controller.actor.Measures;
+import dev.regent.controller.actor.metrics.VoterMetrics;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.message.Envelope;
 import dev.regent.protocol.report.NodeReport;
@@ -46,7 +46,7 @@ final class AgentShell implements AgentHost {
             (milestone, token) -> {},
             why -> lost(why, around),
             _ -> Optional.empty(),
-            new Measures());
+            new VoterMetrics());
     this.agent = VirtualSystem.start("agent-" + self, AgentActor.create(ports), process);
   }
 

@@ -1,6 +1,6 @@
 package dev.regent.simulation.actors;
 
-import dev.regent.controller.actor.VoterLogic;
+import dev.regent.controller.actor.voter.VoterLogic;
 import dev.regent.controller.ledger.Replica;
 import dev.regent.controller.voter.Effect;
 import dev.regent.controller.voter.VoterInput;

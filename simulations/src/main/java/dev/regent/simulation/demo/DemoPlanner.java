@@ -1,6 +1,6 @@
 package dev.regent.simulation.demo;
 
-import dev.regent.config.settings.Profile;
+import dev.regent.config.settings.timing.Profile;
 import dev.regent.simulation.harness.cluster.ClusterDirectory;
 import dev.regent.simulation.harness.cluster.ClusterPlan;
 import dev.regent.simulation.harness.cluster.NodeFiles;

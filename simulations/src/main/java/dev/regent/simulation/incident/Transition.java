@@ -1,6 +1,6 @@
 package dev.regent.simulation.incident;
 
-import dev.regent.controller.http.view.EventReasons;
+import dev.regent.controller.http.view.text.EventReasons;
 import dev.regent.protocol.event.GrantReason;
 import dev.regent.protocol.event.RevokeReason;
 import dev.regent.protocol.event.SyncReason;

@@ -1,6 +1,6 @@
 package dev.regent.simulation.incident;
 
-import dev.regent.config.settings.Profile;
+import dev.regent.config.settings.timing.Profile;
 import dev.regent.protocol.event.RevokeReason;
 import dev.regent.simulation.incident.Recorded.Moment;
 import dev.regent.simulation.scenario.Step;

@@ -7,7 +7,7 @@ import dev.regent.agent.cli.syntax.HelpText;
 import dev.regent.agent.cli.syntax.Syntax;
 import dev.regent.agent.process.Failure;
 import dev.regent.agent.process.Libc;
-import dev.regent.config.settings.Profile;
+import dev.regent.config.settings.timing.Profile;
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.command.CommandWords;
 import dev.regent.simulation.harness.cluster.ClusterPlan;

@@ -1,6 +1,6 @@
 package dev.regent.simulation.scenario;
 
-import dev.regent.config.settings.Profile;
+import dev.regent.config.settings.timing.Profile;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.simulation.world.WorldSettings;

@@ -2,8 +2,8 @@ package dev.regent.simulation.world;
 
 import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.config.settings.DatabaseSettings;
-import dev.regent.config.settings.Profile;
 import dev.regent.config.settings.VipSettings;
+import dev.regent.config.settings.timing.Profile;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.Member;

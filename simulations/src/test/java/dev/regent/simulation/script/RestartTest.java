@@ -2,8 +2,8 @@ package dev.regent.simulation.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.config.settings.Profile;
-import dev.regent.config.settings.RoleTimings;
+import dev.regent.config.settings.timing.Profile;
+import dev.regent.config.settings.timing.RoleTimings;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.simulation.world.WorldSettings;

@@ -1,7 +1,7 @@
 package dev.regent.controller.http.patroni;
 
 import dev.regent.config.patroni.PatroniValues;
-import dev.regent.controller.http.view.Words;
+import dev.regent.controller.http.view.text.Words;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;

@@ -2,7 +2,7 @@ package dev.regent.controller.http.patroni;
 
 import dev.regent.controller.http.view.NodeViews;
 import dev.regent.controller.http.view.Positions;
-import dev.regent.controller.role.Observations;
+import dev.regent.controller.role.view.Observations;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.MonotonicTime;
@@ -113,7 +113,7 @@ public record Local(
   }
 
   /** PostgreSQL here has settings that wait for its next start. */
-  boolean isRestartPending() {
+  public boolean isRestartPending() {
     return fresh().flatMap(NodeReport::warnings).orElse(List.of()).stream()
         .anyMatch(warning -> warning.code().equals(NodeReport.Warning.PENDING_RESTART));
   }
@@ -130,7 +130,7 @@ public record Local(
     return syncRole() != SyncRole.REPLICA;
   }
 
-  SyncRole syncRole() {
+  public SyncRole syncRole() {
     return voter
         .replica()
         .state()

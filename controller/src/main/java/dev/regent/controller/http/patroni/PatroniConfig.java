@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.regent.config.patroni.PatroniValues;
 import dev.regent.config.patroni.PatroniValues.SynchronousMode;
 import dev.regent.controller.http.patroni.PatroniOrders.Parsed;
-import dev.regent.controller.http.view.Words;
+import dev.regent.controller.http.view.text.Words;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.state.DatabaseState;

@@ -51,7 +51,7 @@ public record PatroniView(
    * The release of Patroni whose paths and fields these are. Tools compare it to know what the
    * fields mean, so it is a number of Patroni's.
    */
-  static final String SPOKEN = "4.1.0";
+  public static final String SPOKEN = "4.1.0";
 
   private static final DateTimeFormatter TIMESTAMP =
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSSSSSxxx").withZone(ZoneOffset.UTC);

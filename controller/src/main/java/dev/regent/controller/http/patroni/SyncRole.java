@@ -6,7 +6,7 @@ package dev.regent.controller.http.patroni;
  * <p>PostgreSQL always waits for a number of standbys out of a set here. When it waits for all of
  * them, each surely has every acknowledged write, as Patroni's synchronous standby has.
  */
-enum SyncRole {
+public enum SyncRole {
   /** Every acknowledged write is on its disk. */
   SYNC_STANDBY("sync_standby"),
   /** Every acknowledged write is on the disks of enough of its set, perhaps not on its own. */

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.regent.controller.http.view.Words;
+import dev.regent.controller.http.view.text.Words;
 import java.io.IOException;
 import java.util.Optional;
 

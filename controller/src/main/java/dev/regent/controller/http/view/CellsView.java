@@ -1,6 +1,6 @@
 package dev.regent.controller.http.view;
 
-import dev.regent.config.settings.OtherCell;
+import dev.regent.config.settings.local.OtherCell;
 import dev.regent.protocol.Endpoint;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package dev.regent.controller.http.view;
 
+import dev.regent.controller.http.view.text.Words;
 import dev.regent.protocol.NodeId;
 import java.util.Optional;
 

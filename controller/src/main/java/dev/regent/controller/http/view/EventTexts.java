@@ -1,5 +1,7 @@
 package dev.regent.controller.http.view;
 
+import dev.regent.controller.http.view.text.EventReasons;
+import dev.regent.controller.http.view.text.Words;
 import dev.regent.protocol.HookResult;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Session;

@@ -1,6 +1,7 @@
 package dev.regent.controller.http.view;
 
 import dev.regent.controller.http.view.HistoryView.EntryView;
+import dev.regent.controller.http.view.text.Words;
 import dev.regent.controller.voter.VoterSetup;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.MonotonicTime;

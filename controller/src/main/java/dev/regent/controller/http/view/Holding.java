@@ -1,11 +1,11 @@
 package dev.regent.controller.http.view;
 
 import dev.regent.controller.ledger.Leadership;
-import dev.regent.controller.role.Backlog;
 import dev.regent.controller.role.FailoverDecision;
-import dev.regent.controller.role.Observations;
 import dev.regent.controller.role.Reason;
 import dev.regent.controller.role.RoleDecision;
+import dev.regent.controller.role.view.Backlog;
+import dev.regent.controller.role.view.Observations;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.report.NodeReport;

@@ -1,8 +1,9 @@
 package dev.regent.controller.http.view;
 
 import dev.regent.config.settings.DataNodeSettings;
-import dev.regent.controller.role.RoleView;
+import dev.regent.controller.http.view.text.Words;
 import dev.regent.controller.role.Survivors;
+import dev.regent.controller.role.view.RoleView;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;

@@ -1,6 +1,7 @@
 package dev.regent.controller.http.view;
 
-import dev.regent.controller.actor.Milestones;
+import dev.regent.controller.actor.metrics.Milestones;
+import dev.regent.controller.http.view.text.Words;
 import dev.regent.protocol.DatabaseName;
 import java.util.List;
 

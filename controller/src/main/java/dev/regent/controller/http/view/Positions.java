@@ -1,6 +1,6 @@
 package dev.regent.controller.http.view;
 
-import dev.regent.controller.role.Observations;
+import dev.regent.controller.role.view.Observations;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.NodeId;

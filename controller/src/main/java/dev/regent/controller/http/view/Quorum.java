@@ -1,5 +1,6 @@
 package dev.regent.controller.http.view;
 
+import dev.regent.controller.http.view.text.Words;
 import dev.regent.controller.ledger.Leadership;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.MonotonicTime;

@@ -1,5 +1,6 @@
 package dev.regent.controller.http.view;
 
+import dev.regent.controller.http.view.text.Words;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTask;

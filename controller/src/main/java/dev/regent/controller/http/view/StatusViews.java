@@ -4,8 +4,9 @@ import dev.regent.config.settings.VipSettings;
 import dev.regent.controller.http.view.StatusView.NodeView;
 import dev.regent.controller.http.view.StatusView.PlannedSync;
 import dev.regent.controller.http.view.StatusView.SyncView;
+import dev.regent.controller.http.view.text.Words;
 import dev.regent.controller.role.Reason;
-import dev.regent.controller.voter.Roll;
+import dev.regent.controller.voter.VoterHealthReport;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
@@ -34,7 +35,7 @@ public final class StatusViews {
     PhaseView phase = phase(state);
     Optional<Reason> waiting = Holding.of(voter, now).filter(reason -> reason != Reason.STEADY);
     List<NodeView> nodes = NodeViews.of(voter, now);
-    List<VoterHealth> voters = Roll.of(voter, now);
+    List<VoterHealth> voters = VoterHealthReport.of(voter, now);
     List<String> missing = Redundancy.missing(voter, nodes, voters);
     return new StatusView(
         voter.setup().database().name().name(),

@@ -7,7 +7,7 @@ import dev.regent.agent.cli.syntax.CommonOptions;
 import dev.regent.agent.daemon.LocalServer;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
-import dev.regent.config.settings.LocalPostgres;
+import dev.regent.config.settings.local.LocalPostgres;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

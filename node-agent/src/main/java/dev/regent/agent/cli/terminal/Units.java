@@ -1,6 +1,6 @@
 package dev.regent.agent.cli.terminal;
 
-import dev.regent.config.settings.DurationText;
+import dev.regent.config.settings.check.DurationText;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;

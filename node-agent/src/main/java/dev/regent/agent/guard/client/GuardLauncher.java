@@ -4,7 +4,7 @@ import dev.regent.agent.guard.Guard;
 import dev.regent.agent.guard.GuardFiles;
 import dev.regent.agent.guard.GuardSettings;
 import dev.regent.agent.process.Killer;
-import dev.regent.agent.process.Passage;
+import dev.regent.agent.process.TraversableDirectories;
 import dev.regent.protocol.Session;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -70,7 +70,7 @@ public final class GuardLauncher {
   }
 
   private GuardClient attach() throws IOException {
-    Passage.makeOwn(files.settings().runDirectory());
+    TraversableDirectories.makeOwn(files.settings().runDirectory());
     Files.createDirectories(files.settings().stateDirectory());
     Optional<GuardClient> living = living();
     if (living.isEmpty()) {

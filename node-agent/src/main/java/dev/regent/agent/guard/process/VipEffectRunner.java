@@ -1,6 +1,6 @@
 package dev.regent.agent.guard.process;
 
-import dev.regent.agent.address.Inquiry;
+import dev.regent.agent.address.DuplicateAddressProbe;
 import dev.regent.agent.address.VirtualAddress;
 import dev.regent.agent.clock.BootClock;
 import dev.regent.agent.guard.GuardSettings.VipSettings;
@@ -58,7 +58,7 @@ final class VipEffectRunner {
     if (vip.isEmpty()) {
       return Optional.of("no VIP is configured");
     }
-    Inquiry asked = Inquiry.about(vip);
+    DuplicateAddressProbe asked = DuplicateAddressProbe.about(vip);
     if (!mayHold(add)) {
       return Optional.of("token " + add.token() + " ended before the VIP was added");
     }

@@ -3,8 +3,8 @@ package dev.regent.agent.guard.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.agent.guard.GuardSettings.WatchdogSettings;
-import dev.regent.config.settings.LeaseTimings;
-import dev.regent.config.settings.Profile;
+import dev.regent.config.settings.timing.LeaseTimings;
+import dev.regent.config.settings.timing.Profile;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;

@@ -3,7 +3,7 @@ package dev.regent.simulation.bench.fleet;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.controller.actor.CellWire;
-import dev.regent.controller.actor.Router;
+import dev.regent.controller.actor.transport.Router;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.message.Envelope;

@@ -1,6 +1,6 @@
 package dev.regent.simulation.harness.cluster;
 
-import dev.regent.config.settings.Profile;
+import dev.regent.config.settings.timing.Profile;
 import dev.regent.simulation.harness.os.CannotStart;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

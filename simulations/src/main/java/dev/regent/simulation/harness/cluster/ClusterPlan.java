@@ -1,6 +1,6 @@
 package dev.regent.simulation.harness.cluster;
 
-import dev.regent.config.settings.Profile;
+import dev.regent.config.settings.timing.Profile;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProtectionMode;

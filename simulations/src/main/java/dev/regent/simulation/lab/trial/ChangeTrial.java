@@ -1,7 +1,7 @@
 package dev.regent.simulation.lab.trial;
 
 import dev.regent.agent.cli.Main;
-import dev.regent.config.settings.Profile;
+import dev.regent.config.settings.timing.Profile;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.simulation.harness.cluster.ClusterPlan;

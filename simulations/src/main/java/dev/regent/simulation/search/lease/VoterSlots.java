@@ -1,8 +1,8 @@
 package dev.regent.simulation.search.lease;
 
 import dev.regent.controller.ledger.Leadership;
-import dev.regent.controller.role.LeaderMemory;
-import dev.regent.controller.role.Observations;
+import dev.regent.controller.role.view.LeaderMemory;
+import dev.regent.controller.role.view.Observations;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.controller.voter.Watch;
 import dev.regent.protocol.MonotonicTime;

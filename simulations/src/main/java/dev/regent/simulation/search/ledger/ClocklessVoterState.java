@@ -2,9 +2,9 @@ package dev.regent.simulation.search.ledger;
 
 import dev.regent.controller.lease.LeaseSlot;
 import dev.regent.controller.ledger.Leadership;
-import dev.regent.controller.role.LeaderMemory;
-import dev.regent.controller.role.Observations;
-import dev.regent.controller.role.Upkeep;
+import dev.regent.controller.role.view.LeaderMemory;
+import dev.regent.controller.role.view.Observations;
+import dev.regent.controller.role.view.Upkeep;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.controller.voter.Watch;
 import dev.regent.protocol.Format;

@@ -1,6 +1,6 @@
 package dev.regent.simulation.search.ledger;
 
-import dev.regent.config.settings.Profile;
+import dev.regent.config.settings.timing.Profile;
 import dev.regent.controller.ledger.Leadership;
 import dev.regent.controller.ledger.Replica;
 import dev.regent.controller.voter.VoterInput;

@@ -1,6 +1,6 @@
 package dev.regent.simulation.search.model;
 
-import dev.regent.config.settings.LeaseTimings;
+import dev.regent.config.settings.timing.LeaseTimings;
 import java.time.Duration;
 
 /**

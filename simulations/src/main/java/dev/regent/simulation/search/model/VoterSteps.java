@@ -1,6 +1,6 @@
 package dev.regent.simulation.search.model;
 
-import dev.regent.config.settings.LeaseTimings;
+import dev.regent.config.settings.timing.LeaseTimings;
 import dev.regent.controller.ledger.Replica;
 import dev.regent.controller.voter.Effect;
 import dev.regent.controller.voter.VoterInput;

@@ -1,6 +1,6 @@
 package dev.regent.simulation.world.node;
 
-import dev.regent.controller.journal.SecondPlace;
+import dev.regent.controller.journal.HighWaterMarkStore;
 import dev.regent.controller.ledger.Replica;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.journal.HighWaterMark;
@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  * What a machine keeps: the voter's journal and, apart from it, the voter's mark, the guard's
  * counter and pause.
  */
-public final class Disk implements SecondPlace {
+public final class Disk implements HighWaterMarkStore {
   private final List<Stored> journal = new ArrayList<>();
   private final List<Object> files = new ArrayList<>();
   private Replica replica;

@@ -2,8 +2,8 @@ package dev.regent.simulation.world.node;
 
 import dev.regent.agent.actor.OwnVoter;
 import dev.regent.agent.holder.AgentSetup;
-import dev.regent.config.settings.LeaseTimings;
-import dev.regent.config.settings.Profile;
+import dev.regent.config.settings.timing.LeaseTimings;
+import dev.regent.config.settings.timing.Profile;
 import dev.regent.controller.voter.VoterSetup;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.NodeId;

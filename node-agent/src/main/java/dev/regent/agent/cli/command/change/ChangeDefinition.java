@@ -6,7 +6,7 @@ import dev.regent.agent.cli.syntax.CommonOptions;
 import dev.regent.agent.cli.syntax.Option;
 import dev.regent.agent.cli.syntax.Syntax;
 import dev.regent.agent.cli.terminal.Units;
-import dev.regent.config.settings.DurationText;
+import dev.regent.config.settings.check.DurationText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package dev.regent.agent.cli.command.change;
 
 import dev.regent.agent.cli.client.ApiRevision;
 import dev.regent.agent.cli.syntax.Arguments;
-import dev.regent.controller.http.view.TimeText;
+import dev.regent.controller.http.view.text.TimeText;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.LocalTime;

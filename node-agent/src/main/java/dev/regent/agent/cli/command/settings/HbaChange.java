@@ -9,11 +9,11 @@ import dev.regent.agent.cli.command.LocalServers;
 import dev.regent.agent.cli.command.change.ChangeDefinition;
 import dev.regent.agent.cli.command.change.OutcomeReporter;
 import dev.regent.agent.daemon.LocalServer;
-import dev.regent.agent.postgres.RulesInForce;
-import dev.regent.agent.postgres.SuperuserAccess;
+import dev.regent.agent.postgres.hba.RulesInForce;
+import dev.regent.agent.postgres.hba.SuperuserAccess;
 import dev.regent.config.postgres.FileSyntaxException;
-import dev.regent.config.settings.EngineKind;
-import dev.regent.config.settings.LocalPostgres;
+import dev.regent.config.settings.local.EngineKind;
+import dev.regent.config.settings.local.LocalPostgres;
 import java.io.IOException;
 import java.util.Optional;
 

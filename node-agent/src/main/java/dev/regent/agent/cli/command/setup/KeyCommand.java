@@ -9,10 +9,10 @@ import dev.regent.agent.cli.syntax.CommonOptions;
 import dev.regent.agent.cli.syntax.Syntax;
 import dev.regent.agent.daemon.NodeKey;
 import dev.regent.agent.process.Failure;
-import dev.regent.agent.process.Passage;
+import dev.regent.agent.process.TraversableDirectories;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
-import dev.regent.config.settings.LocalSettings;
+import dev.regent.config.settings.local.LocalSettings;
 import dev.regent.controller.tls.KeyMaker;
 import dev.regent.controller.tls.MemberKey;
 import java.io.IOException;
@@ -54,7 +54,7 @@ public final class KeyCommand extends ParsedCommand {
   private static int print(LocalSettings local, Terminal terminal) {
     try {
       Path file = NodeKey.file(local);
-      Passage.make(Path.of(local.stateDirectory()));
+      TraversableDirectories.make(Path.of(local.stateDirectory()));
       KeyMaker.make(file, local.self());
       terminal.out().printf("%s = \"%s\"%n", local.self(), MemberKey.read(file).digest());
       return ExitCodes.OK;

@@ -16,7 +16,7 @@ import dev.regent.agent.setup.SetupRefused;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.CellSettings;
-import dev.regent.config.settings.LocalSettings;
+import dev.regent.config.settings.local.LocalSettings;
 import dev.regent.controller.tls.Authority;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;

@@ -22,7 +22,7 @@ import dev.regent.agent.setup.OwnMachine;
 import dev.regent.agent.setup.SetupFiles;
 import dev.regent.agent.setup.SetupRefused;
 import dev.regent.config.settings.NodeRole;
-import dev.regent.config.settings.Texts;
+import dev.regent.config.settings.check.ValueFormats;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Invariants;
 import java.io.IOException;
@@ -187,7 +187,7 @@ public final class SetupCommand extends ParsedCommand {
             VIP_OPTION,
             "Virtual IP address for the primary, such as 10.0.0.100/24, or none:",
             terminal);
-    if (!address.equals(NONE) && !(VIP.matcher(address).matches() && Texts.isVip(address))) {
+    if (!address.equals(NONE) && !(VIP.matcher(address).matches() && ValueFormats.isVip(address))) {
       throw new Prompt.Missing(
           "%s must be an IPv4 address with a prefix length, such as 10.0.0.100/24, or none; got: %s"
               .formatted(VIP_OPTION.name(), address));

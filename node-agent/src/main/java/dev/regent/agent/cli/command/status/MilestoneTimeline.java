@@ -4,7 +4,7 @@ import dev.regent.agent.cli.client.JsonObject;
 import dev.regent.agent.cli.terminal.Styled;
 import dev.regent.agent.cli.terminal.Table;
 import dev.regent.agent.cli.terminal.Text;
-import dev.regent.controller.http.view.TimeText;
+import dev.regent.controller.http.view.text.TimeText;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;

@@ -1,6 +1,6 @@
 package dev.regent.simulation.mutants.scene.lease;
 
-import dev.regent.config.settings.Profile;
+import dev.regent.config.settings.timing.Profile;
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;

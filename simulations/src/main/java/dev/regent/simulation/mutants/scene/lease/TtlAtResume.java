@@ -1,7 +1,7 @@
 package dev.regent.simulation.mutants.scene.lease;
 
-import dev.regent.config.settings.LeaseTimings;
-import dev.regent.config.settings.Profile;
+import dev.regent.config.settings.timing.LeaseTimings;
+import dev.regent.config.settings.timing.Profile;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.state.Phase;

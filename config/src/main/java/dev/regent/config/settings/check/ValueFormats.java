@@ -1,0 +1,116 @@
+package dev.regent.config.settings.check;
+
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.util.Arrays;
+import java.util.regex.Pattern;
+
+/** The forms of single values, each with the sentence that says what is allowed. */
+public final class ValueFormats {
+  public static final String HOST_ALLOWED =
+      "a host name or an IPv4 address that names one machine, such as db1.example.org or 10.0.0.1";
+  public static final String PORT_ALLOWED = "a port from 1 to 65535";
+  public static final String VIP_ALLOWED =
+      "a unicast address with its prefix length, such as 10.0.0.100/24 or 2001:db8::100/64";
+  public static final String DEVICE_ALLOWED = "a network device, such as eth0 or lo";
+  public static final String CELL_NAME_ALLOWED =
+      "a lowercase letter, then up to 39 lowercase letters, digits and -";
+  public static final String USER_ALLOWED =
+      "an operating-system user other than root, such as postgres";
+
+  private static final Pattern HOST =
+      Pattern.compile(
+          "(?=.{1,253}$)[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?"
+              + "(\\.[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?)*");
+  private static final Pattern DIGITS_AND_DOTS = Pattern.compile("[0-9.]+");
+  private static final Pattern FOUR_NUMBERS = Pattern.compile("[0-9]{1,3}(\\.[0-9]{1,3}){3}");
+  private static final Pattern PREFIX_LENGTH = Pattern.compile("[0-9]{1,3}");
+  private static final Pattern DEVICE = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_.@-]{0,14}");
+  private static final Pattern CELL_NAME = Pattern.compile("[a-z][a-z0-9-]{0,39}");
+  private static final Pattern USER = Pattern.compile("[a-z_][a-z0-9_-]{0,31}");
+
+  private static final Pattern SETTING_NAME =
+      Pattern.compile("(?=.{1,200}$)[\\p{L}_][\\p{L}\\w]*+(?:\\.[\\p{L}_][\\p{L}\\w]*+)?");
+
+  private ValueFormats() {}
+
+  /** Whether postgresql.conf accepts the text as the name of a setting. */
+  public static boolean isSettingName(String text) {
+    return SETTING_NAME.matcher(text).matches();
+  }
+
+  /** A name, or an address that names one machine; not 0.0.0.0 and not a mistyped address. */
+  public static boolean isHost(String text) {
+    return DIGITS_AND_DOTS.matcher(text).matches()
+        ? isAddressOfOneMachine(text)
+        : HOST.matcher(text).matches();
+  }
+
+  public static boolean isPort(long number) {
+    return number >= 1 && number <= 65535;
+  }
+
+  /** An address of one machine, IPv4 or IPv6, with a prefix length that such an address has. */
+  public static boolean isVip(String text) {
+    int slash = text.indexOf('/');
+    if (slash <= 0) {
+      return false;
+    }
+    String address = text.substring(0, slash);
+    String prefix = text.substring(slash + 1);
+    return address.contains(":")
+        ? isIpv6OfOneMachine(address) && isPrefixLength(prefix, 128)
+        : isAddressOfOneMachine(address) && isPrefixLength(prefix, 32);
+  }
+
+  public static boolean isDevice(String text) {
+    return DEVICE.matcher(text).matches();
+  }
+
+  public static boolean isCellName(String text) {
+    return CELL_NAME.matcher(text).matches();
+  }
+
+  public static boolean isUser(String text) {
+    return isUserNumber(text) || (USER.matcher(text).matches() && !text.equals("root"));
+  }
+
+  public static boolean isUserNumber(String text) {
+    return text.matches("[1-9][0-9]{0,8}");
+  }
+
+  private static boolean isPrefixLength(String text, int most) {
+    if (!PREFIX_LENGTH.matcher(text).matches()) {
+      return false;
+    }
+    int length = Integer.parseInt(text);
+    return length >= 1 && length <= most;
+  }
+
+  /** Clients cannot name one of a single link: it means another machine on each device. */
+  private static boolean isIpv6OfOneMachine(String text) {
+    if (text.contains("%")) {
+      return false;
+    }
+    try {
+      InetAddress address = InetAddress.ofLiteral(text);
+      return address instanceof Inet6Address
+          && !address.isAnyLocalAddress()
+          && !address.isMulticastAddress()
+          && !address.isLinkLocalAddress();
+    } catch (IllegalArgumentException mistyped) {
+      return false;
+    }
+  }
+
+  /** Neither "this network" (0.x) nor multicast, reserved and broadcast (224 and above). */
+  private static boolean isAddressOfOneMachine(String text) {
+    if (!FOUR_NUMBERS.matcher(text).matches()) {
+      return false;
+    }
+    int[] numbers = Arrays.stream(text.split("\\.", -1)).mapToInt(Integer::parseInt).toArray();
+    return numbers[0] >= 1
+        && numbers[0] <= 223
+        && Arrays.stream(numbers).allMatch(number -> number <= 255);
+  }
+}

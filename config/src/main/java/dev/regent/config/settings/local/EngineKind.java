@@ -1,0 +1,7 @@
+package dev.regent.config.settings.local;
+
+/** Which database server a node manages. */
+public enum EngineKind {
+  POSTGRESQL,
+  OPENGAUSS
+}

@@ -1,0 +1,32 @@
+package dev.regent.config.settings.local;
+
+import dev.regent.config.settings.check.ValueFormats;
+import dev.regent.protocol.Endpoint;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A PgBouncer before a server, whose clients wait while another one becomes the primary.
+ *
+ * @param database by PgBouncer's own name for it; empty: all that it serves
+ */
+public record PgBouncer(Endpoint endpoint, Optional<String> database) {
+  public static final String ALLOWED = "HOST:PORT or HOST:PORT/DATABASE, as 10.0.0.21:6432";
+
+  private static final Pattern FORM =
+      Pattern.compile("([^:/]+):([0-9]{1,5})(?:/([A-Za-z0-9_.-]{1,63}))?");
+
+  /** Empty for what has another form. */
+  public static Optional<PgBouncer> parse(String text) {
+    Matcher parts = FORM.matcher(text);
+    if (!parts.matches() || !ValueFormats.isHost(parts.group(1))) {
+      return Optional.empty();
+    }
+    int port = Integer.parseInt(parts.group(2));
+    return ValueFormats.isPort(port)
+        ? Optional.of(
+            new PgBouncer(new Endpoint(parts.group(1), port), Optional.ofNullable(parts.group(3))))
+        : Optional.empty();
+  }
+}

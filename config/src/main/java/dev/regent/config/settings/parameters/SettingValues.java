@@ -1,0 +1,56 @@
+package dev.regent.config.settings.parameters;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Values of PostgreSQL's settings in all the ways that it reads them. */
+final class SettingValues {
+  private static final Pattern AMOUNT =
+      Pattern.compile("(-?[0-9]+(?:\\.[0-9]*)?)\\s*(us|ms|s|min|h|d)?");
+  private static final Map<String, Double> MILLISECONDS =
+      Map.of("us", 0.001, "ms", 1.0, "s", 1e3, "min", 6e4, "h", 3.6e6, "d", 8.64e7);
+
+  private SettingValues() {}
+
+  /**
+   * Whether both mean the same: {@code off}, {@code no} and {@code 0}; {@code 0} and {@code 0s}.
+   */
+  static boolean same(String one, String other) {
+    return plain(one).equals(plain(other));
+  }
+
+  private static String plain(String value) {
+    String small = value.strip().toLowerCase(Locale.ROOT);
+    if (List.of("off", "false", "no", "f", "n").contains(small)
+        || small.matches("0(\\.0*)?\\s*[a-z]*")) {
+      return "0";
+    }
+    return List.of("on", "true", "yes", "t", "y").contains(small) ? "1" : small;
+  }
+
+  /** A time; a bare number counts in {@code unit}. Empty when it is none, or below zero. */
+  static Optional<Duration> time(String value, String unit) {
+    Matcher amount = AMOUNT.matcher(value.strip());
+    if (!amount.matches() || value.strip().startsWith("-")) {
+      return Optional.empty();
+    }
+    String given = amount.group(2) == null ? unit : amount.group(2);
+    double milliseconds =
+        Double.parseDouble(amount.group(1))
+            * Objects.requireNonNull(MILLISECONDS.get(given), given);
+    return Optional.of(Duration.ofMillis((long) Math.min(milliseconds, Long.MAX_VALUE)));
+  }
+
+  /** A whole number; PostgreSQL says itself what is wrong with another text. */
+  static Optional<Integer> number(String value) {
+    return value.strip().matches("[0-9]{1,9}")
+        ? Optional.of(Integer.parseInt(value.strip()))
+        : Optional.empty();
+  }
+}

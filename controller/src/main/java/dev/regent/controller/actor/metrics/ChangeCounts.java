@@ -1,0 +1,83 @@
+package dev.regent.controller.actor.metrics;
+
+import dev.regent.protocol.Revision;
+import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.event.RevokeReason;
+import dev.regent.protocol.journal.Entry;
+import dev.regent.protocol.state.Phase;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Counts the changes of one database's primary as this node accepts their ledger entries. Like
+ * every Prometheus counter, it starts at zero with the daemon. Any thread may use it.
+ */
+public final class ChangeCounts {
+  private final Map<RevokeReason, Long> revoked = new EnumMap<>(RevokeReason.class);
+  private final Map<String, Stay> stays = new TreeMap<>();
+  private Revision last = Revision.NONE;
+
+  /** The phase of the last entry, if it is one that is timed, and when that phase began. */
+  private String phase = "";
+
+  private Instant since = Instant.EPOCH;
+
+  /**
+   * How often a phase was left, and how long it lasted in all.
+   *
+   * @param total by the wall clocks of the leaders, which may have been set meanwhile
+   */
+  public record Stay(long count, Duration total) {
+    private Stay and(Duration more) {
+      return new Stay(count + 1, total.plus(more.isNegative() ? Duration.ZERO : more));
+    }
+  }
+
+  /** How often a primary was revoked for each reason, and the stays in each phase of a change. */
+  public record Counted(Map<RevokeReason, Long> revoked, Map<String, Stay> stays) {}
+
+  /** Nothing is counted yet; each reason is there, since a rise from nothing is none. */
+  public ChangeCounts() {
+    for (RevokeReason reason : RevokeReason.values()) {
+      revoked.put(reason, 0L);
+    }
+    for (String name : List.of("switching-over", "revoked", "granted")) {
+      stays.put(name, new Stay(0, Duration.ZERO));
+    }
+  }
+
+  /** Counts {@code entry} if it is new. The first entry, from before the start, is not counted. */
+  public synchronized void observe(Entry entry) {
+    if (!entry.revision().isAbove(last)) {
+      return;
+    }
+    if (!last.equals(Revision.NONE) && entry.event() instanceof LedgerEvent.PrimaryRevoked event) {
+      revoked.merge(event.reason(), 1L, Long::sum);
+    }
+    last = entry.revision();
+    String entered = name(entry.state().phase());
+    if (!entered.equals(phase)) {
+      stays.computeIfPresent(phase, (_, stay) -> stay.and(Duration.between(since, entry.at())));
+      phase = entered;
+      since = entry.at();
+    }
+  }
+
+  /** What was counted until now. */
+  public synchronized Counted counted() {
+    return new Counted(new EnumMap<>(revoked), new TreeMap<>(stays));
+  }
+
+  private static String name(Phase phase) {
+    return switch (phase) {
+      case Phase.SwitchingOver _ -> "switching-over";
+      case Phase.Revoked _ -> "revoked";
+      case Phase.Granted _ -> "granted";
+      case Phase _ -> "";
+    };
+  }
+}

@@ -1,0 +1,168 @@
+package dev.regent.controller.http;
+
+import akka.http.javadsl.model.HttpHeader;
+import akka.http.javadsl.model.HttpRequest;
+import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.model.headers.RawHeader;
+import akka.http.javadsl.model.headers.TlsSessionInfo;
+import dev.regent.config.settings.AccessRole;
+import dev.regent.config.settings.AccessToken;
+import dev.regent.config.settings.CellSecurity;
+import dev.regent.config.settings.CellSettings;
+import dev.regent.config.settings.NodeRole;
+import dev.regent.controller.tls.MemberTls;
+import dev.regent.controller.voter.VoterState;
+import dev.regent.protocol.Command;
+import dev.regent.protocol.Endpoint;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.state.Scheduled;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** A port of a node: who is known there, and may do what. */
+public sealed interface HttpAuthenticator {
+  /** Of an open cell, in plain HTTP: whoever reaches it may do everything. */
+  record Open() implements HttpAuthenticator {}
+
+  /**
+   * Of a secured cell, in plain HTTP: nobody is known.
+   *
+   * @param commands where the rest is answered
+   */
+  record Plain(Endpoint commands) implements HttpAuthenticator {}
+
+  /**
+   * Of a secured cell, by TLS: who shows a node's key has read it as root on that machine; others
+   * have a token.
+   *
+   * @param cell of the moment: its data nodes' keys may do everything, a witness' key reads, and it
+   *     has the tokens
+   */
+  record Keyed(MemberTls tls, Supplier<CellSettings> cell) implements HttpAuthenticator {
+    private static final String BEARER = "bearer ";
+
+    /** By the better of what is shown. */
+    private Caller known(HttpRequest request) {
+      return Stream.of(byKey(request), byCertificate(request), byToken(request))
+          .flatMap(Optional::stream)
+          .max(Comparator.comparing(caller -> caller.role().orElseThrow()))
+          .orElse(Caller.NOBODY);
+    }
+
+    private Optional<Caller> byKey(HttpRequest request) {
+      return request
+          .getHeader(TlsSessionInfo.class)
+          .flatMap(info -> tls.caller(info.getSession()))
+          .map(node ->
+              caller(
+                  isDataNode(node) ? AccessRole.ADMIN : AccessRole.READER, "the key of " + node));
+    }
+
+    private boolean isDataNode(NodeId node) {
+      return cell.get().node(node).filter(it -> it.role() == NodeRole.DATA).isPresent();
+    }
+
+    private Optional<Caller> byToken(HttpRequest request) {
+      return request
+          .getHeader("Authorization")
+          .map(HttpHeader::value)
+          .filter(value -> value.toLowerCase(Locale.ROOT).startsWith(BEARER))
+          .map(value -> AccessToken.digest(value.substring(BEARER.length()).strip()))
+          .flatMap(digest -> listed(CellSecurity::tokens, digest, "the token of "));
+    }
+
+    private Optional<Caller> byCertificate(HttpRequest request) {
+      return request
+          .getHeader(TlsSessionInfo.class)
+          .flatMap(info -> MemberTls.shown(info.getSession()))
+          .flatMap(key -> listed(CellSecurity::clients, key.hex(), "the certificate of "));
+    }
+
+    private Optional<Caller> listed(
+        Function<CellSecurity, Map<String, AccessToken>> list, String digest, String proof) {
+      return cell.get().security().map(list).orElse(Map.of()).entrySet().stream()
+          .filter(known -> known.getValue().digest().equals(digest))
+          .findFirst()
+          .map(known -> caller(known.getValue().role(), proof + known.getKey()));
+    }
+
+    private static Caller caller(AccessRole role, String proof) {
+      return new Caller(Optional.of(role), Optional.of(proof));
+    }
+  }
+
+  /** Who asks. */
+  default Caller caller(HttpRequest request) {
+    return switch (this) {
+      case Open _ -> new Caller(Optional.of(AccessRole.ADMIN), Optional.empty());
+      case Plain _ -> Caller.NOBODY;
+      case Keyed keyed -> keyed.known(request);
+    };
+  }
+
+  /**
+   * The refusal for a caller that may not give all of these commands, or empty if it may.
+   *
+   * @param voter this node's replica, which knows the scheduled commands
+   */
+  default Optional<HttpResponse> refusal(
+      Caller caller, List<Command> commands, Optional<VoterState> voter) {
+    List<Scheduled> scheduled =
+        voter.flatMap(it -> it.replica().state()).map(DatabaseState::scheduled).orElse(List.of());
+    return commands.stream()
+        .filter(command -> !caller.may(Optional.of(RequiredRole.by(command, scheduled))))
+        .findFirst()
+        .map(command ->
+            command instanceof Command.Cancel cancel
+                    && scheduled.stream()
+                        .noneMatch(one -> one.operation().equals(cancel.operation()))
+                ? Reply.error(
+                    404,
+                    "unknown",
+                    "this node knows of no scheduled operation %s; see regent status"
+                        .formatted(cancel.operation()))
+                : refusal(caller, RequiredRole.by(command, scheduled)));
+  }
+
+  /** The answer to somebody who may not have, or do, what {@code needed} may. */
+  default HttpResponse refusal(Caller caller, AccessRole needed) {
+    String role = needed.name().toLowerCase(Locale.ROOT);
+    return switch (this) {
+      case Open _ -> throw new IllegalStateException("everybody may do everything here");
+      case Plain(var commands) ->
+          forbidden(
+              403,
+              "the cluster is secured, so this port serves only health checks and metrics; the rest"
+                  + " is"
+                  + " at https://%s, for root on a cluster node and for clients with an API token"
+                      .formatted(commands));
+      case Keyed _ ->
+          caller
+              .proof()
+              .map(proof ->
+                  forbidden(
+                      403,
+                      "%s is not enough for this request, which requires the role %s"
+                          .formatted(proof, role)))
+              .orElseGet(() ->
+                  forbidden(
+                          401,
+                          "the request has no node key and no valid API token; run it"
+                              + " as root on a node"
+                              + " of the cluster, or use a token with the role "
+                              + role)
+                      .addHeader(RawHeader.create("WWW-Authenticate", "Bearer")));
+    };
+  }
+
+  private static HttpResponse forbidden(int status, String message) {
+    return Reply.error(status, "forbidden", message);
+  }
+}

@@ -1,0 +1,92 @@
+package dev.regent.controller.http;
+
+import akka.http.javadsl.model.HttpRequest;
+import dev.regent.config.settings.AccessRole;
+import dev.regent.controller.http.patroni.Probe;
+import dev.regent.controller.http.view.SettingsView;
+import dev.regent.protocol.Command;
+import dev.regent.protocol.state.Scheduled;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What each route and each command asks of its caller; this is the one place that says so.
+ *
+ * <ol>
+ *   <li>Health paths and metrics ask for nothing, since load balancers and monitoring have no key.
+ *       Nor do the files of the live page, which say nothing of the cell.
+ *   <li>Settings and access rules may hold commands and passwords: {@link AccessRole#ADMIN}.
+ *   <li>A command: {@link AccessRole#OPERATOR} before its body is looked at, and then what is said
+ *       here of that command.
+ *   <li>Everything else, also what nobody thought of: {@link AccessRole#READER}.
+ * </ol>
+ */
+final class RequiredRole {
+  private static final List<String> READING = List.of("GET", "HEAD", "OPTIONS");
+  private static final String METRICS = "metrics";
+
+  private RequiredRole() {}
+
+  /** The path's parts, as if no slash were written twice. */
+  static List<String> segments(HttpRequest request) {
+    return Arrays.stream(request.getUri().path().split("/", -1))
+        .filter(segment -> !segment.isEmpty())
+        .toList();
+  }
+
+  static Optional<AccessRole> by(HttpRequest request) {
+    if (!READING.contains(request.method().name())) {
+      return Optional.of(AccessRole.OPERATOR);
+    }
+    List<String> segments = segments(request);
+    String path = String.join("/", segments);
+    boolean isPage = !segments.isEmpty() && segments.getFirst().equals(PageRoutes.UI);
+    if (Probe.of(path).isPresent() || path.equals(METRICS) || isPage) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        SettingsView.PATHS.contains(segments.getLast()) ? AccessRole.ADMIN : AccessRole.READER);
+  }
+
+  /**
+   * An operator keeps the database running; commands that can lose writes or grant access need an
+   * admin. Cancelling a scheduled command needs the same role as that command.
+   *
+   * @param scheduled the scheduled commands that this node knows of
+   */
+  static AccessRole by(Command command, List<Scheduled> scheduled) {
+    return switch (command) {
+      case Command.Try(var wanted) -> by(wanted, scheduled);
+      case Command.Once once -> by(once.command(), scheduled);
+      case Command.Schedule later -> by(later.command(), scheduled);
+      case Command.Cancel cancel ->
+          scheduled.stream()
+              .filter(one -> one.operation().equals(cancel.operation()))
+              .findFirst()
+              .map(one -> by(one.command(), scheduled))
+              .orElse(AccessRole.ADMIN);
+      case Command.Failover failover ->
+          failover.acceptDataLoss() ? AccessRole.ADMIN : AccessRole.OPERATOR;
+      case Command.Switchover _,
+          Command.Pause _,
+          Command.Resume _,
+          Command.SetNode _,
+          Command.RunTask _ ->
+          AccessRole.OPERATOR;
+      case Command.ConfirmFenced _,
+          Command.ConfirmVoterGone _,
+          Command.RecordFence _,
+          Command.RecordHook _,
+          Command.SetMode _,
+          Command.AddNode _,
+          Command.RemoveNode _,
+          Command.SetVote _,
+          Command.SetParameters _,
+          Command.Signed _,
+          Command.RecordSite _,
+          Command.SetAccessRules _ ->
+          AccessRole.ADMIN;
+    };
+  }
+}

@@ -1,0 +1,40 @@
+package dev.regent.controller.http.metrics;
+
+import dev.regent.controller.http.patroni.Local;
+import dev.regent.controller.http.view.Quorum;
+import dev.regent.protocol.DatabaseName;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** What the monitoring routes remember between requests. Any thread may use it. */
+public final class MetricsMemory {
+  private final InstantSource wall;
+
+  private final Map<DatabaseName, Instant> redundantAt = new ConcurrentHashMap<>();
+
+  private final Map<DatabaseName, Instant> quorumAt = new ConcurrentHashMap<>();
+
+  public MetricsMemory(InstantSource wall) {
+    this.wall = wall;
+  }
+
+  /** When it was last found redundant; that is now, if it is. */
+  Optional<Instant> redundantAt(DatabaseName database, boolean now) {
+    if (now) {
+      redundantAt.put(database, wall.instant());
+    }
+    return Optional.ofNullable(redundantAt.get(database));
+  }
+
+  /** When a request last found this node in a majority; the epoch if none has yet. */
+  public Instant quorumAt(Local node) {
+    DatabaseName database = node.voter().setup().database().name();
+    if (Quorum.of(node.voter(), node.now()).held()) {
+      quorumAt.put(database, wall.instant());
+    }
+    return quorumAt.getOrDefault(database, Instant.EPOCH);
+  }
+}

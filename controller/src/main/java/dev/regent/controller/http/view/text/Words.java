@@ -1,0 +1,50 @@
+package dev.regent.controller.http.view.text;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/** Formats values for responses. */
+public final class Words {
+  private static final int EXCERPT_CHARACTERS = 200;
+  private static final int LISTED_PROBLEMS = 20;
+
+  private Words() {}
+
+  /** {@code POSTGRES_DOWN} is written {@code postgres-down}. */
+  public static String of(Enum<?> constant) {
+    return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  /** {@code a, b, c}, or "nobody". */
+  public static String list(Collection<?> values) {
+    return values.isEmpty()
+        ? "nobody"
+        : values.stream().map(Object::toString).collect(Collectors.joining(", "));
+  }
+
+  /** Text from a request as an error quotes it: short, and with control characters escaped. */
+  public static String excerpt(String text) {
+    StringBuilder quoted = new StringBuilder();
+    text.codePoints()
+        .limit(EXCERPT_CHARACTERS)
+        .forEach(code -> {
+          if (Character.isISOControl(code) || Character.getType(code) == Character.SURROGATE) {
+            quoted.append("\\u%04x".formatted(code));
+          } else {
+            quoted.appendCodePoint(code);
+          }
+        });
+    return text.codePointCount(0, text.length()) > EXCERPT_CHARACTERS
+        ? quoted + "..."
+        : quoted.toString();
+  }
+
+  /** The problems of one request as one message of limited length. */
+  public static String problems(List<String> problems) {
+    int omitted = problems.size() - LISTED_PROBLEMS;
+    return problems.stream().limit(LISTED_PROBLEMS).collect(Collectors.joining("; "))
+        + (omitted > 0 ? "; and %d more".formatted(omitted) : "");
+  }
+}

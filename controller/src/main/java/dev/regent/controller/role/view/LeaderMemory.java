@@ -1,0 +1,154 @@
+package dev.regent.controller.role.view;
+
+import dev.regent.protocol.MonotonicTime;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.Revision;
+import dev.regent.protocol.Session;
+import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.journal.Entry;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * What a leader remembers while it leads, and forgets with its term. Nothing here is needed for
+ * safety: a new leader starts with none of it (R2).
+ *
+ * @param leadingSince when the term was won
+ * @param committedAt when the newest entry was committed
+ * @param phaseSince when the newest change of phase was committed
+ * @param round the report requests under way (S2)
+ * @param standbys how well each standby keeps up
+ * @param judged the look at a primary that they were last judged by
+ * @param touchedAt when the primary's agent last heard this leader, by its own word (R7)
+ * @param transfers when large settings were last sent (M18)
+ */
+public record LeaderMemory(
+    MonotonicTime leadingSince,
+    MonotonicTime committedAt,
+    MonotonicTime phaseSince,
+    Optional<ReportRound> round,
+    SortedMap<NodeId, StandbyHealth> standbys,
+    Optional<Look> judged,
+    Optional<MonotonicTime> touchedAt,
+    SettingsTransfers transfers) {
+
+  /** The memory of a voter that is not leading. */
+  public static final LeaderMemory NONE = since(MonotonicTime.ZERO);
+
+  /**
+   * A round of report requests.
+   *
+   * @param number distinguishes this round's answers from those of other rounds
+   * @param revision the revision of the revocation that led to the round
+   */
+  public record ReportRound(long number, Revision revision, MonotonicTime startedAt) {}
+
+  /** Identifies one probe of a server, by the session and the number in its reports. */
+  public record Look(Session session, long number) {}
+
+  /** Returns a leader's memory at the start of its term. */
+  public static LeaderMemory since(MonotonicTime now) {
+    return new LeaderMemory(
+        now,
+        now,
+        now,
+        Optional.empty(),
+        Collections.emptySortedMap(),
+        Optional.empty(),
+        Optional.empty(),
+        SettingsTransfers.NONE);
+  }
+
+  /** Records a commit, which also ends the current round of report requests. */
+  public LeaderMemory committing(Entry entry, MonotonicTime now) {
+    boolean phaseChanges =
+        switch (entry.event()) {
+          case LedgerEvent.SyncPlanned planned -> false;
+          case LedgerEvent.SyncSetChanged changed -> false;
+          case LedgerEvent.VoterReplaced replaced -> false;
+          case LedgerEvent.LeaderElected elected -> false;
+          case LedgerEvent.ModeOrdered ordered -> false;
+          case LedgerEvent.ModeRelaxed relaxed -> false;
+          case LedgerEvent.OfMembers change -> false;
+          case LedgerEvent.OfSettings change -> false;
+          case LedgerEvent.SiteChanged changed -> !changed.site().isActive();
+          case LedgerEvent.OfSchedule _, LedgerEvent.HookRan _ -> false;
+          case LedgerEvent.Genesis _,
+              LedgerEvent.BootstrapStarted _,
+              LedgerEvent.PrimaryGranted _,
+              LedgerEvent.RestartPlanned _,
+              LedgerEvent.Promoted _,
+              LedgerEvent.PrimaryRevoked _,
+              LedgerEvent.PrimaryFenced _,
+              LedgerEvent.SwitchoverStarted _,
+              LedgerEvent.SwitchoverAborted _,
+              LedgerEvent.Paused _,
+              LedgerEvent.ResumeRequested _,
+              LedgerEvent.Resumed _ ->
+              true;
+        };
+    return new LeaderMemory(
+        leadingSince,
+        now,
+        phaseChanges ? now : phaseSince,
+        Optional.empty(),
+        standbys,
+        judged,
+        touchedAt,
+        entry.event() instanceof LedgerEvent.OfSettings ? transfers.changed() : transfers);
+  }
+
+  public LeaderMemory with(SettingsTransfers next) {
+    return new LeaderMemory(
+        leadingSince, committedAt, phaseSince, round, standbys, judged, touchedAt, next);
+  }
+
+  public LeaderMemory asking(ReportRound next) {
+    return new LeaderMemory(
+        leadingSince,
+        committedAt,
+        phaseSince,
+        Optional.of(next),
+        standbys,
+        judged,
+        touchedAt,
+        transfers);
+  }
+
+  public LeaderMemory touching(MonotonicTime at) {
+    return new LeaderMemory(
+        leadingSince, committedAt, phaseSince, round, standbys, judged, Optional.of(at), transfers);
+  }
+
+  public LeaderMemory with(NodeId standby, StandbyHealth health) {
+    TreeMap<NodeId, StandbyHealth> next = new TreeMap<>(standbys);
+    next.put(standby, health);
+    return new LeaderMemory(
+        leadingSince,
+        committedAt,
+        phaseSince,
+        round,
+        Collections.unmodifiableSortedMap(next),
+        judged,
+        touchedAt,
+        transfers);
+  }
+
+  public LeaderMemory judging(Look look) {
+    return new LeaderMemory(
+        leadingSince,
+        committedAt,
+        phaseSince,
+        round,
+        standbys,
+        Optional.of(look),
+        touchedAt,
+        transfers);
+  }
+
+  public Optional<StandbyHealth> health(NodeId standby) {
+    return Optional.ofNullable(standbys.get(standby));
+  }
+}

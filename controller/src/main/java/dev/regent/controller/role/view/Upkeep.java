@@ -1,0 +1,50 @@
+package dev.regent.controller.role.view;
+
+import dev.regent.protocol.Revision;
+import dev.regent.protocol.message.VoterHealth;
+import dev.regent.protocol.report.NodeReport.Warning;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What a voter keeps for its status and for its high-water mark. No role depends on it.
+ *
+ * @param committed the highest entry that it knows to be committed
+ * @param warnings what a person should mend here; one of a code
+ * @param voters what its leader last said of all voters
+ * @param leaderFormat the newest format that its leader reads, if the leader said so (M17)
+ */
+public record Upkeep(
+    Revision committed,
+    List<Warning> warnings,
+    List<VoterHealth> voters,
+    Optional<Integer> leaderFormat) {
+  /** The initial value, with no known commit and no warnings. */
+  public static final Upkeep NONE =
+      new Upkeep(Revision.NONE, List.of(), List.of(), Optional.empty());
+
+  public Upkeep knowing(Revision more) {
+    return more.isAbove(committed) ? new Upkeep(more, warnings, voters, leaderFormat) : this;
+  }
+
+  public Upkeep told(List<VoterHealth> health) {
+    return new Upkeep(committed, warnings, health, leaderFormat);
+  }
+
+  public Upkeep withLeaderFormat(Optional<Integer> format) {
+    return new Upkeep(committed, warnings, voters, format);
+  }
+
+  /** Sets the warning for {@code code}, or clears it if {@code message} is empty. */
+  public Upkeep warning(String code, Optional<String> message) {
+    return new Upkeep(
+        committed,
+        Stream.concat(
+                warnings.stream().filter(known -> !known.code().equals(code)),
+                message.map(text -> new Warning(code, text)).stream())
+            .toList(),
+        voters,
+        leaderFormat);
+  }
+}

@@ -1,0 +1,84 @@
+package dev.regent.agent.postgres;
+
+import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.postgres.layout.Layout;
+import dev.regent.agent.postgres.layout.PostgresSettings;
+import dev.regent.agent.postgres.server.ConfigFiles;
+import dev.regent.agent.postgres.server.ServerTls;
+import dev.regent.agent.sql.Quote;
+import dev.regent.config.settings.parameters.ServerParameters;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Makes a data directory of Regent's one that anybody starts: a primary as a primary, and a standby
+ * as one of the present primary.
+ *
+ * <p>What Regent set beside the files is written where ALTER SYSTEM writes, which counts whatever
+ * file a start names. Standbys go on as the role {@code regent_repl}.
+ */
+final class DirectoryRelease {
+  private final PostgresSettings settings;
+  private final Layout layout;
+  private final PostgresFiles files;
+
+  DirectoryRelease(PostgresSettings settings, PostgresFiles files) {
+    this.settings = settings;
+    this.layout = Layout.of(settings);
+    this.files = files;
+  }
+
+  /** Nothing of it matters to a server that runs: it is for the next start. */
+  void prepare(boolean writable) throws IOException {
+    Map<String, String> values = new TreeMap<>(settings.extraSettings());
+    values.keySet().removeIf(ServerParameters::isOwned);
+    values.put("port", Integer.toString(settings.endpoint().port()));
+    values.put("listen_addresses", settings.extraSettings().getOrDefault("listen_addresses", "*"));
+    new ServerTls(settings).handBack(files).forEach(values::putIfAbsent);
+    if (!writable) {
+      values.putAll(following());
+    }
+    alter(values);
+    Path signal = layout.standbySignal();
+    files.delete(signal);
+    if (!writable) {
+      files.write(signal, "");
+    }
+  }
+
+  /**
+   * As the standby follows and applies now, but with the password, since the file that has it goes.
+   */
+  private Map<String, String> following() throws IOException {
+    Map<String, String> plain = ConfigFiles.written(files, layout.dynamic());
+    plain.keySet().removeIf(name -> !name.startsWith("primary_"));
+    plain.putAll(ConfigFiles.written(files, layout.delay()));
+    plain.computeIfPresent(
+        "primary_conninfo",
+        (_, conninfo) ->
+            conninfo
+                    .replaceAll(ServerTls.IN_CONNINFO, "")
+                    .replaceFirst("passfile='(\\\\.|[^'\\\\])*'", "")
+                + " password="
+                + Quote.conninfo(settings.secrets().replication()));
+    return plain;
+  }
+
+  private void alter(Map<String, String> values) throws IOException {
+    Path auto = layout.data().resolve("postgresql.auto.conf");
+
+    String kept =
+        ConfigFiles.lines(files.read(auto).orElse(""))
+            .filter(line -> !values.containsKey(line.split("=", 2)[0].strip()))
+            .map(line -> line + "\n")
+            .collect(Collectors.joining());
+    String added =
+        values.entrySet().stream()
+            .map(value -> value.getKey() + " = " + Quote.setting(value.getValue()) + "\n")
+            .collect(Collectors.joining());
+    files.write(auto, kept + added);
+  }
+}

@@ -1,0 +1,119 @@
+package dev.regent.agent.postgres.archive;
+
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.postgres.sql.SqlSession;
+import dev.regent.agent.postgres.wal.ArchiveStatus;
+import dev.regent.agent.postgres.wal.SkippedTimelines;
+import dev.regent.agent.process.Libc;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Whether WAL reaches the archive. When it does not, PostgreSQL says so in its log only, and keeps
+ * what waits until the volume is full; a backup restored meanwhile ends where the archive does.
+ *
+ * <p>Looks now and then, on the session of the one who observes the server.
+ */
+public final class ArchiveMonitor {
+  private static final Logger LOG = LoggerFactory.getLogger(ArchiveMonitor.class);
+
+  private static final String WARNING = "archiving";
+  private static final Duration INTERVAL = Duration.ofSeconds(10);
+  private static final Duration INTERVAL_AT_WORK = Duration.ofSeconds(2);
+  private static final String QUERY =
+      "SELECT current_setting('archive_mode'), archived_count, coalesce(last_failed_wal, ''),"
+          + " coalesce(last_failed_time > coalesce(last_archived_time, '-infinity'), false),"
+          + " current_setting('archive_command') <> ''"
+          + " OR coalesce(current_setting('archive_library', true), '') <> ''"
+          + " FROM pg_stat_archiver";
+
+  private final ServerContext server;
+  private final ArchiveStatus status;
+  private final SkippedTimelines skipped;
+  private final ArchivePosition soFar;
+  private final MissedSegments missed;
+  private Optional<Long> lookedAt = Optional.empty();
+  private Optional<ArchiverHealth> health = Optional.empty();
+
+  public ArchiveMonitor(ServerContext server) {
+    this.server = server;
+    this.status = new ArchiveStatus(server.layout().wal(), server.files());
+    this.skipped = new SkippedTimelines(server.layout(), server.files());
+    this.soFar = new ArchivePosition(server);
+    this.missed = new MissedSegments(status);
+  }
+
+  public void lookSometimes(SqlSession session, boolean inRecovery) {
+    Duration interval = missed.isAtWork() ? INTERVAL_AT_WORK : INTERVAL;
+    if (lookedAt.isPresent() && !server.waits().passed(lookedAt.get(), interval)) {
+      return;
+    }
+    lookedAt = Optional.of(server.waits().now());
+    try {
+      server.warnings().set(WARNING, look(session, inRecovery));
+    } catch (JobFailed | IOException | UncheckedIOException notNow) {
+      LOG.info("cannot check the archiver: {}", notNow.getMessage());
+    }
+  }
+
+  private Optional<String> look(SqlSession session, boolean inRecovery)
+      throws JobFailed, IOException {
+    List<String> row = session.row(QUERY);
+    String mode = row.getFirst();
+    boolean isAtWork = mode.equals("always") || (mode.equals("on") && !inRecovery);
+    if (!isAtWork) {
+      health = Optional.empty();
+      missed.begin(List.of());
+      return Optional.empty();
+    }
+    if (health.isEmpty()) {
+      skipped.offer();
+      // With "always" a standby archives by itself.
+      missed.begin(mode.equals("on") ? soFar.unknown(session, status) : List.of());
+    }
+    long archived = Long.parseLong(row.get(1));
+    skipped.tryAgain(archived);
+    Optional<String> failed = row.get(3).equals("t") ? Optional.of(row.get(2)) : Optional.empty();
+    boolean isRefused = missed.isAtWork() && archiveMissed(session, archived, failed);
+    boolean isFailing =
+        failed.isPresent() && !isRefused && !skipped.isRefused(row.get(2), archived);
+    ArchiverHealth.Look look =
+        new ArchiverHealth.Look(
+            Duration.ofNanos(server.waits().now()),
+            archived,
+            isFailing ? Optional.of(row.get(2)) : Optional.empty(),
+            row.get(4).equals("t"),
+            status.waiting(ArchiverHealth.ENOUGH));
+    health = Optional.of(health.map(before -> before.next(look)).orElse(ArchiverHealth.of(look)));
+    return health
+        .get()
+        .problem()
+        .map(what -> what + "; see " + server.settings().logFile() + " on this node");
+  }
+
+  private boolean archiveMissed(SqlSession session, long archived, Optional<String> failed)
+      throws JobFailed, IOException {
+    Optional<String> before = missed.offered();
+    boolean isRefused = missed.goOn(archived, failed);
+    if (!missed.isAtWork()) {
+      soFar.forget();
+    }
+    if (!missed.offered().equals(before)) {
+      wakeArchiver(server, session);
+    }
+    return isRefused;
+  }
+
+  /** It would look again after a minute. PostgreSQL 13 does not tell its process. */
+  public static void wakeArchiver(ServerContext server, SqlSession session) throws JobFailed {
+    session
+        .rows("SELECT pid FROM pg_stat_activity WHERE backend_type = 'archiver'")
+        .forEach(row -> server.processes().signal(Long.parseLong(row.getFirst()), Libc.SIGHUP));
+  }
+}

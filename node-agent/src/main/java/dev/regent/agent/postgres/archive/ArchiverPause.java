@@ -1,0 +1,87 @@
+package dev.regent.agent.postgres.archive;
+
+import dev.regent.agent.engine.Job;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.process.Libc;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Keeps a slow WAL archiver from prolonging a switchover. PostgreSQL archives every waiting segment
+ * and its last one before it exits, while no node accepts writes.
+ *
+ * <p>So the backlog is archived first, while the primary still serves. A slow archiver then gets
+ * SIGTERM, after which it finishes its current file and starts no other. The new primary archives
+ * the remaining segments ({@link ArchivePosition}). If the switchover does not take place,
+ * PostgreSQL replaces that archiver by itself within two minutes.
+ *
+ * <p>Source: pgarch_MainLoop and pgarch_ArchiverCopyLoop in pgarch.c.
+ */
+public record ArchiverPause(ServerContext server) {
+  private static final Duration QUICK = Duration.ofMillis(300);
+  private static final Duration LIMIT = Duration.ofSeconds(40);
+  private static final Duration STEP = Duration.ofMillis(20);
+
+  /**
+   * Has all WAL archived that is written so far, and returns whether that was slow or failed. A
+   * failing archive is no obstacle, because it may be the reason for the switchover.
+   */
+  public boolean drain(Job.StopForSwitchover job) throws JobFailed, IOException {
+    if (!server
+        .sql()
+        .isTrue(
+            "SELECT current_setting('archive_mode') <> 'off'"
+                + " AND (current_setting('archive_command') <> ''"
+                + " OR coalesce(current_setting('archive_library', true), '') <> '')")) {
+      return false;
+    }
+    String failures = server.sql().value("SELECT failed_count FROM pg_stat_archiver");
+    String last =
+        server.sql().valueWithin(LIMIT, "SELECT pg_walfile_name(pg_switch_wal()) || '.ready'");
+    long start = server.waits().now();
+    boolean ended = server.waits().until(() -> isDone(last) || hasFailed(failures), STEP, LIMIT);
+    if (!ended && !job.immediateOnBound()) {
+      throw behind();
+    }
+    return !isDone(last) || server.waits().passed(start, QUICK);
+  }
+
+  private boolean isDone(String ready) throws JobFailed {
+    return server
+        .sql()
+        .isTrue("SELECT size IS NULL FROM pg_stat_file(?, true)", "pg_wal/archive_status/" + ready);
+  }
+
+  private boolean hasFailed(String failures) throws JobFailed {
+    return server.sql().isTrue("SELECT failed_count > ? FROM pg_stat_archiver", failures);
+  }
+
+  /** Returns when the archiver is idle for good. PostgreSQL 13 does not show its archiver. */
+  public void pause(Job.StopForSwitchover job) throws JobFailed, IOException {
+    for (List<String> archiver :
+        server.sql().rows("SELECT pid FROM pg_stat_activity WHERE backend_type = 'archiver'")) {
+      server.processes().signal(Long.parseLong(archiver.getFirst()), Libc.SIGTERM);
+    }
+    if (!job.immediateOnBound() && !server.waits().until(this::isIdle, STEP, LIMIT)) {
+      throw behind();
+    }
+  }
+
+  private boolean isIdle() throws JobFailed {
+    return server
+        .sql()
+        .isTrue(
+            "SELECT count(*) = 0 FROM pg_stat_activity WHERE backend_type = 'archiver'"
+                + " AND wait_event IS DISTINCT FROM 'ArchiverMain'");
+  }
+
+  private static JobFailed behind() {
+    return JobFailed.retry(
+        "archiver-behind",
+        "The WAL archiver did not catch up within %d s, so the primary keeps serving."
+                .formatted(LIMIT.toSeconds())
+            + " Check archive_command, and switch over when pg_stat_archiver shows no backlog.");
+  }
+}

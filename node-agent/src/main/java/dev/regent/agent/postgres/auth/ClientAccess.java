@@ -1,0 +1,36 @@
+package dev.regent.agent.postgres.auth;
+
+import dev.regent.agent.postgres.hba.HbaRules;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.server.ServerContext;
+import java.io.IOException;
+import java.util.Optional;
+
+/** Admits clients by the users' own rules. */
+public record ClientAccess(ServerContext server) {
+  /**
+   * Opens with the last rules that the server took ({@link HbaReloader}). A file with a bad line
+   * would be refused by the server as a whole and clients stay out, so it is asked before.
+   */
+  public void open() throws JobFailed, IOException {
+    Optional<String> wrong = Optional.empty();
+    for (HbaRules rules : server.config().access().toOpenWith()) {
+      server.config().openHba(rules);
+      if (!server.config().needsReload()) {
+        return;
+      }
+      Optional<String> error =
+          HbaReloader.error(server.sql(), rules, server.config().access().text());
+      if (error.isEmpty()) {
+        server.reloadSeen();
+        return;
+      }
+      wrong = wrong.or(() -> error);
+    }
+    server.config().writeHba(false);
+    throw JobFailed.retry(
+        "bad-hba",
+        "no client is admitted: %s; correct the file, no reload is needed"
+            .formatted(wrong.orElse("")));
+  }
+}

@@ -1,0 +1,120 @@
+package dev.regent.agent.postgres.auth;
+
+import dev.regent.agent.postgres.hba.HbaFile;
+import dev.regent.agent.postgres.hba.HbaRules;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.server.PeriodicChecks;
+import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.postgres.sql.SqlSession;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Looks after the users' access rules: a change of pg_hba.conf in the data directory, or of a file
+ * that it names, is judged by the server and comes into force by itself; one with an error does
+ * not, and is a warning. The last ones without are kept beside the file, and a server that opens
+ * takes those: a mistake does not lock anybody out.
+ */
+public final class HbaReloader implements PeriodicChecks.Check {
+  private static final String WARNING = "pg-hba";
+
+  private final ServerContext server;
+
+  /** What the last round found; a file that is being written may be half there. */
+  private Optional<HbaRules> seen = Optional.empty();
+
+  private Optional<HbaRules> judged = Optional.empty();
+  private boolean good;
+  private boolean loaded;
+
+  public HbaReloader(ServerContext server) {
+    this.server = server;
+  }
+
+  @Override
+  public void run(SqlSession session) throws JobFailed, IOException {
+    HbaFile access = server.config().access();
+    HbaRules now = access.written();
+    boolean settled = seen.filter(now::saysTheSameAs).isPresent();
+    seen = Optional.of(now);
+    if (settled && (judged.filter(now::saysTheSameAs).isEmpty() || isForgotten(now))) {
+      judge(session, now);
+      judged = seen;
+    }
+    if (access.refresh() || !isLoaded(session)) {
+      session.run("SELECT pg_reload_conf()");
+    }
+    loaded = true;
+  }
+
+  /** They were good, and rules of the whole database took their place for a while. */
+  private boolean isForgotten(HbaRules now) throws IOException {
+    return good && !server.config().access().keeps(now);
+  }
+
+  /** The daemon before may have died between writing and reloading. */
+  private boolean isLoaded(SqlSession session) throws JobFailed, IOException {
+    Instant written = server.files().modified(server.layout().hba());
+    return loaded || session.isTrue(ServerContext.LOADED_SINCE, written);
+  }
+
+  private void judge(SqlSession session, HbaRules now) throws JobFailed, IOException {
+    HbaFile access = server.config().access();
+    Optional<String> error = problem(session, now);
+    good = error.isEmpty();
+    if (good) {
+      access.keep(now);
+    }
+    server
+        .warnings()
+        .set(
+            WARNING,
+            error.map(wrong ->
+                wrong
+                    + "; the previous rules stay in force, also for a new primary; correct the"
+                    + " file, no reload is needed"));
+  }
+
+  /** What the server finds wrong with rules that are not in force; one question at a time. */
+  public synchronized Optional<String> problem(SqlSession session, HbaRules rules)
+      throws JobFailed, IOException {
+    return rules.areNone()
+        ? Optional.of("there is no rule, so no client could log in")
+        : error(session, rules);
+  }
+
+  private Optional<String> error(SqlSession session, HbaRules rules) throws JobFailed, IOException {
+    HbaFile access = server.config().access();
+    HbaFile.Offer offer = access.offer(rules);
+    try {
+      return error(session, rules, offer.text());
+    } finally {
+      access.takeBack(offer);
+    }
+  }
+
+  /**
+   * What the server finds wrong in these rules, which are the end of its pg_hba.conf. A line that
+   * it takes though it can never match, as {@code hostssl} without TLS, has an error too, but also
+   * a type.
+   */
+  static Optional<String> error(SqlSession session, HbaRules rules, String text) throws JobFailed {
+    List<List<String>> wrong =
+        session.rows(
+            "SELECT line_number, error FROM pg_hba_file_rules"
+                + " WHERE error IS NOT NULL AND type IS NULL ORDER BY line_number LIMIT 1");
+    if (wrong.isEmpty()) {
+      return Optional.empty();
+    }
+    int before = (int) text.lines().count() - rules.rules().size();
+    int index = Integer.parseInt(wrong.getFirst().get(0)) - 1 - before;
+    String error = wrong.getFirst().get(1);
+    if (index < 0 || index >= rules.rules().size()) {
+      return Optional.of("pg_hba.conf: " + error);
+    }
+    HbaRules.Rule rule = rules.rules().get(index);
+    return Optional.of("%s, line %d: %s".formatted(rule.file(), rule.line(), error));
+  }
+}

@@ -1,0 +1,46 @@
+package dev.regent.agent.postgres.auth;
+
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.server.LoginRepair;
+import dev.regent.agent.postgres.server.PeriodicChecks;
+import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.postgres.sql.Roles;
+import dev.regent.agent.postgres.sql.SqlSession;
+import dev.regent.agent.sql.Sql;
+import java.util.List;
+
+/** Puts Regent's roles right on the primary before the next login needs them. */
+public final class RolesCheck implements PeriodicChecks.Check {
+  private final ServerContext server;
+  private final LoginRepair logins;
+
+  /** To compare a password with its verifier takes thousands of hashes. */
+  private List<List<String>> right = List.of();
+
+  public RolesCheck(ServerContext server, LoginRepair logins) {
+    this.server = server;
+    this.logins = logins;
+  }
+
+  @Override
+  public void run(SqlSession session) throws JobFailed {
+    logins.forgetWhatWasMended();
+    if (session.isTrue("SELECT pg_is_in_recovery()")) {
+      return;
+    }
+    Roles roles = new Roles(server.settings().secrets());
+    List<List<String>> seen = roles.seen(session);
+    if (seen.equals(right)) {
+      return;
+    }
+    List<Sql> repair = roles.repair(seen);
+    for (Sql statement : repair) {
+      session.run(statement);
+    }
+    if (repair.isEmpty()) {
+      right = seen;
+    } else {
+      logins.mended();
+    }
+  }
+}

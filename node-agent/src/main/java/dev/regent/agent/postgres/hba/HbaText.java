@@ -1,0 +1,81 @@
+package dev.regent.agent.postgres.hba;
+
+import dev.regent.agent.postgres.layout.RolePasswords;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * The text of the server's pg_hba.conf. Closed: only Regent's own roles, from loopback and all data
+ * nodes, replication in both directions. Open: the users' rules after those.
+ */
+public final class HbaText {
+  private static final String OPEN = "# regent: open\n";
+  private static final String CLOSED = "# regent: closed\n";
+
+  /** Nobody gets past these: what follows is only there to be checked. */
+  private static final String NOBODY =
+      "local all all reject\nlocal replication all reject\n"
+          + "host all all all reject\nhost replication all all reject\n";
+
+  private HbaText() {}
+
+  static String closed(Set<String> peers) {
+    return CLOSED + own(peers);
+  }
+
+  static String open(Set<String> peers, HbaRules users) {
+    return OPEN + own(peers) + users.text();
+  }
+
+  /** Admits whom {@link #closed} admits, and lets the server judge the users' rules. */
+  static String closedToCheck(Set<String> peers, HbaRules users) {
+    return CLOSED + own(peers) + NOBODY + users.text();
+  }
+
+  /** The same with one more, who is that user of the operating system. */
+  static String admitting(String osUser, String text) {
+    int rules = text.indexOf('\n') + 1;
+    return text.substring(0, rules)
+        + "local postgres \"%s\" peer\n".formatted(osUser)
+        + text.substring(rules);
+  }
+
+  static boolean isOpen(String text) {
+    return text.startsWith(OPEN);
+  }
+
+  /**
+   * Regent's own lines.
+   *
+   * @param peers addresses of the data nodes; never names, which the server would look up at each
+   *     login, forth and back
+   */
+  public static String own(Set<String> peers) {
+    Set<String> addresses = new TreeSet<>(List.of("127.0.0.1", "::1"));
+    addresses.addAll(peers);
+    List<String> lines = new ArrayList<>();
+    for (String address : addresses) {
+      String range = address + (address.contains(":") ? "/128" : "/32");
+      lines.add(line("all", RolePasswords.SUPERUSER_ROLE, range));
+      lines.add(line("replication,postgres", RolePasswords.REPLICATION_ROLE, range));
+      lines.add(line("all", RolePasswords.REWIND_ROLE, range));
+    }
+    return String.join("", lines);
+  }
+
+  /** Lets standbys go on when Regent is gone. */
+  public static String replication(Set<String> peers) {
+    return own(peers)
+        .lines()
+        .filter(line -> line.contains(" " + RolePasswords.REPLICATION_ROLE + " "))
+        .map(line -> line + "\n")
+        .collect(Collectors.joining());
+  }
+
+  private static String line(String database, String role, String range) {
+    return "host %s %s %s scram-sha-256\n".formatted(database, role, range);
+  }
+}

@@ -1,0 +1,170 @@
+package dev.regent.agent.postgres.hba;
+
+import dev.regent.agent.engine.Warnings;
+import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.postgres.layout.Layout;
+import dev.regent.agent.postgres.layout.OtherDataNodes;
+import dev.regent.agent.postgres.layout.PostgresSettings;
+import dev.regent.agent.postgres.layout.PostgresSettings.Peer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The addresses of the data nodes, for access rules: PostgreSQL would look a name up at each login,
+ * and take it only where the address leads back to just that name.
+ *
+ * <p>The last answer stays where a name server gives none. It is in a file too, for the next
+ * daemon.
+ */
+public final class HostAddresses {
+  private static final Logger LOG = LoggerFactory.getLogger(HostAddresses.class);
+
+  /** What a start waits for a name server; what comes later comes into the rules by a check. */
+  private static final Duration PATIENCE = Duration.ofSeconds(1);
+
+  private static final String WARNING = "host-names";
+
+  private final PostgresSettings settings;
+  private final OtherDataNodes peers;
+  private final PostgresFiles files;
+  private final Names names;
+
+  /** By host, separated by blanks. */
+  private final Map<String, String> known = new ConcurrentSkipListMap<>();
+
+  private Optional<Thread> asking = Optional.empty();
+
+  /** Where names are looked up. */
+  public interface Names {
+    InetAddress[] addresses(String host) throws UnknownHostException;
+  }
+
+  public HostAddresses(
+      PostgresSettings settings, OtherDataNodes peers, PostgresFiles files, Names names) {
+    this.settings = settings;
+    this.peers = peers;
+    this.files = files;
+    this.names = names;
+  }
+
+  /** What the daemon before knew, and what can be learnt at once. */
+  public synchronized void begin() throws IOException {
+    files
+        .read(Layout.of(settings).addresses())
+        .orElse("")
+        .lines()
+        .map(line -> line.split(" ", 2))
+        .filter(line -> line.length == 2 && hosts().anyMatch(line[0]::equals))
+        .forEach(line -> known.put(line[0], line[1]));
+    Thread first = ask();
+    try {
+      first.join(PATIENCE);
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Of all data nodes. */
+  public Set<String> all() {
+    return hosts()
+        .map(host -> known.getOrDefault(host, ""))
+        .filter(found -> !found.isEmpty())
+        .flatMap(addresses -> Stream.of(addresses.split(" ", -1)))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /** There are other nodes: the next check brings their addresses into the rules. */
+  public synchronized void renew() {
+    ask();
+  }
+
+  /** Says and keeps what was learnt when all were asked, then asks again. */
+  public synchronized void refresh(Warnings warnings) throws IOException {
+    if (asking.filter(Thread::isAlive).isPresent()) {
+      return;
+    }
+    warnings.set(WARNING, problem());
+    String text =
+        known.entrySet().stream()
+            .map(entry -> entry.getKey() + " " + entry.getValue() + "\n")
+            .collect(Collectors.joining());
+    files.replaceIfDifferent(Layout.of(settings).addresses(), text);
+    ask();
+  }
+
+  /** On a thread of its own: a name server that is down takes its time. */
+  private Thread ask() {
+    Thread thread = Thread.ofPlatform().daemon().name("host-names").start(this::lookUp);
+    asking = Optional.of(thread);
+    return thread;
+  }
+
+  private void lookUp() {
+    hosts().forEach(this::lookUp);
+  }
+
+  private void lookUp(String host) {
+    try {
+      String found =
+          Arrays.stream(names.addresses(host))
+              .map(address -> address.getHostAddress().replaceFirst("%.*", ""))
+              .distinct()
+              .sorted()
+              .collect(Collectors.joining(" "));
+      String before = known.put(host, found);
+      if (before != null && !before.equals(found)) {
+        LOG.info("host={} address={} before={}", host, found, before);
+      }
+    } catch (UnknownHostException unknown) {
+      LOG.debug("host={} not found", host);
+    }
+  }
+
+  /** Names that cannot lead to the machine that is meant. */
+  private Optional<String> problem() {
+    Map<String, String> wrong = new TreeMap<>();
+    boolean elsewhere = known.values().stream().anyMatch(found -> !isLoopback(found));
+    for (Peer peer : peers.now()) {
+      String host = peer.endpoint().host();
+      String found = known.getOrDefault(host, "");
+      if (found.isEmpty()) {
+        wrong.put(host, "%s, the host of node %s, is not found".formatted(host, peer.node()));
+      } else if (elsewhere && isLoopback(found)) {
+        wrong.put(
+            host,
+            "%s, the host of node %s, is this machine (%s)".formatted(host, peer.node(), found));
+      }
+    }
+    return wrong.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            String.join("; ", wrong.values())
+                + "; correct it in /etc/hosts of "
+                + settings.node()
+                + " or in the name server, or write the address as host in cluster.conf");
+  }
+
+  private static boolean isLoopback(String addresses) {
+    return Stream.of(addresses.split(" ", -1))
+        .allMatch(address -> address.startsWith("127.") || address.equals("0:0:0:0:0:0:0:1"));
+  }
+
+  private Stream<String> hosts() {
+    return Stream.concat(Stream.of(settings.endpoint()), peers.now().stream().map(Peer::endpoint))
+        .map(endpoint -> endpoint.host())
+        .distinct();
+  }
+}

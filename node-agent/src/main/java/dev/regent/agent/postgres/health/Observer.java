@@ -1,0 +1,272 @@
+package dev.regent.agent.postgres.health;
+
+import dev.regent.agent.engine.Observation;
+import dev.regent.agent.postgres.archive.ArchiveMonitor;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.process.DataProcesses;
+import dev.regent.agent.postgres.process.ProcessExitWatch;
+import dev.regent.agent.postgres.recovery.DelayedReplay;
+import dev.regent.agent.postgres.server.ControlFile;
+import dev.regent.agent.postgres.server.DataDirectory;
+import dev.regent.agent.postgres.server.LoginRepair;
+import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.postgres.slots.Slots;
+import dev.regent.agent.postgres.sql.SqlSession;
+import dev.regent.agent.postgres.wal.FlushPosition;
+import dev.regent.protocol.Lsn;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.Revision;
+import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.WalPosition;
+import dev.regent.protocol.report.PostgresStatus;
+import dev.regent.protocol.report.PostgresView;
+import dev.regent.protocol.report.ServerInfo;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Looks at the server: one SQL statement on a held session, and IDENTIFY_SYSTEM when the timeline
+ * may have changed. Never throws for an unwell server and never blocks longer than one deadline and
+ * one connection attempt.
+ */
+public final class Observer {
+  private static final Logger LOG = LoggerFactory.getLogger(Observer.class);
+
+  /** A session that fails sooner was lost; later, the server missed its deadline. */
+  private static final Duration QUICK = Duration.ofMillis(300);
+
+  private final ServerContext server;
+  private final DataDirectory directory;
+  private final Slots slots;
+  private final ArchiveMonitor archiving;
+  private final StatusQuery query;
+  private final ServerInfoQuery info;
+  private final ProcessExitWatch deathWatch;
+  private final ConnectionProbe newSessions;
+  private final LoginRepair logins;
+  private final Runnable changed;
+
+  /** The life of the postmaster that answered last. */
+  private Optional<DataProcesses.Identity> life = Optional.empty();
+
+  private TimelineId timeline = TimelineId.NONE;
+  private boolean sessionIsNew = true;
+  private boolean exhausted;
+  private boolean wasInRecovery;
+  private boolean awaitsDisk;
+  private boolean appliesFirst;
+  private boolean connecting;
+  private PostgresView last = PostgresView.ABSENT;
+
+  public Observer(ServerContext server, LoginRepair logins, Runnable changed) {
+    this.server = server;
+    this.directory = DataDirectory.of(server);
+    this.slots = new Slots(server);
+    this.archiving = new ArchiveMonitor(server);
+    this.query = new StatusQuery(server.peers());
+    this.info = new ServerInfoQuery(server.waits());
+    this.deathWatch = new ProcessExitWatch(changed);
+    this.newSessions = new ConnectionProbe(server);
+    this.logins = logins;
+    this.changed = changed;
+  }
+
+  public Optional<ServerInfo> serverInfo() {
+    return info.latest();
+  }
+
+  public void close() {
+    slots.close();
+  }
+
+  public synchronized Observation observe() {
+    awaitsDisk = false;
+    appliesFirst = false;
+    connecting = false;
+    PostgresView view = view();
+    boolean different = !shape(view).equals(shape(last));
+    last = view;
+    if (different) {
+      changed.run();
+    }
+    return new Observation(
+        view,
+        cut(),
+        directory.isIntact(),
+        view.status().answers() && server.config().isOpen(),
+        awaitsDisk,
+        server.warnings().now(),
+        recovery(view),
+        appliesFirst,
+        server.copying().now());
+  }
+
+  /** The process that recovers is looked for only where there may be one with something to do. */
+  private Optional<Long> recovery(PostgresView view) {
+    return switch (view.status()) {
+      case STARTING, UNRESPONSIVE -> server.processes().recoveryWork();
+      case STANDBY ->
+          view.unreplayed() > 0
+              ? server.processes().recoveryWork().map(work -> view.replayed().value() + work)
+              : Optional.empty();
+      case ABSENT, STOPPED, DYING, PRIMARY, STALLED -> Optional.empty();
+    };
+  }
+
+  private PostgresView view() {
+    try {
+      if (directory.isAbsent()) {
+        return PostgresView.ABSENT;
+      }
+      return asked();
+    } catch (IOException | JobFailed failed) {
+      LOG.warn("observation failed reason={}", failed.getMessage());
+      return stateOnly(PostgresStatus.UNRESPONSIVE);
+    }
+  }
+
+  /** A lost session of an earlier life says nothing of this one: that is asked on a new session. */
+  private PostgresView asked() throws JobFailed, IOException {
+    boolean held = server.sessions().isObserving();
+    long start = server.waits().now();
+    try {
+      return answering(server.sessions().observing());
+    } catch (JobFailed.Sql lost) {
+      drop();
+      if (!held || server.waits().passed(start, QUICK)) {
+        return silent(lost);
+      }
+    }
+    try {
+      return answering(server.sessions().observing());
+    } catch (JobFailed.Sql lost) {
+      drop();
+      return silent(lost);
+    }
+  }
+
+  private void drop() {
+    server.sessions().dropObserving();
+    info.forget();
+    sessionIsNew = true;
+  }
+
+  private PostgresView answering(SqlSession session) throws JobFailed, IOException {
+    StatusQuery.Look look = query.ask(session, exhausted);
+    if (sessionIsNew || look.inRecovery() != wasInRecovery) {
+      begin(look.inRecovery());
+    }
+    deathWatch.receiver(look.receiverPid());
+    exhausted |= look.exhausted();
+    awaitsDisk = look.awaitsDisk();
+    connecting = look.connecting();
+    appliesFirst =
+        look.inRecovery()
+            && look.receiver().isEmpty()
+            && DelayedReplay.appliesFirst(server, session);
+    WalPosition flushed = flushed(session, look);
+    slots.maintainSometimes(session, look.inRecovery());
+    archiving.lookSometimes(session, look.inRecovery());
+    info.runIfDue(session);
+    return new PostgresView(
+        status(look),
+        ControlFile.systemIdOf(server.files(), server.layout().data()),
+        flushed,
+        look.inRecovery() ? look.replayed() : flushed.lsn(),
+        exhausted || !look.inRecovery(),
+        look.walSenders(),
+        look.receiver());
+  }
+
+  private PostgresStatus status(StatusQuery.Look look) {
+    if (newSessions.areRefused()) {
+      return PostgresStatus.UNRESPONSIVE;
+    }
+    return look.inRecovery() ? PostgresStatus.STANDBY : PostgresStatus.PRIMARY;
+  }
+
+  private WalPosition flushed(SqlSession session, StatusQuery.Look look)
+      throws JobFailed, IOException {
+    boolean settled =
+        !timeline.equals(TimelineId.NONE) && (!look.inRecovery() || look.isReceivingOn(timeline));
+    FlushPosition positions = new FlushPosition(server.layout());
+    if (settled) {
+      boolean whole = !look.inRecovery() || look.replayed().isAtLeast(look.flushed());
+      WalPosition end = new WalPosition(timeline, Lsn.max(look.flushed(), look.replayed()));
+      return whole ? end : new WalPosition(timeline, positions.wholeEnd(session, end));
+    }
+    WalPosition position = positions.resolve(session, look.flushed());
+    timeline = position.timeline();
+    return position;
+  }
+
+  /** First answer of a life, or first after a promotion. */
+  private void begin(boolean inRecovery) {
+    sessionIsNew = false;
+    life = server.processes().postmaster();
+    life.ifPresent(deathWatch::postmaster);
+    newSessions.forget();
+    timeline = TimelineId.NONE;
+    wasInRecovery = inRecovery;
+    exhausted = false;
+  }
+
+  private PostgresView silent(JobFailed.Sql lost) throws IOException {
+    Optional<DataProcesses.Identity> postmaster = server.processes().postmaster();
+    boolean sameLife = postmaster.isPresent() && postmaster.equals(life);
+    boolean refused = logins.isRefusal(lost);
+    if (sameLife && (refused || lost.state().equals(JobFailed.Sql.TOO_MANY_CONNECTIONS))) {
+      // A position from before a cut is none that a candidate may be judged by (S2).
+      connecting = true;
+      return last;
+    }
+    if (!sameLife) {
+      life = Optional.empty();
+    }
+    if (postmaster.isPresent()) {
+      return stateOnly(sameLife ? PostgresStatus.UNRESPONSIVE : PostgresStatus.STARTING);
+    }
+    return stateOnly(
+        server.processes().left().isEmpty() ? PostgresStatus.STOPPED : PostgresStatus.DYING);
+  }
+
+  private PostgresView stateOnly(PostgresStatus status) {
+    return new PostgresView(
+        status,
+        ControlFile.systemIdOf(server.files(), server.layout().data()),
+        WalPosition.NONE,
+        Lsn.ZERO,
+        false,
+        List.of(),
+        Optional.empty());
+  }
+
+  /** S2: whatever the marker says, where a receiver is about to connect nothing is cut. */
+  private Optional<Revision> cut() {
+    try {
+      return connecting ? Optional.empty() : directory.cut();
+    } catch (IOException unreadable) {
+      LOG.warn("cut marker unreadable reason={}", unreadable.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  /** What {@code onChange} is about: status, timeline, who sends and who receives. */
+  private static Shape shape(PostgresView view) {
+    return new Shape(
+        view.status(),
+        view.flushed().timeline(),
+        view.walSenders().stream().map(PostgresView.WalSender::node).sorted().toList(),
+        view.receiver());
+  }
+
+  private record Shape(
+      PostgresStatus status,
+      TimelineId timeline,
+      List<NodeId> walSenders,
+      Optional<PostgresView.Receiver> receiver) {}
+}

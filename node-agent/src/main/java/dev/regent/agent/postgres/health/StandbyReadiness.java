@@ -1,0 +1,106 @@
+package dev.regent.agent.postgres.health;
+
+import dev.regent.agent.postgres.health.HostRequirements.Finding;
+import dev.regent.agent.postgres.health.HostRequirements.Kind;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.layout.PostgresSettings.Peer;
+import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.postgres.slots.SlotFailover;
+import dev.regent.protocol.report.NodeReport.Warning;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Warns when a standby's machine lacks what the databases need ({@link HostRequirements}). Such a
+ * standby replicates like any other, so clients would only find out after its promotion.
+ *
+ * <p>Works on a thread of its own with sessions of its own: no look waits for it.
+ */
+public final class StandbyReadiness {
+  private static final Logger LOG = LoggerFactory.getLogger(StandbyReadiness.class);
+
+  private static final Duration FIRST = Duration.ofSeconds(5);
+  private static final Duration PACE = Duration.ofMinutes(2);
+
+  private final ServerContext server;
+  private final AtomicBoolean busy = new AtomicBoolean();
+  private volatile boolean lacking;
+  private volatile boolean standby;
+  private Optional<Long> due = Optional.empty();
+  private Duration pause = FIRST;
+  private long lastRound;
+
+  /** What the databases lacked when they were last checked. Free space is checked more often. */
+  private volatile List<Finding> ofDatabases = List.of();
+
+  public StandbyReadiness(ServerContext server) {
+    this.server = server;
+  }
+
+  /** Called with each look. A new primary is looked at for as long as it lacks something. */
+  public void sometimes(boolean isStandby) {
+    if (due.isEmpty() || isStandby != standby) {
+      standby = isStandby;
+      due = Optional.of(server.waits().now());
+      pause = FIRST;
+      lastRound = due.get();
+    } else if ((standby || lacking)
+        && server.waits().passed(lastRound, FIRST)
+        && busy.compareAndSet(false, true)) {
+      lastRound = server.waits().now();
+      boolean all = server.waits().passed(due.get(), pause);
+      if (all) {
+        due = Optional.of(lastRound);
+        pause = PACE;
+      }
+      Thread.ofVirtual().name("needs").start(() -> round(all));
+    }
+  }
+
+  private void round(boolean all) {
+    try {
+      if (all) {
+        ofDatabases = missing();
+      }
+      List<Finding> missing = new ArrayList<>(ofDatabases);
+      new VolumeCheck(server.layout()).finding().ifPresent(missing::addFirst);
+      lacking = !missing.isEmpty();
+      server
+          .warnings()
+          .set(
+              Warning.CANNOT_SERVE,
+              missing.isEmpty()
+                  ? Optional.empty()
+                  : Optional.of(
+                      "This node could not serve clients correctly as the primary."
+                          + " Its machine lacks "
+                          + HostRequirements.describe(missing)
+                          + "."));
+    } catch (JobFailed | IOException notNow) {
+      LOG.info("Libraries and locales were not checked: {}", notNow.getMessage());
+    } finally {
+      busy.set(false);
+    }
+  }
+
+  /** A collation version that the primary has too makes nothing worse after a promotion. */
+  private List<Finding> missing() throws JobFailed, IOException {
+    List<Finding> found =
+        new HostRequirements(server.sessions(), server.sessions().own()).findings();
+    List<Finding> missing =
+        new ArrayList<>(found.stream().filter(one -> one.kind() == Kind.MISSING).toList());
+    List<Finding> versions = found.stream().filter(one -> one.kind() != Kind.MISSING).toList();
+    Optional<Peer> primary = standby ? SlotFailover.primary(server) : Optional.empty();
+    missing.addAll(
+        primary.isPresent()
+            ? new HostRequirements(server.sessions(), primary.get().endpoint()).unshared(versions)
+            : versions.stream().filter(one -> one.kind() == Kind.OTHER_VERSION).toList());
+    return missing;
+  }
+}

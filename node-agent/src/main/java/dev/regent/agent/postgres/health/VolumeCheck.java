@@ -1,0 +1,29 @@
+package dev.regent.agent.postgres.health;
+
+import dev.regent.agent.os.Volumes;
+import dev.regent.agent.postgres.health.HostRequirements.Finding;
+import dev.regent.agent.postgres.health.HostRequirements.Kind;
+import dev.regent.agent.postgres.layout.Layout;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+
+/** Checks that the volumes of the data directory and of the WAL have room for further writes. */
+record VolumeCheck(Layout layout, long walBytes) {
+  private static final long MEGABYTE = 1024 * 1024;
+
+  /** A promotion copies the current WAL segment, and the next one follows soon. */
+  VolumeCheck(Layout layout) {
+    this(layout, 32 * MEGABYTE);
+  }
+
+  /** Returns what the machine lacks, if anything. */
+  Optional<Finding> finding() throws IOException {
+    return Volumes.tooSmall(Map.of(layout.data(), MEGABYTE, layout.wal(), walBytes))
+        .map(need ->
+            new Finding(
+                "",
+                Kind.MISSING,
+                "%d MB of free space for %s".formatted(need.bytes() / MEGABYTE, layout.data())));
+  }
+}

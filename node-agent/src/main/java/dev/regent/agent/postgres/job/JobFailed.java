@@ -1,0 +1,61 @@
+package dev.regent.agent.postgres.job;
+
+import dev.regent.agent.engine.JobResult;
+import dev.regent.agent.postgres.server.JobRunner;
+
+/** Ends a job; {@link JobRunner} turns it into its {@link JobResult.Failed}. */
+public class JobFailed extends Exception {
+  private static final long serialVersionUID = 1L;
+
+  private final String code;
+  private final boolean retry;
+
+  private JobFailed(String code, String message, boolean retry) {
+    super(message);
+    this.code = code;
+    this.retry = retry;
+  }
+
+  public String code() {
+    return code;
+  }
+
+  /** A later attempt can succeed without the operator's help. */
+  public static JobFailed retry(String code, String message) {
+    return new JobFailed(code, message, true);
+  }
+
+  /** The operator has to act first. */
+  public static JobFailed stop(String code, String message) {
+    return new JobFailed(code, message, false);
+  }
+
+  public JobResult.Failed result() {
+    return new JobResult.Failed(code, String.valueOf(getMessage()), retry);
+  }
+
+  /** The server refused a statement or a connection, or did not answer within its deadline. */
+  public static final class Sql extends JobFailed {
+    private static final long serialVersionUID = 1L;
+
+    /** SQLSTATE 53300: every connection is taken; the server lives. */
+    public static final String TOO_MANY_CONNECTIONS = "53300";
+
+    /** SQLSTATE XX000: at a login, that the database's locale is unknown here. */
+    public static final String INTERNAL_ERROR = "XX000";
+
+    /** SQLSTATE 57P03: starting up or shutting down. */
+    public static final String CANNOT_CONNECT_NOW = "57P03";
+
+    private final String state;
+
+    public Sql(String message, String state) {
+      super("sql-failed", message + " (SQLSTATE " + state + ")", true);
+      this.state = state;
+    }
+
+    public String state() {
+      return state;
+    }
+  }
+}

@@ -1,0 +1,53 @@
+package dev.regent.agent.postgres.layout;
+
+import dev.regent.agent.os.Account;
+import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.process.ProcessStat;
+import dev.regent.agent.process.Processes;
+import dev.regent.config.settings.local.LocalPostgres;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * Where a server's data are. Nothing can be renamed to a mount point, and a copy takes the place of
+ * a whole directory: so a volume of its own has the database in a directory of the database's name.
+ */
+public final class DataLocation {
+  private DataLocation() {}
+
+  /** The way to a server's data directory and to what lies beside it. */
+  public static PostgresFiles files(LocalPostgres postgres) {
+    return new PostgresFiles(() -> account(postgres), Path.of(postgres.dataDirectory()));
+  }
+
+  /** The user that runs a server. */
+  public static Account account(LocalPostgres postgres) throws IOException {
+    return PostgresSettings.account(postgres.osUser(), postgres.container().isPresent());
+  }
+
+  /** One with a database right in the mount point stays there, to be warned of. */
+  public static LocalPostgres of(LocalPostgres postgres) throws IOException {
+    Path data = Path.of(postgres.dataDirectory());
+    PostgresFiles files = files(postgres);
+    boolean isVolume =
+        RelocatedDirectories.isMountPoint(files, data)
+            && files.notExists(data.resolve("PG_VERSION"));
+    return isVolume ? postgres.at(data.resolve(postgres.database().name()).toString()) : postgres;
+  }
+
+  /**
+   * The postmaster that runs in a data directory which is not Regent's. Not by the number in
+   * postmaster.pid, which may be that of a container.
+   */
+  public static Optional<Long> stranger(LocalPostgres postgres) {
+    Path data = Path.of(postgres.dataDirectory());
+    PostgresFiles files = files(postgres);
+    return files.exists(Layout.owner(data))
+        ? Optional.empty()
+        : Processes.roots(Processes.in(data)).stream()
+            .filter(_ -> !files.notExists(Layout.postmasterPid(data)))
+            .map(ProcessStat::pid)
+            .findFirst();
+  }
+}

@@ -1,0 +1,60 @@
+package dev.regent.agent.postgres.layout;
+
+import dev.regent.agent.postgres.layout.PostgresSettings.Peer;
+import dev.regent.config.settings.DataNodeSettings;
+import dev.regent.protocol.NodeId;
+import java.util.List;
+import java.util.Optional;
+
+/** The other data nodes, which come and go while the server runs (M8). Thread-safe. */
+public final class OtherDataNodes {
+  private final NodeId self;
+  private volatile Known known;
+  private volatile Optional<NodeId> primary = Optional.empty();
+
+  /**
+   * Who they are.
+   *
+   * @param isCertain the ledger says so, and not this node's file: what is kept for anybody else is
+   *     kept for nobody
+   */
+  record Known(List<Peer> peers, boolean isCertain) {}
+
+  public OtherDataNodes(PostgresSettings settings) {
+    this.self = settings.node();
+    this.known = new Known(settings.peers(), false);
+  }
+
+  public List<Peer> now() {
+    return known.peers();
+  }
+
+  /** Whom this standby belongs to, which may stream from another standby. */
+  public Optional<Peer> primary() {
+    return now().stream().filter(peer -> primary.equals(Optional.of(peer.node()))).findFirst();
+  }
+
+  public void follow(NodeId node) {
+    primary = Optional.of(node);
+  }
+
+  public boolean areCertain() {
+    return known.isCertain();
+  }
+
+  public int dataNodes() {
+    return now().size() + 1;
+  }
+
+  /** Returns whether they are others than before. */
+  public boolean learn(List<DataNodeSettings> dataNodes) {
+    List<Peer> peers =
+        dataNodes.stream()
+            .filter(node -> !node.node().equals(self))
+            .map(node -> new Peer(node.node(), node.endpoint()))
+            .toList();
+    boolean differ = !peers.equals(now());
+    known = new Known(peers, true);
+    return differ;
+  }
+}

@@ -1,0 +1,69 @@
+package dev.regent.agent.postgres.layout;
+
+import dev.regent.agent.guard.GuardFiles;
+import dev.regent.config.settings.PostgresTls;
+import dev.regent.controller.tls.Authority;
+import dev.regent.protocol.Endpoint;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a server has in a cell with an authority.
+ *
+ * @param state a directory that outlives a reboot, and that PostgreSQL's user cannot write
+ * @param names that its certificate is for
+ * @param isDataNode by this node's own file: the ledger's word may be that of a stolen witness
+ */
+public record ServerSecurity(
+    PostgresTls tls,
+    Authority authority,
+    Path state,
+    List<String> names,
+    Predicate<Endpoint> isDataNode) {
+  private static final Logger LOG = LoggerFactory.getLogger(ServerSecurity.class);
+  private static final String CERTIFICATE = "server.pem";
+
+  /** The server's key and certificate in PEM; the last ones if new ones cannot be issued. */
+  public String issueCertificate() throws IOException {
+    Path kept = Files.createDirectories(state).resolve(CERTIFICATE);
+    GuardFiles.write(rootCertificate(), authority.certificate());
+    try {
+      authority.issueForEver(kept, names);
+    } catch (IOException failed) {
+      if (!Files.exists(kept)) {
+        throw failed;
+      }
+      LOG.warn("PostgreSQL keeps its last certificate: {}", failed.getMessage());
+    }
+    return Files.readString(kept);
+  }
+
+  /**
+   * The authority's certificate for the daemon's own connections, where PostgreSQL cannot swap it.
+   */
+  public Path rootCertificate() {
+    return state.resolve("authority.crt");
+  }
+
+  /** Issues a new certificate if the present one starts before 1970; returns whether it did. */
+  public boolean correctCertificate() {
+    try {
+      return authority.correctIssued(state.resolve(CERTIFICATE), names);
+    } catch (IOException failed) {
+      LOG.warn("PostgreSQL keeps its last certificate: {}", failed.getMessage());
+      return false;
+    }
+  }
+
+  /** The server's key and certificate as they were last issued. */
+  public Optional<String> lastCertificate() throws IOException {
+    Path kept = state.resolve(CERTIFICATE);
+    return Files.exists(kept) ? Optional.of(Files.readString(kept)) : Optional.empty();
+  }
+}

@@ -1,0 +1,209 @@
+package dev.regent.agent.postgres.primary;
+
+import dev.regent.agent.engine.Job;
+import dev.regent.agent.engine.JobResult;
+import dev.regent.agent.guard.Guard;
+import dev.regent.agent.postgres.archive.ArchiverPause;
+import dev.regent.agent.postgres.health.HostRequirements;
+import dev.regent.agent.postgres.health.HostRequirements.Finding;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.job.Waits;
+import dev.regent.agent.postgres.layout.PostgresSettings.Peer;
+import dev.regent.agent.postgres.server.ControlFile;
+import dev.regent.agent.postgres.server.FastShutdown;
+import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.postgres.wal.WalFiles;
+import dev.regent.protocol.text.DurationFormat;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The orderly stop of a switchover (R3).
+ *
+ * <p>The result is the end of the shutdown checkpoint's record: pg_control of the stopped server
+ * tells where the record starts, and the record's own length where it ends. It is the last record
+ * of the old primary, so a target with {@code flushed >= end} has every byte of it.
+ *
+ * <p><b>Failure modes.</b> {@code target-unfit}, {@code archiver-behind}, {@code target-lags},
+ * {@code target-silent}: the primary keeps serving. {@code stop-bound}: the server is still
+ * stopping, closed to clients. {@code stopped-immediately}: it was killed after the bound; what the
+ * target lacks is not known.
+ */
+public record Switchover(ServerContext server, PgBouncers pgbouncers) {
+  private static final Logger LOG = LoggerFactory.getLogger(Switchover.class);
+  private static final Duration CHECKPOINT_LIMIT = Duration.ofMinutes(5);
+  private static final Duration QUICK_CHECKPOINT = Duration.ofMillis(200);
+  private static final int CHECKPOINTS_MAX = 3;
+  private static final long LAG_MAX_BYTES = 16L * 1024 * 1024;
+  private static final Duration STEP = Duration.ofMillis(5);
+  private static final Duration ANSWER = Duration.ofSeconds(1);
+
+  public JobResult run(Job.StopForSwitchover job) throws JobFailed, IOException {
+    if (!server.processes().left().isEmpty()) {
+      prepareUnlessStopping(job);
+      if (!FastShutdown.stop(server, job.bound())) {
+        throw boundReached(job);
+      }
+    }
+    ControlFile control = ControlFile.read(server);
+    if (!control.state().equals(ControlFile.SHUT_DOWN)) {
+      throw JobFailed.stop("not-shut-down", "after the stop pg_control says " + control.state());
+    }
+    WalFiles wal = new WalFiles(server.layout().wal(), control.segmentBytes());
+    return new JobResult.Stopped(
+        wal.endOfRecord(server.files(), control.timeline(), control.checkpoint()));
+  }
+
+  /** A run that was interrupted left the server stopping: then only the end is waited for. */
+  private void prepareUnlessStopping(Job.StopForSwitchover job) throws JobFailed, IOException {
+    try {
+      server.requireWritable();
+      Optional<Peer> target =
+          server.peers().now().stream()
+              .filter(peer -> peer.node().equals(job.target()))
+              .findFirst();
+      if (target.isPresent()) {
+        requireTargetAble(target.get());
+      }
+      checkpointWhileMuchIsDirty();
+      ArchiverPause archiver = new ArchiverPause(server);
+      // A target at the other site would not write the remaining segments to this site's archive.
+      if (archiver.drain(job) && target.isPresent()) {
+        checkpointWhileMuchIsDirty();
+        archiver.pause(job);
+      }
+      requireTargetNear(job);
+      pgbouncers.pause();
+      turnAway(job);
+    } catch (JobFailed.Sql failed) {
+      if (!failed.state().equals(JobFailed.Sql.CANNOT_CONNECT_NOW)) {
+        throw failed;
+      }
+    }
+  }
+
+  /** What this machine lacks too is no reason to stay here. */
+  private void requireTargetAble(Peer target) throws JobFailed {
+    List<Finding> lacking;
+    try {
+      lacking =
+          new HostRequirements(server.sessions(), server.sessions().own())
+              .unshared(new HostRequirements(server.sessions(), target.endpoint()).findings());
+    } catch (JobFailed unknown) {
+      // Whether the target is alive is decided by its replication, which is checked next.
+      LOG.warn(
+          "Libraries and locales on {} were not checked: {}", target.node(), unknown.getMessage());
+      return;
+    }
+    if (!lacking.isEmpty()) {
+      throw JobFailed.retry(
+          "target-unfit",
+          "%s could not serve clients correctly. Its machine lacks %s. Install that, or promote it"
+                  .formatted(target.node(), HostRequirements.describe(lacking))
+              + " anyway with regent failover and then run REINDEX where a collation differs.");
+    }
+  }
+
+  private void turnAway(Job.StopForSwitchover job) throws JobFailed, IOException {
+    try {
+      server.close();
+    } catch (JobFailed | IOException stillOpen) {
+      pgbouncers.resume();
+      throw stillOpen;
+    }
+    endOtherWalSenders(job);
+  }
+
+  /** A checkpoint that was quick leaves little to write for the one at shutdown. */
+  private void checkpointWhileMuchIsDirty() throws JobFailed {
+    for (int count = 0; count < CHECKPOINTS_MAX; count++) {
+      long start = server.waits().now();
+      server.sql().runWithin(CHECKPOINT_LIMIT, "CHECKPOINT");
+      if (!server.waits().passed(start, QUICK_CHECKPOINT)) {
+        return;
+      }
+    }
+  }
+
+  /**
+   * Nobody serves between the stop and the end of the target's replay, so both are waited for while
+   * the primary still serves. The checkpoint before has written WAL, which a living target confirms
+   * within a round trip. A frozen one still has its connection, and would hold up the stop.
+   */
+  private void requireTargetNear(Job.StopForSwitchover job) throws JobFailed, IOException {
+    if (!server.waits().until(() -> isNear(job), STEP, job.bound())) {
+      throw JobFailed.retry(
+          "target-lags",
+          "%s has had more than %d MB of WAL to receive or to replay for %d s, and has %s now;"
+                  .formatted(job.target(), LAG_MAX_BYTES >> 20, job.bound().toSeconds(), lag(job))
+              + " switch over when status shows less");
+    }
+    String written = server.sql().value("SELECT pg_current_wal_flush_lsn()");
+    Waits.Condition confirmed =
+        () ->
+            server
+                .sql()
+                .isTrue(
+                    "SELECT count(*) > 0 FROM pg_stat_replication"
+                        + " WHERE application_name = ? AND flush_lsn >= ?",
+                    job.target(),
+                    written);
+    if (!server.waits().until(confirmed, STEP, ANSWER)) {
+      throw JobFailed.retry(
+          "target-silent",
+          "%s did not confirm position %s within %s"
+              .formatted(job.target(), written, DurationFormat.of(ANSWER)));
+    }
+  }
+
+  /** What the target has to receive is little, and so is what it has to replay, or soon done. */
+  private boolean isNear(Job.StopForSwitchover job) throws JobFailed {
+    return server
+        .sql()
+        .isTrue(
+            "SELECT count(*) > 0 FROM pg_stat_replication WHERE application_name = ?"
+                + " AND state = 'streaming' AND pg_current_wal_flush_lsn() - flush_lsn < ?"
+                + " AND (pg_current_wal_flush_lsn() - replay_lsn < ? OR replay_lag < ?)",
+            job.target(),
+            LAG_MAX_BYTES,
+            LAG_MAX_BYTES,
+            job.bound().toMillis() + " ms");
+  }
+
+  private String lag(Job.StopForSwitchover job) throws JobFailed {
+    return server
+        .sql()
+        .value(
+            "SELECT coalesce(pg_size_pretty(max(pg_current_wal_flush_lsn() - replay_lsn)),"
+                + " 'unknown') FROM pg_stat_replication WHERE application_name = ?",
+            job.target());
+  }
+
+  /** A fast stop waits for every walsender, for a frozen standby's as long as its timeout. */
+  private void endOtherWalSenders(Job.StopForSwitchover job) throws JobFailed {
+    server
+        .sql()
+        .run(
+            "SELECT pg_terminate_backend(pid) FROM pg_stat_replication WHERE pid <>"
+                + " pg_backend_pid() AND application_name NOT IN ('regent_agent', ?)",
+            job.target());
+  }
+
+  private JobFailed boundReached(Job.StopForSwitchover job) {
+    if (!job.immediateOnBound()) {
+      return JobFailed.retry(
+          "stop-bound", "PostgreSQL did not stop within " + DurationFormat.of(job.bound()));
+    }
+    return switch (server.guard().kill(true)) {
+      case Guard.Answer.Done() ->
+          JobFailed.stop(
+              "stopped-immediately",
+              "killed because it did not stop within " + DurationFormat.of(job.bound()));
+      case Guard.Answer.Refused(String reason) -> JobFailed.retry("guard-refused", reason);
+    };
+  }
+}

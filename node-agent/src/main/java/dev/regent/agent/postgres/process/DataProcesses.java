@@ -1,0 +1,147 @@
+package dev.regent.agent.postgres.process;
+
+import dev.regent.agent.os.Account;
+import dev.regent.agent.postgres.layout.Layout;
+import dev.regent.agent.process.ProcessStat;
+import dev.regent.agent.process.ProcessWork;
+import dev.regent.agent.process.Processes;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** The processes of the data directory, as the guard counts them too (V4). */
+public record DataProcesses(Layout layout) {
+  /** As {@code postgres: startup recovering 0000...}, or after {@code cluster_name} and a colon. */
+  private static final Pattern RECOVERS = Pattern.compile("postgres: (.*: )?startup[ \\x00]");
+
+  /** A process, told from a later one with the same number by its start time. */
+  public record Identity(long pid, long startTicks) {}
+
+  /** The postmaster that postmaster.pid names, if it lives and works in the data directory. */
+  public Optional<Identity> postmaster() {
+    try {
+      Optional<String> text = layout.files().read(layout.postmasterPid());
+      if (text.isEmpty()) {
+        return Optional.empty();
+      }
+      long pid = firstNumber(text.get());
+      return worksHere(pid) ? identity(pid) : Optional.empty();
+    } catch (IOException | NumberFormatException beingWritten) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Whether the postmaster sleeps in the call that ends when a client comes: {@code select}, or
+   * {@code epoll} from 16 on. False where the kernel does not tell.
+   */
+  public boolean isWaitingForClients() {
+    return postmaster()
+        .map(Identity::pid)
+        .filter(pid -> ProcessStat.read(pid).filter(found -> found.state() == 'S').isPresent())
+        .filter(DataProcesses::isPolling)
+        .isPresent();
+  }
+
+  private static boolean isPolling(long pid) {
+    try {
+      String sleepsIn = ProcessStat.waitChannel(pid);
+      return sleepsIn.contains("poll") || sleepsIn.contains("select");
+    } catch (IOException untold) {
+      return false;
+    }
+  }
+
+  /**
+   * Whether a lock file of PostgreSQL's, which names a process and its data directory, is of this
+   * directory, but its process works elsewhere, or has ended and its parent has not noticed. False
+   * when that cannot be told.
+   */
+  public boolean isOfNobody(Path lockFile) {
+    try {
+      String text = layout.files().read(lockFile).orElse("");
+      boolean ours =
+          text.lines()
+              .skip(1)
+              .findFirst()
+              .filter(directory -> Path.of(directory).equals(layout.data().normalize()))
+              .isPresent();
+      Optional<ProcessStat> named = ProcessStat.read(firstNumber(text));
+      return ours && named.isPresent() && (!named.get().isAlive() || !worksHere(named.get().pid()));
+    } catch (IOException | IllegalArgumentException beingWritten) {
+      return false;
+    }
+  }
+
+  private static long firstNumber(String lockFile) {
+    return Long.parseLong(lockFile.lines().findFirst().orElse("0").strip());
+  }
+
+  private boolean worksHere(long pid) throws IOException {
+    return Processes.worksIn(pid, layout.data());
+  }
+
+  /** All processes of the data directory that could still do something. */
+  public List<Long> left() {
+    return account().processesIn(layout.data()).stream().map(ProcessStat::pid).toList();
+  }
+
+  /** Signals a process that PostgreSQL named, if it is one of PostgreSQL's user. */
+  public void signal(long pid, int signal) {
+    var _ = account().signal(pid, signal);
+  }
+
+  /** Signals the postmaster, if there is one. */
+  public void signalPostmaster(int signal) {
+    postmaster().ifPresent(postmaster -> signal(postmaster.pid(), signal));
+  }
+
+  /** The engine looked the user up when it opened. */
+  private Account account() {
+    try {
+      return layout.files().account();
+    } catch (IOException missing) {
+      throw new UncheckedIOException(missing);
+    }
+  }
+
+  /**
+   * The postmaster's children that wait for the first word of their client: until they have it they
+   * go by its title.
+   */
+  public List<Long> waitingForClients() {
+    Optional<Long> postmaster = postmaster().map(Identity::pid);
+    Optional<String> its = postmaster.flatMap(ProcessStat::commandLine);
+    return its.isEmpty()
+        ? List.of()
+        : left().stream()
+            .filter(pid -> !postmaster.equals(Optional.of(pid)))
+            .filter(pid -> ProcessStat.commandLine(pid).equals(its))
+            .toList();
+  }
+
+  /**
+   * What the process that recovers has done since it began ({@link ProcessWork}): also while the
+   * server does not answer yet, and in the middle of a record. Empty when there is none.
+   */
+  public Optional<Long> recoveryWork() {
+    return left().stream()
+        .filter(pid -> ProcessStat.commandLine(pid).filter(DataProcesses::recovers).isPresent())
+        .map(ProcessWork::of)
+        .max(Long::compare);
+  }
+
+  private static boolean recovers(String title) {
+    return RECOVERS.matcher(title).lookingAt();
+  }
+
+  /** Empty when there is no such process or it is a zombie. */
+  static Optional<Identity> identity(long pid) {
+    return ProcessStat.read(pid)
+        .filter(ProcessStat::isAlive)
+        .map(found -> new Identity(found.pid(), found.startTicks()));
+  }
+}

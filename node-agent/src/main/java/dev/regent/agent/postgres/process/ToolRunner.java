@@ -1,0 +1,195 @@
+package dev.regent.agent.postgres.process;
+
+import dev.regent.agent.container.Container;
+import dev.regent.agent.os.Account;
+import dev.regent.agent.os.Login;
+import dev.regent.agent.os.OpenFile;
+import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.layout.Layout;
+import dev.regent.agent.postgres.layout.PostgresSettings;
+import dev.regent.agent.process.Libc;
+import dev.regent.agent.process.Processes;
+import dev.regent.protocol.text.DurationFormat;
+import dev.regent.protocol.text.Secrets;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Runs initdb, pg_rewind, pg_basebackup and the like as the user that runs PostgreSQL, each in a
+ * process group of its own.
+ *
+ * <p><b>Failure modes.</b> Cancelled or past its limit: the whole group is killed. The daemon dies:
+ * the next one kills the group, known by pid and start time, before it does anything else (H3).
+ */
+public final class ToolRunner {
+  private static final int TAIL_CHARACTERS = 2000;
+  private static final int MOST_OUTPUT_BYTES = 1 << 20;
+  private static final Pattern NOTE = Pattern.compile("(\\d{1,9}) (\\d{1,18})");
+
+  private final Layout layout;
+  private final PostgresFiles files;
+  private final Account account;
+  private final Optional<Login> user;
+  private final Optional<Container> container;
+
+  public ToolRunner(PostgresSettings settings, PostgresFiles files) throws IOException {
+    this.layout = Layout.of(settings);
+    this.files = files;
+    this.account = settings.account();
+    this.user = ProgramEnvironment.login(settings);
+    this.container = settings.container();
+  }
+
+  /** Kills what an earlier daemon left running. */
+  public void endLeftovers() throws IOException {
+    Optional<String> noted = files.read(layout.helperPid());
+    if (noted.isPresent()) {
+      Matcher note = NOTE.matcher(noted.get().strip());
+      if (note.matches()
+          && Processes.isAlive(Long.parseLong(note.group(1)), Long.parseLong(note.group(2)))) {
+        account.killGroup(Long.parseLong(note.group(1)));
+      }
+      files.delete(layout.helperPid());
+    }
+  }
+
+  /** Runs a program to its end and returns its output. */
+  public String run(String name, List<String> command, Duration limit)
+      throws JobFailed, IOException {
+    return run(name, command, "", limit);
+  }
+
+  /** The same with text on standard input, for what must not be in argv. */
+  public String run(String name, List<String> command, String input, Duration limit)
+      throws JobFailed, IOException {
+    Path output = output(name);
+    Process process = start(command, output);
+    files.write(layout.helperPid(), process.pid() + " " + startTime(process.pid()) + "\n");
+    try {
+      return finish(name, process, input, limit);
+    } finally {
+      files.delete(layout.helperPid());
+    }
+  }
+
+  /** The same beside the job that runs, for a program that changes no file and ends by itself. */
+  public String runBeside(String name, List<String> command, String input, Duration limit)
+      throws JobFailed, IOException {
+    return finish(name, start(command, output(name)), input, limit);
+  }
+
+  private String finish(String name, Process process, String input, Duration limit)
+      throws JobFailed, IOException {
+    try {
+      try (var stdin = process.getOutputStream()) {
+        stdin.write(input.getBytes(StandardCharsets.UTF_8));
+      } catch (IOException closedEarly) {
+        // It ended before reading everything: its exit code and output say why.
+      }
+      await(name, process, limit);
+    } finally {
+      Libc.killGroup(process.pid());
+    }
+    Path output = output(name);
+    String text = files.readTail(output, MOST_OUTPUT_BYTES);
+    if (process.exitValue() != 0) {
+      throw JobFailed.retry(
+          name + "-failed",
+          name
+              + " ended with "
+              + process.exitValue()
+              + ": "
+              + tail(Secrets.hide(text))
+              + " ("
+              + output
+              + ")");
+    }
+    return text;
+  }
+
+  private Path output(String name) {
+    return layout.run().resolve("helper-" + name + ".log");
+  }
+
+  /**
+   * In front of a command: become the user that runs PostgreSQL, in its container if it has one.
+   */
+  private List<String> asOsUser(Path directory) throws IOException {
+    return container.isPresent()
+        ? container.get().running().entering(directory)
+        : account.commandPrefix();
+  }
+
+  /** The same for the server, which does not outlive its guard (H3). */
+  public List<String> asServer() throws IOException {
+    List<String> words =
+        new ArrayList<>(container.isPresent() ? container.get().running().joining() : List.of());
+    words.addAll(asOsUser(layout.data()));
+    if (!words.isEmpty()) {
+      words.add("--pdeathsig=QUIT");
+    }
+    return words;
+  }
+
+  /** By which the server knows that user at its unix socket. */
+  public String userName() throws IOException {
+    return container.isPresent()
+        ? container.get().running().userName()
+        : user.map(Login::name).orElseGet(() -> System.getProperty("user.name"));
+  }
+
+  /** Of every program that runs as that user. */
+  public Map<String, String> environment() throws IOException {
+    return ProgramEnvironment.of(
+        container.isPresent() ? container.get().running().environment() : System.getenv(), user);
+  }
+
+  private Process start(List<String> command, Path output) throws IOException {
+    files.deleteUnsynced(output);
+    try (OpenFile file = files.openForOutput(output)) {
+      return builder(command).redirectOutput(file.asOutput()).start();
+    }
+  }
+
+  /** For a program that its caller talks to, and ends. */
+  public ProcessBuilder builder(List<String> command) throws IOException {
+    List<String> whole = new ArrayList<>(List.of("setsid"));
+    whole.addAll(asOsUser(layout.run()));
+    whole.addAll(command);
+    ProcessBuilder builder = new ProcessBuilder(whole);
+    builder.environment().clear();
+    builder.environment().putAll(environment());
+    builder.directory(layout.run().toFile());
+    return builder.redirectErrorStream(true);
+  }
+
+  private static void await(String name, Process process, Duration limit) throws JobFailed {
+    try {
+      if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
+        throw JobFailed.retry(
+            name + "-timeout", name + " did not end within " + DurationFormat.of(limit));
+      }
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw JobFailed.retry("cancelled", name + " was cancelled");
+    }
+  }
+
+  private static long startTime(long pid) {
+    return DataProcesses.identity(pid).map(DataProcesses.Identity::startTicks).orElse(0L);
+  }
+
+  private static String tail(String text) {
+    return text.substring(Math.max(0, text.length() - TAIL_CHARACTERS)).strip();
+  }
+}

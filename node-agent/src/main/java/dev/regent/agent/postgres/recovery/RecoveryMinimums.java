@@ -1,0 +1,119 @@
+package dev.regent.agent.postgres.recovery;
+
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.server.ControlFile;
+import dev.regent.agent.postgres.server.FastShutdown;
+import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.postgres.sql.SqlSession;
+import dev.regent.config.settings.parameters.ServerParameters;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The five settings that must not be lower in recovery than they were on the primary that wrote the
+ * WAL, or the server refuses to start. Since every start is in recovery (H1), the values of
+ * pg_control are a floor; one that the user set lower is raised, with a warning. So is what
+ * replication itself needs.
+ */
+public record RecoveryMinimums(ServerContext server) {
+  private static final Logger LOG = LoggerFactory.getLogger(RecoveryMinimums.class);
+
+  private static final Duration STOP_LIMIT = Duration.ofSeconds(5);
+
+  private static final String IS_PAUSED =
+      "SELECT CASE WHEN pg_is_in_recovery() THEN pg_is_wal_replay_paused() ELSE false END";
+
+  public static final List<String> SETTINGS =
+      List.of(
+          "max_connections",
+          "max_worker_processes",
+          "max_wal_senders",
+          "max_prepared_transactions",
+          "max_locks_per_transaction");
+
+  /** pg_controldata cuts long names. */
+  private static final Map<String, String> LABELS =
+      Map.of(
+          "max_prepared_transactions", "max_prepared_xacts",
+          "max_locks_per_transaction", "max_locks_per_xact");
+
+  /** The settings to raise, and to what; the configuration files have to be written before. */
+  Map<String, String> raised() throws JobFailed, IOException {
+    Map<String, Integer> floors = ofWal();
+    floors.put("max_replication_slots", slotsOnDisk());
+    ServerParameters.least(server.peers().dataNodes())
+        .forEach((setting, least) -> floors.merge(setting, least, Math::max));
+    Map<String, String> raised = new LinkedHashMap<>();
+    for (Map.Entry<String, Integer> floor : floors.entrySet()) {
+      int configured = configured(floor.getKey());
+      if (configured < floor.getValue()) {
+        LOG.warn(
+            "setting={} value={} raised to {}, which the WAL or replication needs",
+            floor.getKey(),
+            configured,
+            floor.getValue());
+        raised.put(floor.getKey(), floor.getValue().toString());
+      }
+    }
+    if (server.startValue("wal_level").equals("minimal")) {
+      LOG.warn("setting=wal_level value=minimal raised to replica, which a standby needs");
+      raised.put("wal_level", "replica");
+    }
+    return raised;
+  }
+
+  /** A server with more than it may have does not start. */
+  private int slotsOnDisk() throws IOException {
+    Path slots = server.layout().data().resolve("pg_replslot");
+    return server.files().list(slots).size();
+  }
+
+  /** What the primary had when it wrote the WAL that was replayed last. */
+  private Map<String, Integer> ofWal() throws JobFailed, IOException {
+    ControlFile control = ControlFile.read(server);
+    Map<String, Integer> floors = new TreeMap<>();
+    for (String setting : SETTINGS) {
+      String label = LABELS.getOrDefault(setting, setting) + " setting";
+      floors.put(setting, Integer.parseInt(control.fields().getOrDefault(label, "0")));
+    }
+    return floors;
+  }
+
+  /**
+   * The primary was started with a higher value than this standby: replay has paused for good
+   * (until 13 the server ends by itself). Stopped, it is started again with enough. Until then it
+   * could not be promoted either.
+   *
+   * @return whether it was stopped
+   */
+  public boolean stopIfTooLow(SqlSession session) throws JobFailed, IOException {
+    if (!session.isTrue(IS_PAUSED)) {
+      return false;
+    }
+    for (Map.Entry<String, Integer> floor : ofWal().entrySet()) {
+      String value =
+          session.value("SELECT setting FROM pg_settings WHERE name = ?", floor.getKey());
+      if (Integer.parseInt(value) < floor.getValue()) {
+        LOG.warn(
+            "setting={} value={} the primary has {}: restart",
+            floor.getKey(),
+            value,
+            floor.getValue());
+        FastShutdown.stop(server, STOP_LIMIT);
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private int configured(String setting) throws JobFailed, IOException {
+    return Integer.parseInt(server.startValue(setting));
+  }
+}

@@ -1,0 +1,82 @@
+package dev.regent.agent.postgres.recovery;
+
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.job.Waits;
+import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.process.Libc;
+import dev.regent.agent.process.ProcessStat;
+import dev.regent.protocol.Lsn;
+import dev.regent.protocol.text.DurationFormat;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+
+/** What a server in recovery has left to replay, and whether it gets on. */
+public record Replay(ServerContext server) {
+  private static final Waits.Pace PACE =
+      new Waits.Pace(Duration.ofMillis(5), Duration.ofSeconds(10));
+  private static final String STARTUP =
+      "SELECT pid FROM pg_stat_activity WHERE backend_type = 'startup'";
+
+  /** The same on a server that may have clients: none come back to hold it up. */
+  public void alone() throws JobFailed, IOException {
+    server.requireRecovery();
+    server.close();
+    finish();
+  }
+
+  /** Replays all that was received, however long that takes while it gets on. */
+  public void finish() throws JobFailed, IOException {
+    server.sql().run("SELECT pg_wal_replay_resume()");
+    if (!server.waits().whileAdvancing(this::isFinished, this::done, PACE)) {
+      throw JobFailed.retry(
+          "replay-stands-still",
+          "%d bytes of WAL are left to replay on %s, and replay has made no progress for %s; see %s"
+              .formatted(
+                  left(),
+                  server.settings().node(),
+                  DurationFormat.of(PACE.patience()),
+                  server.settings().logFile()));
+    }
+  }
+
+  private boolean isFinished() throws JobFailed, IOException {
+    server.endClients();
+    boolean finished = left() == 0;
+    if (!finished) {
+      wake();
+    }
+    return finished;
+  }
+
+  /** Bytes of whole records that are here and not replayed yet; never negative. */
+  long left() throws JobFailed, IOException {
+    List<String> row =
+        server
+            .sql()
+            .row(
+                "SELECT pg_last_wal_replay_lsn(),"
+                    + " coalesce(pg_last_wal_receive_lsn() > pg_last_wal_replay_lsn(), false)");
+    return row.get(1).equals("t")
+        ? Math.max(0, server.end().lsn().bytesSince(Lsn.parse(row.getFirst())))
+        : 0;
+  }
+
+  /** Progress: what is replayed, and the work in it, since one record may take long. */
+  public long done() throws JobFailed {
+    return server.lsn("pg_last_wal_replay_lsn()").value()
+        + server.processes().recoveryWork().orElse(0L);
+  }
+
+  /**
+   * Recovery that waits for a reader sleeps up to 1 s before it looks whether the reader is gone. A
+   * signal to read its settings again ends the sleep, and does nothing else. One that works gets
+   * none: it would read its settings all the time.
+   */
+  private void wake() throws JobFailed {
+    server.sql().rows(STARTUP).stream()
+        .map(row -> Long.parseLong(row.getFirst()))
+        .filter(pid -> ProcessStat.read(pid).filter(ProcessStat::isAsleep).isPresent())
+        .forEach(pid -> server.processes().signal(pid, Libc.SIGHUP));
+  }
+}

@@ -1,0 +1,230 @@
+package dev.regent.agent.postgres.server;
+
+import dev.regent.agent.engine.Job.Upstream;
+import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.postgres.hba.HbaFile;
+import dev.regent.agent.postgres.hba.HbaRules;
+import dev.regent.agent.postgres.hba.HostAddresses;
+import dev.regent.agent.postgres.layout.Layout;
+import dev.regent.agent.postgres.layout.PostgresSettings;
+import dev.regent.agent.postgres.layout.RolePasswords;
+import dev.regent.agent.postgres.settings.SettingsCheck;
+import dev.regent.agent.sql.Quote;
+import dev.regent.config.postgres.FileSyntaxException;
+import dev.regent.config.postgres.PostgresConf;
+import dev.regent.config.settings.parameters.ServerParameters;
+import dev.regent.protocol.SyncRule;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The layers of settings, later ones winning: the data directory's postgresql.conf, Regent's, the
+ * whole database's, this node's, the dynamic file, and last postgresql.auto.conf, from which
+ * Regent's keys are removed.
+ */
+public final class ConfigFiles {
+  /** Cannot be a node's name, which begins with a letter: nobody ever confirms (S4). */
+  static final String NOBODY = "\"_regent_nobody\"";
+
+  private final PostgresSettings settings;
+  private final Layout layout;
+  private final PostgresFiles files;
+  private final HbaFile access;
+
+  /** Unknown for a daemon that just came: it may have died between writing and reloading. */
+  private boolean needsReload = true;
+
+  ConfigFiles(PostgresSettings settings, PostgresFiles files, HostAddresses addresses) {
+    this.settings = settings;
+    this.layout = Layout.of(settings);
+    this.files = files;
+    this.access = new HbaFile(layout, files, addresses);
+  }
+
+  /** What changes while the server runs. */
+  public record Dynamic(String conninfo, String slot, String syncNames) {
+    public Dynamic followingNothing() {
+      return new Dynamic("", "", syncNames);
+    }
+
+    public Dynamic withSync(String names) {
+      return new Dynamic(conninfo, slot, names);
+    }
+
+    private String text() {
+      return "primary_conninfo = "
+          + Quote.setting(conninfo)
+          + "\nprimary_slot_name = "
+          + Quote.setting(slot)
+          + "\nsynchronous_standby_names = "
+          + Quote.setting(syncNames)
+          + "\n";
+    }
+  }
+
+  /** Everything a start needs: follows nothing, closed, acknowledges nothing (S2, R6, S4). */
+  public void writeForStart(int major, Dynamic dynamic) throws IOException {
+    RegentSettings.logOverrides(settings, major, userSettings());
+    writeSettings(major);
+    writeDynamic(dynamic);
+    writeHba(false);
+    removeReservedFromAutoConf();
+  }
+
+  /** Returns whether the file was another one, as a server has that an older release started. */
+  public synchronized boolean writeSettings(int major) throws IOException {
+    return files.writeIfDifferent(layout.config(), text(major, layout.sharedSettings()));
+  }
+
+  /** The same with other settings for the whole database. */
+  public String text(int major, Path shared) throws IOException {
+    return RegentSettings.text(settings, major, userSettings(), shared);
+  }
+
+  /** A standby's rule: the checkpointer then knows of a rule before any promotion (S4). */
+  public Dynamic following(Optional<Upstream> upstream) {
+    SyncRule rule = settings.mode().isSynchronous() ? SyncRule.BLOCK : SyncRule.NONE;
+    return new Dynamic(
+        upstream.map(this::streaming).orElse(""),
+        upstream.isPresent() ? PostgresSettings.slotOf(settings.node()) : "",
+        standbyNames(rule));
+  }
+
+  public Dynamic dynamic() throws IOException {
+    Map<String, String> values = written(files, layout.dynamic());
+    return new Dynamic(
+        values.getOrDefault("primary_conninfo", ""),
+        values.getOrDefault("primary_slot_name", ""),
+        values.getOrDefault("synchronous_standby_names", ""));
+  }
+
+  public void writeDynamic(Dynamic dynamic) throws IOException {
+    needsReload |= files.writeIfDifferent(layout.dynamic(), dynamic.text());
+  }
+
+  public void writeHba(boolean open) throws IOException {
+    needsReload |= open ? access.open() : access.close();
+  }
+
+  public void openHba(HbaRules users) throws IOException {
+    needsReload |= access.open(users);
+  }
+
+  public HbaFile access() {
+    return access;
+  }
+
+  /** Whether the running server may have read other files than these. */
+  public boolean needsReload() {
+    return needsReload;
+  }
+
+  public void markLoaded() {
+    needsReload = false;
+  }
+
+  public boolean isOpen() {
+    return access.isOpen();
+  }
+
+  /** The database is for {@code sync_replication_slots} of 17 and later; a receiver needs none. */
+  private String streaming(Upstream upstream) {
+    return "%s dbname=postgres options=%s"
+        .formatted(conninfo(upstream), Quote.conninfo(RegentSettings.ofWalSender(settings)));
+  }
+
+  /** A connection string for a peer; the password is in the passfile. */
+  public String conninfo(Upstream upstream) {
+    return conninfo(upstream, RolePasswords.REPLICATION_ROLE)
+        + " application_name="
+        + settings.node();
+  }
+
+  public String conninfo(Upstream upstream, String role) {
+    String passfile = Quote.conninfo(layout.passfile().toString());
+    return "%s user=%s passfile=%s connect_timeout=2"
+            .formatted(Quote.hostAndPort(upstream.endpoint()), role, passfile)
+        + " keepalives_idle=2 keepalives_interval=1 keepalives_count=3 tcp_user_timeout="
+        + settings.leaseTtl().toMillis()
+        + new ServerTls(settings).conninfo();
+  }
+
+  /** Helpers and walreceivers read the passwords from it. */
+  void writePassfile() throws IOException {
+    RolePasswords secrets = settings.secrets();
+    files.writeIfDifferent(
+        layout.passfile(),
+        Quote.passfileLine(RolePasswords.SUPERUSER_ROLE, secrets.superuser())
+            + Quote.passfileLine(RolePasswords.REPLICATION_ROLE, secrets.replication())
+            + Quote.passfileLine(RolePasswords.REWIND_ROLE, secrets.rewind()));
+  }
+
+  /** {@link SettingsCheck} names those that are left out, or have no effect. */
+  private Map<String, String> userSettings() {
+    Map<String, String> used = new TreeMap<>(settings.extraSettings());
+    used.keySet().removeIf(ServerParameters::isOwned);
+    return used;
+  }
+
+  /** It is read last. */
+  private void removeReservedFromAutoConf() throws IOException {
+    Path auto = layout.data().resolve("postgresql.auto.conf");
+    if (!files.isRegularFile(auto)) {
+      return;
+    }
+    String kept =
+        lines(files.read(auto).orElse(""))
+            .filter(line -> !ServerParameters.isOwned(line.split("=", 2)[0].strip()))
+            .filter(
+                line -> !new ServerTls(settings).fixed().containsKey(line.split("=", 2)[0].strip()))
+            .map(line -> line + "\n")
+            .collect(Collectors.joining());
+    files.writeIfDifferent(auto, kept);
+  }
+
+  /** Only a line feed ends a line: a value from ALTER SYSTEM may contain a carriage return. */
+  public static Stream<String> lines(String text) {
+    return text.isEmpty() ? Stream.empty() : Stream.of(text.split("\n"));
+  }
+
+  /** The settings in a file that Regent wrote; none when it is missing. */
+  public static SortedMap<String, String> written(PostgresFiles files, Path file)
+      throws IOException {
+    SortedMap<String, String> values = new TreeMap<>();
+    files
+        .read(file)
+        .orElse("")
+        .lines()
+        .map(line -> line.split(" = ", 2))
+        .filter(parts -> parts.length == 2)
+        .forEach(parts -> values.put(parts[0], unquote(parts[1])));
+    return values;
+  }
+
+  /** Regent writes each value as one quoted string. */
+  private static String unquote(String value) {
+    try {
+      return PostgresConf.unquote(value).orElse(value);
+    } catch (FileSyntaxException notText) {
+      return value;
+    }
+  }
+
+  public static String standbyNames(SyncRule rule) {
+    if (rule.required() == 0) {
+      return "";
+    }
+    // Quoted: a node may be called "first" or "any", or have a "-" in its name.
+    String names =
+        rule.standbys().stream()
+            .map(node -> Quote.name(node.name()))
+            .collect(Collectors.joining(", "));
+    return "ANY %d (%s)".formatted(rule.required(), names.isEmpty() ? NOBODY : names);
+  }
+}

@@ -1,0 +1,71 @@
+package dev.regent.agent.postgres.server;
+
+import dev.regent.agent.os.PostgresFiles;
+import dev.regent.protocol.report.NodeReport.Copying;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** How the copy gets on that is being made, for {@code status}; any thread may ask. */
+public final class CopyProgress {
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+  /** Counting many files takes from the disk that is written to: it rests that much longer. */
+  private static final int REST = 20;
+
+  private final PostgresFiles files;
+  private volatile Optional<AtomicReference<Copying>> current = Optional.empty();
+
+  CopyProgress(PostgresFiles files) {
+    this.files = files;
+  }
+
+  /** Ends with the copy, whatever became of it. */
+  public interface Counting extends AutoCloseable {
+    @Override
+    void close();
+  }
+
+  /** Counts from now on what comes into {@code places}, of {@code total} bytes. */
+  public Counting of(List<Path> places, long total) {
+    AtomicReference<Copying> seen = new AtomicReference<>(new Copying(0, total, 0));
+    current = Optional.of(seen);
+    Thread counter =
+        Thread.ofPlatform().daemon().name("copy-progress").start(() -> count(places, total, seen));
+    return () -> {
+      counter.interrupt();
+      current = Optional.empty();
+    };
+  }
+
+  private void count(List<Path> places, long total, AtomicReference<Copying> seen) {
+    long began = System.nanoTime();
+    try {
+      while (true) {
+        long start = System.nanoTime();
+        long bytes = places.stream().mapToLong(this::size).sum();
+        long now = System.nanoTime();
+        seen.set(new Copying(bytes, total, Duration.ofNanos(now - began).toMillis()));
+        Thread.sleep(INTERVAL.plusNanos((now - start) * REST));
+      }
+    } catch (InterruptedException ended) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  public Optional<Copying> now() {
+    return current.map(AtomicReference::get);
+  }
+
+  /** Files that go meanwhile count nothing. */
+  private long size(Path directory) {
+    try {
+      return files.sizeOfTree(directory);
+    } catch (IOException gone) {
+      return 0;
+    }
+  }
+}

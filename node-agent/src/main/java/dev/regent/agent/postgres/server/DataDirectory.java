@@ -1,0 +1,184 @@
+package dev.regent.agent.postgres.server;
+
+import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.layout.Layout;
+import dev.regent.agent.postgres.layout.PostgresSettings;
+import dev.regent.agent.postgres.layout.RelocatedDirectories;
+import dev.regent.protocol.Revision;
+import dev.regent.protocol.Term;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** What the data directory is, and the durable notes about it. */
+public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFiles files) {
+  public static final String KEPT_BEFORE = "kept_before";
+
+  public static final String KEPT = "kept";
+
+  /** Why a directory is not intact in which nothing was changed yet. */
+  public static final String TO_BE_REWOUND = "to-be-rewound";
+
+  private static final Path SIGNAL_TARGET = Path.of("/dev/null");
+
+  public static DataDirectory of(ServerContext server) {
+    return new DataDirectory(server.settings(), server.layout(), server.files());
+  }
+
+  /**
+   * No database. The signal file alone is none: somebody emptied the directory just when it was put
+   * there for a start.
+   */
+  public boolean isAbsent() throws IOException {
+    return files.holdsOnly(layout.place(), Layout.SIGNAL);
+  }
+
+  /** Removes an empty directory that root made and that is closed to PostgreSQL's user. */
+  void removeIfEmptyAndClosed() throws IOException {
+    try {
+      var _ = isAbsent();
+    } catch (AccessDeniedException closed) {
+      try {
+        files.delete(layout.place());
+      } catch (IOException notEmpty) {
+        closed.addSuppressed(notEmpty);
+        throw closed;
+      }
+    }
+  }
+
+  /** Puts a whole one in place where {@link #isAbsent} said that there is no database. */
+  public void replaceAbsent(Path whole) throws IOException {
+    files.deleteUnsynced(layout.standbySignal());
+    // An empty directory need not be removed first: a link never leads to nothing.
+    files.rename(whole, layout.place());
+  }
+
+  /**
+   * Keeps it beside its place; what was kept there before stays until the next one streams (D1).
+   */
+  public void putAside() throws IOException {
+    Path kept = layout.sibling(KEPT);
+    if (files.isDirectory(kept)) {
+      files.deleteTree(layout.sibling(KEPT_BEFORE));
+      files.rename(kept, layout.sibling(KEPT_BEFORE));
+    }
+    files.rename(layout.place(), kept);
+  }
+
+  /** Refuses a place that no directory can be renamed to. */
+  public void requirePlace() throws JobFailed, IOException {
+    Path place = layout.place();
+    if (files.isSymbolicLink(layout.data()) && !files.isDirectory(place)) {
+      throw JobFailed.stop(
+          "link-to-nothing",
+          "data directory %s is a link to %s, which does not exist; mount its volume, or create it"
+              .formatted(layout.data(), place));
+    }
+    Optional<String> mountPoint = mountPoint();
+    if (mountPoint.isPresent()) {
+      throw JobFailed.stop("mount-point", mountPoint.get());
+    }
+  }
+
+  /** What is wrong with a data directory that a volume is mounted on. */
+  public Optional<String> mountPoint() throws IOException {
+    return RelocatedDirectories.isMountPoint(files, layout.place())
+        ? Optional.of(
+            "data directory %s is a mount point, which cannot be replaced by a copy; move the"
+                    .formatted(layout.data())
+                + " database to a directory in it, as %s, and set data-directory to that"
+                    .formatted(layout.data().resolve(settings.database().name())))
+        : Optional.empty();
+  }
+
+  /** Only a directory that carries our marker is ever touched (D2). */
+  public void requireOurs() throws JobFailed, IOException {
+    Optional<String> owner = files.read(layout.owner()).map(String::strip);
+    if (!owner.equals(Optional.of(settings.database().name()))) {
+      throw JobFailed.stop(
+          "not-ours",
+          "data directory %s is not empty and belongs to %s, not to database %s; empty it or name"
+                  .formatted(
+                      layout.data(),
+                      owner.orElse("an unknown database cluster"),
+                      settings.database())
+              + " another directory");
+    }
+  }
+
+  /** Puts in place what every managed directory has: the signal file (H1) and the owner. */
+  public void mark(Path directory) throws IOException {
+    putStandbySignal(directory);
+    files.write(Layout.owner(directory), settings.database() + "\n");
+  }
+
+  /**
+   * Keeps every start in recovery (H1). A link, which PostgreSQL follows when it starts, and which
+   * base backups leave out: so what is restored from one can leave recovery. It leads out of the
+   * directory, since pgBackRest refuses to back up one that does not.
+   */
+  public void putStandbySignal(Path directory) throws IOException {
+    files.link(directory.resolve(Layout.SIGNAL), SIGNAL_TARGET);
+  }
+
+  /** Under a live lease a primary has it, too, also one that ran before Regent (H1). */
+  public void keepStandbySignal() throws IOException {
+    if (!files.isSymbolicLink(layout.standbySignal())) {
+      putStandbySignal(layout.data());
+    }
+  }
+
+  /** The same for pg_rewind, which refuses a link where its source seems to have a file. */
+  public void putPlainStandbySignal() throws IOException {
+    files.write(layout.standbySignal(), "");
+  }
+
+  /** True unless a rewind or a swap began and did not end (S2). */
+  public boolean isIntact() {
+    return files.notExists(layout.notIntactMarker());
+  }
+
+  /**
+   * All that was written here is here still, so that the server can start. More than {@link
+   * #isIntact}: that is no answer to who may become primary (S2).
+   */
+  public boolean isWhole() throws IOException {
+    return isIntact() || isNotIntactFor(TO_BE_REWOUND);
+  }
+
+  /** Whether that is why it is not intact. */
+  public boolean isNotIntactFor(String why) throws IOException {
+    return files
+        .read(layout.notIntactMarker())
+        .filter(text -> text.strip().equals(why))
+        .isPresent();
+  }
+
+  public void markNotIntact(String why) throws IOException {
+    files.write(layout.notIntactMarker(), why + "\n");
+  }
+
+  public void markIntact() throws IOException {
+    files.delete(layout.notIntactMarker());
+  }
+
+  public void markCut(Revision revision) throws IOException {
+    files.writeIfDifferent(
+        layout.cutMarker(), revision.term().number() + " " + revision.index() + "\n");
+  }
+
+  public Optional<Revision> cut() throws IOException {
+    return files
+        .read(layout.cutMarker())
+        .map(text -> text.strip().split(" ", -1))
+        .map(
+            fields -> new Revision(new Term(Long.parseLong(fields[0])), Long.parseLong(fields[1])));
+  }
+
+  public void removeCut() throws IOException {
+    files.delete(layout.cutMarker());
+  }
+}

@@ -1,0 +1,36 @@
+package dev.regent.agent.postgres.server;
+
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.sql.SqlSession;
+import dev.regent.protocol.Endpoint;
+import java.util.Optional;
+
+/**
+ * An ordinary session that is kept from one use to the next, so that the server neither forks nor
+ * logs each time. For one thread at a time.
+ */
+public final class HeldSession implements AutoCloseable {
+  private final Sessions sessions;
+  private Optional<SqlSession> held = Optional.empty();
+  private Optional<Endpoint> to = Optional.empty();
+
+  public HeldSession(Sessions sessions) {
+    this.sessions = sessions;
+  }
+
+  /** To that server, which may have restarted in the meantime. */
+  public SqlSession to(Endpoint endpoint) throws JobFailed {
+    if (!to.equals(Optional.of(endpoint)) || held.filter(SqlSession::answers).isEmpty()) {
+      close();
+      held = Optional.of(sessions.ordinary(endpoint));
+      to = Optional.of(endpoint);
+    }
+    return held.orElseThrow();
+  }
+
+  @Override
+  public void close() {
+    held.ifPresent(SqlSession::close);
+    held = Optional.empty();
+  }
+}

@@ -1,0 +1,89 @@
+package dev.regent.agent.postgres.server;
+
+import dev.regent.agent.container.ContainerUnfit;
+import dev.regent.agent.engine.Job;
+import dev.regent.agent.engine.JobResult;
+import dev.regent.agent.engine.ManagedEngine;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.process.Failure;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * What every engine does around its jobs: one at a time, and a result for each expected failure.
+ * {@link Job.Kill} does not wait for a job that runs: fencing never does.
+ */
+public final class JobRunner {
+  private final ReentrantLock oneJob = new ReentrantLock();
+
+  /** A job as an engine does it. */
+  public interface Work {
+    JobResult carryOut(Job job) throws JobFailed, IOException;
+  }
+
+  /** Work that has nothing to tell. */
+  public interface Step {
+    void run() throws JobFailed, IOException;
+  }
+
+  public JobResult run(Job job, Work work) {
+    try {
+      if (job instanceof Job.Kill) {
+        return work.carryOut(job);
+      }
+      oneJob.lockInterruptibly();
+      try {
+        return work.carryOut(job);
+      } finally {
+        oneJob.unlock();
+      }
+    } catch (JobFailed failed) {
+      return failed.result();
+    } catch (ContainerUnfit unfit) {
+      return new JobResult.Failed("container-unfit", String.valueOf(unfit.getMessage()), true);
+    } catch (IOException failed) {
+      return new JobResult.Failed("file-failed", Failure.describe(failed), true);
+    } catch (InterruptedException cancelled) {
+      Thread.currentThread().interrupt();
+      return new JobResult.Failed("cancelled", "cancelled while another job ran", true);
+    }
+  }
+
+  public static JobResult done(Step step) throws JobFailed, IOException {
+    step.run();
+    return new JobResult.Done();
+  }
+
+  /** See {@link ManagedEngine#expireKept}. */
+  public void expireKept(DataDirectory directory, Duration retention, Instant now)
+      throws IOException {
+    ReplacedDirectories copies = new ReplacedDirectories(directory.layout(), directory);
+    do {
+      copies.delete();
+    } while (expireUnlessBusy(copies, retention, now));
+  }
+
+  private boolean expireUnlessBusy(ReplacedDirectories copies, Duration retention, Instant now)
+      throws IOException {
+    if (!oneJob.tryLock()) {
+      return false;
+    }
+    try {
+      return copies.expire(retention, now);
+    } finally {
+      oneJob.unlock();
+    }
+  }
+
+  public void unlessBusy(Step step) throws JobFailed, IOException {
+    if (oneJob.tryLock()) {
+      try {
+        step.run();
+      } finally {
+        oneJob.unlock();
+      }
+    }
+  }
+}

@@ -1,0 +1,185 @@
+package dev.regent.agent.postgres.server;
+
+import dev.regent.agent.os.Volumes;
+import dev.regent.agent.postgres.layout.Layout;
+import dev.regent.agent.postgres.layout.PostgresSettings;
+import dev.regent.agent.postgres.layout.Versions;
+import dev.regent.agent.process.KernelRelease;
+import dev.regent.agent.sql.Quote;
+import dev.regent.config.settings.parameters.ServerParameters;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The settings that Regent sets (docs/internals/postgres.md), as the text of the configuration
+ * file.
+ */
+public final class RegentSettings {
+  public static final String APPLY_DELAY = "recovery_min_apply_delay";
+
+  private static final Logger LOG = LoggerFactory.getLogger(RegentSettings.class);
+
+  private static final Duration SHORTEST_REPLICATION_TIMEOUT = Duration.ofSeconds(5);
+  private static final long MEGABYTE = 1024 * 1024;
+  private static final long WAL_KEEP_MAX_MB = 1024;
+
+  private static final String SOCKETS = "unix_socket_directories";
+  private static final String LISTENS = "listen_addresses";
+
+  /** Regent's own, made of what its configuration says. */
+  public static final Set<String> CONFIGURED = Set.of(LISTENS, SOCKETS);
+
+  /** The longest path of a unix socket, less {@code /.s.PGSQL.65535}. */
+  private static final int SOCKET_DIRECTORY_MAX = 92;
+
+  private RegentSettings() {}
+
+  /**
+   * Arguments of every postgres that is started in the data directory. They win over files and
+   * ALTER SYSTEM: among them is what has one value always, such as that a recovery, which every
+   * start is, ends only by a promotion through the guard (H1).
+   */
+  public static List<String> arguments(Layout layout) {
+    List<String> arguments = new ArrayList<>(List.of("-D", layout.data().toString()));
+    arguments.addAll(List.of("-c", "config_file=" + layout.config()));
+    ServerParameters.fixed(Versions.of(layout))
+        .forEach((name, value) -> arguments.addAll(List.of("-c", name + "=" + value)));
+    return arguments;
+  }
+
+  /**
+   * The configuration file.
+   *
+   * @param shared the file of the whole database's settings, which those of this node override
+   */
+  public static String text(
+      PostgresSettings settings, int major, Map<String, String> user, Path shared)
+      throws IOException {
+    Layout layout = Layout.of(settings);
+    Map<String, String> own = own(settings, major);
+    StringBuilder text = new StringBuilder("# Written by Regent at every start.\n");
+    ServerTls tls = new ServerTls(settings);
+    tls.defaults().forEach((key, value) -> line(text, key, value));
+    text.append("include_if_exists = ").append(path(layout.data().resolve("postgresql.conf")));
+    text.append("\n\n# Regent\n");
+    own.forEach((key, value) -> line(text, key, value));
+    text.append("\n# The whole database's\n");
+    if (layout.files().exists(shared)) {
+      text.append("include = ").append(path(shared)).append('\n');
+    }
+    text.append("\n# This node's\n");
+    user.forEach((key, value) -> line(text, key, value));
+    tls.fixed().forEach((key, value) -> line(text, key, value));
+    text.append("\ninclude = ").append(path(layout.dynamic())).append('\n');
+    line(text, APPLY_DELAY, "0");
+    // Of a file that is missing every process would log a line at every reload.
+    if (isDelayed(layout)) {
+      text.append("include_if_exists = ").append(path(layout.delay())).append('\n');
+    }
+    return text.toString();
+  }
+
+  /** For a start, not for each time that the text is compared. */
+  static void logOverrides(PostgresSettings settings, int major, Map<String, String> user)
+      throws IOException {
+    own(settings, major).keySet().stream()
+        .filter(user::containsKey)
+        .forEach(key -> LOG.warn("setting={} value={} overrides Regent's", key, user.get(key)));
+  }
+
+  private static Map<String, String> own(PostgresSettings settings, int major) throws IOException {
+    Map<String, String> own = new LinkedHashMap<>();
+    ofThisNode(settings, own);
+    own.put("logging_collector", "off");
+    own.put("password_encryption", "scram-sha-256");
+    if (major >= 14 && KernelRelease.running().syncfsReportsErrors()) {
+      own.put("recovery_init_sync_method", "syncfs");
+    }
+    ofReplication(settings, own);
+    return own;
+  }
+
+  private static void ofThisNode(PostgresSettings settings, Map<String, String> own) {
+    Layout layout = Layout.of(settings);
+    String run = layout.run().toString();
+    own.put("data_directory", layout.data().toString());
+    own.put("hba_file", layout.hba().toString());
+    own.put("ident_file", layout.data().resolve("pg_ident.conf").toString());
+    own.put(LISTENS, settings.extraSettings().getOrDefault(LISTENS, "*"));
+    own.put("port", Integer.toString(settings.endpoint().port()));
+    own.put(SOCKETS, sockets(settings, run));
+    own.put("cluster_name", settings.node().name());
+  }
+
+  /** Regent's own, and those that a person wants beside it. */
+  private static String sockets(PostgresSettings settings, String run) {
+    String others = settings.extraSettings().getOrDefault(SOCKETS, "");
+    String own = run.length() > SOCKET_DIRECTORY_MAX ? "" : run;
+    return Stream.of(own, others)
+        .filter(directories -> !directories.isBlank())
+        .distinct()
+        .collect(Collectors.joining(","));
+  }
+
+  private static void ofReplication(PostgresSettings settings, Map<String, String> own)
+      throws IOException {
+    own.put("wal_receiver_timeout", replicationTimeout(settings).toMillis() + "ms");
+    own.put("wal_retrieve_retry_interval", "500ms");
+    own.put("tcp_keepalives_idle", "2");
+    own.put("tcp_keepalives_interval", "1");
+    own.put("tcp_keepalives_count", "3");
+    long volume = walVolumeMegabytes(Layout.of(settings));
+    if (volume > 0) {
+      own.put("max_slot_wal_keep_size", volume / 4 + "MB");
+      own.put("wal_keep_size", Math.min(WAL_KEEP_MAX_MB, volume / 16) + "MB");
+    }
+  }
+
+  /** After so long without a word the other end of a replication is given up. */
+  private static Duration replicationTimeout(PostgresSettings settings) {
+    Duration twice = settings.leaseTtl().multipliedBy(2);
+    return twice.compareTo(SHORTEST_REPLICATION_TIMEOUT) < 0 ? SHORTEST_REPLICATION_TIMEOUT : twice;
+  }
+
+  /**
+   * What a standby asks of its walsender, for their connection alone: there a cut link or a frozen
+   * standby is to be noticed soon. A client or a backup that does not read for a while is no fault,
+   * and {@code tcp_user_timeout} would end it all the same.
+   */
+  public static String ofWalSender(PostgresSettings settings) {
+    return "-c tcp_user_timeout=%d -c wal_sender_timeout=%d"
+        .formatted(settings.leaseTtl().toMillis(), replicationTimeout(settings).toMillis());
+  }
+
+  /**
+   * WAL may have a volume of its own; before there is any it will lie in the data directory. Zero
+   * where the system does not tell.
+   */
+  private static long walVolumeMegabytes(Layout layout) throws IOException {
+    Path wal = layout.files().exists(layout.wal()) ? layout.wal() : layout.data();
+    return Volumes.of(wal).getTotalSpace() / MEGABYTE;
+  }
+
+  private static void line(StringBuilder text, String key, String value) {
+    text.append(key).append(" = ").append(Quote.setting(value)).append('\n');
+  }
+
+  private static String path(Path path) {
+    return Quote.setting(path.toString());
+  }
+
+  /** Whether the server of this layout applies late. */
+  public static boolean isDelayed(Layout layout) {
+    return layout.files().exists(layout.delay());
+  }
+}

@@ -1,0 +1,54 @@
+package dev.regent.agent.postgres.server;
+
+import dev.regent.agent.postgres.layout.Layout;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * How long replaced data directories are kept (D1): {@code aside-retention} from the moment when
+ * they were moved aside, and in any case until the directory in place is whole.
+ *
+ * <p>An old one is renamed first, in no time, and then deleted, which may take long: a copy that
+ * begins meanwhile may put another one in its place. A deletion that was interrupted is ended by
+ * the next one.
+ */
+record ReplacedDirectories(Layout layout, DataDirectory directory) {
+  private static final String EXPIRED = "expired";
+
+  /** Moves one that is too old out of the way; false when there is none. No job may run beside. */
+  boolean expire(Duration retention, Instant now) throws IOException {
+    if (directory.isAbsent() || !directory.isIntact()) {
+      return false;
+    }
+    for (String name : List.of(DataDirectory.KEPT_BEFORE, DataDirectory.KEPT)) {
+      for (Path place : layout.places()) {
+        Path kept = Layout.beside(place, name);
+        Path expired = Layout.beside(place, EXPIRED);
+        if (isOver(kept, retention, now) && !layout.files().exists(expired)) {
+          layout.files().rename(kept, expired);
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private boolean isOver(Path kept, Duration retention, Instant now) throws IOException {
+    return layout.files().isDirectory(kept) && movedAside(kept).plus(retention).isBefore(now);
+  }
+
+  /** Deletes what {@link #expire} moved. */
+  void delete() throws IOException {
+    for (Path place : layout.places()) {
+      layout.files().deleteTree(Layout.beside(place, EXPIRED));
+    }
+  }
+
+  /** A rename changes the inode, and nobody changes it after that. */
+  private Instant movedAside(Path kept) throws IOException {
+    return layout.files().changed(kept);
+  }
+}

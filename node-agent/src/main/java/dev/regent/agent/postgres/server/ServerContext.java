@@ -1,0 +1,192 @@
+package dev.regent.agent.postgres.server;
+
+import com.google.errorprone.annotations.CompileTimeConstant;
+import dev.regent.agent.engine.Warnings;
+import dev.regent.agent.guard.Guard;
+import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.postgres.hba.HostAddresses;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.job.Waits;
+import dev.regent.agent.postgres.layout.Layout;
+import dev.regent.agent.postgres.layout.OtherDataNodes;
+import dev.regent.agent.postgres.layout.PostgresSettings;
+import dev.regent.agent.postgres.layout.RolePasswords;
+import dev.regent.agent.postgres.process.DataProcesses;
+import dev.regent.agent.postgres.process.ToolRunner;
+import dev.regent.agent.postgres.sql.SqlSession;
+import dev.regent.agent.postgres.wal.FlushPosition;
+import dev.regent.agent.process.Libc;
+import dev.regent.agent.sql.Sql;
+import dev.regent.protocol.Lsn;
+import dev.regent.protocol.WalPosition;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+
+/**
+ * What the jobs on one server share.
+ *
+ * @param deaths how often the guard said that its PostgreSQL was gone
+ * @param warnings what checks found, for {@code status}
+ * @param copying how a copy gets on, for {@code status}
+ */
+public record ServerContext(
+    PostgresSettings settings,
+    OtherDataNodes peers,
+    Layout layout,
+    PostgresFiles files,
+    ConfigFiles config,
+    HostAddresses addresses,
+    DataProcesses processes,
+    ToolRunner helpers,
+    Sessions sessions,
+    Waits waits,
+    Guard guard,
+    AtomicLong deaths,
+    Warnings warnings,
+    CopyProgress copying,
+    StartValues startValues) {
+
+  /** Whether the session has read the configuration files since a point in time. */
+  public static final String LOADED_SINCE = "SELECT pg_conf_load_time() >= ?::timestamptz";
+
+  private static final Duration STEP = Duration.ofMillis(5);
+  private static final Duration SHORT_STEP = Duration.ofMillis(1);
+  private static final Duration RELOAD_LIMIT = Duration.ofSeconds(5);
+
+  public static ServerContext create(PostgresSettings settings, Guard guard, LongSupplier nanos)
+      throws IOException {
+    PostgresFiles files = settings.files();
+    Layout layout = Layout.of(settings);
+    files.makeDirectory(layout.run());
+    new DataDirectory(settings, layout, files).removeIfEmptyAndClosed();
+    OtherDataNodes peers = new OtherDataNodes(settings);
+    HostAddresses addresses = new HostAddresses(settings, peers, files, InetAddress::getAllByName);
+    addresses.begin();
+    ConfigFiles config = new ConfigFiles(settings, files, addresses);
+    config.writePassfile();
+    new ServerTls(settings).writeFiles(files);
+    AtomicLong deaths = new AtomicLong();
+    guard.onPostgresGone(deaths::incrementAndGet);
+    return new ServerContext(
+        settings,
+        peers,
+        layout,
+        files,
+        config,
+        addresses,
+        new DataProcesses(layout),
+        new ToolRunner(settings, files),
+        new Sessions(settings),
+        new Waits(nanos),
+        guard,
+        deaths,
+        new Warnings(),
+        new CopyProgress(files),
+        new StartValues());
+  }
+
+  public SqlSession sql() throws JobFailed {
+    return sessions.working();
+  }
+
+  /** What a server would have that starts now. */
+  public String startValue(String setting) throws JobFailed, IOException {
+    return startValues.of(this, setting);
+  }
+
+  /** Returns when every process of this PostgreSQL is gone; there may have been none. */
+  public void kill() throws JobFailed {
+    if (guard.kill(true) instanceof Guard.Answer.Refused(String reason)) {
+      throw JobFailed.retry("guard-refused", "the guard did not kill: " + reason);
+    }
+  }
+
+  public void reload() throws JobFailed {
+    sql().run("SELECT pg_reload_conf()");
+  }
+
+  /** Reloads a server that may not answer yet: a copy before its consistent point does not. */
+  public void reloadUnanswered() throws IOException {
+    processes.signalPostmaster(Libc.SIGHUP);
+  }
+
+  /**
+   * Reloads and returns when a new backend has the new settings. The postmaster signals its
+   * children before it forks that backend, so every process has its SIGHUP by then.
+   */
+  public void reloadProven() throws JobFailed, IOException {
+    String before = sql().value("SELECT now() FROM pg_reload_conf()");
+    if (!waits.until(() -> isLoadedSince(before), STEP, RELOAD_LIMIT)) {
+      throw JobFailed.retry("reload-timeout", "no new backend saw the reload of " + before);
+    }
+    config.markLoaded();
+  }
+
+  /**
+   * Reloads and returns when no new backend can have the old settings or pg_hba any more: the held
+   * session has its SIGHUP, which the postmaster sends while it reloads, and it forks none before
+   * it is done. Other processes may have theirs a moment later.
+   */
+  public void reloadSeen() throws JobFailed, IOException {
+    String before = sql().value("SELECT now() FROM pg_reload_conf()");
+
+    if (!waits.until(() -> sql().isTrue(LOADED_SINCE, before), SHORT_STEP, RELOAD_LIMIT)) {
+      throw JobFailed.retry("reload-timeout", "the held session saw no reload since " + before);
+    }
+    config.markLoaded();
+  }
+
+  private boolean isLoadedSince(String before) throws JobFailed {
+    try (SqlSession fresh = sessions.fresh()) {
+      return fresh.isTrue(LOADED_SINCE, before);
+    }
+  }
+
+  /** Refuses new clients, which new backends obey when this returns, and ends the others. */
+  public void close() throws JobFailed, IOException {
+    config.writeHba(false);
+    if (config.needsReload()) {
+      reloadSeen();
+    }
+    endClients();
+  }
+
+  public void endClients() throws JobFailed {
+    sql()
+        .run(
+            "SELECT pg_terminate_backend(pid) FROM pg_stat_activity"
+                + " WHERE backend_type = 'client backend' AND pid <> pg_backend_pid()"
+                + " AND usename IS DISTINCT FROM ?",
+            RolePasswords.SUPERUSER_ROLE);
+  }
+
+  public boolean isInRecovery() throws JobFailed {
+    return sql().isTrue("SELECT pg_is_in_recovery()");
+  }
+
+  /** The server is there and would not commit; whatever else is a job that does not fit. */
+  public void requireRecovery() throws JobFailed {
+    if (!isInRecovery()) {
+      throw JobFailed.stop("not-in-recovery", settings.node() + " is writable; kill it first");
+    }
+  }
+
+  public void requireWritable() throws JobFailed {
+    if (isInRecovery()) {
+      throw JobFailed.retry("not-primary", settings.node() + " is in recovery, not a primary");
+    }
+  }
+
+  public Lsn lsn(@CompileTimeConstant String function) throws JobFailed {
+    String text = sql().value("SELECT ?", Sql.of(function));
+    return text.isEmpty() ? Lsn.ZERO : Lsn.parse(text);
+  }
+
+  /** The exact end of WAL of a server in recovery that replayed all it has. */
+  public WalPosition end() throws JobFailed, IOException {
+    return new FlushPosition(layout).look(sql());
+  }
+}

@@ -1,0 +1,179 @@
+package dev.regent.agent.postgres.server;
+
+import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.layout.Layout;
+import dev.regent.agent.postgres.layout.PostgresSettings;
+import dev.regent.agent.postgres.layout.ServerSecurity;
+import dev.regent.agent.postgres.layout.Versions;
+import dev.regent.agent.postgres.sql.SqlSession;
+import dev.regent.agent.sql.Quote;
+import dev.regent.agent.sql.Sql;
+import dev.regent.config.settings.PostgresTls;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Matcher;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * TLS of this node's server, and of its connections to those of the other data nodes.
+ *
+ * <p><b>Guarantees.</b> No date counts. The files lie outside the data directory, which copies
+ * replace.
+ */
+public record ServerTls(PostgresSettings settings) {
+  /** Where the parameters of {@link #conninfo} are in a connection string. */
+  public static final String IN_CONNINFO = " (ssl[a-z]+|channel_binding)='(\\\\.|[^'\\\\])*'";
+
+  private static final Logger LOG = LoggerFactory.getLogger(ServerTls.class);
+  private static final String OWN = "server.pem";
+  private static final String AUTHORITY = "authority.crt";
+
+  private PostgresTls mode() {
+    return settings.security().map(ServerSecurity::tls).orElse(PostgresTls.OFF);
+  }
+
+  private String file(String name) {
+    return settings.runDirectory().resolve(name).toString();
+  }
+
+  /** Gives PostgreSQL's user its key and the authority's certificate. */
+  void writeFiles(PostgresFiles files) throws IOException {
+    if (settings.security().isEmpty()) {
+      return;
+    }
+    ServerSecurity security = settings.security().get();
+    files.writeIfDifferent(Path.of(file(OWN)), security.issueCertificate());
+    files.writeIfDifferent(Path.of(file(AUTHORITY)), security.authority().certificate());
+  }
+
+  /** Settings that every other one overrides. */
+  public Map<String, String> defaults() {
+    return mode() == PostgresTls.OFF || usual().stream().anyMatch(settings.files()::exists)
+        ? Map.of()
+        : serving();
+  }
+
+  /** Where PostgreSQL looks by default. */
+  private List<Path> usual() {
+    return Stream.of("server.crt", "server.key").map(settings.dataDirectory()::resolve).toList();
+  }
+
+  /**
+   * Leaves the certificate with a server that goes on without Regent; gives its settings for that.
+   */
+  public Map<String, String> handBack(PostgresFiles files) throws IOException {
+    Optional<String> kept =
+        settings.security().isPresent()
+            ? settings.security().get().lastCertificate()
+            : Optional.empty();
+    if (defaults().isEmpty() || kept.isEmpty()) {
+      return Map.of();
+    }
+    for (Path file : usual()) {
+      files.write(file, kept.get());
+    }
+    return Map.of("ssl", "on");
+  }
+
+  /** Settings that nothing overrides: with another certificate no standby would stream. */
+  public Map<String, String> fixed() {
+    return mode() == PostgresTls.VERIFY_FULL ? serving() : Map.of();
+  }
+
+  private Map<String, String> serving() {
+    return new TreeMap<>(
+        Map.of("ssl", "on", "ssl_cert_file", file(OWN), "ssl_key_file", file(OWN)));
+  }
+
+  /** For libpq. Files that are not there keep it from those in its user's home. */
+  String conninfo() {
+    Map<String, String> all = new TreeMap<>(connection("channel_binding", file(AUTHORITY)));
+    if (!all.isEmpty()) {
+      List.of("sslrootcert", "sslcrl", "sslcert")
+          .forEach(name -> all.putIfAbsent(name, file("none")));
+    }
+    return all.entrySet().stream()
+        .map(one -> " " + one.getKey() + "=" + Quote.conninfo(one.getValue()))
+        .collect(Collectors.joining());
+  }
+
+  /** For pgjdbc. */
+  public Map<String, String> properties() {
+    String root = settings.security().map(one -> one.rootCertificate().toString()).orElse("");
+    return mode() == PostgresTls.OFFER
+        ? Map.of("sslmode", "prefer")
+        : connection("channelBinding", root);
+  }
+
+  private Map<String, String> connection(String binding, String rootCertificate) {
+    return switch (mode()) {
+      case OFF, OFFER -> Map.of();
+      case REQUIRE -> Map.of("sslmode", "require", binding, "require");
+      case VERIFY_FULL ->
+          Map.of("sslmode", "verify-full", binding, "require", "sslrootcert", rootCertificate);
+    };
+  }
+
+  /** Brings it to a server that ran before, and takes back what ALTER SYSTEM did against it. */
+  public PeriodicChecks.Check check(ServerContext server) {
+    // The files may be new, and a server reads them at a reload only.
+    AtomicBoolean isFirst = new AtomicBoolean(true);
+    return session -> {
+      if (mode() != PostgresTls.OFF) {
+        check(server, session, isFirst.get());
+        isFirst.set(false);
+      }
+    };
+  }
+
+  private void check(ServerContext server, SqlSession session, boolean isFirst)
+      throws JobFailed, IOException {
+    // Not at the daemon's start, where keytool would delay the renewal of the lease.
+    if (isFirst && settings.security().orElseThrow().correctCertificate()) {
+      writeFiles(server.files());
+    }
+    boolean changed = server.config().writeSettings(Versions.of(Layout.of(settings))) || isFirst;
+    for (var wanted : fixed().entrySet()) {
+      if (!session.value("SELECT current_setting(?)", wanted.getKey()).equals(wanted.getValue())) {
+        LOG.warn("setting={} is Regent's under postgres-tls = verify-full", wanted.getKey());
+        session.run("ALTER SYSTEM RESET ?", Sql.identifier(wanted.getKey()));
+        changed = true;
+      }
+    }
+    if (changed) {
+      session.run("SELECT pg_reload_conf()");
+    }
+    boolean isOff = !changed && session.value("SHOW ssl").equals("off");
+    server
+        .warnings()
+        .set(
+            "postgres-tls",
+            Optional.of("TLS is off in PostgreSQL; set ssl = on").filter(_ -> isOff));
+  }
+
+  /**
+   * A standby that streams since another mode connects anew. Only while no job runs: a cut stays
+   * (S2).
+   */
+  public void renewStream(ServerContext server) throws JobFailed, IOException {
+    ConfigFiles.Dynamic now = server.config().dynamic();
+    String wanted =
+        now.conninfo()
+            .replaceAll(IN_CONNINFO, "")
+            .replaceFirst("(?= application_name=)", Matcher.quoteReplacement(conninfo()));
+    if (now.conninfo().contains(server.layout().passfile().toString())
+        && !wanted.equals(now.conninfo())) {
+      server.config().writeDynamic(new ConfigFiles.Dynamic(wanted, now.slot(), now.syncNames()));
+      server.reloadSeen();
+    }
+  }
+}

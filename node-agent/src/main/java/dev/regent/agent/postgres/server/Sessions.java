@@ -1,0 +1,221 @@
+package dev.regent.agent.postgres.server;
+
+import dev.regent.agent.postgres.health.Observer;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.layout.Layout;
+import dev.regent.agent.postgres.layout.PostgresSettings;
+import dev.regent.agent.postgres.layout.RolePasswords;
+import dev.regent.agent.postgres.layout.Versions;
+import dev.regent.agent.postgres.sql.SqlSession;
+import dev.regent.agent.postgres.sql.WalSenderLimit;
+import dev.regent.agent.sql.Quote;
+import dev.regent.protocol.Endpoint;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
+
+/**
+ * The agent's sessions. Two are held: one for observing, one for jobs.
+ *
+ * <p>Held sessions are walsender sessions on a database ({@code replication=database}): they answer
+ * SQL and IDENTIFY_SYSTEM, and they count against max_wal_senders instead of max_connections, so a
+ * server whose clients took every connection is still seen and can still be promoted.
+ *
+ * <p>Thread use: each held session serves one thread at a time; {@link Observer} and the job that
+ * runs have one each.
+ */
+public final class Sessions implements AutoCloseable {
+
+  /**
+   * These override the settings of the server, of the role and of the database, whose owner need
+   * not be a superuser. Names resolve in {@code pg_catalog} only, and the session keeps its own
+   * role. No transaction waits for a standby, no timeout ends a held session, no failing library or
+   * trigger keeps the agent out, and the agent's statements stay out of the server's log.
+   */
+  private static final String OPTIONS =
+      "-c synchronous_commit=local -c statement_timeout=800 -c lock_timeout=500"
+          + " -c search_path=pg_catalog -c lc_messages=C -c default_transaction_read_only=off"
+          + " -c default_transaction_isolation=read\\ committed -c exit_on_error=off"
+          + " -c default_transaction_deferrable=off -c idle_in_transaction_session_timeout=0"
+          + " -c role=none -c standard_conforming_strings=on -c transform_null_equals=off"
+          + " -c quote_all_identifiers=off -c client_min_messages=error -c jit=off"
+          + " -c debug_print_parse=off -c debug_print_rewritten=off -c debug_print_plan=off"
+          + " -c session_preload_libraries= -c local_preload_libraries="
+          + " -c log_statement=none -c log_min_duration_statement=-1 -c log_duration=off"
+          + " -c log_min_duration_sample=-1 -c log_replication_commands=off"
+          + " -c log_disconnections=off -c pgaudit.log=none -c auto_explain.log_min_duration=-1";
+
+  private final PostgresSettings settings;
+  private Optional<SqlSession> observing = Optional.empty();
+  private Optional<SqlSession> working = Optional.empty();
+  private volatile boolean wasIdle;
+
+  public Sessions(PostgresSettings settings) {
+    this.settings = settings;
+  }
+
+  /** The session for looking; opened again when lost. */
+  public SqlSession observing() throws JobFailed {
+    observing = Optional.of(usable(observing));
+    return observing.get();
+  }
+
+  public boolean isObserving() {
+    return observing.isPresent();
+  }
+
+  /** Between two jobs nobody notices that their session was ended. Never waits. */
+  public void beginJob() {
+    wasIdle = true;
+  }
+
+  /** The session of the job that runs; opened again when lost. */
+  public synchronized SqlSession working() throws JobFailed {
+    if (wasIdle) {
+      wasIdle = false;
+      if (working.filter(SqlSession::answers).isEmpty()) {
+        dropWorking();
+      }
+    }
+    working = Optional.of(usable(working));
+    return working.get();
+  }
+
+  /** A new backend of the own server: it has read whatever settings the postmaster has read. */
+  public SqlSession fresh() throws JobFailed {
+    return in(own(), "postgres");
+  }
+
+  /** For a question beside the job that runs, also when clients took every connection. */
+  public SqlSession beside() throws JobFailed {
+    return fresh();
+  }
+
+  /** A session of a peer's server. */
+  public SqlSession remote(Endpoint endpoint) throws JobFailed {
+    return replication(endpoint);
+  }
+
+  public void dropObserving() {
+    observing.ifPresent(SqlSession::close);
+    observing = Optional.empty();
+  }
+
+  public synchronized void dropWorking() {
+    working.ifPresent(SqlSession::close);
+    working = Optional.empty();
+  }
+
+  @Override
+  public void close() {
+    dropObserving();
+    dropWorking();
+  }
+
+  private SqlSession usable(Optional<SqlSession> held) throws JobFailed {
+    return held.isPresent() && !held.get().isBroken() ? held.get() : replication(own());
+  }
+
+  /** Where this agent reaches its own server. */
+  public Endpoint own() {
+    String listens = settings.extraSettings().getOrDefault("listen_addresses", "*");
+    boolean onLoopback =
+        Arrays.stream(listens.split(","))
+            .map(String::strip)
+            .anyMatch(Set.of("*", "0.0.0.0", "localhost", "127.0.0.1")::contains);
+    return onLoopback ? new Endpoint("127.0.0.1", settings.endpoint().port()) : settings.endpoint();
+  }
+
+  /** The peers' servers are of the same version. */
+  private String options() {
+    int major = Versions.of(Layout.of(settings));
+    return OPTIONS
+        + (major >= 14 ? " -c idle_session_timeout=0" : "")
+        + (major >= 17 ? " -c transaction_timeout=0 -c event_triggers=off" : "");
+  }
+
+  private static Properties walSender() {
+    Properties properties = new Properties();
+    properties.setProperty("replication", "database");
+    return properties;
+  }
+
+  public void requireTrusted(Endpoint endpoint) throws JobFailed {
+    if (!settings.trusts(endpoint)) {
+      throw JobFailed.retry(
+          "unknown-server",
+          "%s is not among the data-nodes in the cluster.conf of %s; add it if it is a data node"
+              .formatted(endpoint, settings.node()));
+    }
+  }
+
+  /** A session in one database. It uses a WAL sender if clients have taken all connections. */
+  public SqlSession in(Endpoint endpoint, String database) throws JobFailed {
+    if (database.indexOf(SqlSession.UNREADABLE) >= 0) {
+      throw JobFailed.stop(
+          "sql-failed",
+          "Regent cannot connect to database %s, because its name is not valid UTF-8; rename it"
+              .formatted(Quote.forMessage(database)));
+    }
+    try {
+      return open(endpoint, database, new Properties());
+    } catch (JobFailed.Sql refused) {
+      requireFull(refused);
+      return open(endpoint, database, walSender());
+    }
+  }
+
+  /** A session that may be held for long, and so must not take a WAL sender from a standby. */
+  SqlSession ordinary(Endpoint endpoint) throws JobFailed {
+    return open(endpoint, "postgres", new Properties());
+  }
+
+  /** Opens a WAL sender session, if necessary in place of another client's. */
+  private SqlSession replication(Endpoint endpoint) throws JobFailed {
+    try {
+      return open(endpoint, "postgres", walSender());
+    } catch (JobFailed.Sql refused) {
+      requireFull(refused);
+      try (SqlSession ordinary = ordinary(endpoint)) {
+        WalSenderLimit.makeRoom(ordinary, 1);
+      }
+      return open(endpoint, "postgres", walSender());
+    }
+  }
+
+  private static void requireFull(JobFailed.Sql refused) throws JobFailed {
+    if (!refused.state().equals(JobFailed.Sql.TOO_MANY_CONNECTIONS)) {
+      throw refused;
+    }
+  }
+
+  private SqlSession open(Endpoint endpoint, String database, Properties properties)
+      throws JobFailed {
+    properties.setProperty("user", RolePasswords.SUPERUSER_ROLE);
+    properties.setProperty("password", settings.secrets().superuser());
+    properties.setProperty("preferQueryMode", "simple");
+    properties.setProperty("allowEncodingChanges", "true");
+    properties.setProperty("assumeMinServerVersion", "13");
+    properties.setProperty("ApplicationName", "regent_agent");
+    properties.setProperty("options", options());
+    properties.setProperty("connectTimeout", "1");
+    properties.setProperty("socketTimeout", "1");
+    properties.setProperty("tcpKeepAlive", "true");
+    properties.setProperty("sslmode", "disable");
+    properties.setProperty("gssEncMode", "disable");
+    if (!endpoint.equals(own())) {
+      requireTrusted(endpoint);
+      properties.putAll(new ServerTls(settings).properties());
+    }
+    String url = Quote.jdbcUrl(endpoint, database);
+    try {
+      return new SqlSession(DriverManager.getConnection(url, properties))
+          .answerWithin(SqlSession.ANSWER);
+    } catch (SQLException failed) {
+      throw SqlSession.failure("connect to " + url, failed);
+    }
+  }
+}

@@ -1,0 +1,78 @@
+package dev.regent.agent.postgres.server;
+
+import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.os.RawText;
+import dev.regent.agent.postgres.hba.HbaRules;
+import dev.regent.agent.postgres.layout.Layout;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** All that a server reads as settings, as one text: the same text gives the same settings. */
+final class SettingsFiles {
+  /** PostgreSQL's own limit. */
+  private static final int MOST_NESTED = 10;
+
+  /** Only names that need no unquoting. */
+  private static final Pattern INCLUDE =
+      Pattern.compile("(?i)include(_if_exists|_dir)?\\s*=?\\s*'([^'\\\\]+)'\\s*(#.*)?");
+
+  private final Layout layout;
+  private final StringBuilder text = new StringBuilder();
+
+  private SettingsFiles(Layout layout) {
+    this.layout = layout;
+  }
+
+  /**
+   * But for what {@link ConfigFiles.Dynamic} holds. Empty when a file cannot be read, or an include
+   * is written in a way that is not followed here.
+   */
+  static Optional<String> text(Layout layout) {
+    SettingsFiles all = new SettingsFiles(layout);
+    try {
+      boolean whole =
+          all.add(layout.config(), 0) && all.add(layout.data().resolve("postgresql.auto.conf"), 0);
+      return whole ? Optional.of(all.text.toString()) : Optional.empty();
+    } catch (IOException unreadable) {
+      // PostgreSQL is asked then, and says what is wrong.
+      return Optional.empty();
+    }
+  }
+
+  private boolean add(Path file, int depth) throws IOException {
+    if (file.equals(layout.dynamic()) || layout.files().notExists(file)) {
+      return true;
+    }
+    String content = RawText.decode(layout.files().readBytes(file));
+    if (text.length() + content.length() > PostgresFiles.MOST_BYTES) {
+      return false;
+    }
+    text.append(file).append('\n').append(content).append('\n');
+    for (String line : content.lines().map(String::strip).toList()) {
+      if (line.toLowerCase(Locale.ROOT).startsWith("include") && !follow(line, file, depth + 1)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private boolean follow(String line, Path from, int depth) throws IOException {
+    Matcher include = INCLUDE.matcher(line);
+    if (depth > MOST_NESTED || !include.matches() || !line.chars().allMatch(c -> c < 128)) {
+      return false;
+    }
+    Path named = from.resolveSibling(include.group(2));
+    boolean directory = "_dir".equalsIgnoreCase(include.group(1));
+    for (Path file : directory ? HbaRules.configurationIn(layout.files(), named) : List.of(named)) {
+      if (!add(file, depth)) {
+        return false;
+      }
+    }
+    return true;
+  }
+}

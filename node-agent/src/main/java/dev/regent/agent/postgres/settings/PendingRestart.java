@@ -1,0 +1,45 @@
+package dev.regent.agent.postgres.settings;
+
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.recovery.DelayedReplay;
+import dev.regent.agent.postgres.server.PeriodicChecks;
+import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.postgres.sql.SqlSession;
+import dev.regent.protocol.ServerSettings;
+import dev.regent.protocol.report.NodeReport;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Tells of settings that were changed and wait for a restart of the server. */
+public record PendingRestart(ServerContext server) implements PeriodicChecks.Check {
+  private static final String CHANGED =
+      "SELECT name, current_setting(name), coalesce((SELECT f.setting FROM pg_file_settings f"
+          + " WHERE f.name = s.name ORDER BY f.seqno DESC LIMIT 1), boot_val)"
+          + " FROM pg_settings s WHERE pending_restart ORDER BY name";
+
+  @Override
+  public void run(SqlSession session) throws JobFailed, IOException {
+    List<List<String>> changed = new ArrayList<>(session.rows(CHANGED));
+    changed.addAll(DelayedReplay.notInForce(server, session));
+    server
+        .warnings()
+        .set(
+            NodeReport.Warning.PENDING_RESTART,
+            changed.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                    changed.stream().map(PendingRestart::text).collect(Collectors.joining(", "))
+                        + " at its next start; to have that now, without losing a write: regent"
+                        + " restart --pending"));
+  }
+
+  private static String text(List<String> row) {
+    String name = row.getFirst();
+    return "%s from %s to %s"
+        .formatted(
+            name, ServerSettings.shown(name, row.get(1)), ServerSettings.shown(name, row.get(2)));
+  }
+}

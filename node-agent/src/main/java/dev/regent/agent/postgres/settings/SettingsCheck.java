@@ -1,0 +1,141 @@
+package dev.regent.agent.postgres.settings;
+
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.server.PeriodicChecks;
+import dev.regent.agent.postgres.server.RegentSettings;
+import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.postgres.sql.SqlSession;
+import dev.regent.agent.sql.Quote;
+import dev.regent.agent.sql.Sql;
+import dev.regent.config.settings.parameters.ServerParameters;
+import dev.regent.protocol.text.MessageText;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Names what breaks a promise, or would keep the server from starting, among the settings of this
+ * node's configuration, of ALTER SYSTEM, of files that somebody edited, and of roles and databases.
+ */
+public final class SettingsCheck implements PeriodicChecks.Check {
+  private static final int MOST_NAMES = 40;
+  private static final String WARNING = "settings";
+
+  /** PostgreSQL's word for a line that waits for a restart. */
+  private static final String LATER = "setting could not be applied";
+
+  private static final String STARTED_BEFORE =
+      "PostgreSQL still runs with the files and the command line that it was started with before"
+          + " Regent took it over; a switchover ends that, when it suits your clients";
+
+  private final ServerContext server;
+
+  public SettingsCheck(ServerContext server) {
+    this.server = server;
+  }
+
+  @Override
+  public void run(SqlSession session) throws JobFailed {
+    if (!isStartedByRegent(session)) {
+      server.warnings().set(WARNING, Optional.of(STARTED_BEFORE));
+      return;
+    }
+    List<String> found = new ArrayList<>();
+    for (Map.Entry<String, String> line : server.settings().extraSettings().entrySet()) {
+      if (!RegentSettings.CONFIGURED.contains(line.getKey())) {
+        judge(line.getKey(), line.getValue(), "settings of regent.node.postgres")
+            .ifPresent(found::add);
+      }
+    }
+    found.addAll(inFiles(session));
+    found.addAll(ofRolesAndDatabases(session));
+    server
+        .warnings()
+        .set(
+            WARNING,
+            found.isEmpty() ? Optional.empty() : Optional.of(Quote.forMessage(summary(found))));
+  }
+
+  /** Explains the first few findings, and at least names the settings of the others. */
+  private static String summary(List<String> found) {
+    String few = MessageText.few(found, "; ");
+    List<String> others =
+        found.stream()
+            .filter(finding -> finding.contains(" = "))
+            .map(finding -> finding.substring(0, finding.indexOf(" = ")))
+            .distinct()
+            .filter(name -> !few.contains(name + " = "))
+            .limit(MOST_NAMES)
+            .toList();
+    return others.isEmpty() ? few : few + ": " + String.join(", ", others);
+  }
+
+  /** Another one has files of its own, in which nothing is Regent's to take away. */
+  private boolean isStartedByRegent(SqlSession session) throws JobFailed {
+    return session
+        .value("SELECT current_setting('config_file')")
+        .equals(server.layout().config().toString());
+  }
+
+  private Optional<String> judge(String name, String value, String place) {
+    return ServerParameters.finding(name, value, place, server.peers().dataNodes());
+  }
+
+  /** The last line for a setting counts; those of Regent's own files are no person's. */
+  private List<String> inFiles(SqlSession session) throws JobFailed {
+    Map<String, List<String>> last = new TreeMap<>();
+    List<String> found = new ArrayList<>();
+    for (List<String> row :
+        session.rows(
+            "SELECT coalesce(name, ''), coalesce(setting, ''), sourcefile, sourceline,"
+                + " coalesce(error, '') FROM pg_file_settings ORDER BY seqno")) {
+      String error = row.get(4);
+      if (!error.isEmpty() && !error.equals(LATER)) {
+        found.add(
+            "%s (%s, line %s): %s; PostgreSQL would not start with it"
+                .formatted(row.get(0), row.get(2), row.get(3), error));
+      } else {
+        last.put(row.get(0), row);
+      }
+    }
+    for (List<String> row : last.values()) {
+      Path file = Path.of(row.get(2));
+      if (!file.startsWith(server.layout().run()) && !file.equals(server.layout().delay())) {
+        judge(row.get(0), row.get(1), row.get(2) + ", line " + row.get(3)).ifPresent(found::add);
+        takeAway(session, row.get(0));
+      }
+    }
+    return found;
+  }
+
+  /**
+   * The files of the run directory come after all others but that of ALTER SYSTEM, so a line that
+   * counts in place of Regent's own is there.
+   */
+  private static void takeAway(SqlSession session, String name) throws JobFailed {
+    if (ServerParameters.isOwned(name)) {
+      session.run("ALTER SYSTEM RESET ?", Sql.identifier(name.toLowerCase(Locale.ROOT)));
+      session.run("SELECT pg_reload_conf()");
+    }
+  }
+
+  /** These are in no file. */
+  private List<String> ofRolesAndDatabases(SqlSession session) throws JobFailed {
+    List<String> found = new ArrayList<>();
+    for (List<String> row :
+        session.rows(
+            "SELECT split_part(s.c, '=', 1), substr(s.c, strpos(s.c, '=') + 1),"
+                + " concat_ws(' ', 'database ' || d.datname, 'role ' || r.rolname)"
+                + " FROM (SELECT setdatabase, setrole, unnest(setconfig) c"
+                + " FROM pg_db_role_setting) s"
+                + " LEFT JOIN pg_database d ON d.oid = s.setdatabase"
+                + " LEFT JOIN pg_roles r ON r.oid = s.setrole")) {
+      judge(row.get(0), row.get(1), row.get(2)).ifPresent(found::add);
+    }
+    return found;
+  }
+}

@@ -1,0 +1,146 @@
+package dev.regent.agent.postgres.settings;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.regent.agent.guard.GuardFiles;
+import dev.regent.agent.postgres.layout.Layout;
+import dev.regent.agent.postgres.layout.ServerSecurity;
+import dev.regent.controller.role.SettingsRules;
+import dev.regent.protocol.Command;
+import dev.regent.protocol.DatabaseName;
+import dev.regent.protocol.Revision;
+import dev.regent.protocol.ServerSettings;
+import dev.regent.protocol.state.SettingsChange;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * PostgreSQL's settings run programs and let people in, and whoever leads sends them, a witness
+ * too. So they count only as a data node signed them, and never older ones than this node had.
+ *
+ * <p>The newest are kept outside the data directory, which a copy could take back in time.
+ * Thread-safe.
+ */
+public final class SignedSettings {
+
+  private static final String FILE = "signed-settings-";
+
+  private final DatabaseName database;
+  private final ServerSecurity security;
+  private final Layout layout;
+
+  /** Not static: an open node calls {@link #setAside} while it starts, and needs none. */
+  private final ObjectMapper mapper = new ObjectMapper();
+
+  SignedSettings(DatabaseName database, ServerSecurity security, Layout layout) {
+    this.database = database;
+    this.security = security;
+    this.layout = layout;
+  }
+
+  /** Without an authority settings change unsigned, so what was kept must not count again later. */
+  public static void setAside(Path state) throws IOException {
+    try (DirectoryStream<Path> kept = Files.newDirectoryStream(state, FILE + "*.json")) {
+      for (Path file : kept) {
+        Files.move(file, Path.of(file + ".old"), StandardCopyOption.REPLACE_EXISTING);
+      }
+    }
+  }
+
+  /** What is signed, and kept; {@code rules} has one text or none. */
+  record Content(
+      String database, long number, SortedMap<String, String> parameters, List<String> rules) {
+    ServerSettings settings() {
+      return new ServerSettings(Revision.NONE, parameters, rules.stream().findFirst());
+    }
+
+    /** Each part after its length, so that no two have the same text. */
+    String signedText() {
+      Stream<String> head =
+          Stream.of("regent-settings-1", database, "" + number, "" + rules.size());
+      Stream<String> pairs =
+          parameters.entrySet().stream().flatMap(one -> Stream.of(one.getKey(), one.getValue()));
+      return Stream.of(head, rules.stream(), pairs)
+          .flatMap(parts -> parts)
+          .map(part -> part.length() + ":" + part)
+          .collect(Collectors.joining());
+    }
+  }
+
+  private Content content(long number, ServerSettings settings) {
+    return new Content(
+        database.name(),
+        number,
+        new TreeMap<>(settings.parameters()),
+        settings.accessRules().stream().toList());
+  }
+
+  /** Whether a data node signed them, if only for a trial. */
+  boolean isSigned(ServerSettings settings) {
+    return settings
+        .signature()
+        .filter(one ->
+            security
+                .authority()
+                .hasSigned(content(one.number(), settings).signedText(), one.value()))
+        .isPresent();
+  }
+
+  /** What counts here: {@code told}, which is kept then, or what counted before. */
+  synchronized Optional<ServerSettings> admit(Optional<ServerSettings> told) throws IOException {
+    return newest(told).map(Content::settings);
+  }
+
+  private Optional<Content> newest(Optional<ServerSettings> told) throws IOException {
+    Path file =
+        security.state().resolve(FILE + security.authority().key().digest().hex() + ".json");
+    Optional<Content> kept =
+        Files.exists(file)
+            ? Optional.of(mapper.readValue(file.toFile(), Content.class))
+            : Optional.empty();
+    long number =
+        told.flatMap(ServerSettings::signature).map(ServerSettings.Signature::number).orElse(0L);
+    if (number <= kept.map(Content::number).orElse(0L) || !isSigned(told.orElseThrow())) {
+      return kept;
+    }
+    Content next = content(number, told.orElseThrow());
+    Path draft = Files.createTempFile(security.state(), "draft", "");
+    Files.write(draft, mapper.writeValueAsBytes(next), StandardOpenOption.SYNC);
+    Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+    GuardFiles.syncDirectory(security.state());
+    return Optional.of(next);
+  }
+
+  /**
+   * Signs what an administrator's change makes of the settings that count here: never of a ledger's
+   * word alone.
+   *
+   * @param now sets the number apart from that of an order which was refused; empty for a dry run
+   * @throws IOException when this node does not know what counts
+   */
+  public synchronized Command.Signed sign(
+      Command.OfSettings change, ServerSettings ledger, Optional<Instant> now) throws IOException {
+    Optional<Content> newest = newest(Optional.of(ledger));
+    Content before = newest.isPresent() ? newest.get() : content(0, SharedSettings.written(layout));
+    ServerSettings after =
+        SettingsChange.after(before.settings(), ledger.since(), SettingsRules.event(change));
+    long number = now.map(time -> Math.max(before.number() + 1, time.toEpochMilli())).orElse(0L);
+    var signature =
+        new ServerSettings.Signature(
+            number, security.authority().sign(content(number, after).signedText()));
+    return new Command.Signed(
+        change,
+        new ServerSettings(
+            after.since(), after.parameters(), after.accessRules(), Optional.of(signature)));
+  }
+}

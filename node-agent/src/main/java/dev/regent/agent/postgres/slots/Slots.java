@@ -1,0 +1,135 @@
+package dev.regent.agent.postgres.slots;
+
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.layout.PostgresSettings;
+import dev.regent.agent.postgres.layout.PostgresSettings.Peer;
+import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.postgres.sql.SqlSession;
+import dev.regent.agent.sql.Sql;
+import dev.regent.protocol.Lsn;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One physical slot per peer on every data node. A standby's are advanced to its own replay
+ * position now and then, so that they hold WAL back for a failover but not for ever; a primary's
+ * are advanced by its walsenders. A slot that lost its WAL is made anew: its peer must rebuild.
+ */
+public final class Slots {
+  private static final Logger LOG = LoggerFactory.getLogger(Slots.class);
+
+  private static final Duration INTERVAL = Duration.ofSeconds(5);
+
+  private final ServerContext server;
+  private final SlotFailover following;
+  private Optional<Long> maintainedAt = Optional.empty();
+
+  public Slots(ServerContext server) {
+    this.server = server;
+    this.following = new SlotFailover(server);
+  }
+
+  public void maintainSometimes(SqlSession session, boolean inRecovery) {
+    following.sometimes(inRecovery);
+    if (maintainedAt.isPresent() && !server.waits().passed(maintainedAt.get(), INTERVAL)) {
+      return;
+    }
+    maintainedAt = Optional.of(server.waits().now());
+    for (Peer peer : server.peers().now()) {
+      String slot = PostgresSettings.slotOf(peer.node());
+      try {
+        if (inRecovery) {
+          dropIfHoldingVacuum(session, slot);
+        }
+        ensure(session, slot);
+        if (inRecovery) {
+          advance(session, slot);
+        }
+      } catch (JobFailed notNow) {
+        // The next round tries again: the slot is in use, or max_replication_slots is reached.
+        LOG.info("slot={} not maintained reason={}", slot, notNow.getMessage());
+      }
+    }
+    if (server.peers().areCertain()) {
+      dropFormer(session);
+    }
+  }
+
+  /** M9: what is kept for a node that left would fill the disk. */
+  private void dropFormer(SqlSession session) {
+    String own = LogicalAnchor.of(server.settings().node());
+    List<String> wanted =
+        Stream.concat(
+                Stream.of(own),
+                server.peers().now().stream()
+                    .map(Peer::node)
+                    .flatMap(
+                        node -> Stream.of(PostgresSettings.slotOf(node), LogicalAnchor.of(node))))
+            .toList();
+    try {
+      for (List<String> dropped :
+          session.rows(
+              "SELECT slot_name, pg_drop_replication_slot(slot_name) FROM pg_replication_slots"
+                  + " WHERE NOT active AND slot_name ~ ? AND slot_name <> ALL (?)",
+              UserSlot.OURS,
+              Sql.array(wanted))) {
+        LOG.info("slot={} dropped: its node is no member", dropped.getFirst());
+      }
+    } catch (JobFailed notNow) {
+      LOG.info("slots of former members not dropped reason={}", notNow.getMessage());
+    }
+  }
+
+  public void close() {
+    following.close();
+  }
+
+  public static void ensure(SqlSession session, String slot) throws JobFailed {
+    List<List<String>> found =
+        session.rows(
+            "SELECT coalesce(wal_status, '') FROM pg_replication_slots WHERE slot_name = ?", slot);
+    if (!found.isEmpty() && found.getFirst().getFirst().equals("lost")) {
+      session.run("SELECT pg_drop_replication_slot(?)", slot);
+      found = List.of();
+    }
+    if (found.isEmpty()) {
+      session.run("SELECT pg_create_physical_replication_slot(?, true)", slot);
+    }
+  }
+
+  /**
+   * On a standby, drops an inactive physical slot that still has the {@code xmin} of its last
+   * consumer, so that it can be created again without one. Advancing a slot does not clear its
+   * {@code xmin}, and {@code hot_standby_feedback} would pass it on to the primary for ever.
+   */
+  static void dropIfHoldingVacuum(SqlSession standby, String slot) throws JobFailed {
+    standby.run(
+        "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots"
+            + " WHERE slot_name = ? AND slot_type = 'physical' AND NOT active"
+            + " AND coalesce(xmin, catalog_xmin) IS NOT NULL AND pg_is_in_recovery()",
+        slot);
+  }
+
+  /** On a primary, for a standby that has all before {@code reached} and no walsender there. */
+  static void advance(SqlSession primary, String slot, Lsn reached) throws JobFailed {
+    primary.run(
+        "SELECT pg_replication_slot_advance(slot_name, least(?, pg_current_wal_flush_lsn()))"
+            + " FROM pg_replication_slots WHERE slot_name = ? AND NOT active"
+            + " AND restart_lsn < least(?, pg_current_wal_flush_lsn())",
+        reached,
+        slot,
+        reached);
+  }
+
+  private static void advance(SqlSession session, String slot) throws JobFailed {
+    session.run(
+        "SELECT pg_replication_slot_advance(slot_name, pg_last_wal_replay_lsn())"
+            + " FROM pg_replication_slots WHERE slot_name = ?"
+            + " AND NOT active AND restart_lsn < pg_last_wal_replay_lsn()",
+        slot);
+  }
+}

@@ -1,0 +1,88 @@
+package dev.regent.agent.postgres.slots;
+
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.postgres.sql.SqlSession;
+import dev.regent.agent.postgres.wal.FlushPosition;
+import dev.regent.protocol.Lsn;
+import dev.regent.protocol.TimelineId;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Finds subscribers that got more from the old primary than the new one has.
+ *
+ * <p>A primary sends changes to subscribers before its standbys have them. If it fails then, such a
+ * subscriber has changes that the database lost, and goes on from a position where the new primary
+ * has others, which it never gets. It says that position when it first connects.
+ */
+final class SubscribersAhead {
+  private static final int HEXADECIMAL = 16;
+  private static final int TIMELINE_DIGITS = 8;
+
+  private final ServerContext server;
+  private final Set<String> watched = new TreeSet<>();
+  private final Set<String> ahead = new TreeSet<>();
+
+  SubscribersAhead(ServerContext server) {
+    this.server = server;
+  }
+
+  /** A slot was made here for a consumer of the old primary. */
+  void watch(UserSlot slot) {
+    if (slot.isLogical()) {
+      watched.add(slot.name());
+    }
+  }
+
+  void forget() {
+    watched.clear();
+    ahead.clear();
+    tell();
+  }
+
+  /**
+   * Called on the primary. A slot that is made again, as the warning says, is no more looked at.
+   */
+  void look(SqlSession own, List<UserSlot> here) throws JobFailed, IOException {
+    watched.removeIf(name -> !UserSlot.isIn(here, name));
+    ahead.removeIf(name -> !UserSlot.isIn(here, name));
+    if (!watched.isEmpty()) {
+      Optional<Lsn> begin = new FlushPosition(server.layout()).history(timeline(own)).begin();
+      for (List<String> row :
+          own.rows(
+              "SELECT slot_name, substring(query FROM 'LOGICAL ([0-9A-F]+/[0-9A-F]+)')"
+                  + " FROM pg_replication_slots JOIN pg_stat_activity ON pid = active_pid"
+                  + " WHERE slot_type = 'logical' AND query LIKE 'START_REPLICATION%'")) {
+        boolean first = watched.remove(row.get(0));
+        boolean known = first && begin.isPresent() && !row.get(1).isEmpty();
+        if (known && !begin.get().isAtLeast(Lsn.parse(row.get(1)))) {
+          ahead.add(row.get(0));
+        }
+      }
+    }
+    tell();
+  }
+
+  private static TimelineId timeline(SqlSession own) throws JobFailed {
+    String file = own.value("SELECT pg_walfile_name(pg_current_wal_lsn())");
+    return new TimelineId(Integer.parseInt(file.substring(0, TIMELINE_DIGITS), HEXADECIMAL));
+  }
+
+  private void tell() {
+    server
+        .warnings()
+        .set(
+            "subscriber-ahead",
+            Optional.of(
+                    "consumers of these logical slots may have changes that were lost with the old"
+                        + " primary, and lack others made here since: "
+                        + String.join(", ", ahead)
+                        + "; compare them, or recreate the slots and copy the data again"
+                        + " (docs/operations.md, Replication slots)")
+                .filter(_ -> !ahead.isEmpty()));
+  }
+}

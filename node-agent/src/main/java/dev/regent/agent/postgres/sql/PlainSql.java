@@ -1,0 +1,111 @@
+package dev.regent.agent.postgres.sql;
+
+import com.google.errorprone.annotations.CompileTimeConstant;
+import dev.regent.agent.os.Account;
+import dev.regent.agent.os.RawText;
+import dev.regent.agent.sql.Sql;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Asks a server that knows nothing of Regent, as its operating system's user would: by psql and its
+ * unix socket.
+ *
+ * @param programs where psql is
+ * @param prefix in front of psql: becomes the user that runs PostgreSQL
+ * @param socket the directory of the socket
+ * @param role a superuser of the database
+ */
+public record PlainSql(Path programs, List<String> prefix, String socket, int port, String role) {
+  private static final long LIMIT_SECONDS = 30;
+
+  /** Separates columns. It is random, so that no name or value in the server can contain it. */
+  private static final String COLUMN = "<" + UUID.randomUUID() + ">";
+
+  private static final String START = COLUMN + "\n";
+
+  /**
+   * Begins each psql session. The owner of the database can change neither the session's role nor
+   * what a name refers to, and no password verifier is logged.
+   */
+  public static final String PREAMBLE =
+      "SET ROLE NONE; SET search_path = pg_catalog; SET client_encoding = 'SQL_ASCII';"
+          + " SET client_min_messages = error; SET default_transaction_read_only = off;"
+          + " SET log_statement = none; SET log_min_duration_statement = -1;"
+          + " SET synchronous_commit = local; SET lc_messages = 'C';\n";
+
+  /**
+   * The rows of one statement, null as an empty text.
+   *
+   * @throws IOException with psql's words
+   */
+  public List<List<String>> rows(@CompileTimeConstant String template, Object... values)
+      throws IOException {
+    String output = run(Sql.of(template, values));
+    // Each row ends with a zero byte. Warnings from the login come before the start mark.
+    List<String> rows =
+        List.of(output.substring(output.indexOf(START) + START.length()).split("\0", -1));
+    return rows.subList(0, rows.size() - 1).stream()
+        .map(row -> List.of(row.split(COLUMN, -1)))
+        .toList();
+  }
+
+  /** Statements in one transaction; what they print is dropped. */
+  public void run(List<Sql> statements) throws IOException {
+    run(Sql.of("BEGIN;\n?;\nCOMMIT", Sql.join(";\n", statements)));
+  }
+
+  private String run(Sql sql) throws IOException {
+    String input = PREAMBLE + "\\echo " + START + sql.text() + ";\n";
+    Process psql =
+        new ProcessBuilder(command())
+            .directory(Path.of("/").toFile())
+            .redirectErrorStream(true)
+            .start();
+    try {
+      try (var stdin = psql.getOutputStream()) {
+        stdin.write(input.getBytes(StandardCharsets.UTF_8));
+      } catch (IOException endedBefore) {
+        // Its exit code and its words say why.
+      }
+      String output = RawText.decode(psql.getInputStream().readAllBytes());
+      if (!psql.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS) || psql.exitValue() != 0) {
+        throw new IOException(
+            "PostgreSQL at port %d, asked as %s by the socket in %s: %s"
+                .formatted(port, role, socket, output.replace(START, "").strip()));
+      }
+      return output;
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted while psql ran", stopped);
+    } finally {
+      psql.destroyForcibly();
+    }
+  }
+
+  /** In front of a command: become that user, where the caller is root. */
+  public static List<String> as(String osUser) throws IOException {
+    return Account.named(osUser).detachedPrefix();
+  }
+
+  private List<String> command() {
+    List<String> command = new ArrayList<>(prefix);
+    command.addAll(
+        List.of(
+            programs.resolve("psql").toString(),
+            "-XAtqw",
+            "--set=ON_ERROR_STOP=1",
+            "--field-separator=" + COLUMN,
+            "--record-separator-zero",
+            "--host=" + socket,
+            "--port=" + port,
+            "--username=" + role,
+            "postgres"));
+    return command;
+  }
+}

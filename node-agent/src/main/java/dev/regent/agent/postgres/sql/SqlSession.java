@@ -1,0 +1,192 @@
+package dev.regent.agent.postgres.sql;
+
+import com.google.errorprone.annotations.CompileTimeConstant;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.server.Sessions;
+import dev.regent.agent.sql.Sql;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * One connection with a deadline on every answer. Values are text, and SQL null is "". Statements
+ * are templates with values, as for {@link Sql#of}.
+ *
+ * <p>The server converts and validates none of the text that it sends, because shared catalogs and
+ * configuration files can hold bytes that are invalid in any one encoding. Such bytes are read as
+ * {@link #UNREADABLE}.
+ *
+ * <p><b>Failure modes.</b> After a missed deadline or a lost connection the session is broken and
+ * every further call throws; {@link Sessions} opens another one.
+ */
+public final class SqlSession implements AutoCloseable {
+  /** The deadline of an ordinary answer; a server that misses it is unresponsive. */
+  public static final Duration ANSWER = Duration.ofMillis(900);
+
+  /** Stands for bytes that are not valid UTF-8. */
+  public static final char UNREADABLE = 0xFFFD;
+
+  private final Connection connection;
+  private final Statement statement;
+  private final Map<String, Sql> prepared = new HashMap<>();
+
+  public SqlSession(Connection connection) throws SQLException {
+    this.connection = connection;
+    try {
+      this.statement = connection.createStatement();
+      statement.setEscapeProcessing(false);
+      statement.execute("SET client_encoding = 'SQL_ASCII'");
+    } catch (SQLException failed) {
+      connection.close();
+      throw failed;
+    }
+  }
+
+  /** The deadline of each answer from now on. */
+  public SqlSession answerWithin(Duration deadline) throws JobFailed {
+    try {
+      connection.setNetworkTimeout(Runnable::run, (int) deadline.toMillis());
+      return this;
+    } catch (SQLException failed) {
+      throw failure("set a deadline", failed);
+    }
+  }
+
+  /** The rows of a query, or of a replication command. */
+  public List<List<String>> rows(@CompileTimeConstant String template, Object... values)
+      throws JobFailed {
+    return rows(Sql.of(template, values));
+  }
+
+  public List<List<String>> rows(Sql sql) throws JobFailed {
+    try (ResultSet result = statement.executeQuery(sql.text())) {
+      int columns = result.getMetaData().getColumnCount();
+      List<List<String>> rows = new ArrayList<>();
+      while (result.next()) {
+        List<String> row = new ArrayList<>(columns);
+        for (int column = 1; column <= columns; column++) {
+          byte[] value = result.getBytes(column);
+          row.add(value == null ? "" : new String(value, StandardCharsets.UTF_8));
+        }
+        rows.add(row);
+      }
+      return rows;
+    } catch (SQLException failed) {
+      throw failure(sql.toString(), failed);
+    }
+  }
+
+  /** The only row of a query. */
+  public List<String> row(@CompileTimeConstant String template, Object... values) throws JobFailed {
+    Sql sql = Sql.of(template, values);
+    List<List<String>> rows = rows(sql);
+    if (rows.size() != 1) {
+      throw new JobFailed.Sql("one row expected, got " + rows.size() + " from: " + sql, "02000");
+    }
+    return rows.getFirst();
+  }
+
+  /** The only row of a query that is repeated often: the server plans it once. */
+  public List<String> preparedRow(Sql sql) throws JobFailed {
+    Sql name = prepared.get(sql.text());
+    if (name == null) {
+      name = Sql.identifier("regent_" + prepared.size());
+      run("PREPARE ? AS ?", name, sql);
+      prepared.put(sql.text(), name);
+    }
+    return row("EXECUTE ?", name);
+  }
+
+  /** The first column of the only row of a query. */
+  public String value(@CompileTimeConstant String template, Object... values) throws JobFailed {
+    return row(template, values).getFirst();
+  }
+
+  public boolean isTrue(@CompileTimeConstant String template, Object... values) throws JobFailed {
+    return value(template, values).startsWith("t");
+  }
+
+  public void run(@CompileTimeConstant String template, Object... values) throws JobFailed {
+    run(Sql.of(template, values));
+  }
+
+  public void run(Sql sql) throws JobFailed {
+    try {
+      statement.execute(sql.text());
+    } catch (SQLException failed) {
+      throw failure(sql.toString(), failed);
+    }
+  }
+
+  /** Runs a statement that may take long. The usual deadline applies again afterwards. */
+  public void runWithin(Duration limit, @CompileTimeConstant String template, Object... values)
+      throws JobFailed {
+    extendDeadline(limit);
+    try {
+      run(template, values);
+    } finally {
+      restoreDeadline();
+    }
+  }
+
+  /** The same for a query with one value. */
+  public String valueWithin(Duration limit, @CompileTimeConstant String template, Object... values)
+      throws JobFailed {
+    extendDeadline(limit);
+    try {
+      return value(template, values);
+    } finally {
+      restoreDeadline();
+    }
+  }
+
+  private void extendDeadline(Duration limit) throws JobFailed {
+    run("SET statement_timeout = ?", limit.toMillis());
+    answerWithin(limit.plus(ANSWER));
+  }
+
+  private void restoreDeadline() throws JobFailed {
+    if (!isBroken()) {
+      answerWithin(ANSWER);
+      run("RESET statement_timeout");
+    }
+  }
+
+  /** Asks the server: the end of an idle session shows no sooner. */
+  public boolean answers() {
+    try {
+      return isTrue("SELECT true");
+    } catch (JobFailed lost) {
+      return false;
+    }
+  }
+
+  public boolean isBroken() {
+    try {
+      return connection.isClosed();
+    } catch (SQLException failed) {
+      return true;
+    }
+  }
+
+  @Override
+  public void close() {
+    try {
+      connection.close();
+    } catch (SQLException alreadyBroken) {
+      // Nothing is lost: the server ends a session whose connection is gone.
+    }
+  }
+
+  public static JobFailed.Sql failure(String what, SQLException failed) {
+    String state = failed.getSQLState() == null ? "08006" : failed.getSQLState();
+    return new JobFailed.Sql(failed.getMessage() + " in: " + what, state);
+  }
+}

@@ -1,0 +1,130 @@
+package dev.regent.agent.postgres.standby;
+
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.layout.Layout;
+import dev.regent.agent.postgres.server.ControlFile;
+import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.protocol.Lsn;
+import dev.regent.protocol.SystemId;
+import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.WalPosition;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A copy that the user's own program makes from a backup, so that the primary need not send the
+ * whole database. Whatever is wrong with it is said, and the copy comes from the primary.
+ */
+record BackupCopy(ServerContext server) {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupCopy.class);
+  private static final String WARNING = "copy-program";
+  private static final String LABEL = "backup_label";
+  private static final Pattern START =
+      Pattern.compile("START WAL LOCATION: (\\S+) \\(file ([0-9A-F]{8})[0-9A-F]{16}\\)");
+
+  /**
+   * Lets the program fill {@code side}, an empty directory; returns whether a standby of the
+   * upstream can begin with it.
+   */
+  boolean isMade(UpstreamServer upstream, Path side, UpstreamServer.Sizes sizes)
+      throws JobFailed, IOException {
+    Optional<Path> program = server.settings().copyProgram();
+    if (program.isEmpty()) {
+      return false;
+    }
+    server.warnings().set(WARNING, Optional.empty());
+    if (!sizes.tablespaces().isEmpty() || server.files().isSymbolicLink(server.layout().wal())) {
+      giveUp(upstream, "it would overwrite this node's tablespaces or its linked pg_wal");
+      return false;
+    }
+    try (var _ = server.copying().of(List.of(side), sizes.all())) {
+      Optional<String> problem = run(program.get(), upstream, side);
+      problem.ifPresent(why -> giveUp(upstream, why));
+      return problem.isEmpty();
+    }
+  }
+
+  /** Whether a start failed as one does whose backup is damaged, or whose archive has a gap. */
+  static boolean isToBlame(JobFailed failed) {
+    return List.of(StreamingCheck.NOT_STREAMING, "died-at-start", "start-timeout")
+        .contains(failed.code());
+  }
+
+  /** Says in {@code status} why the upstream is copied after all. */
+  void giveUp(UpstreamServer upstream, String why) {
+    String text =
+        "copy-program gave no usable backup, so the base backup comes from "
+            + upstream.upstream().node();
+    server.warnings().set(WARNING, Optional.of(text + ": " + why));
+  }
+
+  /**
+   * The standby streams. The program's way to the archive goes: a promotion would wait for it, and
+   * a cut does not stop it (S2).
+   */
+  void finish() throws JobFailed, IOException {
+    server.sql().run("ALTER SYSTEM RESET restore_command");
+    server.reloadProven();
+    server.files().delete(Layout.restoredMarker(server.layout().data()));
+  }
+
+  private Optional<String> run(Path program, UpstreamServer upstream, Path side)
+      throws JobFailed, IOException {
+    try {
+      server.helpers().run(WARNING, List.of(program.toString(), side.toString()), BaseBackup.LIMIT);
+    } catch (JobFailed failed) {
+      if (Thread.currentThread().isInterrupted()) {
+        throw failed;
+      }
+      return Optional.of(String.valueOf(failed.getMessage()));
+    }
+    Optional<String> problem = objection(upstream, side);
+    if (problem.isEmpty()) {
+      // Every start is one of a standby (H1), and goes on to the newest timeline.
+      server.files().deleteUnsynced(side.resolve("recovery.signal"));
+      server.files().deleteUnsynced(side.resolve(Layout.SIGNAL));
+      LOG.info("copied by {}", program);
+    }
+    return problem;
+  }
+
+  private Optional<String> objection(UpstreamServer upstream, Path side)
+      throws JobFailed, IOException {
+    Optional<SystemId> copied = ControlFile.systemIdOf(server.files(), side);
+    if (!copied.equals(Optional.of(upstream.upstream().systemId()))) {
+      return Optional.of(
+          copied
+              .map("the backup belongs to another database cluster, %s"::formatted)
+              .orElse("it copied no database"));
+    }
+    Matcher start = START.matcher(server.files().read(side.resolve(LABEL)).orElse(""));
+    if (!start.find()) {
+      return Optional.of("the result is not a base backup, because it has no " + LABEL);
+    }
+    TimelineId timeline = new TimelineId(Integer.parseInt(start.group(2), 16));
+    WalPosition begin = new WalPosition(timeline, Lsn.parse(start.group(1)));
+    if (!upstream.history().contains(begin)) {
+      return Optional.of("the backup begins at %s, which a failover left behind".formatted(begin));
+    }
+    return hasArchive(side) || upstream.hasWalFrom(begin)
+        ? Optional.empty()
+        : Optional.of(
+            "WAL from %s is gone, and postgresql.auto.conf has no restore_command"
+                .formatted(begin.lsn()));
+  }
+
+  private boolean hasArchive(Path side) throws IOException {
+    return server
+        .files()
+        .read(side.resolve("postgresql.auto.conf"))
+        .orElse("")
+        .lines()
+        .anyMatch(line -> line.strip().startsWith("restore_command"));
+  }
+}

@@ -1,0 +1,246 @@
+package dev.regent.agent.postgres.standby;
+
+import dev.regent.agent.os.Volumes;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.layout.Layout;
+import dev.regent.agent.postgres.layout.PostgresSettings;
+import dev.regent.agent.postgres.layout.RelocatedDirectories;
+import dev.regent.agent.postgres.server.ControlFile;
+import dev.regent.agent.postgres.server.DataDirectory;
+import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.postgres.sql.WalSenderLimit;
+import dev.regent.protocol.SystemId;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A new copy of the upstream, taken into a side directory while the old directory stays as it is,
+ * and swapped in when it is complete (D1).
+ *
+ * <p>Names beside the data directory: {@code new} while it is copied, {@code ready} when it is
+ * whole, {@code kept} for the replaced one. <b>Failure modes.</b> Interrupted while copying: the
+ * side directory, and what was written outside it for its tablespaces, is removed and the copy
+ * taken again. Interrupted between the two renames: the data directory is missing and {@code ready}
+ * is there, so it is renamed.
+ */
+record BaseBackup(ServerContext server, DataDirectory directory) {
+  static final Duration LIMIT = Duration.ofDays(2);
+  private static final String FRESH = "copied";
+  private static final String NEW = "new";
+
+  /** Goes on with a swap that was interrupted. */
+  void resume() throws IOException {
+    Path ready = server.layout().sibling("ready");
+    if (!server.files().isDirectory(ready)) {
+      return;
+    }
+    if (directory.isAbsent()) {
+      moveIn(ready);
+    } else {
+      server.files().deleteTree(ready);
+    }
+  }
+
+  /** A whole copy lies in place that never became consistent yet. */
+  boolean isFresh() throws IOException {
+    return directory.isNotIntactFor(FRESH);
+  }
+
+  /**
+   * What lies in place is made of a backup and has followed nobody yet, so it holds nothing that
+   * the backup and its archive do not.
+   */
+  boolean isUnprovenBackup() throws IOException {
+    return isFresh() && server.files().exists(Layout.restoredMarker(server.layout().data()));
+  }
+
+  /**
+   * Copies and swaps; afterwards the server is stopped and the copy in place. A backup that led
+   * nowhere is not taken twice.
+   */
+  void take(UpstreamServer upstream) throws JobFailed, IOException {
+    String slot = PostgresSettings.slotOf(server.settings().node());
+    upstream.ensureSlot(slot);
+    take(upstream, List.of("--slot=" + slot), !isUnprovenBackup());
+  }
+
+  /** The same where nobody drops a slot afterwards: the program makes one for itself. */
+  void takeFromStandby(UpstreamServer source) throws JobFailed, IOException {
+    take(source, List.of(), false);
+  }
+
+  private void take(UpstreamServer upstream, List<String> slot, boolean fromBackup)
+      throws JobFailed, IOException {
+    directory.requirePlace();
+    // Before the space is looked at: what an interrupted copy left would be in the way for ever.
+    removeInterrupted();
+    UpstreamServer.Sizes sizes = upstream.sizes();
+    requireSpace(sizes);
+    Path side = server.layout().sibling(NEW);
+    server.files().makeDirectory(side);
+    if (fromBackup && new BackupCopy(server).isMade(upstream, side, sizes)) {
+      server.files().write(Layout.restoredMarker(side), "");
+    } else {
+      server.files().deleteTree(side);
+      server.files().makeDirectory(side);
+      copy(upstream, side, slot, sizes.all());
+      server.files().deleteUnsynced(Layout.restoredMarker(side));
+    }
+    requireSame(upstream, side);
+    directory.mark(side);
+    // From here on they are in use.
+    server.files().delete(server.layout().outsideMarker());
+    Path ready = server.layout().sibling("ready");
+    server.files().rename(side, ready);
+    swap(ready);
+  }
+
+  private void copy(UpstreamServer upstream, Path side, List<String> slot, long bytes)
+      throws JobFailed, IOException {
+    // pg_basebackup needs one WAL sender for the files and one for the WAL.
+    WalSenderLimit.makeRoom(upstream.session(), 2);
+    List<String> command = command(upstream, side);
+    command.addAll(slot);
+    List<Path> places = new ArrayList<>(outside());
+    places.add(side);
+    try (var _ = server.copying().of(places, bytes)) {
+      server.helpers().run("pg_basebackup", command, LIMIT);
+    }
+  }
+
+  private void removeInterrupted() throws IOException {
+    for (Path place : server.layout().places()) {
+      server.files().deleteTree(Layout.beside(place, NEW));
+    }
+    for (Path place : outside()) {
+      server.files().deleteTree(place);
+    }
+    server.files().delete(server.layout().outsideMarker());
+  }
+
+  /** What the copy that is being made has outside its directory. */
+  private List<Path> outside() throws IOException {
+    String places = server.files().read(server.layout().outsideMarker()).orElse("");
+    return Arrays.stream(places.split("\0", -1))
+        .filter(place -> !place.isEmpty())
+        .map(Path::of)
+        .toList();
+  }
+
+  /** The replaced directory of the time before goes only when its replacement streams (D1). */
+  void removeOldKept() throws IOException {
+    server.files().deleteTree(server.layout().sibling(DataDirectory.KEPT_BEFORE));
+  }
+
+  private void swap(Path ready) throws JobFailed, IOException {
+    if (!directory.isAbsent()) {
+      // What a backup replaced is kept already, and worth more than the backup.
+      boolean keep = !isUnprovenBackup();
+      directory.markNotIntact("swap");
+      server.kill();
+      if (keep) {
+        directory.putAside();
+      } else {
+        server.files().rename(server.layout().place(), server.layout().sibling(NEW));
+      }
+    }
+    moveIn(ready);
+    server.files().deleteTree(server.layout().sibling(NEW));
+  }
+
+  private void moveIn(Path ready) throws IOException {
+    directory.markNotIntact(FRESH);
+    directory.replaceAbsent(ready);
+  }
+
+  private List<String> command(UpstreamServer upstream, Path side) throws JobFailed, IOException {
+    List<String> command = new ArrayList<>();
+    command.add(server.settings().program("pg_basebackup"));
+    command.add("--pgdata=" + side);
+    command.add("--dbname=" + server.config().conninfo(upstream.upstream()));
+    command.addAll(List.of("--checkpoint=fast", "--wal-method=stream", "--no-password"));
+    List<String> outside = new ArrayList<>();
+    for (String location : upstream.tablespaceLocations()) {
+      outside.add(unused(Path.of(location)).toString());
+      command.add("--tablespace-mapping=" + location + "=" + outside.getLast());
+    }
+    Optional<Path> walLink = walLink();
+    if (walLink.isPresent()) {
+      outside.add(unused(walLink.get()).toString());
+      command.add("--waldir=" + outside.getLast());
+    }
+    if (!outside.isEmpty()) {
+      server.files().write(server.layout().outsideMarker(), String.join("\0", outside));
+    }
+    return command;
+  }
+
+  private Optional<Path> walLink() throws IOException {
+    Path wal = server.layout().wal();
+    return server.files().isSymbolicLink(wal)
+        ? Optional.of(RelocatedDirectories.end(server.files(), wal))
+        : Optional.empty();
+  }
+
+  /** A directory that takes the place of another one, on the same volume, made for the OS user. */
+  private Path unused(Path location) throws IOException {
+    Path around = RelocatedDirectories.around(server.files(), location);
+    String name = RelocatedDirectories.end(server.files(), location).getFileName().toString();
+    String base = name.replaceFirst("\\.regent_\\d+$", "");
+    int number = 1;
+    Path candidate = around.resolve(base + ".regent_" + number);
+    while (!server.files().holdsOnly(candidate)) {
+      number++;
+      candidate = around.resolve(base + ".regent_" + number);
+    }
+    server.files().makeDirectory(candidate);
+    return candidate;
+  }
+
+  /** Each volume takes its part: a tablespace, or a pg_wal that is a link, lies beside its own. */
+  private void requireSpace(UpstreamServer.Sizes sizes) throws JobFailed, IOException {
+    Path beside = RelocatedDirectories.around(server.files(), server.layout().data());
+    Optional<Path> wal = walLink();
+    Map<Path, Long> needs = new LinkedHashMap<>();
+    needs.put(beside, sizes.data());
+    needs.merge(
+        wal.isPresent() ? RelocatedDirectories.around(server.files(), wal.get()) : beside,
+        sizes.wal(),
+        Long::sum);
+    for (Map.Entry<Path, Long> tablespace : sizes.tablespaces().entrySet()) {
+      needs.merge(
+          RelocatedDirectories.around(server.files(), tablespace.getKey()),
+          tablespace.getValue(),
+          Long::sum);
+    }
+    Optional<Volumes.Need> tooSmall = Volumes.tooSmall(needs);
+    if (tooSmall.isPresent()) {
+      throw noSpace(tooSmall.get());
+    }
+  }
+
+  private JobFailed noSpace(Volumes.Need need) throws IOException {
+    return JobFailed.retry(
+        "no-space",
+        "a base backup needs %d bytes in %s, but only %d are free; free some space"
+                .formatted(need.bytes(), need.place(), need.usable())
+            + " of %s*".formatted(server.layout().sibling(DataDirectory.KEPT)));
+  }
+
+  private void requireSame(UpstreamServer upstream, Path side) throws JobFailed {
+    Optional<SystemId> copied = ControlFile.systemIdOf(server.files(), side);
+    if (!copied.equals(Optional.of(upstream.upstream().systemId()))) {
+      throw JobFailed.stop(
+          "wrong-system-id",
+          "the base backup has the wrong system identifier: "
+              + copied.map(SystemId::toString).orElse("unreadable"));
+    }
+  }
+}

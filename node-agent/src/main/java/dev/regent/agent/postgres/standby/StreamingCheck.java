@@ -1,0 +1,104 @@
+package dev.regent.agent.postgres.standby;
+
+import dev.regent.agent.engine.Job.Upstream;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.job.Waits;
+import dev.regent.agent.postgres.recovery.DelayedReplay;
+import dev.regent.agent.postgres.recovery.RecoveryMinimums;
+import dev.regent.agent.postgres.recovery.Replay;
+import dev.regent.agent.postgres.server.RegentSettings;
+import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.postgres.sql.WalSenderLimit;
+import dev.regent.agent.postgres.wal.FlushPosition;
+import dev.regent.protocol.Lsn;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Whether a standby really follows (D1, "redundant"): its receiver streams from the upstream on the
+ * upstream's timeline, received past an LSN read there after the start, and replayed a record of
+ * that timeline, which a server with a lost row past the fork never can. {@code streaming} alone is
+ * a known false positive.
+ *
+ * <p>One that was ordered to apply late proves less: it replays that record much later, and may
+ * begin to receive as late.
+ *
+ * @param through whom it may stream from in place of the upstream
+ */
+record StreamingCheck(ServerContext server, Optional<Upstream> through) {
+  static final String NOT_STREAMING = "not-streaming";
+
+  private static final Waits.Pace FOLLOWING =
+      new Waits.Pace(Duration.ofMillis(20), Duration.ofSeconds(20));
+
+  /** Waits as long as there is progress, in what is received or in what is replayed. */
+  void await(UpstreamServer upstream) throws JobFailed, IOException {
+    if (through.isEmpty()) {
+      WalSenderLimit.makeRoomFor(upstream.session(), server.settings().node());
+    }
+    Lsn target = upstream.flushed();
+    boolean follows =
+        server
+            .waits()
+            .whileAdvancing(() -> follows(upstream.upstream(), target), this::done, FOLLOWING);
+    if (!follows) {
+      throw JobFailed.retry(
+          NOT_STREAMING,
+          "no progress towards %s of %s, at %s"
+              .formatted(target, upstream.upstream().node(), reached()));
+    }
+  }
+
+  private long done() throws JobFailed {
+    return server.lsn("pg_last_wal_receive_lsn()").value() + new Replay(server).done();
+  }
+
+  /** From the upstream, or through the other standby. */
+  boolean isReceiving(Upstream upstream) throws JobFailed {
+    return isReceivingFrom(upstream) || (through.isPresent() && isReceivingFrom(through.get()));
+  }
+
+  private boolean isReceivingFrom(Upstream upstream) throws JobFailed {
+    List<List<String>> rows =
+        server
+            .sql()
+            .rows(
+                "SELECT status, received_tli, sender_host, sender_port FROM pg_stat_wal_receiver");
+    return rows.size() == 1
+        && rows.getFirst()
+            .equals(
+                List.of(
+                    "streaming",
+                    upstream.timeline().toString(),
+                    upstream.endpoint().host(),
+                    Integer.toString(upstream.endpoint().port())));
+  }
+
+  private boolean follows(Upstream upstream, Lsn target) throws JobFailed, IOException {
+    // The received LSN alone does not move while the stream repeats WAL that is here already.
+    if (RegentSettings.isDelayed(server.layout())) {
+      return isReceiving(upstream) || DelayedReplay.appliesFirst(server, server.sql());
+    }
+    boolean follows =
+        isReceiving(upstream)
+            && server.lsn("(SELECT latest_end_lsn FROM pg_stat_wal_receiver)").isAtLeast(target)
+            && server
+                .lsn("greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())")
+                .isAtLeast(target)
+            && FlushPosition.identify(server.sql()).timeline().equals(upstream.timeline());
+    if (!follows && new RecoveryMinimums(server).stopIfTooLow(server.sql())) {
+      throw JobFailed.retry(
+          "settings-too-low", "stopped, to start with the higher settings of a primary");
+    }
+    return follows;
+  }
+
+  private String reached() throws JobFailed {
+    return server
+        .sql()
+        .row("SELECT pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()")
+        .toString();
+  }
+}

@@ -1,0 +1,90 @@
+package dev.regent.agent.postgres.wal;
+
+import dev.regent.agent.os.PostgresFiles;
+import dev.regent.protocol.Lsn;
+import dev.regent.protocol.TimelineId;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The segment files of a pg_wal directory, as far as their layout is the same in all versions.
+ *
+ * <p>Source: src/include/access/xlogrecord.h, xlog_internal.h.
+ */
+public record WalFiles(Path directory, long segmentBytes) {
+  static final int PAGE = 8192;
+  private static final int SHORT_PAGE_HEADER = 24;
+  private static final int LONG_PAGE_HEADER = 40;
+  private static final int ALIGNMENT = 8;
+
+  /** The name of the segment that holds the byte at {@code lsn}. */
+  public String segmentName(TimelineId timeline, Lsn lsn) {
+    long segment = Long.divideUnsigned(lsn.value(), segmentBytes);
+    long perLog = 0x1_0000_0000L / segmentBytes;
+    return "%08X%08X%08X".formatted(timeline.number(), segment / perLog, segment % perLog);
+  }
+
+  /** The newest timeline of which the segment with the byte before {@code end} is here. */
+  Optional<TimelineId> newestWithEnd(PostgresFiles files, Lsn end) throws IOException {
+    String suffix = segmentName(TimelineId.NONE, new Lsn(end.value() - 1)).substring(8);
+    return files.list(directory).stream()
+        .map(file -> file.getFileName().toString())
+        .filter(name -> name.length() == 24 && name.endsWith(suffix))
+        .map(name -> new TimelineId(Integer.parseInt(name.substring(0, 8), 16)))
+        .max(TimelineId::compareTo);
+  }
+
+  /** Segments of a timeline that hold bytes from {@code from} on. */
+  public List<Path> segmentsFrom(PostgresFiles files, TimelineId timeline, Lsn from)
+      throws IOException {
+    String first = segmentName(timeline, from);
+    return files.list(directory).stream()
+        .filter(file -> file.getFileName().toString().length() == 24)
+        .filter(file -> file.getFileName().toString().startsWith(first.substring(0, 8)))
+        .filter(file -> file.getFileName().toString().compareTo(first) >= 0)
+        .sorted()
+        .toList();
+  }
+
+  /**
+   * Where the record that starts at {@code start} ends, so that a standby whose flush LSN is at
+   * least the result has all of it. Aligned as PostgreSQL aligns the next record.
+   */
+  public Lsn endOfRecord(PostgresFiles files, TimelineId timeline, Lsn start) throws IOException {
+    Path segment = directory.resolve(segmentName(timeline, start));
+    long offset = Long.remainderUnsigned(start.value(), segmentBytes);
+    // xl_tot_len is the first field; records are aligned, so it never crosses a page.
+    ByteBuffer field = files.readAt(segment, offset, Integer.BYTES).order(ByteOrder.nativeOrder());
+    if (field.limit() < Integer.BYTES) {
+      throw new IOException("%s ends before the WAL record at %s".formatted(segment, start));
+    }
+    long length = Integer.toUnsignedLong(field.getInt());
+    return new Lsn(end(start.value(), length));
+  }
+
+  /**
+   * Where that many bytes of a record end that begin or go on at {@code position}: pages have
+   * headers, and the next record is aligned. At the start of a page they follow its header.
+   */
+  long end(long position, long length) {
+    long at = dataFrom(position);
+    long left = length;
+    while (left > PAGE - at % PAGE) {
+      left -= PAGE - at % PAGE;
+      at = dataFrom(at - at % PAGE + PAGE);
+    }
+    return (at + left + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
+  }
+
+  /** The position itself, or that after the header where a page starts. */
+  long dataFrom(long position) {
+    if (position % PAGE != 0) {
+      return position;
+    }
+    return position + (position % segmentBytes == 0 ? LONG_PAGE_HEADER : SHORT_PAGE_HEADER);
+  }
+}

@@ -1,0 +1,128 @@
+package dev.regent.agent.address;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** P1 for both families: a neighbour with a network of its own, at the other end of a cable. */
+@Tag("process")
+@Isolated
+class DuplicateAddressProbeTest {
+  private static final String OURS = "regent-i0";
+  private static final String THEIRS = "regent-i1";
+
+  private Process network;
+
+  @BeforeEach
+  void create() throws IOException {
+    // The network lives as long as this process, however the test ends.
+    network =
+        new ProcessBuilder("unshare", "--net", "sh", "-c", "echo there; exec sleep 120").start();
+    boolean allowed =
+        "there".equals(network.inputReader().readLine())
+            && isDone(
+                "ip link add %s type veth peer name %s netns %d"
+                    .formatted(OURS, THEIRS, network.pid()));
+    Assumptions.assumeTrue(allowed, "may not create networks here");
+    ip("link set " + OURS + " up");
+    ip("addr add 198.51.100.1/24 dev " + OURS);
+    ip("addr add 2001:db8:6::1/64 nodad dev " + OURS);
+    inTheirs("link set " + THEIRS + " up");
+    inTheirs("addr add 198.51.100.2/24 dev " + THEIRS);
+    inTheirs("addr add 2001:db8:6::2/64 nodad dev " + THEIRS);
+  }
+
+  @AfterEach
+  void end() {
+    isDone("ip link del " + OURS);
+    network.destroyForcibly();
+  }
+
+  @Test
+  void whatANeighbourHasIsNotFreeAndTheRestIs() {
+    VirtualAddress taken = new VirtualAddress("198.51.100.2/24", OURS);
+    VirtualAddress takenToo = new VirtualAddress("2001:db8:6::2/64", OURS);
+    VirtualAddress free = new VirtualAddress("198.51.100.77/24", OURS);
+    VirtualAddress freeToo = new VirtualAddress("2001:db8:6::77/64", OURS);
+
+    String mac =
+        inTheirs("link show " + THEIRS).replaceAll("(?s).*link/ether ([0-9a-f:]+).*", "$1");
+
+    DuplicateAddressProbe asked =
+        DuplicateAddressProbe.about(List.of(taken, free, takenToo, freeToo));
+    assertThat(asked.free()).containsExactly(free, freeToo);
+    assertThat(DuplicateAddressProbe.about(List.of(taken)).objection())
+        .hasValue("the VIP 198.51.100.2/24 is in use by " + mac);
+    assertThat(DuplicateAddressProbe.about(List.of(takenToo)).objection())
+        .hasValue("the VIP 2001:db8:6::2/64 is in use by " + mac);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"198.51.100.77/24", "2001:db8:6::77/64"})
+  void aNeighbourThatKnewAnotherHolderIsToldAndReachesItAtOnce(String vip) throws IOException {
+    String host = vip.replaceAll("/.*", "");
+    inTheirs(
+        "neigh replace %s lladdr 02:00:00:00:00:99 nud reachable dev %s".formatted(host, THEIRS));
+
+    assertThat(new VirtualAddress(vip, OURS).add(Duration.ZERO)).isEmpty();
+
+    String mac = ip("link show " + OURS).replaceAll("(?s).*link/ether ([0-9a-f:]+).*", "$1");
+    assertThat(inTheirs("neigh show " + host)).contains("lladdr " + mac);
+    try (ServerSocket server = new ServerSocket(0)) {
+      String connect =
+          "timeout 0.7 bash -c :>/dev/tcp/%s/%d".formatted(host, server.getLocalPort());
+      assertThat(isDone(inTheirNetwork(connect))).isTrue();
+    }
+  }
+
+  private String inTheirs(String words) {
+    return run(inTheirNetwork("ip " + words));
+  }
+
+  private String inTheirNetwork(String command) {
+    return "nsenter --net=/proc/%d/ns/net %s".formatted(network.pid(), command);
+  }
+
+  private static String ip(String words) {
+    return run("ip " + words);
+  }
+
+  private static boolean isDone(String command) {
+    return start(command).exitValue() == 0;
+  }
+
+  private static String run(String command) {
+    Process process = start(command);
+    try {
+      String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      assertThat(process.exitValue()).as(command + ": " + said).isZero();
+      return said;
+    } catch (IOException unread) {
+      throw new AssertionError(command, unread);
+    }
+  }
+
+  private static Process start(String command) {
+    try {
+      Process process =
+          new ProcessBuilder(command.split(" ", -1)).redirectErrorStream(true).start();
+      assertThat(process.waitFor(5, TimeUnit.SECONDS)).as(command).isTrue();
+      return process;
+    } catch (IOException | InterruptedException failed) {
+      throw new AssertionError(command, failed);
+    }
+  }
+}

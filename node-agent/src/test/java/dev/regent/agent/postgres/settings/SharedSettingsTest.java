@@ -1,0 +1,183 @@
+package dev.regent.agent.postgres.settings;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.agent.engine.Job;
+import dev.regent.agent.postgres.TestCluster;
+import dev.regent.agent.postgres.TestNode;
+import dev.regent.agent.postgres.layout.Layout;
+import dev.regent.agent.postgres.process.DataProcesses;
+import dev.regent.agent.process.Memory;
+import dev.regent.protocol.Revision;
+import dev.regent.protocol.ServerSettings;
+import dev.regent.protocol.report.NodeReport.Warning;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The whole database's settings at one server: M14 to M16. */
+@Tag("process")
+class SharedSettingsTest {
+  private static final String RULES = "host all all 127.0.0.1/32 ";
+
+  @Test
+  void theServerJudgesThemFirstAndThenHasThemAtOnce() throws Exception {
+    try (TestCluster cluster = new TestCluster("a")) {
+      TestNode a = cluster.get(0);
+      a.becomeFirstPrimary();
+      assertThat(problems(a, "work_mem", "abc")).singleElement().asString().contains("work_mem");
+      assertThat(problems(a, "no_such_thing", "1")).singleElement().asString().contains("no_such");
+      assertThat(problems(a, "max_locks_per_transaction", "20"))
+          .singleElement()
+          .asString()
+          .contains("can only be raised");
+      assertThat(problems(a, "session_preload_libraries", "gone"))
+          .singleElement()
+          .asString()
+          .contains("gone is not installed");
+      assertThat(a.engine.problemsOf(rules(RULES + "scram-sha256")))
+          .singleElement()
+          .asString()
+          .contains("line 1", "scram-sha256");
+      assertThat(a.engine.problemsOf(rules("# nobody"))).hasSize(1);
+      assertThat(a.query("SHOW work_mem")).isEqualTo("4MB");
+
+      ServerSettings good = settings(Map.of("work_mem", "8MB", "max_locks_per_transaction", "150"));
+      assertThat(a.engine.problemsOf(good)).isEmpty();
+      a.engine.use(good);
+      TestNode.await(() -> ask(a, "SHOW work_mem").equals("8MB"), "without a restart");
+      TestNode.await(() -> pending(a).contains("max_locks_per_transaction from 64 to 150"), "said");
+      a.must(new Job.Restart(Revision.NONE));
+      a.must(new Job.Start());
+      assertThat(a.query("SHOW max_locks_per_transaction")).isEqualTo("150");
+      TestNode.await(() -> pending(a).isEmpty(), "nothing waits any more");
+      assertThat(a.engine.problemsOf(ServerSettings.NONE))
+          .as("a reset that lowers it")
+          .singleElement()
+          .asString()
+          .contains("can only be raised");
+    }
+  }
+
+  @Test
+  void whatWouldStopTheNextStartIsRefusedAndCanBeTakenBackWithoutAServer() throws Exception {
+    try (TestCluster cluster = new TestCluster("a")) {
+      TestNode a = cluster.get(0);
+      a.becomeFirstPrimary();
+      assertThat(problems(a, "superuser_reserved_connections", "500").toString())
+          .contains("leave none");
+      assertThat(problems(a, "superuser_reserved_connections", "5")).isEmpty();
+      assertThat(problems(a, "ssl", "on").toString()).contains("cannot read", "server.crt");
+      assertThat(problems(a, "unix_socket_group", "nogroup").toString())
+          .contains("not in the group");
+      assertThat(problems(a, "unix_socket_group", "")).isEmpty();
+
+      a.engine.use(settings(Map.of("work_mem", "8MB", "local_preload_libraries", "gone")));
+      TestNode.await(
+          () -> Layout.of(a.settings).sharedSettings().toFile().length() > 100, "written");
+      a.must(new Job.Kill());
+      TestNode.await(() -> new DataProcesses(Layout.of(a.settings)).left().isEmpty(), "ended");
+      assertThat(problems(a, "local_preload_libraries", "gone")).as("work_mem is reset").isEmpty();
+      assertThat(problems(a, "work_mem", "abc").toString()).contains("invalid value");
+      assertThat(a.engine.problemsOf(rules(RULES + "trust")).toString()).contains("--maintenance");
+    }
+  }
+
+  @Test
+  void sharedMemoryHasToFitTheMachine() throws Exception {
+    try (TestCluster cluster = new TestCluster("a")) {
+      TestNode a = cluster.get(0);
+      a.becomeFirstPrimary();
+      a.leaveToDatabase("shared_buffers");
+      Memory memory = Memory.read();
+      assertThat(problems(a, "shared_buffers", (memory.totalBytes() >> 10) + "kB").toString())
+          .contains("more than half");
+      assertThat(problems(a, "shared_buffers", "64MB")).isEmpty();
+      String beyond = ((memory.hugePageBytes() >> 20) + 64) + "MB";
+      assertThat(
+              a.engine.problemsOf(settings(Map.of("huge_pages", "on", "shared_buffers", beyond))))
+          .singleElement()
+          .asString()
+          .contains("vm.nr_hugepages");
+    }
+  }
+
+  @Test
+  void aPendingRestartTellsNoValueThatMayHoldAPassword() throws Exception {
+    try (TestCluster cluster = new TestCluster("a")) {
+      TestNode a = cluster.get(0);
+      a.becomeFirstPrimary();
+      a.engine.use(settings(Map.of("shared_preload_libraries", "pg_stat_statements")));
+      TestNode.await(() -> pending(a).contains("to pg_stat_statements"), "said");
+      a.must(new Job.Restart(Revision.NONE));
+      a.must(new Job.Start());
+      a.engine.use(
+          settings(
+              Map.of(
+                  "shared_preload_libraries",
+                  "pg_stat_statements",
+                  "pg_stat_statements.max",
+                  "4711")));
+      TestNode.await(() -> pending(a).contains("pg_stat_statements.max"), "said");
+      assertThat(pending(a)).doesNotContain("4711");
+    }
+  }
+
+  @Test
+  void accessRulesOfTheWholeDatabaseTakeThePlaceOfTheNodes() throws Exception {
+    try (TestCluster cluster = new TestCluster("a")) {
+      TestNode a = cluster.get(0);
+      a.becomeFirstPrimary();
+      a.client().close();
+      assertThat(a.engine.problemsOf(rules(RULES + "reject"))).isEmpty();
+      a.client().close();
+      a.engine.use(rules(RULES + "reject"));
+      TestNode.await(() -> !isAdmitted(a), "in force");
+      a.engine.use(settings(Map.of()));
+      TestNode.await(() -> isAdmitted(a), "the node's own again");
+    }
+  }
+
+  private static List<String> problems(TestNode node, String name, String value) {
+    return node.engine.problemsOf(settings(Map.of(name, value)));
+  }
+
+  private static ServerSettings settings(Map<String, String> parameters) {
+    return new ServerSettings(Revision.NONE, new TreeMap<>(parameters), Optional.empty());
+  }
+
+  private static ServerSettings rules(String rules) {
+    return new ServerSettings(Revision.NONE, new TreeMap<>(), Optional.of(rules));
+  }
+
+  private static String pending(TestNode node) {
+    return node.observe().warnings().stream()
+        .filter(warning -> warning.code().equals("pending-restart"))
+        .map(Warning::message)
+        .findFirst()
+        .orElse("");
+  }
+
+  private static String ask(TestNode node, String query) {
+    try {
+      return node.query(query);
+    } catch (SQLException notNow) {
+      return "";
+    }
+  }
+
+  /** With a look, which begins the checks. */
+  private static boolean isAdmitted(TestNode node) {
+    node.observe();
+    try {
+      node.client().close();
+      return true;
+    } catch (SQLException refused) {
+      return false;
+    }
+  }
+}

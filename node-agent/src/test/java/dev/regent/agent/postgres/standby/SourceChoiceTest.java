@@ -1,0 +1,30 @@
+package dev.regent.agent.postgres.standby;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class SourceChoiceTest {
+  @Test
+  void aStandbyGoesToAnotherThatIsOfUseForSomeTime() {
+    assertThat(after("+++").isThrough()).isFalse();
+    assertThat(after("++++").isThrough()).isTrue();
+    assertThat(after("+++-+++").isThrough()).as("in a row").isFalse();
+  }
+
+  @Test
+  void itLeavesAStandbyThatIsOfNoUseSooner() {
+    assertThat(after("++++-").isThrough()).isTrue();
+    assertThat(after("++++--").isThrough()).isFalse();
+    assertThat(after("++++-+-").isThrough()).as("in a row").isTrue();
+    assertThat(after("++++--++++").isThrough()).as("and comes back").isTrue();
+  }
+
+  private static SourceChoice after(String looks) {
+    SourceChoice choice = SourceChoice.PRIMARY;
+    for (int i = 0; i < looks.length(); i++) {
+      choice = choice.seen(looks.charAt(i) == '+');
+    }
+    return choice;
+  }
+}
