@@ -38,15 +38,15 @@
     <akka.persistence.jdbc.version>5.2.1</akka.persistence.jdbc.version>
     <slick.version>3.4.1</slick.version>
     <scala.version>2.13.16</scala.version>
-    <jackson.version>2.13.5</jackson.version>
+    <jackson.version>2.23.0</jackson.version>
     <typesafe.config.version>1.4.3</typesafe.config.version>
     <sqlite.version>3.53.4.0</sqlite.version>
     <postgresql.version>42.7.13</postgresql.version>
     <hikaricp.version>5.1.0</hikaricp.version>
     <snakeyaml.version>2.5</snakeyaml.version>
     <picocli.version>4.7.7</picocli.version>
-    <slf4j.version>2.0.17</slf4j.version>
-    <logback.version>1.5.32</logback.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <logback.version>1.6.8</logback.version>
     <jspecify.version>1.0.0</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.6</assertj.version>
@@ -106,11 +106,6 @@
 
       <dependency>
         <groupId>com.typesafe.akka</groupId>
-        <artifactId>akka-http_${scala.binary}</artifactId>
-        <version>${akka.http.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.typesafe.akka</groupId>
         <artifactId>akka-http-core_${scala.binary}</artifactId>
         <version>${akka.http.version}</version>
       </dependency>
@@ -158,6 +153,13 @@
         <groupId>org.postgresql</groupId>
         <artifactId>postgresql</artifactId>
         <version>${postgresql.version}</version>
+        <exclusions>
+          <!-- Annotations for a static checker, which nothing loads. -->
+          <exclusion>
+            <groupId>org.checkerframework</groupId>
+            <artifactId>checker-qual</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>org.yaml</groupId>

@@ -56,7 +56,7 @@
     </dependency>
     <dependency>
       <groupId>com.typesafe.akka</groupId>
-      <artifactId>akka-http_${scala.binary}</artifactId>
+      <artifactId>akka-http-core_${scala.binary}</artifactId>
     </dependency>
     <dependency>
       <groupId>com.lightbend.akka</groupId>

@@ -73,8 +73,8 @@ final class BodyFields {
     }
     value.ifPresent(object ->
         object
-            .fields()
-            .forEachRemaining(entry -> {
+            .properties()
+            .forEach(entry -> {
               if (entry.getValue().isValueNode() && !entry.getValue().isNull()) {
                 texts.put(entry.getKey(), entry.getValue().asText());
               } else {

@@ -95,12 +95,22 @@ class HostileTextTest {
         .noneMatch(line -> line.chars().anyMatch(Character::isISOControl));
   }
 
+  @Test
+  void aNumberBeyondTheParsersLimitIsRefusedInPlainWords() {
+    Answer answer = server.post("pause", "{\"by\":" + "9".repeat(1100) + "}");
+
+    assertThat(answer.code()).isEqualTo(400);
+    assertThat(answer.json().get("message").asText())
+        .isEqualTo("the body has a number or a field name that is too long");
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       value = {
         "pause | {\"by\":\"\\ud800\"} | unpaired surrogate U+D800) at /by",
-        "settings | {\"set\":{\"a\\udc00\":\"1\"}} | unpaired surrogate U+DC00",
+        "settings | {\"set\":{\"a\\udc00\":\"1\"}} | unpaired surrogate) in a field name",
+        "settings | {\"set\":{\"a\\ud800\":\"1\"}} | unpaired surrogate) in a field name",
         "access-rules | {\"rules\":\"local all all peer\\u0000\"} | control character"
             + " U+0000 at /rules",
         "set-node | {\"node\":\"b\",\"priority\":1.9} | must be a whole number"

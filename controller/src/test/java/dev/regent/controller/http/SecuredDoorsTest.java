@@ -222,7 +222,7 @@ class SecuredDoorsTest {
   private static List<String> routes(String method) throws IOException {
     JsonNode paths =
         new ObjectMapper()
-            .readTree(HttpAuthenticator.class.getResource("openapi.json"))
+            .readTree(HttpAuthenticator.class.getResourceAsStream("openapi.json"))
             .get("paths");
     List<String> all = new ArrayList<>();
     paths.fieldNames().forEachRemaining(all::add);

@@ -67,8 +67,8 @@ class StoredSamplesTest {
       assertThat(now).as(where).isEqualTo(then);
       return;
     }
-    then.fields()
-        .forEachRemaining(field -> {
+    then.properties()
+        .forEach(field -> {
           String at = where + "." + field.getKey();
           assertThat(now.has(field.getKey())).as(at).isTrue();
           assertContains(at, now.get(field.getKey()), field.getValue());

@@ -191,7 +191,7 @@ class HostileTextTest {
 
   private static JsonNode hostile(JsonNode node, Random random) {
     if (node instanceof ObjectNode object) {
-      object.fields().forEachRemaining(field -> field.setValue(hostile(field.getValue(), random)));
+      object.properties().forEach(field -> field.setValue(hostile(field.getValue(), random)));
     } else if (node instanceof ArrayNode array) {
       for (int i = 0; i < array.size(); i++) {
         array.set(i, hostile(array.get(i), random));

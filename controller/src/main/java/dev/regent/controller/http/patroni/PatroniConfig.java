@@ -76,8 +76,8 @@ final class PatroniConfig {
       refuse("postgresql", "an object", section);
     }
     section
-        .fields()
-        .forEachRemaining(field -> {
+        .properties()
+        .forEach(field -> {
           switch (field.getKey()) {
             case "parameters" -> parameters(field.getValue());
             case "pg_hba" -> accessRules(field.getValue());
@@ -93,8 +93,8 @@ final class PatroniConfig {
     TreeMap<String, String> set = new TreeMap<>();
     List<String> reset = new ArrayList<>();
     values
-        .fields()
-        .forEachRemaining(field -> {
+        .properties()
+        .forEach(field -> {
           JsonNode value = field.getValue();
           if (value.isNull()) {
             reset.add(field.getKey());

@@ -3,6 +3,7 @@ package dev.regent.controller.http.request;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -32,13 +33,22 @@ final class JsonBodyParser {
       return MAPPER.readTree(bytes) instanceof ObjectNode object
           ? new JsonBody.Valid(object)
           : new JsonBody.Invalid("the body must be a JSON object, such as {}");
+    } catch (StreamConstraintsException excessive) {
+      return new JsonBody.Invalid("the body has a number or a field name that is too long");
     } catch (JsonProcessingException malformed) {
-      // The parser's explanation ends with remarks about its own options and input buffer.
-      String why = malformed.getOriginalMessage().split(": enable |\\s\\((for|start) ", 2)[0];
-      return new JsonBody.Invalid("the body is not JSON: " + Words.excerpt(why));
+      return new JsonBody.Invalid(describe(malformed.getOriginalMessage()));
     } catch (IOException undecodable) {
       return new JsonBody.Invalid("the body is not JSON: its bytes are not valid UTF-8");
     }
+  }
+
+  private static String describe(String parserMessage) {
+    if (parserMessage.matches("(Unexpected low|Broken) surrogate .*in field name.*")) {
+      return "the body has malformed Unicode (an unpaired surrogate) in a field name";
+    }
+    // The parser's explanation ends with remarks about its own options and input buffer.
+    String why = parserMessage.split(": enable |\\s\\((for|start) ", 2)[0];
+    return "the body is not JSON: " + Words.excerpt(why);
   }
 
   private static Optional<String> scan(byte[] bytes) throws IOException {
