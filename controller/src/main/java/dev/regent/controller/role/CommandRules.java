@@ -268,6 +268,10 @@ public final class CommandRules {
                   DurationFormat.of(view.lease().ttl()),
                   DurationFormat.of(view.ttl())));
     }
+    Optional<String> restored = PauseDecision.restoredNode(view);
+    if (restored.isPresent()) {
+      return refuse(Kind.UNFIT, restored.get());
+    }
     return PauseDecision.request(view)
         .<Verdict>map(Verdict.Do::new)
         .orElseGet(() ->

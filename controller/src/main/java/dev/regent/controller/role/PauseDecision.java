@@ -53,6 +53,19 @@ final class PauseDecision {
   }
 
   /**
+   * Names a node whose data directory awaits point-in-time recovery. That node will not start, so a
+   * resume would promote a standby that has everything the restore is meant to undo.
+   */
+  static Optional<String> restoredNode(RoleView view) {
+    return view.dataNodes().stream()
+        .flatMap(node ->
+            view.fresh(node).flatMap(NodeReport::warnings).orElse(List.of()).stream()
+                .filter(warning -> warning.code().equals(NodeReport.Warning.RECOVERY_TARGET))
+                .map(warning -> "cannot resume: on %s, %s".formatted(node, warning.message())))
+        .findFirst();
+  }
+
+  /**
    * Returns whether a different maximum TTL may take effect (V3). No lease under the old TTL may be
    * left: a majority has granted none since the pause, and the earlier ones must have expired.
    */

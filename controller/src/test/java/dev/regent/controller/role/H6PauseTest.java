@@ -21,6 +21,7 @@ import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.RevokeReason;
 import dev.regent.protocol.message.CommandResult.Kind;
 import dev.regent.protocol.message.Desired;
+import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;
@@ -126,6 +127,17 @@ class H6PauseTest {
             .build();
     assertThat(((LedgerEvent.ResumeRequested) accepted(view, RESUME)).holder())
         .isEqualTo(Given.ON_A);
+  }
+
+  @Test
+  @DisplayName("H6: a pause does not end while a node awaits point-in-time recovery")
+  void aRestoredNodeIsNotResumed() {
+    RoleView view =
+        ViewBuilder.in(PAUSED)
+            .report(ReportBuilder.standby(Given.A).warning(NodeReport.Warning.RECOVERY_TARGET))
+            .report(ReportBuilder.standby(Given.B))
+            .build();
+    assertThat(refused(view, RESUME)).isEqualTo(Kind.UNFIT);
   }
 
   @Test

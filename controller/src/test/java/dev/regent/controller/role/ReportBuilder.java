@@ -120,7 +120,11 @@ public final class ReportBuilder {
   }
 
   ReportBuilder stopping() {
-    warnings = Optional.of(List.of(new NodeReport.Warning(NodeReport.Warning.STOPPING, "")));
+    return warning(NodeReport.Warning.STOPPING);
+  }
+
+  ReportBuilder warning(String code) {
+    warnings = Optional.of(List.of(new NodeReport.Warning(code, "")));
     return this;
   }
 

@@ -211,7 +211,7 @@ public final class Daemon implements AutoCloseable {
       for (DatabaseSettings database : settings.cell().databases()) {
         Optional<LocalPostgres> postgres = settings.local().postgres(database.name());
         if (postgres.isPresent()) {
-          opened.add(DataNode.open(settings, database, placed(postgres.get()), start));
+          opened.add(openDataNode(database, postgres.get(), start));
         }
       }
       return opened;
@@ -220,9 +220,17 @@ public final class Daemon implements AutoCloseable {
     }
   }
 
-  private static LocalPostgres placed(LocalPostgres postgres) throws Refused {
+  private DataNode openDataNode(
+      DatabaseSettings database, LocalPostgres postgres, DataNode.Start start) throws Refused {
+    Path note = Path.of(settings.local().stateDirectory(), database.name().name(), "data-volume");
     try {
-      return DataLocation.of(postgres);
+      Optional<String> missing = DataLocation.missingVolume(postgres, note);
+      if (missing.isPresent()) {
+        throw new Refused(missing.get());
+      }
+      DataNode node = DataNode.open(settings, database, DataLocation.of(postgres), start);
+      DataLocation.volume(postgres).remember(note);
+      return node;
     } catch (IOException e) {
       throw new Refused("%s: %s".formatted(postgres.dataDirectory(), e.getMessage()), e);
     }

@@ -14,6 +14,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
@@ -91,6 +92,18 @@ public abstract sealed class FileReads permits PostgresFiles {
       return isRegularFile(path) && readAt(path, 0, 0).limit() == 0;
     } catch (IOException unreadable) {
       return false;
+    }
+  }
+
+  /** Whether it is a regular file that PostgreSQL's user is not permitted to write. */
+  public boolean isReadOnly(Path path) throws IOException {
+    if (!isRegularFile(path)) {
+      return false;
+    }
+    try (FileChannel _ = open(path, StandardOpenOption.WRITE)) {
+      return false;
+    } catch (AccessDeniedException denied) {
+      return true;
     }
   }
 

@@ -32,8 +32,17 @@ public record Mounts(Path table) {
     }
   }
 
-  /** Source: mangle() in the kernel's fs/seq_file.c. */
-  private static String unescaped(String mountPoint) {
+  /** The mount point of the volume that holds a path without links. */
+  Path holding(Path realPath) throws IOException {
+    Path at = realPath;
+    while (at.getParent() != null && !isMountPoint(at)) {
+      at = FileAccess.parent(at);
+    }
+    return at;
+  }
+
+  /** Source: mangle() in the kernel's fs/seq_file.c. fstab(5) uses the same escapes. */
+  static String unescaped(String mountPoint) {
     return mountPoint
         .replace("\\040", " ")
         .replace("\\011", "\t")

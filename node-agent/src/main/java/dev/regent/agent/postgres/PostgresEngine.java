@@ -23,6 +23,7 @@ import dev.regent.agent.postgres.primary.PromotionJob;
 import dev.regent.agent.postgres.primary.Switchover;
 import dev.regent.agent.postgres.recovery.DelayedReplay;
 import dev.regent.agent.postgres.recovery.RecoveryMinimums;
+import dev.regent.agent.postgres.recovery.RecoveryTarget;
 import dev.regent.agent.postgres.recovery.Replay;
 import dev.regent.agent.postgres.recovery.SlowStartWatch;
 import dev.regent.agent.postgres.recovery.Starter;
@@ -142,6 +143,7 @@ public final class PostgresEngine implements ManagedEngine {
 
   @Override
   public Observation observe() {
+    new RecoveryTarget(server).report();
     Observation look = observer.observe();
     PostgresStatus status = look.postgres().status();
     starts.saw(status);

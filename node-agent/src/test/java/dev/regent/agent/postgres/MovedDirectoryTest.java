@@ -87,22 +87,25 @@ class MovedDirectoryTest {
   @Test
   void aVolumeOfItsOwnHasTheDatabaseInADirectory() throws Exception {
     assumeThat(RelocatedDirectories.isMountPoint(TestFiles.OWN, OTHER_VOLUME)).isTrue();
-    LocalPostgres postgres =
-        new LocalPostgres(
-            new DatabaseName("orders"),
-            OTHER_VOLUME.toString(),
-            Optional.empty(),
-            "postgres",
-            List.of(),
-            "*",
-            List.of(),
-            Optional.empty(),
-            EngineKind.POSTGRESQL,
-            Optional.empty());
+    LocalPostgres postgres = at(OTHER_VOLUME);
     assertThat(DataLocation.of(postgres).dataDirectory())
         .isEqualTo(OTHER_VOLUME.resolve("orders").toString());
     LocalPostgres below = postgres.at(big.toString());
     assertThat(DataLocation.of(below)).isEqualTo(below);
+  }
+
+  @Test
+  void aMissingVolumeIsRefusedOnlyWhereThereIsNoDatabase() throws Exception {
+    try (TestCluster cluster = new TestCluster("a")) {
+      TestNode a = cluster.get(0);
+      Path data = a.settings.dataDirectory();
+      Path note = Files.writeString(big.resolve("data-volume"), data + "\n" + a.root + "\n");
+      assertThat(DataLocation.missingVolume(at(data), note).orElseThrow())
+          .contains(a.root + ", which is not mounted");
+
+      a.must(new Job.Bootstrap());
+      assertThat(DataLocation.missingVolume(at(data), note)).isEmpty();
+    }
   }
 
   @Test
@@ -134,5 +137,19 @@ class MovedDirectoryTest {
     TestFiles.makeDirectory(target);
     Files.createSymbolicLink(node.settings.dataDirectory(), target);
     return target;
+  }
+
+  private static LocalPostgres at(Path data) {
+    return new LocalPostgres(
+        new DatabaseName("orders"),
+        data.toString(),
+        Optional.empty(),
+        "postgres",
+        List.of(),
+        "*",
+        List.of(),
+        Optional.empty(),
+        EngineKind.POSTGRESQL,
+        Optional.empty());
   }
 }

@@ -119,6 +119,9 @@ public record NodeReport(
     /** The code of whatever would keep clients away from this copy if it became the primary. */
     public static final String CANNOT_SERVE = "cannot-serve";
 
+    /** The code of a data directory that was restored for point-in-time recovery. */
+    public static final String RECOVERY_TARGET = "recovery-target";
+
     /** The code of a node that is about to stop its PostgreSQL and its daemon. */
     public static final String STOPPING = "stopping";
 

@@ -1,6 +1,7 @@
 package dev.regent.agent.postgres.layout;
 
 import dev.regent.agent.os.Account;
+import dev.regent.agent.os.DataVolume;
 import dev.regent.agent.os.PostgresFiles;
 import dev.regent.agent.process.ProcessStat;
 import dev.regent.agent.process.Processes;
@@ -24,6 +25,19 @@ public final class DataLocation {
   /** The user that runs a server. */
   public static Account account(LocalPostgres postgres) throws IOException {
     return PostgresSettings.account(postgres.osUser(), postgres.container().isPresent());
+  }
+
+  /** The volume of a server's data directory. */
+  public static DataVolume volume(LocalPostgres postgres) throws IOException {
+    return DataVolume.of(
+        RelocatedDirectories.end(files(postgres), Path.of(postgres.dataDirectory())));
+  }
+
+  /** Says which volume is not mounted, if that is why the data directory has no database. */
+  public static Optional<String> missingVolume(LocalPostgres postgres, Path note)
+      throws IOException {
+    Path version = Path.of(of(postgres).dataDirectory(), "PG_VERSION");
+    return files(postgres).exists(version) ? Optional.empty() : volume(postgres).missing(note);
   }
 
   /** One with a database right in the mount point stays there, to be warned of. */

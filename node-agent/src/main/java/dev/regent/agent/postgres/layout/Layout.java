@@ -24,6 +24,11 @@ public record Layout(Path data, Path run, PostgresFiles files) {
     return data.resolve(SIGNAL);
   }
 
+  /** Asks PostgreSQL for archive recovery; restore tools create it. */
+  public static Path recoverySignal(Path directory) {
+    return directory.resolve("recovery.signal");
+  }
+
   /** Names the database that a data directory belongs to; without it Regent touches nothing. */
   public Path owner() {
     return owner(data);

@@ -77,6 +77,7 @@ public record Starter(ServerContext server, DataDirectory directory, SyncControl
   /** Starts unless it runs, and returns when it answers. */
   public void start(Optional<Upstream> upstream) throws JobFailed, IOException {
     directory.requireOurs();
+    new RecoveryTarget(server).requireNone();
     requireVersion();
     long deaths = server.deaths().get();
     if (server.processes().postmaster().isEmpty()) {

@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres.server;
 
+import dev.regent.agent.os.DataVolume;
 import dev.regent.agent.os.PostgresFiles;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.Layout;
@@ -68,7 +69,7 @@ public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFi
     files.rename(layout.place(), kept);
   }
 
-  /** Refuses a place that no directory can be renamed to. */
+  /** Refuses a place whose volume is not mounted, or that no directory can be renamed to. */
   public void requirePlace() throws JobFailed, IOException {
     Path place = layout.place();
     if (files.isSymbolicLink(layout.data()) && !files.isDirectory(place)) {
@@ -76,6 +77,10 @@ public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFi
           "link-to-nothing",
           "data directory %s is a link to %s, which does not exist; mount its volume, or create it"
               .formatted(layout.data(), place));
+    }
+    Optional<String> missing = isAbsent() ? DataVolume.of(place).missing() : Optional.empty();
+    if (missing.isPresent()) {
+      throw JobFailed.stop("not-mounted", missing.get());
     }
     Optional<String> mountPoint = mountPoint();
     if (mountPoint.isPresent()) {
@@ -97,7 +102,9 @@ public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFi
   /** Only a directory that carries our marker is ever touched (D2). */
   public void requireOurs() throws JobFailed, IOException {
     Optional<String> owner = files.read(layout.owner()).map(String::strip);
-    if (!owner.equals(Optional.of(settings.database().name()))) {
+    // pg_rewind empties every file that it is going to fetch, and fills it later.
+    boolean emptiedByRewind = owner.filter(name -> name.trim().isEmpty()).isPresent() && !isWhole();
+    if (!emptiedByRewind && !owner.equals(Optional.of(settings.database().name()))) {
       throw JobFailed.stop(
           "not-ours",
           "data directory %s is not empty and belongs to %s, not to database %s; empty it or name"
@@ -111,6 +118,8 @@ public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFi
 
   /** Puts in place what every managed directory has: the signal file (H1) and the owner. */
   public void mark(Path directory) throws IOException {
+    // A source may have one left over, which must not make its copy look like a restore.
+    files.deleteUnsynced(Layout.recoverySignal(directory));
     putStandbySignal(directory);
     files.write(Layout.owner(directory), settings.database() + "\n");
   }

@@ -8,18 +8,25 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** All that a server reads as settings, as one text: the same text gives the same settings. */
-final class SettingsFiles {
+public final class SettingsFiles {
   /** PostgreSQL's own limit. */
   private static final int MOST_NESTED = 10;
 
   /** Only names that need no unquoting. */
   private static final Pattern INCLUDE =
       Pattern.compile("(?i)include(_if_exists|_dir)?\\s*=?\\s*'([^'\\\\]+)'\\s*(#.*)?");
+
+  private static final Pattern SETTING =
+      Pattern.compile("(?m)^[ \\t]*(\\w+)[ \\t=]+(?:'([^'\\n]*)'|([^\\s#']+))");
 
   private final Layout layout;
   private final StringBuilder text = new StringBuilder();
@@ -42,6 +49,26 @@ final class SettingsFiles {
       // PostgreSQL is asked then, and says what is wrong.
       return Optional.empty();
     }
+  }
+
+  /**
+   * The last value of each of these settings in the data directory's files and their includes, as
+   * far as those can be followed. Escape sequences in a value are not decoded.
+   */
+  public static SortedMap<String, String> values(Layout layout, Set<String> names)
+      throws IOException {
+    SettingsFiles all = new SettingsFiles(layout);
+    all.add(layout.data().resolve("postgresql.conf"), 0);
+    all.add(layout.sharedSettings(), 0);
+    all.add(layout.data().resolve("postgresql.auto.conf"), 0);
+    SortedMap<String, String> values = new TreeMap<>();
+    for (Matcher setting = SETTING.matcher(all.text); setting.find(); ) {
+      String name = setting.group(1).toLowerCase(Locale.ROOT);
+      if (names.contains(name)) {
+        values.put(name, Objects.requireNonNullElse(setting.group(2), setting.group(3)));
+      }
+    }
+    return values;
   }
 
   private boolean add(Path file, int depth) throws IOException {

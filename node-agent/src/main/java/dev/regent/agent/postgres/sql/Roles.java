@@ -85,10 +85,6 @@ public record Roles(RolePasswords secrets) {
 
   /** Returns a row for each of the roles that exists. */
   public List<List<String>> seen(SqlSession session) throws JobFailed {
-    List<Sql> mayRewind =
-        REWIND_FUNCTIONS.stream()
-            .map(function -> Sql.of("has_function_privilege(oid, ?, 'EXECUTE')", function.text()))
-            .toList();
     return session.rows(
         "SELECT rolname, rolcanlogin AND rolconnlimit = -1"
             + " AND coalesce(rolvaliduntil > now() + '1 day', true)"
@@ -97,8 +93,38 @@ public record Roles(RolePasswords secrets) {
             + " ELSE 'NOSUPERUSER' END, rolpassword"
             + " FROM pg_authid WHERE rolname = ANY (?) ORDER BY rolname",
         RolePasswords.REWIND_ROLE,
-        Sql.join(" AND ", mayRewind),
+        mayCallRewindFunctions(),
         Sql.array(RolePasswords.ROLES));
+  }
+
+  /**
+   * Grants what pg_rewind needs on its source, if any of it is missing. Hardening guides revoke
+   * access to the database from PUBLIC, and pg_rewind 13 also creates a temporary table.
+   */
+  public static void allowRewind(SqlSession primary) throws JobFailed {
+    boolean lacking =
+        primary.isTrue(
+            "SELECT EXISTS (SELECT FROM pg_roles WHERE rolname = ? AND NOT (?"
+                + " AND has_database_privilege(oid, 'postgres', 'CONNECT')"
+                + " AND has_database_privilege(oid, 'postgres', 'TEMPORARY')))",
+            RolePasswords.REWIND_ROLE,
+            mayCallRewindFunctions());
+    if (lacking) {
+      primary.run(
+          "GRANT CONNECT, TEMPORARY ON DATABASE postgres TO ?",
+          Sql.identifier(RolePasswords.REWIND_ROLE));
+      for (Sql grant : grants()) {
+        primary.run(grant);
+      }
+    }
+  }
+
+  private static Sql mayCallRewindFunctions() {
+    return Sql.join(
+        " AND ",
+        REWIND_FUNCTIONS.stream()
+            .map(function -> Sql.of("has_function_privilege(oid, ?, 'EXECUTE')", function.text()))
+            .toList());
   }
 
   /** Returns the statements that correct what was seen. There are usually none. */

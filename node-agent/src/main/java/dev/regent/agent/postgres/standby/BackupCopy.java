@@ -87,7 +87,7 @@ record BackupCopy(ServerContext server) {
     Optional<String> problem = objection(upstream, side);
     if (problem.isEmpty()) {
       // Every start is one of a standby (H1), and goes on to the newest timeline.
-      server.files().deleteUnsynced(side.resolve("recovery.signal"));
+      server.files().deleteUnsynced(Layout.recoverySignal(side));
       server.files().deleteUnsynced(side.resolve(Layout.SIGNAL));
       LOG.info("copied by {}", program);
     }

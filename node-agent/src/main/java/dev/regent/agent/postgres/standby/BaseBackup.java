@@ -94,6 +94,9 @@ record BaseBackup(ServerContext server, DataDirectory directory) {
       server.files().deleteUnsynced(Layout.restoredMarker(side));
     }
     requireSame(upstream, side);
+    NodeFiles own = new NodeFiles(directory);
+    own.save();
+    own.restoreInto(side);
     directory.mark(side);
     // From here on they are in use.
     server.files().delete(server.layout().outsideMarker());
@@ -158,6 +161,7 @@ record BaseBackup(ServerContext server, DataDirectory directory) {
   private void moveIn(Path ready) throws IOException {
     directory.markNotIntact(FRESH);
     directory.replaceAbsent(ready);
+    new NodeFiles(directory).discard();
   }
 
   private List<String> command(UpstreamServer upstream, Path side) throws JobFailed, IOException {

@@ -5,6 +5,7 @@ import dev.regent.agent.engine.Job.Upstream;
 import dev.regent.agent.postgres.auth.ClientAccess;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.PostgresSettings;
+import dev.regent.agent.postgres.recovery.RecoveryTarget;
 import dev.regent.agent.postgres.recovery.Starter;
 import dev.regent.agent.postgres.recovery.WalReceiverStop;
 import dev.regent.agent.postgres.server.ConfigFiles;
@@ -41,7 +42,10 @@ public record Rejoin(ServerContext server, DataDirectory directory, Starter star
       return;
     }
     directory.requireOurs();
-    SystemId own = systemId();
+    if (directory.isWhole()) {
+      new RecoveryTarget(server).requireNone();
+    }
+    SystemId own = systemId(job.upstream());
     if (!own.equals(job.upstream().systemId())) {
       throw foreign(own, job.upstream());
     }
@@ -260,8 +264,11 @@ public record Rejoin(ServerContext server, DataDirectory directory, Starter star
     }
   }
 
-  private SystemId systemId() throws JobFailed {
+  /** An unfinished rewind may have emptied pg_control; such a directory is only ever replaced. */
+  private SystemId systemId(Upstream upstream) throws JobFailed, IOException {
+    boolean broken = new Rewind(server, directory).isUnfinished();
     return ControlFile.systemIdOf(server.files(), server.layout().data())
+        .or(() -> Optional.of(upstream.systemId()).filter(_ -> broken))
         .orElseThrow(
             () -> JobFailed.stop("no-control-file", "no pg_control in " + server.layout().data()));
   }

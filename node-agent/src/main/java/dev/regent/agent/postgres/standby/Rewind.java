@@ -6,27 +6,35 @@ import dev.regent.agent.postgres.layout.RolePasswords;
 import dev.regent.agent.postgres.server.DataDirectory;
 import dev.regent.agent.postgres.server.FastShutdown;
 import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.postgres.sql.Roles;
 import dev.regent.agent.postgres.wal.FlushPosition;
 import dev.regent.agent.postgres.wal.WalFiles;
+import dev.regent.agent.process.Failure;
 import dev.regent.protocol.WalPosition;
+import dev.regent.protocol.text.DurationFormat;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
- * pg_rewind of a directory that diverged.
+ * Runs pg_rewind on a data directory that has diverged.
  *
- * <p>Steps: 1 the marker (S2): from here the directory is no candidate; 2 a clean stop in recovery,
- * which pg_rewind accepts, so its own single-user recovery, which fails with standby.signal, is not
- * needed; 3 what will be destroyed is kept (D1); 4 the marker says that pg_rewind begins; 5
- * pg_rewind; 6 signal file and owner.
+ * <ol>
+ *   <li>The directory is marked as not intact, so that it is no candidate (S2).
+ *   <li>The server is stopped cleanly. pg_rewind's own recovery would fail on standby.signal.
+ *   <li>The diverged WAL (D1) and the node's own files are saved.
+ *   <li>The marker records that pg_rewind begins, and pg_rewind runs.
+ *   <li>The node's files, the signal file and the owner are put back, and the marker records that.
+ * </ol>
  *
- * <p><b>Failure modes.</b> Interrupted before step 4: nothing was changed, and the next follow
- * starts and rewinds again. Interrupted after it: the marker stays and the next follow rebuilds.
- * Interrupted after step 5: the marker says so, and the next follow goes on with it. "No rewind
- * required" of a directory past the fork is a failure: the server would loop for ever.
+ * <p>After an interruption before step 4 the next attempt rewinds again, and after one in step 4 or
+ * 5 it takes a base backup. "No rewind required" counts as a failure, because the server would loop
+ * forever on its forked timeline.
  */
 record Rewind(ServerContext server, DataDirectory directory) {
+  private static final String WARNING = "rewind-failed";
   private static final String BEGUN = "rewind";
   private static final String DONE = "rewound";
   private static final Duration STOP_LIMIT = Duration.ofSeconds(30);
@@ -40,28 +48,54 @@ record Rewind(ServerContext server, DataDirectory directory) {
             .divergence(new FlushPosition(server.layout()).history(end.timeline()))
             .orElse(new WalPosition(end.timeline(), end.lsn()));
     long segmentBytes = FlushPosition.segmentBytes(server.sql());
+    Roles.allowRewind(upstream.session());
     directory.markNotIntact(DataDirectory.TO_BE_REWOUND);
-    if (!stopCleanly()) {
-      return false;
-    }
-    WalFiles wal = new WalFiles(server.layout().wal(), segmentBytes);
+    Optional<String> failure =
+        stopCleanly()
+            ? rewind(upstream, new WalFiles(server.layout().wal(), segmentBytes), fork, end)
+            : Optional.of("PostgreSQL did not shut down within " + DurationFormat.of(STOP_LIMIT));
+    server
+        .warnings()
+        .set(
+            WARNING,
+            failure.map(
+                why -> "the rewind failed, so this node needed a full base backup: " + why));
+    return failure.isEmpty();
+  }
+
+  /** Returns why the directory was not rewound, if it was not. */
+  private Optional<String> rewind(
+      UpstreamServer upstream, WalFiles wal, WalPosition fork, WalPosition end)
+      throws JobFailed, IOException {
     new DivergedWalBackup(server).keepWal(wal, fork, end);
+    NodeFiles own = new NodeFiles(directory);
+    own.save();
     directory.markNotIntact(BEGUN);
     directory.putPlainStandbySignal();
     try {
+      own.prepareForRewind();
       String output = server.helpers().run("pg_rewind", command(upstream.upstream()), LIMIT);
+      own.restoreInto(server.layout().data());
       directory.mark(server.layout().data());
-      boolean rewound = !output.contains("no rewind required");
-      if (rewound) {
-        directory.markNotIntact(DONE);
+      if (output.contains("no rewind required")) {
+        return Optional.of("pg_rewind did not recognize that the timelines have diverged");
       }
-      return rewound;
     } catch (JobFailed failed) {
       if (Thread.currentThread().isInterrupted()) {
         throw failed;
       }
-      return false;
+      return Optional.of(String.valueOf(failed.getMessage()));
+    } catch (FileSystemException refused) {
+      return Optional.of(Failure.describe(refused));
     }
+    directory.markNotIntact(DONE);
+    own.discard();
+    return Optional.empty();
+  }
+
+  /** Whether pg_rewind began and left nothing that can be started. */
+  boolean isUnfinished() throws IOException {
+    return directory.isNotIntactFor(BEGUN);
   }
 
   /** A rewind ended well, and what it left never became consistent, as far as is known. */

@@ -58,7 +58,7 @@ class StarterTest {
   }
 
   @Test
-  @DisplayName("H1: a recovery target that a restore left ends no recovery")
+  @DisplayName("H1: a restore with a recovery target is refused, and a leftover target is ignored")
   void aRecoveryTargetDoesNotPromote() throws Exception {
     try (TestCluster cluster = new TestCluster("a", "b")) {
       TestNode a = cluster.get(0);
@@ -73,6 +73,17 @@ class StarterTest {
           "recovery_target_lsn = '" + a.view().flushed().lsn() + "'",
           "recovery_target_action = 'promote'");
       a.insert(2);
+
+      Path signal = Files.createFile(b.settings.dataDirectory().resolve("recovery.signal"));
+      for (Job job : List.of(new Job.Start(), new Job.Follow(a.upstream(), Remedy.COPY, true))) {
+        assertThat(b.must(job, JobResult.Failed.class).code()).isEqualTo("recovery-target");
+      }
+      assertThat(b.observe().warnings().toString()).contains("restored with recovery_target_lsn");
+      assertThat(b.settings.dataDirectory().resolve("postgresql.auto.conf"))
+          .content()
+          .contains("recovery_target_lsn");
+      Files.delete(signal);
+      assertThat(b.observe().warnings().toString()).doesNotContain("recovery-target");
 
       b.follow(a, Remedy.NONE);
       a.insert(3);

@@ -4,16 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
+import dev.regent.agent.os.TestFiles;
 import dev.regent.agent.postgres.TestCluster;
 import dev.regent.agent.postgres.TestNode;
 import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.agent.postgres.process.DataProcesses;
+import dev.regent.agent.postgres.server.DataDirectory;
 import dev.regent.agent.process.Libc;
 import dev.regent.protocol.message.Remedy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.sql.Connection;
+import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
@@ -46,6 +51,92 @@ class RewindTest {
       assertThat(a.observe().directoryIntact()).isTrue();
       assertThat(a.root.resolve("data.regent_kept")).doesNotExist();
     }
+  }
+
+  @Test
+  void aHardenedNodeIsRewoundAndKeepsItsOwnFiles() throws Exception {
+    try (TestCluster cluster = new TestCluster("a", "b")) {
+      TestNode a = cluster.get(0);
+      TestNode b = cluster.get(1);
+      RejoinTest.diverge(a, b);
+      try (Connection admin = b.admin()) {
+        admin.createStatement().execute("REVOKE ALL ON DATABASE postgres FROM PUBLIC");
+      }
+      addOwnFiles(a);
+      addOwnFiles(b);
+
+      a.follow(b, Remedy.REWIND);
+      assertThat(a.observe().warnings().toString()).doesNotContain("rewind-failed");
+      assertThat(a.root.resolve("data.regent_kept")).doesNotExist();
+      assertThat(RejoinTest.rows(a)).isEqualTo("1,3");
+      assertOwnFiles(a);
+    }
+  }
+
+  @Test
+  void aFailedRewindIsReportedAndTheCopyHasTheNodesOwnFiles() throws Exception {
+    try (TestCluster cluster = new TestCluster("a", "b")) {
+      TestNode a = cluster.get(0);
+      TestNode b = cluster.get(1);
+      RejoinTest.diverge(a, b);
+      addOwnFiles(a);
+      addOwnFiles(b);
+      // pg_rewind fails on an entry that is a file on one node and a directory on the other.
+      write(a, "clash/file", "");
+      write(b, "clash", "");
+
+      a.follow(b, Remedy.REWIND);
+      assertThat(a.observe().warnings().toString()).contains("rewind-failed", "clash");
+      assertThat(a.root.resolve("data.regent_kept")).isDirectory();
+      assertOwnFiles(a);
+
+      a.must(new Job.Kill());
+      breakOffInPgRewind(a);
+      a.follow(b, Remedy.REWIND);
+      assertThat(RejoinTest.rows(a)).isEqualTo("1,3");
+      assertOwnFiles(a);
+    }
+  }
+
+  /** Leaves what pg_rewind leaves between emptying the files that it fetches and filling them. */
+  private static void breakOffInPgRewind(TestNode node) throws IOException {
+    DataDirectory directory =
+        new DataDirectory(node.settings, Layout.of(node.settings), node.settings.files());
+    new NodeFiles(directory).save();
+    directory.markNotIntact("rewind");
+    for (String file :
+        List.of(".regent_owner", "global/pg_control", "postgresql.conf", "server.key")) {
+      write(node, file, "");
+    }
+  }
+
+  private static void addOwnFiles(TestNode node) throws IOException {
+    Path data = node.settings.dataDirectory();
+    TestFiles.chmod(write(node, "server.key", node.id.name()), "r--------");
+    write(node, "tls/authority", node.id.name());
+    Files.writeString(
+        data.resolve("postgresql.conf"),
+        "ssl_ca_file = 'tls/authority'\n",
+        StandardOpenOption.APPEND);
+    TestFiles.chmod(data.resolve("pg_ident.conf"), "r--------");
+    Path outside = Files.writeString(node.root.resolve("certificate"), node.id.name());
+    Files.createSymbolicLink(data.resolve("server.crt"), TestFiles.give(outside));
+  }
+
+  private static void assertOwnFiles(TestNode node) {
+    Path data = node.settings.dataDirectory();
+    for (String file : List.of("server.key", "server.crt", "tls/authority")) {
+      assertThat(data.resolve(file)).hasContent(node.id.name());
+    }
+    assertThat(data.resolve("server.crt")).isSymbolicLink();
+    assertThat(node.root.resolve("data.regent_node_files")).doesNotExist();
+  }
+
+  private static Path write(TestNode node, String name, String text) throws IOException {
+    Path file = node.settings.dataDirectory().resolve(name);
+    node.settings.files().makeParents(file);
+    node.settings.files().write(file, text);
+    return file;
   }
 
   /** A postmaster that is frozen ends no stop, and goes on with it afterwards. */

@@ -1,0 +1,151 @@
+package dev.regent.agent.postgres.standby;
+
+import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.postgres.layout.Layout;
+import dev.regent.agent.postgres.server.DataDirectory;
+import dev.regent.agent.postgres.server.SettingsFiles;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Carries a node's own files through a rewind or a base backup, which would replace them with the
+ * source's. These are certificates, keys, Kerberos keytabs and symbolic links.
+ *
+ * <p>They are saved beside the data directory, and stay there until a rewind or a base backup has
+ * ended with them in place. An interrupted rewind therefore loses none of them.
+ */
+record NodeFiles(DataDirectory directory) {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeFiles.class);
+
+  private static final String SAVED = "node_files";
+  private static final int MAX_DEPTH = 8;
+  private static final Pattern CREDENTIAL = Pattern.compile(".*\\.(crt|key|pem|crl|keytab)");
+
+  /** The entries of the data directory that hold the database, and Regent's own link. */
+  private static final Pattern DATABASE =
+      Pattern.compile("base|global|pg_(?!log$)[a-z_]+|standby\\.signal");
+
+  private static final Set<String> CREDENTIAL_SETTINGS =
+      Set.of(
+          "ssl_cert_file",
+          "ssl_key_file",
+          "ssl_ca_file",
+          "ssl_crl_file",
+          "ssl_dh_params_file",
+          "krb_server_keyfile");
+
+  /** Saves the files, unless an unfinished rewind may have changed them since they were saved. */
+  void save() throws IOException {
+    if (directory.isAbsent() || (!directory.isWhole() && files().isDirectory(saved()))) {
+      return;
+    }
+    Path data = directory.layout().data();
+    Path draft = directory.layout().sibling(SAVED + "_new");
+    files().deleteTree(draft);
+    files().makeDirectory(draft);
+    List<Path> named = namedBySettings();
+    for (Path file : entries(data)) {
+      boolean isCredential = named.contains(file) || CREDENTIAL.matcher(file.toString()).matches();
+      if (files().isSymbolicLink(file)
+          || (isCredential && files().isReadable(file) && files().size(file) > 0)) {
+        transfer(file, draft.resolve(data.relativize(file)));
+      }
+    }
+    discard();
+    files().rename(draft, saved());
+  }
+
+  /** Removes the links and replaces the read-only files, because pg_rewind fails on both. */
+  void prepareForRewind() throws IOException {
+    for (Path file : entries(directory.layout().data())) {
+      if (files().isSymbolicLink(file)) {
+        files().delete(file);
+      } else if (files().isReadOnly(file) && files().isReadable(file)) {
+        LOG.info("Making {} writable for pg_rewind", file);
+        files().copy(file, file);
+      }
+    }
+  }
+
+  /** Puts the saved files into a data directory, in place of the source's. */
+  void restoreInto(Path target) throws IOException {
+    Path saved = saved();
+    if (files().isDirectory(saved)) {
+      for (Path file : entries(saved)) {
+        transfer(file, target.resolve(saved.relativize(file)));
+      }
+    }
+  }
+
+  /** Deletes the saved files once they are back in the data directory. */
+  void discard() throws IOException {
+    files().deleteTree(saved());
+  }
+
+  private void transfer(Path from, Path to) throws IOException {
+    files().makeParents(to);
+    if (files().isDirectory(to, LinkOption.NOFOLLOW_LINKS)) {
+      // pg_rewind follows the source's link to a directory and copies what it finds there.
+      files().deleteTree(to);
+    }
+    if (files().isSymbolicLink(from)) {
+      files().link(to, files().readLink(from));
+    } else {
+      files().copy(from, to);
+    }
+  }
+
+  private List<Path> namedBySettings() throws IOException {
+    Layout layout = directory.layout();
+    Map<String, String> values = SettingsFiles.values(layout, CREDENTIAL_SETTINGS);
+    for (String name : CREDENTIAL_SETTINGS) {
+      String own = directory.settings().extraSettings().get(name);
+      if (own != null) {
+        values.put(name, own);
+      }
+    }
+    return values.values().stream().map(name -> layout.data().resolve(name).normalize()).toList();
+  }
+
+  /** The files and links in a data directory that are not part of the database. */
+  private List<Path> entries(Path root) throws IOException {
+    List<Path> found = new ArrayList<>();
+    for (Path entry : files().list(root)) {
+      if (!DATABASE.matcher(root.relativize(entry).toString()).matches()) {
+        collect(entry, MAX_DEPTH, found);
+      }
+    }
+    return found;
+  }
+
+  private void collect(Path entry, int depth, List<Path> found) throws IOException {
+    if (!files().isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
+      found.add(entry);
+    } else if (depth > 0) {
+      try {
+        for (Path inner : files().list(entry)) {
+          collect(inner, depth - 1, found);
+        }
+      } catch (AccessDeniedException closed) {
+        LOG.warn("Skipping {}, which PostgreSQL's user cannot read", entry);
+      }
+    }
+  }
+
+  private Path saved() throws IOException {
+    return directory.layout().sibling(SAVED);
+  }
+
+  private PostgresFiles files() {
+    return directory.files();
+  }
+}
