@@ -93,6 +93,7 @@ class GuardWatchdogTest {
     Checks.await("at rest", () -> names().contains("close"));
     node.awaitNoProcess();
     assertThat(names()).containsSubsequence("V", "close");
+    Checks.await("the exit is logged", () -> node.guardLog().contains("exited pid="));
     assertThat(node.guardLog()).as("a fast shutdown").containsPattern("exited pid=\\d+ status=0");
   }
 
