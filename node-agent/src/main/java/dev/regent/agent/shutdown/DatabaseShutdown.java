@@ -44,13 +44,17 @@ record DatabaseShutdown(
   /**
    * Prepares for a restart of the daemon. A standby keeps running. A primary that cannot switch
    * over stops, because the guard would kill it if the next daemon started too slowly.
+   *
+   * @return whether PostgreSQL was stopped. Its guard must then end too, because the deadline of
+   *     the old lease would kill the server that the next daemon starts.
    */
-  void prepareRestart() throws InterruptedException {
+  boolean prepareRestart() throws InterruptedException {
     switchOver();
-    if (isManaged() && cluster.isPrimary()) {
-      server.orElseThrow().suspendJobs();
-      var _ = stopServer(server.orElseThrow());
+    if (!isManaged() || !cluster.isPrimary()) {
+      return false;
     }
+    server.orElseThrow().suspendJobs();
+    return stopServer(server.orElseThrow());
   }
 
   /** Takes this node out of service, and returns whether its PostgreSQL was stopped. */

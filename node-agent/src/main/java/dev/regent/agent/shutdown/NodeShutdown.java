@@ -47,17 +47,17 @@ public final class NodeShutdown {
       Map<String, String> environment, Consumer<Set<DatabaseName>> afterStop) {
     Termination termination = new Termination();
     if ("yes".equals(environment.get(ORDERLY))) {
-      termination.on("TERM", () -> afterStop.accept(stop()));
-      termination.on("INT", () -> forEach(DatabaseShutdown::prepareRestart));
+      termination.on("TERM", () -> afterStop.accept(stoppedBy(DatabaseShutdown::stop)));
+      termination.on("INT", () -> afterStop.accept(stoppedBy(DatabaseShutdown::prepareRestart)));
     } else {
       termination.on("TERM", () -> forEach(DatabaseShutdown::switchOver));
     }
   }
 
-  private Set<DatabaseName> stop() {
+  private Set<DatabaseName> stoppedBy(Stop stop) {
     Set<DatabaseName> stopped = ConcurrentHashMap.newKeySet();
     forEach(database -> {
-      if (database.stop()) {
+      if (stop.run(database)) {
         stopped.add(database.name());
       }
     });
@@ -86,6 +86,10 @@ public final class NodeShutdown {
             Thread.currentThread().interrupt();
           }
         });
+  }
+
+  private interface Stop {
+    boolean run(DatabaseShutdown database) throws InterruptedException;
   }
 
   private interface Step {

@@ -14,6 +14,7 @@ import dev.regent.simulation.harness.control.RedundancyWatch;
 import dev.regent.simulation.harness.control.Signals;
 import dev.regent.simulation.harness.os.Await;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,7 +50,9 @@ class OrderlyStopTest {
       restartOfThePrimarySwitchesOver(cluster);
       allNodesStopAtOnce(cluster);
       commandsStopAndStartTheCluster(cluster);
+      NodeId primary = primary(cluster);
       primaryWithoutAStandbyStops(cluster);
+      restartWithoutAStandbyEndsTheGuard(cluster, primary);
 
       assertThat(crashes(plan)).as(warnings(plan)).isEqualTo(crashes);
     } finally {
@@ -105,6 +108,31 @@ class OrderlyStopTest {
       if (!node.witness()) {
         assertThat(serverLog(node).getLast()).endsWith("database system is shut down");
       }
+    }
+  }
+
+  /** A guard that stayed would kill the next server when the old lease runs out. */
+  private static void restartWithoutAStandbyEndsTheGuard(LocalCluster cluster, NodeId primary)
+      throws IOException {
+    NodePlan node = cluster.plan().node(primary);
+    long promotions = promotions(node);
+    cluster.control(primary).release();
+    Await.until(LIMIT, "the promotion", () -> promotions(node) > promotions);
+    assertThat(primary(cluster)).isEqualTo(primary);
+
+    signal(cluster, Signals.INTERRUPT, List.of(primary));
+
+    assertThat(cluster.control(primary).guard()).isEmpty();
+    assertThat(serverLog(node).getLast()).endsWith("database system is shut down");
+  }
+
+  private static long promotions(NodePlan node) {
+    try {
+      return serverLog(node).stream()
+          .filter(line -> line.endsWith("to accept connections"))
+          .count();
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
     }
   }
 
