@@ -41,6 +41,13 @@
       <artifactId>akka-persistence-testkit_${scala.binary}</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- JavaNotationTest compiles the sources of the other modules. -->
+    <dependency>
+      <groupId>com.google.errorprone</groupId>
+      <artifactId>error_prone_annotations</artifactId>
+      <version>${errorprone.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <!-- Everything a JVM needs to run this module: its own jar, the modules before it and their libraries. -->
