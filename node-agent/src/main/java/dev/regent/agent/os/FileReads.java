@@ -27,6 +27,9 @@ public abstract sealed class FileReads permits PostgresFiles {
   /** The largest file that is read whole: far more than any configuration file needs. */
   public static final int MOST_BYTES = 4 << 20;
 
+  /** The largest directory that is listed. A pg_wal with as many segments holds 1.5 TB. */
+  private static final int MAX_ENTRIES = 100_000;
+
   FileReads() {}
 
   abstract FileAccess access() throws IOException;
@@ -151,8 +154,18 @@ public abstract sealed class FileReads permits PostgresFiles {
   }
 
   private static List<Path> names(Path directory) throws IOException {
+    return names(directory, MAX_ENTRIES);
+  }
+
+  static List<Path> names(Path directory, int limit) throws IOException {
     try (Stream<Path> entries = Files.list(directory)) {
-      return entries.map(Path::getFileName).toList();
+      List<Path> names = entries.limit(limit + 1L).map(Path::getFileName).toList();
+      if (names.size() > limit) {
+        throw new IOException(
+            "%s has more than %d entries, which is more than Regent lists"
+                .formatted(directory, limit));
+      }
+      return names;
     }
   }
 

@@ -51,6 +51,14 @@ class PostgresFilesTest {
   }
 
   @Test
+  void aDirectoryWithTooManyEntriesIsRefused() throws IOException {
+    assertThat(FileReads.names(root, 2)).hasSize(2);
+    assertThatIOException()
+        .isThrownBy(() -> FileReads.names(root, 1))
+        .withMessageContaining("has more than 1 entries");
+  }
+
+  @Test
   void aWriteReplacesAPlantedLink() throws IOException {
     Path file = Files.createSymbolicLink(home.resolve("file"), secret);
     Files.createSymbolicLink(home.resolve("file.tmp"), secret);
