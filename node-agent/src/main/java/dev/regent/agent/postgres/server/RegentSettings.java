@@ -27,6 +27,13 @@ import org.slf4j.LoggerFactory;
 public final class RegentSettings {
   public static final String APPLY_DELAY = "recovery_min_apply_delay";
 
+  /**
+   * Options with which a server drops a vanished peer's connection after 5 s, which frees its WAL
+   * sender. Set for the whole server, they would abort clients' transactions in a short outage.
+   */
+  static final String KEEPALIVES =
+      "-c tcp_keepalives_idle=2 -c tcp_keepalives_interval=1 -c tcp_keepalives_count=3";
+
   private static final Logger LOG = LoggerFactory.getLogger(RegentSettings.class);
 
   private static final Duration SHORTEST_REPLICATION_TIMEOUT = Duration.ofSeconds(5);
@@ -135,9 +142,6 @@ public final class RegentSettings {
       throws IOException {
     own.put("wal_receiver_timeout", replicationTimeout(settings).toMillis() + "ms");
     own.put("wal_retrieve_retry_interval", "500ms");
-    own.put("tcp_keepalives_idle", "2");
-    own.put("tcp_keepalives_interval", "1");
-    own.put("tcp_keepalives_count", "3");
     long volume = walVolumeMegabytes(Layout.of(settings));
     if (volume > 0) {
       own.put("max_slot_wal_keep_size", volume / 4 + "MB");
@@ -157,8 +161,8 @@ public final class RegentSettings {
    * and {@code tcp_user_timeout} would end it all the same.
    */
   public static String ofWalSender(PostgresSettings settings) {
-    return "-c tcp_user_timeout=%d -c wal_sender_timeout=%d"
-        .formatted(settings.leaseTtl().toMillis(), replicationTimeout(settings).toMillis());
+    return "-c tcp_user_timeout=%d -c wal_sender_timeout=%d %s"
+        .formatted(settings.leaseTtl().toMillis(), replicationTimeout(settings).toMillis(), KEEPALIVES);
   }
 
   /**

@@ -208,6 +208,7 @@ public final class Sessions implements AutoCloseable {
     properties.setProperty("gssEncMode", "disable");
     if (!endpoint.equals(own())) {
       requireTrusted(endpoint);
+      properties.setProperty("options", options() + " " + RegentSettings.KEEPALIVES);
       properties.putAll(new ServerTls(settings).properties());
     }
     String url = Quote.jdbcUrl(endpoint, database);
