@@ -162,13 +162,14 @@ public final class ContainerReplacement {
     if (exists(next)) {
       old.call(List.of("rm", "--force", next.name()), LIMIT);
     }
-    old.call(List.of("commit", "--pause=false", old.name(), image()), LIMIT);
-    List<String> options =
+    old.commit(image(), LIMIT);
+    List<String> options = new ArrayList<>(old.leavingCompose());
+    options.addAll(
         List.of(
             "--volumes-from=" + old.name(),
             "--workdir=/",
             "--shm-size=" + old.inspect("{{.HostConfig.ShmSize}}"),
-            "--memory=" + old.inspect("{{.HostConfig.Memory}}"));
+            "--memory=" + old.inspect("{{.HostConfig.Memory}}")));
     old.call(next.making(image(), options), LIMIT);
     Path data = settings.dataDirectory();
     List<String> trial = new ArrayList<>(next.running().entering(settings.runDirectory()));

@@ -96,6 +96,26 @@ public final class Container {
     return words;
   }
 
+  /** Saves the container's files as an image, without pausing the server in it. */
+  public void commit(String image, Duration limit) throws IOException {
+    // Docker 29 deprecates --pause in favor of --no-pause, which older versions and Podman lack.
+    boolean isNew = call(List.of("commit", "--help"), LIMIT).contains("--no-pause");
+    call(List.of("commit", isNew ? "--no-pause" : "--pause=false", name(), image), limit);
+  }
+
+  /**
+   * Returns the options with which a container that is created from a {@link #commit} of this one
+   * belongs to no Compose project. It inherits the labels, and Compose would remove it as an
+   * orphan. An inherited label cannot be deleted, but it can be emptied.
+   */
+  public List<String> leavingCompose() throws IOException {
+    String labels = inspect("{{json .Config.Labels}}");
+    return Stream.of("com.docker.compose.project", "io.podman.compose.project")
+        .filter(label -> labels.contains('"' + label + '"'))
+        .map(label -> "--label=" + label + "=")
+        .toList();
+  }
+
   /** The arguments that make such a container. */
   public List<String> making(String image, List<String> options) {
     List<String> words =
