@@ -79,6 +79,11 @@ final class Forms {
                   .filter(Forms::isSettingValue)
                   .flatMap(QuotedValue::read)
                   .filter(Forms::isSettingValue));
+  static final Form<String> MEMORY =
+      Form.text(
+          "an amount of memory as in postgresql.conf, such as 512MB or 2GB",
+          "128MB",
+          text -> text.matches("[1-9][0-9]{0,8} ?[kMGT]B"));
   static final Form<String> LISTEN_ADDRESSES =
       new Form<>(LINE.allowed(), "*", text -> QuotedValue.read(text).filter(Forms::isLine));
   static final Form<String> SETTING_NAME =

@@ -73,7 +73,8 @@ final class LocalReader {
         server.has("pgbouncer") ? server.values("pgbouncer", Forms.PGBOUNCER) : List.of(),
         server.path("copy-program"),
         server.value("engine", Forms.ENGINE),
-        container(server));
+        container(server),
+        server.optional("default-shared-buffers", Forms.MEMORY));
   }
 
   private static Optional<ContainerSettings> container(Section server) {

@@ -105,6 +105,7 @@ record Schema(String where, String nameKey, List<String> keys) {
               "engine",
               "container",
               "container-program",
+              "default-shared-buffers",
               "settings"));
 
   static final List<Schema> ALL =

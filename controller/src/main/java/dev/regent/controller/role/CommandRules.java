@@ -153,11 +153,9 @@ public final class CommandRules {
     if (report.isEmpty()) {
       return Optional.of("no report from it within " + suspectTime(view));
     }
-    if (report.get().announcesStop()) {
-      return Optional.of("it is shutting down");
-    }
-    if (!Candidates.isFit(report.get())) {
-      return Optional.of("its PostgreSQL is " + report.get().postgres().status());
+    Optional<String> unable = unable(report.get());
+    if (unable.isPresent()) {
+      return unable;
     }
     boolean counted =
         view.state().mode() == ProtectionMode.PERFORMANCE || view.state().sync().contains(target);
@@ -175,6 +173,16 @@ public final class CommandRules {
     return lag > MAX_SWITCHOVER_LAG_BYTES
         ? Optional.of("it is " + lag + " bytes behind; the limit is " + MAX_SWITCHOVER_LAG_BYTES)
         : slow(view, report.get());
+  }
+
+  /** Returns what the target's own report says against a switchover to it. */
+  private static Optional<String> unable(NodeReport target) {
+    if (target.announcesStop()) {
+      return Optional.of("it is shutting down");
+    }
+    return Candidates.isFit(target)
+        ? target.promotionObstacle()
+        : Optional.of("its PostgreSQL is " + target.postgres().status());
   }
 
   /** Refuses a target with a long replay backlog, because writes stop until it is replayed. */

@@ -266,6 +266,9 @@ class StatusTest {
         Arguments.of(
             healthy.with(later(Reports.standby().with(PostgresStatus.STARTING)), Samples.NOW),
             "PostgreSQL on b is starting"),
+        Arguments.of(
+            healthy.with(later(Reports.standby().withWarning("volume-full", "")), Samples.NOW),
+            "b could not be promoted: its data or WAL volume is full"),
         Arguments.of(Observations.EMPTY, "the primary a is silent"),
         Arguments.of(
             Observations.EMPTY.with(Reports.primary().closed().build(), Samples.NOW),

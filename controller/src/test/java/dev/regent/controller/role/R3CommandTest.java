@@ -15,6 +15,7 @@ import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.RevokeReason;
 import dev.regent.protocol.message.CommandResult.Kind;
+import dev.regent.protocol.report.NodeReport.Warning;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.state.Phase;
 import java.time.Duration;
@@ -38,6 +39,24 @@ class R3CommandTest {
     ViewBuilder stuck = view.missing(Given.C, Duration.ZERO);
     assertThat(accepted(stuck.build(), ANYBODY))
         .isEqualTo(new LedgerEvent.SwitchoverStarted(Given.B, true, "ann"));
+  }
+
+  @Test
+  @DisplayName("R3: a standby whose promotion would fail is no target of a switchover")
+  void aStandbyThatCannotBePromotedIsNoTarget() {
+    Command toC = new Command.Switchover(Optional.of(Given.C), false, "ann");
+    for (String code : List.of(Warning.VOLUME_FULL, Warning.NO_WATCHDOG)) {
+      RoleView view =
+          three()
+              .report(standby(Given.B, 500))
+              .report(standby(Given.C, 501).warning(code))
+              .confirming(Given.B)
+              .build();
+
+      assertThat(refused(view, toC)).isEqualTo(Kind.UNFIT);
+      assertThat(accepted(view, ANYBODY))
+          .isEqualTo(new LedgerEvent.SwitchoverStarted(Given.B, true, "ann"));
+    }
   }
 
   @Test

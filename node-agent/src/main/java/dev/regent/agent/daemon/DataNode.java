@@ -111,6 +111,11 @@ final class DataNode implements AutoCloseable {
             case OPENGAUSS -> new GaussEngine(engineSettings, guard, nanos);
           };
       engine.warnings().set("guard", GuardLauncher.warning(guardSettings));
+      if (guard.holding().armed().isEmpty()) {
+        engine
+            .warnings()
+            .set(NodeReport.Warning.NO_WATCHDOG, plain.watchdog().flatMap(WatchdogCheck::warning));
+      }
       return new DataNode(server, lock, guard, engine);
     } catch (IOException e) {
       throw new Refused("%s: %s".formatted(data, e.getMessage()), e);

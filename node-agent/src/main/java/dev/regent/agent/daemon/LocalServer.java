@@ -112,7 +112,8 @@ public record LocalServer(
         postgres.copyProgram().map(Path::of),
         extra,
         SecretStore.authority(settings).map(authority -> security(authority, latest)),
-        container());
+        container(),
+        postgres.defaultSharedBuffers());
   }
 
   private void requireWithinEngine() throws Refused {

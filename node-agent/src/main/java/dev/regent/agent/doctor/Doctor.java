@@ -1,6 +1,7 @@
 package dev.regent.agent.doctor;
 
 import dev.regent.agent.daemon.LocalServer;
+import dev.regent.agent.guard.GuardSettings;
 import dev.regent.agent.os.Account;
 import dev.regent.agent.postgres.layout.DataLocation;
 import dev.regent.agent.process.KernelRelease;
@@ -9,6 +10,7 @@ import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.local.LocalPostgres;
 import dev.regent.protocol.NodeId;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -66,7 +68,8 @@ public final class Doctor {
     findings.add(MachineChecks.kernel(KernelRelease.running()));
     findings.add(MachineChecks.clock());
     if (!settings.local().postgres().isEmpty()) {
-      findings.add(MachineChecks.watchdog(settings.local().watchdog()));
+      Duration timeout = GuardSettings.WatchdogSettings.timeoutFor(settings.cell().lease().ttl());
+      findings.add(MachineChecks.watchdog(settings.local().watchdog(), timeout, running));
     }
     findings.add(DiskChecks.speed("disk of the state directory", () -> Account.SELF, state));
     findings.addAll(MachineChecks.hooks(settings.local().hooks()));

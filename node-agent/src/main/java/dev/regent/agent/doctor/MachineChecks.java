@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -81,20 +82,39 @@ final class MachineChecks {
                 + " systemd-machine-id-setup, or dbus-uuidgen > /etc/machine-id");
   }
 
-  /** Without opening the device, which would start it. */
-  static Diagnosis watchdog(WatchdogSettings watchdog) {
+  /**
+   * Tries the timeout that the guard will set.
+   *
+   * @param running whether the node runs, in which case its guard may have the device open
+   */
+  static Diagnosis watchdog(WatchdogSettings watchdog, Duration timeout, boolean running) {
     String about = "watchdog";
     if (watchdog.mode() == WatchdogSettings.Mode.OFF) {
       return Diagnosis.ok(about, "not configured");
     }
+    Path device = Path.of(watchdog.device());
     try {
-      LinuxWatchdog.requireFit(Path.of(watchdog.device()));
-      return Diagnosis.ok(about, watchdog.device() + " is there");
+      LinuxWatchdog.requireFit(device);
+      if (!Files.isWritable(device)) {
+        return Diagnosis.look(about, device + " was not tried; run regent doctor as root");
+      }
+      return LinuxWatchdog.tryOut(device, timeout)
+          ? Diagnosis.ok(
+              about, "%s accepts a timeout of %d s".formatted(device, timeout.toSeconds()))
+          : Diagnosis.look(
+              about,
+              device
+                  + " was not tried, because the kernel does not say whether it can be stopped;"
+                  + " check guard.log after a switchover to this node");
     } catch (IOException unfit) {
+      if (running && LinuxWatchdog.isBusy(unfit)) {
+        return Diagnosis.ok(about, device + " is in use, as it is while this node is the primary");
+      }
       String text =
-          "load a driver, for example with modprobe"
-              + " softdog, or change watchdog.mode: "
-              + unfit.getMessage();
+          Files.exists(device)
+              ? String.valueOf(unfit.getMessage())
+              : "load a driver, for example with modprobe softdog, or change watchdog.mode: "
+                  + unfit.getMessage();
       return watchdog.mode() == WatchdogSettings.Mode.REQUIRED
           ? Diagnosis.bad(about, "this node cannot become the primary; " + text)
           : Diagnosis.look(about, text);

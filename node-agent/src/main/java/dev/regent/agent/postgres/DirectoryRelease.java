@@ -35,6 +35,11 @@ final class DirectoryRelease {
   void prepare(boolean writable) throws IOException {
     Map<String, String> values = new TreeMap<>(settings.extraSettings());
     values.keySet().removeIf(ServerParameters::isOwned);
+    Map<String, String> cluster = ConfigFiles.written(files, layout.sharedSettings());
+    settings
+        .defaultSharedBuffers()
+        .map(size -> cluster.getOrDefault("shared_buffers", size))
+        .ifPresent(size -> values.putIfAbsent("shared_buffers", size));
     values.put("port", Integer.toString(settings.endpoint().port()));
     values.put("listen_addresses", settings.extraSettings().getOrDefault("listen_addresses", "*"));
     new ServerTls(settings).handBack(files).forEach(values::putIfAbsent);

@@ -25,6 +25,9 @@ public final class DeviceFile implements Device {
   /** errno: somebody else has it. */
   public static final int EBUSY = 16;
 
+  /** errno: the device refuses the value. */
+  public static final int EINVAL = 22;
+
   /** errno: the device does not know that ioctl. */
   public static final int ENOTTY = 25;
 
@@ -99,7 +102,7 @@ public final class DeviceFile implements Device {
 
     private final int errno;
 
-    Failed(String what, int errno, String meaning) {
+    public Failed(String what, int errno, String meaning) {
       super(what + ": " + meaning);
       this.errno = errno;
     }

@@ -181,8 +181,8 @@ public record SetupFiles(Path node, Path state, Path root, List<DistributionClus
       lines.add("        bin-directory = " + quote(own.programs().toString()));
       lines.addAll(socketLines());
       lines.add("");
-      lines.add("        # For this machine; for all of them: regent settings set NAME=VALUE");
-      lines.add("        settings { shared_buffers = %dMB }".formatted(sharedBuffers(own)));
+      lines.add("        # Applies until you run: regent settings set shared_buffers=SIZE");
+      lines.add("        default-shared-buffers = %dMB".formatted(sharedBuffers(own)));
       lines.add("      }");
       lines.add("    ]");
     });

@@ -96,7 +96,8 @@ public final class EngineNode implements AutoCloseable {
             Optional.empty(),
             Map.of("shared_buffers", "16MB", "listen_addresses", "127.0.0.1"),
             Optional.empty(),
-            kind.container(place));
+            kind.container(place),
+            Optional.empty());
     guarding =
         new GuardSettings(
             self.node(),

@@ -150,6 +150,7 @@ class MovedDirectoryTest {
         List.of(),
         Optional.empty(),
         EngineKind.POSTGRESQL,
+        Optional.empty(),
         Optional.empty());
   }
 }

@@ -83,6 +83,7 @@ public final class TestNode implements AutoCloseable {
                 "fsync", "on",
                 "wal_level", place.walLevel()),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     this.latest = settings;
     this.guard = new DirectGuard(Layout.of(settings));
@@ -135,7 +136,8 @@ public final class TestNode implements AutoCloseable {
             program,
             own,
             security,
-            Optional.empty());
+            Optional.empty(),
+            Optional.of("24MB"));
     engine = PostgresEngine.open(latest, guard, System::nanoTime);
   }
 

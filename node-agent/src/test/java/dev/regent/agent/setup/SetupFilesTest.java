@@ -3,6 +3,7 @@ package dev.regent.agent.setup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.agent.doctor.DistributionCluster;
+import dev.regent.config.settings.local.LocalPostgres;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.NodeId;
 import java.io.IOException;
@@ -24,22 +25,30 @@ class SetupFilesTest {
     assertThat(settings(directory)).contains("unix_socket_directories", "/var/run/postgresql");
   }
 
+  @Test
+  void sharedBuffersAreADefaultThatTheClustersValueReplaces(@TempDir Path directory)
+      throws IOException, SetupRefused {
+    LocalPostgres postgres = drafted(directory);
+
+    assertThat(postgres.defaultSharedBuffers()).contains("256MB");
+    assertThat(postgres.extra()).isEmpty();
+  }
+
   private static String settings(Path directory) throws IOException, SetupRefused {
+    return drafted(directory).extra().toString();
+  }
+
+  private static LocalPostgres drafted(Path directory) throws IOException, SetupRefused {
     DatabaseName orders = new DatabaseName("orders");
     String cluster = Files.readString(Path.of("../config/examples/three-nodes/cluster.conf"));
     Offer offer = new Offer(orders, cluster, Optional.empty(), Optional.empty(), false);
     var server = new SetupFiles.Server(Path.of("/bin"), directory.resolve("data"), 1L << 30);
     return new Machines(directory)
-            .files("a")
-            .draft(new NodeId("a"), offer, Optional.of(server))
-            .local()
-            .postgres(orders)
-            .orElseThrow()
-            .extra()
-            .stream()
-            .map(setting -> setting.name() + "=" + setting.value())
-            .toList()
-            .toString();
+        .files("a")
+        .draft(new NodeId("a"), offer, Optional.of(server))
+        .local()
+        .postgres(orders)
+        .orElseThrow();
   }
 
   @Test

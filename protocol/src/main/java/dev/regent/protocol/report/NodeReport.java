@@ -122,12 +122,31 @@ public record NodeReport(
     /** The code of a data directory that was restored for point-in-time recovery. */
     public static final String RECOVERY_TARGET = "recovery-target";
 
+    /** The code of a data or WAL volume that has too little room for a promotion. */
+    public static final String VOLUME_FULL = "volume-full";
+
+    /** The code of a watchdog that is required and cannot be used. */
+    public static final String NO_WATCHDOG = "no-watchdog";
+
+    /** The code of cluster settings for which this node has another value. */
+    public static final String LOCAL_OVERRIDE = "local-override";
+
     /** The code of a node that is about to stop its PostgreSQL and its daemon. */
     public static final String STOPPING = "stopping";
 
     /** Every reader sees the message, which may quote PostgreSQL's log. */
     public Warning {
       message = MessageText.forReaders(message);
+    }
+
+    /** Returns why the promotion of a node with this warning would fail, if it would. */
+    public static Optional<String> promotionObstacle(String code) {
+      if (code.equals(VOLUME_FULL)) {
+        return Optional.of("its data or WAL volume is full");
+      }
+      return code.equals(NO_WATCHDOG)
+          ? Optional.of("its required watchdog cannot be used")
+          : Optional.empty();
     }
   }
 
@@ -177,6 +196,13 @@ public record NodeReport(
   /** Whether the node has announced that it is shutting down. */
   public boolean announcesStop() {
     return warnings.orElse(List.of()).stream().anyMatch(one -> one.code().equals(Warning.STOPPING));
+  }
+
+  /** Returns why a promotion of this node would fail, if one of its warnings shows that. */
+  public Optional<String> promotionObstacle() {
+    return warnings.orElse(List.of()).stream()
+        .flatMap(one -> Warning.promotionObstacle(one.code()).stream())
+        .findFirst();
   }
 
   /** Whether PostgreSQL would commit under a live lease: what {@code /primary} answers. */

@@ -37,13 +37,14 @@ final class EngineRules {
       if (server.container().isPresent()
           || server.copyProgram().isPresent()
           || !server.pgbouncers().isEmpty()
+          || server.defaultSharedBuffers().isPresent()
           || !server.extra().isEmpty()) {
         found.add(
             at(
                 server,
                 "engine",
                 "these keys are not supported with openGauss",
-                "none of container, copy-program, pgbouncer and settings"));
+                "none of container, copy-program, default-shared-buffers, pgbouncer and settings"));
       }
     }
     return found;

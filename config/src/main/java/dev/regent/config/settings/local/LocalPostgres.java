@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param listenAddresses listen_addresses; includes the VIP when there is one
  * @param pgbouncers whose clients wait for the next primary in a switchover
  * @param copyProgram puts a base backup into the directory that it is given
+ * @param defaultSharedBuffers applies unless the cluster or this node sets shared_buffers
  */
 public record LocalPostgres(
     DatabaseName database,
@@ -27,7 +28,8 @@ public record LocalPostgres(
     List<PgBouncer> pgbouncers,
     Optional<String> copyProgram,
     EngineKind engine,
-    Optional<ContainerSettings> container) {
+    Optional<ContainerSettings> container,
+    Optional<String> defaultSharedBuffers) {
   public LocalPostgres {
     extra = List.copyOf(extra);
     pgbouncers = List.copyOf(pgbouncers);
@@ -47,7 +49,8 @@ public record LocalPostgres(
         pgbouncers,
         copyProgram,
         engine,
-        container);
+        container,
+        defaultSharedBuffers);
   }
 
   /** One setting of PostgreSQL, in the words of postgresql.conf without quotes. */

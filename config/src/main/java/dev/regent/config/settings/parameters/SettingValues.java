@@ -10,7 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Values of PostgreSQL's settings in all the ways that it reads them. */
-final class SettingValues {
+public final class SettingValues {
   private static final Pattern AMOUNT =
       Pattern.compile("(-?[0-9]+(?:\\.[0-9]*)?)\\s*(us|ms|s|min|h|d)?");
   private static final Map<String, Double> MILLISECONDS =
@@ -21,7 +21,7 @@ final class SettingValues {
   /**
    * Whether both mean the same: {@code off}, {@code no} and {@code 0}; {@code 0} and {@code 0s}.
    */
-  static boolean same(String one, String other) {
+  public static boolean same(String one, String other) {
     return plain(one).equals(plain(other));
   }
 

@@ -106,6 +106,14 @@ final class Redundancy {
               .formatted(
                   node.node(), node.follows().map(it -> it + " or " + primary).orElse(primary)));
     }
+    Optional<String> obstacle =
+        node.warnings().stream()
+            .flatMap(one -> Warning.promotionObstacle(one.code()).stream())
+            .findFirst();
+    if (obstacle.isPresent()) {
+      return obstacle.map(
+          why -> "standby %s could not be promoted: %s".formatted(node.node(), why));
+    }
     if (node.warnings().stream().anyMatch(one -> one.code().equals(Warning.CANNOT_SERVE))) {
       return Optional.of(
           "standby %s could not serve clients if it were promoted".formatted(node.node()));

@@ -12,7 +12,12 @@ public record ApiRevision(long term, long index) implements Comparable<ApiRevisi
 
   /** Of an answer's field {@code revision}. */
   public static ApiRevision of(JsonObject answer) {
-    Matcher matcher = FORM.matcher(answer.shown("revision"));
+    return parse(answer.shown("revision"));
+  }
+
+  /** Of the text of any field. */
+  public static ApiRevision parse(String text) {
+    Matcher matcher = FORM.matcher(text);
     return matcher.matches()
         ? new ApiRevision(Long.parseLong(matcher.group(1)), Long.parseLong(matcher.group(2)))
         : new ApiRevision(0, 0);

@@ -54,6 +54,33 @@ public final class LinuxWatchdog implements WatchdogDevice {
     return new LinuxWatchdog(path, timeout, LinuxWatchdog::openChecked);
   }
 
+  /**
+   * Starts the watchdog with this timeout and stops it at once, because a driver reveals in no
+   * other way which timeouts it accepts.
+   *
+   * @return false if it was not tried, because the kernel does not confirm that it can be stopped
+   * @throws IOException with the reason why a guard could not use it
+   */
+  public static boolean tryOut(Path path, Duration timeout) throws IOException {
+    requireFit(path);
+    return at(path, timeout).tryOut(SYS);
+  }
+
+  boolean tryOut(Path sys) throws IOException {
+    if (!nowayout(sys, path).equals("0")) {
+      return false;
+    }
+    feed();
+    rest();
+    return true;
+  }
+
+  /** Returns whether the device was refused because a process has it open. */
+  public static boolean isBusy(IOException refused) {
+    return refused.getCause() instanceof DeviceFile.Failed failed
+        && failed.errno() == DeviceFile.EBUSY;
+  }
+
   /** Loads what a first feed needs, so that it takes no longer than any other. */
   static void drill() throws IOException {
     LinuxWatchdog nothing = at(Path.of("/dev/null"), Duration.ofSeconds(1));
@@ -127,6 +154,12 @@ public final class LinuxWatchdog implements WatchdogDevice {
               failed);
       case DeviceFile.Failed failed when failed.errno() == DeviceFile.ENOTTY ->
           new IOException(path + " does not accept a timeout, so it is not a watchdog", failed);
+      case DeviceFile.Failed failed when failed.errno() == DeviceFile.EINVAL ->
+          new IOException(
+              ("%s refuses a timeout of %d s, which is half of lease.ttl; raise lease.ttl (Intel's"
+                      + " iTCO_wdt needs at least 6 s), or use another driver such as softdog")
+                  .formatted(path, seconds),
+              failed);
       case DeviceFile.Failed failed -> new IOException(path + ": " + failed.getMessage(), failed);
       case IOException other -> other;
     };
@@ -157,9 +190,13 @@ public final class LinuxWatchdog implements WatchdogDevice {
 
   /** Whether the kernel says so; where it says nothing, no. */
   static boolean isUnstoppable(Path sys, Path device) throws IOException {
+    return nowayout(sys, device).equals("1");
+  }
+
+  /** Returns 0 or 1, or an empty string where the kernel does not publish the attribute. */
+  private static String nowayout(Path sys, Path device) throws IOException {
     String name = String.valueOf(device.toRealPath().getFileName());
     Path file = sys.resolve(name.equals("watchdog") ? "watchdog0" : name).resolve("nowayout");
-    return Files.exists(file, LinkOption.NOFOLLOW_LINKS)
-        && Files.readString(file).strip().equals("1");
+    return Files.exists(file, LinkOption.NOFOLLOW_LINKS) ? Files.readString(file).strip() : "";
   }
 }

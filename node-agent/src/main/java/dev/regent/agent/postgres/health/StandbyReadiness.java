@@ -65,12 +65,14 @@ public final class StandbyReadiness {
 
   private void round(boolean all) {
     try {
+      Optional<String> volume = new VolumeCheck(server.layout()).warning();
+      server.warnings().set(Warning.VOLUME_FULL, volume);
+      lacking |= volume.isPresent();
       if (all) {
         ofDatabases = missing();
       }
-      List<Finding> missing = new ArrayList<>(ofDatabases);
-      new VolumeCheck(server.layout()).finding().ifPresent(missing::addFirst);
-      lacking = !missing.isEmpty();
+      List<Finding> missing = ofDatabases;
+      lacking = volume.isPresent() || !missing.isEmpty();
       server
           .warnings()
           .set(

@@ -1,8 +1,6 @@
 package dev.regent.agent.postgres.health;
 
 import dev.regent.agent.os.Volumes;
-import dev.regent.agent.postgres.health.HostRequirements.Finding;
-import dev.regent.agent.postgres.health.HostRequirements.Kind;
 import dev.regent.agent.postgres.layout.Layout;
 import java.io.IOException;
 import java.util.Map;
@@ -17,13 +15,11 @@ record VolumeCheck(Layout layout, long walBytes) {
     this(layout, 32 * MEGABYTE);
   }
 
-  /** Returns what the machine lacks, if anything. */
-  Optional<Finding> finding() throws IOException {
+  /** Returns the text of a warning if a volume has too little room. */
+  Optional<String> warning() throws IOException {
     return Volumes.tooSmall(Map.of(layout.data(), MEGABYTE, layout.wal(), walBytes))
         .map(need ->
-            new Finding(
-                "",
-                Kind.MISSING,
-                "%d MB of free space for %s".formatted(need.bytes() / MEGABYTE, layout.data())));
+            "The volume of %s has less than the %d MB of free space that a primary needs."
+                .formatted(need.place(), need.bytes() / MEGABYTE));
   }
 }

@@ -40,6 +40,7 @@ import java.util.TreeMap;
  * @param copyProgram puts a base backup into the directory that it is given
  * @param extraSettings the user's own settings; they override Regent's, with a warning
  * @param container has the programs, and is where they run
+ * @param defaultSharedBuffers applies unless the cluster or this node sets shared_buffers
  */
 public record PostgresSettings(
     DatabaseName database,
@@ -58,7 +59,8 @@ public record PostgresSettings(
     Optional<Path> copyProgram,
     Map<String, String> extraSettings,
     Optional<ServerSecurity> security,
-    Optional<Container> container) {
+    Optional<Container> container,
+    Optional<String> defaultSharedBuffers) {
 
   /** Another data node. */
   public record Peer(NodeId node, Endpoint endpoint) {}

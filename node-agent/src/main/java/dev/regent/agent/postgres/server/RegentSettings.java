@@ -80,6 +80,7 @@ public final class RegentSettings {
     text.append("include_if_exists = ").append(path(layout.data().resolve("postgresql.conf")));
     text.append("\n\n# Regent\n");
     own.forEach((key, value) -> line(text, key, value));
+    settings.defaultSharedBuffers().ifPresent(size -> line(text, "shared_buffers", size));
     text.append("\n# The whole database's\n");
     if (layout.files().exists(shared)) {
       text.append("include = ").append(path(shared)).append('\n');
@@ -162,7 +163,8 @@ public final class RegentSettings {
    */
   public static String ofWalSender(PostgresSettings settings) {
     return "-c tcp_user_timeout=%d -c wal_sender_timeout=%d %s"
-        .formatted(settings.leaseTtl().toMillis(), replicationTimeout(settings).toMillis(), KEEPALIVES);
+        .formatted(
+            settings.leaseTtl().toMillis(), replicationTimeout(settings).toMillis(), KEEPALIVES);
   }
 
   /**

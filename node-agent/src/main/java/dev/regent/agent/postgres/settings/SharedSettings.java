@@ -94,6 +94,11 @@ public final class SharedSettings implements PeriodicChecks.Check {
   @Override
   public synchronized void run(SqlSession session) throws JobFailed, IOException {
     write();
+    reloadIfNeeded(session);
+    new OverrideCheck(server).run(session);
+  }
+
+  private void reloadIfNeeded(SqlSession session) throws JobFailed, IOException {
     if (needsReload) {
       String before = session.value("SELECT now() FROM pg_reload_conf()");
       needsReload = false;

@@ -2,7 +2,6 @@ package dev.regent.agent.postgres.standby;
 
 import dev.regent.agent.engine.Job.Upstream;
 import dev.regent.agent.postgres.job.JobFailed;
-import dev.regent.agent.postgres.layout.RolePasswords;
 import dev.regent.agent.postgres.server.DataDirectory;
 import dev.regent.agent.postgres.server.FastShutdown;
 import dev.regent.agent.postgres.server.ServerContext;
@@ -67,6 +66,7 @@ record Rewind(ServerContext server, DataDirectory directory) {
   private Optional<String> rewind(
       UpstreamServer upstream, WalFiles wal, WalPosition fork, WalPosition end)
       throws JobFailed, IOException {
+    List<String> command = command(upstream.upstream(), upstream.rewindRole());
     new DivergedWalBackup(server).keepWal(wal, fork, end);
     NodeFiles own = new NodeFiles(directory);
     own.save();
@@ -74,7 +74,7 @@ record Rewind(ServerContext server, DataDirectory directory) {
     directory.putPlainStandbySignal();
     try {
       own.prepareForRewind();
-      String output = server.helpers().run("pg_rewind", command(upstream.upstream()), LIMIT);
+      String output = server.helpers().run("pg_rewind", command, LIMIT);
       own.restoreInto(server.layout().data());
       directory.mark(server.layout().data());
       if (output.contains("no rewind required")) {
@@ -116,13 +116,11 @@ record Rewind(ServerContext server, DataDirectory directory) {
     return false;
   }
 
-  private List<String> command(Upstream upstream) {
+  private List<String> command(Upstream upstream, String role) {
     return List.of(
         server.settings().program("pg_rewind"),
         "--target-pgdata=" + server.layout().data(),
-        "--source-server="
-            + server.config().conninfo(upstream, RolePasswords.REWIND_ROLE)
-            + " dbname=postgres",
+        "--source-server=" + server.config().conninfo(upstream, role) + " dbname=postgres",
         "--no-ensure-shutdown");
   }
 }

@@ -2,6 +2,7 @@ package dev.regent.agent.postgres.standby;
 
 import dev.regent.agent.engine.Job.Upstream;
 import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.layout.RolePasswords;
 import dev.regent.agent.postgres.server.Sessions;
 import dev.regent.agent.postgres.slots.Slots;
 import dev.regent.agent.postgres.sql.SqlSession;
@@ -71,6 +72,20 @@ record UpstreamServer(Upstream upstream, SqlSession session) implements AutoClos
     String segment = names.segmentName(position.timeline(), position.lsn()).substring(8);
     return session.isTrue(
         "SELECT count(*) > 0 FROM pg_ls_waldir() WHERE substr(name, 9) = ?", segment);
+  }
+
+  /**
+   * Returns the role for pg_rewind, which cannot use a WAL sender. If clients are close to taking
+   * all connections, only the superuser can count on getting one, from the reserved ones.
+   */
+  String rewindRole() throws JobFailed {
+    boolean crowded =
+        session.isTrue(
+            "SELECT (SELECT count(*) FROM pg_stat_activity WHERE backend_type = 'client backend')"
+                + " >= 0.75 * (current_setting('max_connections')::int - sum(setting::int))"
+                + " FROM pg_settings"
+                + " WHERE name IN ('superuser_reserved_connections', 'reserved_connections')");
+    return crowded ? RolePasswords.SUPERUSER_ROLE : RolePasswords.REWIND_ROLE;
   }
 
   void ensureSlot(String slot) throws JobFailed {

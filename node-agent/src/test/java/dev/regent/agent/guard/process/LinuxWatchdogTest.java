@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.agent.process.Device;
+import dev.regent.agent.process.DeviceFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +22,7 @@ class LinuxWatchdogTest {
   @TempDir private Path directory;
   private final List<String> calls = new ArrayList<>();
   private int driverTakes = 2;
+  private int shortest = 1;
   private boolean broken;
 
   @Test
@@ -117,13 +119,36 @@ class LinuxWatchdogTest {
     assertThat(LinuxWatchdog.isUnstoppable(sys, alias)).isTrue();
   }
 
+  @Test
+  @DisplayName("H4: a trial finds a timeout that the driver refuses, and always stops the device")
+  void aTrialFindsARefusedTimeout() throws IOException {
+    LinuxWatchdog watchdog = standIn(Files.createFile(directory.resolve("watchdog")));
+    assertThat(watchdog.tryOut(directory)).as("it may be impossible to stop").isFalse();
+    assertThat(calls).isEmpty();
+    Files.createDirectories(directory.resolve("watchdog0"));
+    Files.writeString(directory.resolve("watchdog0/nowayout"), "0\n");
+
+    assertThat(watchdog.tryOut(directory)).isTrue();
+    assertThat(calls).containsExactly("open", "c0045706 2", "write 86", "close");
+
+    calls.clear();
+    shortest = 3;
+    assertThatThrownBy(() -> watchdog.tryOut(directory))
+        .hasMessageContainingAll("refuses a timeout of 2 s", "raise lease.ttl");
+    assertThat(calls).containsExactly("open", "c0045706 2", "write 86", "close");
+  }
+
   private static LinuxWatchdog real(Path device) {
     return LinuxWatchdog.at(device, Duration.ofSeconds(2));
   }
 
   private LinuxWatchdog standIn() {
+    return standIn(DEVICE);
+  }
+
+  private LinuxWatchdog standIn(Path device) {
     return new LinuxWatchdog(
-        DEVICE,
+        device,
         Duration.ofSeconds(2),
         path -> {
           calls.add("open");
@@ -133,8 +158,11 @@ class LinuxWatchdogTest {
 
   private final class Recorded implements Device {
     @Override
-    public int exchange(long request, int value) {
+    public int exchange(long request, int value) throws IOException {
       calls.add(Long.toHexString(request) + " " + value);
+      if (value < shortest) {
+        throw new DeviceFile.Failed("ioctl", DeviceFile.EINVAL, "Invalid argument");
+      }
       return driverTakes;
     }
 

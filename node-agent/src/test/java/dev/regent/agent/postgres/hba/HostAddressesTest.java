@@ -118,6 +118,7 @@ class HostAddressesTest {
         Optional.empty(),
         Map.of(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 }

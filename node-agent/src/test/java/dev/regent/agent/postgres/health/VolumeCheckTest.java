@@ -16,13 +16,9 @@ class VolumeCheckTest {
       TestNode a = cluster.get(0);
       Layout layout = Layout.of(a.settings);
 
-      assertThat(
-              new VolumeCheck(layout, a.root.toFile().getTotalSpace())
-                  .finding()
-                  .orElseThrow()
-                  .text())
-          .contains("MB of free space for " + layout.data());
-      assertThat(new VolumeCheck(layout).finding()).isEmpty();
+      assertThat(new VolumeCheck(layout, a.root.toFile().getTotalSpace()).warning().orElseThrow())
+          .contains("The volume of " + a.root, "MB of free space");
+      assertThat(new VolumeCheck(layout).warning()).isEmpty();
     }
   }
 }

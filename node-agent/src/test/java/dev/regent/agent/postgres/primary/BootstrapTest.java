@@ -106,6 +106,7 @@ class BootstrapTest {
               Optional.empty(),
               settings.extraSettings(),
               Optional.empty(),
+              Optional.empty(),
               Optional.empty());
       ServerContext server = ServerContext.create(nobody, cluster.get(0).guard, System::nanoTime);
       new Bootstrap(server).run();

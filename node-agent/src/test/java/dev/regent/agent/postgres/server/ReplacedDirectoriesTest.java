@@ -60,6 +60,7 @@ class ReplacedDirectoriesTest {
         Optional.empty(),
         Map.of(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

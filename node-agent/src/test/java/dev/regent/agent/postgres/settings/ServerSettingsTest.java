@@ -177,7 +177,10 @@ class ServerSettingsTest {
       assertThat(asWalSender(a, options, "SHOW tcp_user_timeout")).isEqualTo("3000");
       assertThat(asWalSender(a, options, "SHOW wal_sender_timeout")).isEqualTo("6s");
       assertThat(asWalSender(a, options, "SHOW tcp_keepalives_idle")).isEqualTo("2");
-      assertThat(a.query("SELECT count(*) FROM pg_settings WHERE name ~ 'keepalives'" + " AND source <> 'default'"))
+      assertThat(
+              a.query(
+                  "SELECT count(*) FROM pg_settings WHERE name ~ 'keepalives'"
+                      + " AND source <> 'default'"))
           .as("ordinary clients keep the system's keepalives")
           .isEqualTo("0");
       try (SqlSession peer = new Sessions(b.settings).remote(a.endpoint)) {

@@ -11,6 +11,9 @@ import dev.regent.agent.process.Memory;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.report.NodeReport.Warning;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +64,59 @@ class SharedSettingsTest {
           .asString()
           .contains("can only be raised");
     }
+  }
+
+  @Test
+  void valuesThatALaterFileOverridesAreReported() throws Exception {
+    try (TestCluster cluster = new TestCluster("a")) {
+      TestNode a = cluster.get(0);
+      a.becomeFirstPrimary();
+      Path data = a.settings.dataDirectory();
+      Files.writeString(
+          data.resolve("postgresql.conf"),
+          "wal_keep_size = 7MB\nlogging_collector = no\nport = 1\njit = on\n",
+          StandardOpenOption.APPEND);
+      Files.writeString(
+          data.resolve("postgresql.auto.conf"), "work_mem = 5MB\n", StandardOpenOption.APPEND);
+
+      a.engine.use(settings(Map.of("shared_buffers", "32MB", "work_mem", "8MB", "jit", "off")));
+
+      TestNode.await(() -> !warning(a, "local-override").isEmpty(), "the cluster's values");
+      assertThat(warning(a, "local-override"))
+          .contains("shared_buffers = '16MB' from node.conf", "work_mem = '5MB' from ALTER SYSTEM")
+          .doesNotContain("jit");
+      TestNode.await(() -> !warning(a, "ignored-settings").isEmpty(), "postgresql.conf");
+      assertThat(warning(a, "ignored-settings"))
+          .startsWith("wal_keep_size = '7MB' in " + data)
+          .containsOnlyOnce("has no effect");
+
+      a.engine.use(settings(Map.of("wal_keep_size", "7MB")));
+
+      TestNode.await(
+          () -> (warning(a, "local-override") + warning(a, "ignored-settings")).isEmpty(), "over");
+
+      a.leaveToDatabase("shared_buffers");
+      assertThat(afterRestart(a, Map.of())).as("default-shared-buffers").isEqualTo("24MB");
+      assertThat(afterRestart(a, Map.of("shared_buffers", "32MB"))).isEqualTo("32MB");
+    }
+  }
+
+  private static String afterRestart(TestNode node, Map<String, String> values) throws Exception {
+    node.engine.use(settings(values));
+    Layout layout = Layout.of(node.settings);
+    String wanted = SharedSettings.text(settings(values));
+    TestNode.await(() -> layout.sharedSettings().toFile().length() == wanted.length(), "written");
+    node.must(new Job.Restart(Revision.NONE));
+    node.must(new Job.Start());
+    return node.query("SHOW shared_buffers");
+  }
+
+  private static String warning(TestNode node, String code) {
+    return node.observe().warnings().stream()
+        .filter(warning -> warning.code().equals(code))
+        .map(warning -> warning.message())
+        .findFirst()
+        .orElse("");
   }
 
   @Test

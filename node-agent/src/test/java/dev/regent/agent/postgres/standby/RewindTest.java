@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
@@ -70,6 +71,30 @@ class RewindTest {
       assertThat(a.root.resolve("data.regent_kept")).doesNotExist();
       assertThat(RejoinTest.rows(a)).isEqualTo("1,3");
       assertOwnFiles(a);
+    }
+  }
+
+  @Test
+  void aNodeIsRewoundWhileClientsHaveAllUnreservedConnections() throws Exception {
+    try (TestCluster cluster = new TestCluster("a", "b")) {
+      TestNode a = cluster.get(0);
+      TestNode b = cluster.get(1);
+      RejoinTest.diverge(a, b);
+      Job follow = new Job.Follow(b.upstream(), Remedy.REWIND, true);
+      List<Connection> clients = new ArrayList<>();
+      try {
+        // Of the 20 connections, 3 are reserved for superusers.
+        while (clients.size() < 17) {
+          clients.add(b.client());
+        }
+        a.must(follow);
+      } finally {
+        for (Connection client : clients) {
+          client.close();
+        }
+      }
+      assertThat(a.observe().warnings().toString()).doesNotContain("rewind-failed");
+      assertThat(RejoinTest.rows(a)).isEqualTo("1,3");
     }
   }
 

@@ -32,25 +32,32 @@ final class ChangeSettings extends DatabaseCommand {
     return switch (reader.read(words, request.terminal())) {
       case SettingsText.Body.Bad(var problem) -> usageError(problem, request.terminal());
       case SettingsText.Body.Good(var json) ->
-          send(
-              new OutcomeReporter(name(), database.name(), request),
-              database.path() + part.path(),
-              json);
+          send(new OutcomeReporter(name(), database.name(), request), database.path(), part, json);
     };
   }
 
-  /** Gives the command and tells how it was taken. */
-  static int send(OutcomeReporter outcome, String path, JsonBuilder json) {
+  /**
+   * Sends the change and reports its outcome.
+   *
+   * @param path of the database cluster
+   */
+  static int send(OutcomeReporter outcome, String path, SettingsPart part, JsonBuilder json) {
     Request request = outcome.request();
     if (request.arguments().has(ChangeDefinition.DRY_RUN.name())) {
       json.flag("dryRun", true);
     }
     String body = json.text("by", request.terminal().person()).end();
-    return new CommandCall(outcome, path, body)
-        .give(revision ->
-            outcome.end(
-                OutcomeReporter.End.DONE,
-                "stored at revision %s; regent settings diff lists changes that need a restart"
-                    .formatted(revision)));
+    return new CommandCall(outcome, path + part.path(), body)
+        .give(revision -> {
+          if (part == SettingsPart.PARAMETERS) {
+            new LocalOverrides(request.nodes(), path)
+                .after(revision)
+                .forEach(line -> request.terminal().err().println("warning: " + line));
+          }
+          return outcome.end(
+              OutcomeReporter.End.DONE,
+              "stored at revision %s; regent settings diff lists changes that need a restart"
+                  .formatted(revision));
+        });
   }
 }

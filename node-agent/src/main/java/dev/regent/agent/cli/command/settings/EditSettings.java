@@ -15,7 +15,6 @@ final class EditSettings extends EditCommand {
   @Override
   Edit prepare(Request request, DatabaseSelection.Made.One database, JsonObject settings) {
     Map<String, String> before = SettingsText.parameters(settings);
-    String path = database.path() + SettingsPart.PARAMETERS.path();
     return new Edit(
         SettingsText.file(before),
         saved ->
@@ -23,7 +22,10 @@ final class EditSettings extends EditCommand {
               case SettingsText.Body.Bad(var problem) -> failed(problem, request.terminal());
               case SettingsText.Body.Good(var json) ->
                   ChangeSettings.send(
-                      new OutcomeReporter(name(), database.name(), request), path, json);
+                      new OutcomeReporter(name(), database.name(), request),
+                      database.path(),
+                      SettingsPart.PARAMETERS,
+                      json);
             });
   }
 }

@@ -73,7 +73,11 @@ record HbaChange(
     OutcomeReporter outcome = new OutcomeReporter(command, database.name(), request);
     return declined
         ? outcome.end(OutcomeReporter.End.REFUSED, Confirmation.DECLINED)
-        : ChangeSettings.send(outcome, path(), new JsonBuilder().text("rules", after));
+        : ChangeSettings.send(
+            outcome,
+            database.path(),
+            SettingsPart.ACCESS_RULES,
+            new JsonBuilder().text("rules", after));
   }
 
   private boolean isLockoutDeclined() {

@@ -4,6 +4,7 @@ import dev.regent.agent.cli.ExitCodes;
 import dev.regent.agent.cli.client.ClusterClient;
 import dev.regent.agent.cli.client.DatabaseSelection;
 import dev.regent.agent.cli.client.JsonBuilder;
+import dev.regent.agent.cli.client.JsonObject;
 import dev.regent.agent.cli.command.DatabaseCommand;
 import dev.regent.agent.cli.syntax.CommonOptions;
 import dev.regent.agent.cli.syntax.Syntax;
@@ -12,7 +13,8 @@ import java.util.Optional;
 
 /** {@code regent settings diff}: where something else is in force than what was set, and why. */
 final class SettingsDifferences extends DatabaseCommand {
-  private static final List<String> CODES = List.of("pending-restart", "settings", "pg-hba");
+  private static final List<String> CODES =
+      List.of("pending-restart", "settings", "local-override", "ignored-settings", "pg-hba");
 
   SettingsDifferences() {
     super(
@@ -33,13 +35,7 @@ final class SettingsDifferences extends DatabaseCommand {
     if (status.isEmpty()) {
       return noAnswer(request.nodes().failures(), request.terminal());
     }
-    List<String> lines =
-        status.get().json().objects("nodes").stream()
-            .flatMap(node ->
-                node.objects("warnings").stream()
-                    .filter(warning -> CODES.contains(warning.shown("code")))
-                    .map(warning -> node.shown("node") + ": " + warning.shown("message")))
-            .toList();
+    List<String> lines = warnings(status.get().json(), CODES);
     if (request.json()) {
       request.terminal().out().println(new JsonBuilder().texts("differences", lines).end());
     } else if (lines.isEmpty()) {
@@ -48,5 +44,15 @@ final class SettingsDifferences extends DatabaseCommand {
       lines.forEach(request.terminal().out()::println);
     }
     return ExitCodes.OK;
+  }
+
+  /** Returns a line for each of the nodes' warnings that has one of these codes. */
+  static List<String> warnings(JsonObject status, List<String> codes) {
+    return status.objects("nodes").stream()
+        .flatMap(node ->
+            node.objects("warnings").stream()
+                .filter(warning -> codes.contains(warning.shown("code")))
+                .map(warning -> node.shown("node") + ": " + warning.shown("message")))
+        .toList();
   }
 }

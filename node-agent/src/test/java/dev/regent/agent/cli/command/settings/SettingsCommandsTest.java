@@ -46,6 +46,24 @@ class SettingsCommandsTest {
   }
 
   @Test
+  void aValueThatANodeOverridesIsReportedBySetAndDiff() {
+    String warned =
+        "\"endpoint\":\"db2:5432\",\"obeyedRevision\":\"3.18\",\"warnings\":"
+            + "[{\"code\":\"local-override\",\"message\":\"jit is overridden\"}]";
+    node.onCommand("settings", 202, Bodies.accepted("3.18"))
+        .only(
+            "GET /api/v1/databases/orders",
+            Bodies.serving("a", "3.18", "2.9").replace("\"endpoint\":\"db2:5432\"", warned));
+
+    Cli.Run set = Cli.run("settings", "set", "jit=on", "--url", node.url());
+
+    assertThat(set.code()).isEqualTo(ExitCodes.OK);
+    assertThat(set.err()).contains("warning: b: jit is overridden");
+    assertThat(Cli.run("settings", "diff", "--url", node.url()).out())
+        .contains("b: jit is overridden");
+  }
+
+  @Test
   void valuesMayHaveQuotesAndEqualsSigns() {
     node.onCommand("settings", 202, Bodies.accepted("3.18"));
     Cli.Run run =

@@ -30,7 +30,8 @@ class ExplanationsTest {
               "requirePermission\\(\\s*job,\\s*%s",
               "(?:warnings\\(?\\)?\\s*\\.set|[^.\\w]tell|turn\\.warn)\\(\\s*%s",
               "String (?:WARNING|GATE|NOT_PROMOTED|OTHER_SITE|"
-                  + "MENDED|NOT_STREAMING|NOT_WRITABLE|CANNOT_SERVE|STOPPING|PENDING_RESTART) = %s",
+                  + "MENDED|NOT_STREAMING|NOT_WRITABLE|CANNOT_SERVE|STOPPING|PENDING_RESTART|"
+                  + "VOLUME_FULL|NO_WATCHDOG|LOCAL_OVERRIDE) = %s",
               "\\berror\\(\\s*\\d+,\\s*%s",
               "super\\(\\s*%s",
               "new (?:Roles|PhaseView)\\(\\s*%s")
