@@ -50,12 +50,19 @@ final class AccountThreads {
         Thread.ofPlatform().daemon().name("as-postgres-", 1).factory());
   }
 
+  /**
+   * The thread takes its own IDs back before it wakes the caller. Waking a virtual thread can start
+   * a carrier thread, which would keep the account's IDs and run any of the daemon's code with
+   * them.
+   */
   private static <T> T runAs(Account account, Work<T> work) {
     try {
-      if (SystemCalls.effectiveUid() != account.uid()) {
+      try {
         SystemCalls.become(account);
+        return work.run();
+      } finally {
+        SystemCalls.becomeSelf();
       }
-      return work.run();
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }

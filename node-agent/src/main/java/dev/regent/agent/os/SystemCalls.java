@@ -89,6 +89,13 @@ final class SystemCalls {
     }
   }
 
+  /** Undoes {@link #become}. The user ID comes first, because it brings the capabilities back. */
+  static void becomeSelf() throws IOException {
+    long uid = Integer.toUnsignedLong(Account.SELF.uid());
+    require(call(NUMBERS.setresuid, UNCHANGED, uid, UNCHANGED, 0), uid);
+    become(Account.SELF);
+  }
+
   private static void require(long result, long uid) throws IOException {
     if (result < 0) {
       throw new IOException(
