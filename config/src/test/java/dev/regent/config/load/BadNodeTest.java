@@ -155,7 +155,7 @@ class BadNodeTest {
             "node.conf:32: regent.node.postgres[orders].dataDirectory: unknown key, did you mean "
                 + "data-directory?; allowed: database, data-directory, bin-directory, os-user, "
                 + "listen-addresses, pgbouncer, copy-program, engine, container, "
-                + "container-program, settings");
+                + "container-program, default-shared-buffers, settings");
     assertThat(problems("self = a", "self = a, suspect-time = 3 s"))
         .containsExactly(
             "node.conf:2: regent.suspect-time: unknown key, it belongs in regent.cell.lease; "

@@ -83,7 +83,8 @@ class LabTableTest {
     String id = "peers-16-two-daemons";
     TreeMap<String, TrialRecord> trials = new TreeMap<>();
     trials.put(id, trial(id, "passed"));
-    assertThat(new LabTable(trials).text(scenarios(id))).contains("| passed; outage 5.2s", "a real daemon takes");
+    assertThat(new LabTable(trials).text(scenarios(id)))
+        .contains("| passed; outage 5.2s", "a real daemon takes");
   }
 
   @Test
