@@ -19,6 +19,7 @@ import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.message.CommandResult;
 import dev.regent.protocol.message.Envelope;
+import dev.regent.protocol.report.WarningCode;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -127,7 +128,7 @@ public final class CellSystem implements AutoCloseable {
    * @param code of the check; what it found last replaces what it found before
    * @param message what to mend; empty when all is well
    */
-  public void tell(DatabaseName database, String code, Optional<String> message) {
+  public void tell(DatabaseName database, WarningCode code, Optional<String> message) {
     var found = new DatabaseCommand.Input(new VoterInput.Found(code, message));
     voters.current().tell(new CellRoot.Told.Database(database, found));
   }

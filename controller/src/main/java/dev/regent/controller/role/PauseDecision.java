@@ -4,6 +4,7 @@ import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.report.WarningCode;
 import dev.regent.protocol.state.Phase;
 import dev.regent.protocol.state.Promotion;
 import java.time.Duration;
@@ -60,7 +61,7 @@ final class PauseDecision {
     return view.dataNodes().stream()
         .flatMap(node ->
             view.fresh(node).flatMap(NodeReport::warnings).orElse(List.of()).stream()
-                .filter(warning -> warning.code().equals(NodeReport.Warning.RECOVERY_TARGET))
+                .filter(warning -> warning.is(WarningCode.RECOVERY_TARGET))
                 .map(warning -> "cannot resume: on %s, %s".formatted(node, warning.message())))
         .findFirst();
   }

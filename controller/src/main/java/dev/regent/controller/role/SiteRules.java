@@ -14,6 +14,7 @@ import dev.regent.protocol.message.CommandResult.Kind;
 import dev.regent.protocol.message.Desired;
 import dev.regent.protocol.message.Remedy;
 import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.report.WarningCode;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;
 import dev.regent.protocol.state.Promotion;
@@ -88,7 +89,7 @@ final class SiteRules {
     Optional<NodeReport> report = view.fresh(primary.holder());
     Optional<String> unfit =
         report.flatMap(NodeReport::warnings).orElse(List.of()).stream()
-            .filter(warning -> warning.code().equals(NodeReport.Warning.OTHER_SITE))
+            .filter(warning -> warning.is(WarningCode.OTHER_SITE))
             .map(NodeReport.Warning::message)
             .findFirst()
             .or(() -> behind(report, target));

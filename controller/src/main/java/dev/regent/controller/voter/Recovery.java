@@ -7,6 +7,7 @@ import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.journal.HighWaterMark;
 import dev.regent.protocol.journal.JournalEvent;
 import dev.regent.protocol.message.Message;
+import dev.regent.protocol.report.WarningCode;
 import java.util.Optional;
 
 /** Starts a voter from its journal, and detects a journal that has been rolled back (L6). */
@@ -26,7 +27,7 @@ final class Recovery {
     Optional<HighWaterMark> mark = recovered.mark().filter(replica::isOfLife);
     mark.ifPresent(known -> turn.keep(turn.upkeep().knowing(known.committed())));
     Optional<HighWaterMark> ahead = mark.filter(replica::hasForgotten);
-    ahead.ifPresent(known -> turn.warn("journal-went-back", wentBack(replica, known)));
+    ahead.ifPresent(known -> turn.warn(WarningCode.JOURNAL_WENT_BACK, wentBack(replica, known)));
     if (replica.incarnation().isEmpty() || ahead.isPresent()) {
       turn.persist(new JournalEvent.Created(recovered.fresh()));
     }
@@ -38,7 +39,7 @@ final class Recovery {
     Revision committed = turn.upkeep().committed();
     if (entry.omits(committed)) {
       turn.warn(
-          "ledger-went-back",
+          WarningCode.LEDGER_WENT_BACK,
           ("the ledger went on at %s without entry %s, which was committed: the journals of a"
                   + " majority had gone back. Writes that were acknowledged meanwhile may be lost:"
                   + " check the data that Regent kept beside the data"
@@ -60,7 +61,7 @@ final class Recovery {
         .filter(told -> new MonotonicTime(reply.sequence()).isAtLeast(told.at()))
         .ifPresent(told ->
             turn.warn(
-                "voter-went-back",
+                WarningCode.VOTER_WENT_BACK,
                 ("the state of voter %s went back from entry %s to %s. Never restore a state"
                         + " directory or a machine from a copy: what it promised is forgotten")
                     .formatted(reply.voter().node(), told.what().accepted(), reply.accepted())));

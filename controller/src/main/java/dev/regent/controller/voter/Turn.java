@@ -15,6 +15,7 @@ import dev.regent.protocol.Voter;
 import dev.regent.protocol.journal.JournalEvent;
 import dev.regent.protocol.message.Message;
 import dev.regent.protocol.message.SlotReport;
+import dev.regent.protocol.report.WarningCode;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -237,7 +238,7 @@ final class Turn {
   }
 
   /** Reports a warning in the log and in every node's status. */
-  void warn(String code, String message) {
+  void warn(WarningCode code, String message) {
     note(Effect.Level.ERROR, message);
     keep(upkeep().warning(code, Optional.of(message)));
   }

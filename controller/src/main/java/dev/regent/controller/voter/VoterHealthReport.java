@@ -8,6 +8,7 @@ import dev.regent.protocol.Voter;
 import dev.regent.protocol.message.SlotReport;
 import dev.regent.protocol.message.VoterHealth;
 import dev.regent.protocol.report.NodeReport.Warning;
+import dev.regent.protocol.report.WarningCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,7 +71,7 @@ public final class VoterHealthReport {
   private VoterHealth health(Voter voter, SlotReport slot, List<Warning> warnings) {
     Optional<String> unable = Optional.empty();
     Duration suspect = leader.setup().lease().suspectTime();
-    if (warnings.stream().anyMatch(warning -> warning.code().equals(Warning.NOT_WRITABLE))) {
+    if (warnings.stream().anyMatch(warning -> warning.is(WarningCode.NOT_WRITABLE))) {
       unable = Optional.of("cannot write its files");
     } else if (!slot.opinion()) {
       unable = Optional.of("has just started, and gives no lease yet");

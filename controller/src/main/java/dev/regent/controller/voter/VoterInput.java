@@ -5,6 +5,7 @@ import dev.regent.protocol.Incarnation;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.journal.HighWaterMark;
 import dev.regent.protocol.message.Envelope;
+import dev.regent.protocol.report.WarningCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -37,7 +38,7 @@ public sealed interface VoterInput {
    *
    * @param code the code of the {@link dev.regent.protocol.report.NodeReport.Warning}
    */
-  record Found(String code, Optional<String> message) implements VoterInput {}
+  record Found(WarningCode code, Optional<String> message) implements VoterInput {}
 
   /**
    * Reports how long the last persist took. A leader that was blocked for an election timeout stops

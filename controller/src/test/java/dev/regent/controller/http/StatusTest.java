@@ -118,7 +118,7 @@ class StatusTest {
         new VoterHealth(
             Samples.W,
             Optional.of("cannot write its files"),
-            List.of(new NodeReport.Warning(NodeReport.Warning.NOT_WRITABLE, "no room")));
+            List.of(new NodeReport.Warning("not-writable", "no room")));
     Observations observations = Samples.healthyBoard();
 
     JsonNode status =

@@ -21,8 +21,8 @@ import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.RevokeReason;
 import dev.regent.protocol.message.CommandResult.Kind;
 import dev.regent.protocol.message.Desired;
-import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresStatus;
+import dev.regent.protocol.report.WarningCode;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;
 import dev.regent.protocol.state.StateChange;
@@ -134,7 +134,7 @@ class H6PauseTest {
   void aRestoredNodeIsNotResumed() {
     RoleView view =
         ViewBuilder.in(PAUSED)
-            .report(ReportBuilder.standby(Given.A).warning(NodeReport.Warning.RECOVERY_TARGET))
+            .report(ReportBuilder.standby(Given.A).warning(WarningCode.RECOVERY_TARGET))
             .report(ReportBuilder.standby(Given.B))
             .build();
     assertThat(refused(view, RESUME)).isEqualTo(Kind.UNFIT);

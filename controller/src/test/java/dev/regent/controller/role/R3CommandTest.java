@@ -15,8 +15,8 @@ import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.RevokeReason;
 import dev.regent.protocol.message.CommandResult.Kind;
-import dev.regent.protocol.report.NodeReport.Warning;
 import dev.regent.protocol.report.PostgresStatus;
+import dev.regent.protocol.report.WarningCode;
 import dev.regent.protocol.state.Phase;
 import java.time.Duration;
 import java.util.List;
@@ -45,7 +45,7 @@ class R3CommandTest {
   @DisplayName("R3: a standby whose promotion would fail is no target of a switchover")
   void aStandbyThatCannotBePromotedIsNoTarget() {
     Command toC = new Command.Switchover(Optional.of(Given.C), false, "ann");
-    for (String code : List.of(Warning.VOLUME_FULL, Warning.NO_WATCHDOG)) {
+    for (WarningCode code : List.of(WarningCode.VOLUME_FULL, WarningCode.NO_WATCHDOG)) {
       RoleView view =
           three()
               .report(standby(Given.B, 500))

@@ -11,6 +11,7 @@ import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.report.PostgresView;
+import dev.regent.protocol.report.WarningCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -120,11 +121,11 @@ public final class ReportBuilder {
   }
 
   ReportBuilder stopping() {
-    return warning(NodeReport.Warning.STOPPING);
+    return warning(WarningCode.STOPPING);
   }
 
-  ReportBuilder warning(String code) {
-    warnings = Optional.of(List.of(new NodeReport.Warning(code, "")));
+  ReportBuilder warning(WarningCode code) {
+    warnings = Optional.of(List.of(new NodeReport.Warning(code.text(), "")));
     return this;
   }
 

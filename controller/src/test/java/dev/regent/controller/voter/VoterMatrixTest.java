@@ -24,6 +24,7 @@ import dev.regent.protocol.message.Desired;
 import dev.regent.protocol.message.Instruction;
 import dev.regent.protocol.message.Message;
 import dev.regent.protocol.message.SlotReport;
+import dev.regent.protocol.report.WarningCode;
 import dev.regent.protocol.state.Phase;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -67,7 +68,7 @@ class VoterMatrixTest {
             new VoterInput.Asked(1, new Command.Pause("ann")),
             new VoterInput.Asked(2, new Command.Failover(Optional.empty(), true, "ann")),
             new VoterInput.Reachable(List.of(Given.A)),
-            new VoterInput.Found("not-writable", Optional.of("no room")),
+            new VoterInput.Found(WarningCode.NOT_WRITABLE, Optional.of("no room")),
             new VoterInput.PersistTook(Duration.ofHours(1)));
     for (VoterState state : states()) {
       for (VoterInput input : inputs) {

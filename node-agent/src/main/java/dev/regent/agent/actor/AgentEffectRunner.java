@@ -1,5 +1,6 @@
 package dev.regent.agent.actor;
 
+import dev.regent.protocol.report.ProblemCode;
 import akka.actor.typed.javadsl.ActorContext;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
@@ -181,7 +182,7 @@ final class AgentEffectRunner {
       return refusal.orElseGet(() -> ports.engine().run(job));
     } catch (Guard.GuardLost lost) {
       ports.lost().accept(String.valueOf(lost.getMessage()));
-      return new JobResult.Failed("guard-lost", String.valueOf(lost.getMessage()), false);
+      return new JobResult.Failed(ProblemCode.GUARD_LOST, String.valueOf(lost.getMessage()), false);
     } catch (RuntimeException unforeseen) {
       LOG.error("a job failed with an internal error: job={}", MessageText.kind(job), unforeseen);
       return internalError(unforeseen);
@@ -191,7 +192,7 @@ final class AgentEffectRunner {
   private static JobResult internalError(Throwable cause) {
     String detail = cause.getMessage() == null ? "" : " (%s)".formatted(cause.getMessage());
     return new JobResult.Failed(
-        "unforeseen", "internal error%s; see the daemon's log".formatted(detail), true);
+        ProblemCode.UNFORESEEN, "internal error%s; see the daemon's log".formatted(detail), true);
   }
 
   private void cancel(long number) {

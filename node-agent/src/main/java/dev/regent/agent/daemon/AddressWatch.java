@@ -8,6 +8,7 @@ import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.report.WarningCode;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -21,7 +22,6 @@ import org.slf4j.LoggerFactory;
 
 /** Warns when this node listens at an address at which the other nodes do not look for it. */
 final class AddressWatch {
-  static final String WARNING = "node-address";
 
   private static final Logger LOG = LoggerFactory.getLogger(AddressWatch.class);
   private static final Duration INTERVAL = Duration.ofSeconds(10);
@@ -61,10 +61,10 @@ final class AddressWatch {
     Optional<String> before = Optional.ofNullable(warned.remove(database));
     found.ifPresent(message -> warned.put(database, message));
     if (!found.equals(before)) {
-      LOG.warn("warning={} {}", WARNING, found.orElse("is over"));
+      LOG.warn("warning={} {}", WarningCode.NODE_ADDRESS, found.orElse("is over"));
     }
     if (found.isPresent() || before.isPresent()) {
-      system.tell(database, WARNING, found);
+      system.tell(database, WarningCode.NODE_ADDRESS, found);
     }
   }
 

@@ -23,7 +23,6 @@ import org.slf4j.LoggerFactory;
 
 /** Keeps a node's certificates for HTTPS fresh, on a thread of its own. */
 final class CertificateWatch {
-  static final String WARNING = "certificate";
 
   private static final Logger LOG = LoggerFactory.getLogger(CertificateWatch.class);
   private static final Duration INTERVAL = Duration.ofSeconds(10);

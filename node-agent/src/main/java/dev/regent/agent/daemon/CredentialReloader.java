@@ -21,7 +21,6 @@ import org.slf4j.LoggerFactory;
  * version stays in force.
  */
 final class CredentialReloader implements Supplier<CellSettings> {
-  static final String WARNING = "configuration";
 
   private static final Logger LOG = LoggerFactory.getLogger(CredentialReloader.class);
   private static final Duration INTERVAL = Duration.ofSeconds(5);

@@ -23,6 +23,7 @@ import dev.regent.controller.journal.JournalRefused;
 import dev.regent.controller.tls.MemberTls;
 import dev.regent.controller.tls.Strangers;
 import dev.regent.protocol.DatabaseName;
+import dev.regent.protocol.report.WarningCode;
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
@@ -309,10 +310,10 @@ public final class Daemon implements AutoCloseable {
   private void checkDisk() {
     var local = settings.local();
     List<Path> needed = List.of(Path.of(local.stateDirectory()), Path.of(local.runDirectory()));
-    new DiskCheck(needed).start(found -> tell(DiskCheck.CODE, found));
+    new DiskCheck(needed).start(found -> tell(WarningCode.NOT_WRITABLE, found));
   }
 
-  private void tell(String code, Optional<String> found) {
+  private void tell(WarningCode code, Optional<String> found) {
     settings.cell().databases().forEach(database -> cell.tell(database.name(), code, found));
   }
 
@@ -345,8 +346,8 @@ public final class Daemon implements AutoCloseable {
       services.forEach(HttpService::requireFirst);
     }
     if (tls.isPresent()) {
-      latest.watch(found -> tell(CredentialReloader.WARNING, found));
-      CertificateWatch.start(settings, tls.get(), found -> tell(CertificateWatch.WARNING, found));
+      latest.watch(found -> tell(WarningCode.CONFIGURATION, found));
+      CertificateWatch.start(settings, tls.get(), found -> tell(WarningCode.CERTIFICATE, found));
     }
   }
 

@@ -33,6 +33,7 @@ import dev.regent.controller.task.Periodic;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.ServerInfo;
+import dev.regent.protocol.report.WarningCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -110,11 +111,11 @@ final class DataNode implements AutoCloseable {
             case POSTGRESQL -> PostgresEngine.open(engineSettings, guard, nanos);
             case OPENGAUSS -> new GaussEngine(engineSettings, guard, nanos);
           };
-      engine.warnings().set("guard", GuardLauncher.warning(guardSettings));
+      engine.warnings().set(WarningCode.GUARD, GuardLauncher.warning(guardSettings));
       if (guard.holding().armed().isEmpty()) {
         engine
             .warnings()
-            .set(NodeReport.Warning.NO_WATCHDOG, plain.watchdog().flatMap(WatchdogCheck::warning));
+            .set(WarningCode.NO_WATCHDOG, plain.watchdog().flatMap(WatchdogCheck::warning));
       }
       return new DataNode(server, lock, guard, engine);
     } catch (IOException e) {

@@ -1,7 +1,6 @@
 package dev.regent.agent.daemon;
 
 import dev.regent.controller.task.Periodic;
-import dev.regent.protocol.report.NodeReport.Warning;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,8 +18,6 @@ import java.util.function.Consumer;
  */
 final class DiskCheck {
   /** The code under which people are told. */
-  static final String CODE = Warning.NOT_WRITABLE;
-
   private static final Duration PACE = Duration.ofSeconds(10);
 
   /** More than a journal or a set of PostgreSQL's settings takes at once. */

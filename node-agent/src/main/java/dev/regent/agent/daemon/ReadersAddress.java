@@ -5,6 +5,7 @@ import dev.regent.agent.address.VirtualAddress;
 import dev.regent.agent.engine.Warnings;
 import dev.regent.config.settings.VipSettings;
 import dev.regent.controller.task.Periodic;
+import dev.regent.protocol.report.WarningCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -46,7 +47,7 @@ final class ReadersAddress {
     boolean wants = wanted.getAsBoolean();
     Optional<String> problem = wants ? take() : give();
     refusals = problem.isPresent() ? refusals + 1 : 0;
-    warnings.set("readers-address", problem.filter(_ -> refusals >= PATIENCE));
+    warnings.set(WarningCode.READERS_ADDRESS, problem.filter(_ -> refusals >= PATIENCE));
     if (wants != had) {
       LOG.info("addresses for readers are {}", wants ? "wanted here" : "left to another node");
       had = wants;

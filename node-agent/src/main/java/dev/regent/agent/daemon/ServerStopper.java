@@ -8,6 +8,7 @@ import dev.regent.agent.engine.ManagedEngine;
 import dev.regent.agent.shutdown.StoppableServer;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.report.WarningCode;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -72,7 +73,7 @@ final class ServerStopper implements StoppableServer {
     engine
         .warnings()
         .set(
-            NodeReport.Warning.STOPPING,
+            WarningCode.STOPPING,
             announced ? Optional.of("the node is shutting down") : Optional.empty());
     agent.tell(new AgentCommand.LookNow());
   }

@@ -16,7 +16,7 @@ import dev.regent.protocol.SiteReport;
 import dev.regent.protocol.SiteState;
 import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.message.CommandResult;
-import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.report.WarningCode;
 import dev.regent.protocol.state.DatabaseState;
 import java.io.IOException;
 import java.time.Duration;
@@ -162,7 +162,7 @@ final class SiteWatch {
     engine
         .warnings()
         .set(
-            NodeReport.Warning.OTHER_SITE,
+            WarningCode.OTHER_SITE,
             troubles.values().stream().flatMap(Optional::stream).findFirst());
   }
 }

@@ -5,6 +5,7 @@ import dev.regent.agent.guard.Guard;
 import dev.regent.config.settings.VipSettings;
 import dev.regent.controller.task.Periodic;
 import dev.regent.protocol.MonotonicTime;
+import dev.regent.protocol.report.WarningCode;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.time.Duration;
@@ -48,7 +49,7 @@ final class VipWatch {
 
   /** Looks now. */
   synchronized void look() {
-    warnings.set("vip", deviceProblem().or(() -> lasting(clock.get())));
+    warnings.set(WarningCode.VIP, deviceProblem().or(() -> lasting(clock.get())));
   }
 
   /** Looks from time to time until the thread is interrupted. */

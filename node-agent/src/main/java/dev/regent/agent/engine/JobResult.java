@@ -5,6 +5,7 @@ import dev.regent.protocol.Revision;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.Token;
+import dev.regent.protocol.report.ProblemCode;
 import dev.regent.protocol.text.MessageText;
 
 /** How a job ended. */
@@ -24,11 +25,10 @@ public sealed interface JobResult {
   /**
    * Not done.
    *
-   * @param code one word for programs, as {@code wrong-system-id}
    * @param message what was wrong, where, what was expected, what to do
    * @param retry whether trying again without a person's help can succeed
    */
-  record Failed(String code, String message, boolean retry) implements JobResult {
+  record Failed(ProblemCode code, String message, boolean retry) implements JobResult {
     /** The message is logged, and may quote PostgreSQL's log or a tool's output. */
     public Failed {
       message = MessageText.forReaders(message);

@@ -1,6 +1,7 @@
 package dev.regent.agent.engine;
 
 import dev.regent.protocol.report.NodeReport.Warning;
+import dev.regent.protocol.report.WarningCode;
 import dev.regent.protocol.text.MessageText;
 import java.util.List;
 import java.util.Optional;
@@ -9,17 +10,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a person should mend on this node though nothing failed yet; each look takes it along to
- * {@code status}. Whoever checks something says what it found each time: one warning of a code, or
- * none any more. Thread-safe. Logged when it changes.
+ * The conditions on this node that an operator should fix although nothing has failed yet. Each
+ * check sets or clears the warning of its code, and every report takes them to {@code status}.
+ * Changes are logged. This class is thread-safe.
  */
 public final class Warnings {
   private static final Logger LOG = LoggerFactory.getLogger(Warnings.class);
 
-  private final ConcurrentSkipListMap<String, String> messages = new ConcurrentSkipListMap<>();
+  private final ConcurrentSkipListMap<WarningCode, String> messages = new ConcurrentSkipListMap<>();
 
-  /** The check of {@code code} found this, or nothing. */
-  public void set(String code, Optional<String> found) {
+  /** Sets the warning of {@code code}, or clears it if nothing was found. */
+  public void set(WarningCode code, Optional<String> found) {
     Optional<String> message = found.map(MessageText::forReaders);
     Optional<String> before =
         Optional.ofNullable(
@@ -29,10 +30,10 @@ public final class Warnings {
     }
   }
 
-  /** All that is to be mended, by code. */
+  /** Returns the current warnings, ordered by code. */
   public List<Warning> now() {
     return messages.entrySet().stream()
-        .map(entry -> new Warning(entry.getKey(), entry.getValue()))
+        .map(entry -> new Warning(entry.getKey().text(), entry.getValue()))
         .toList();
   }
 }

@@ -203,7 +203,7 @@ final class Outcomes {
             .withProblem(
                 Optional.of(
                     new NodeReport.Problem(
-                        turn.obeyed(), failed.code(), failed.message(), failed.retry()))));
+                        turn.obeyed(), failed.code().text(), failed.message(), failed.retry()))));
     turn.warn(
         "job failed job=%s code=%s: %s"
             .formatted(AgentLog.describe(running.job()), failed.code(), failed.message()));

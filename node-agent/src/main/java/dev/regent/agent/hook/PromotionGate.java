@@ -6,7 +6,7 @@ import dev.regent.protocol.HookResult;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.journal.Entry;
-import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.report.ProblemCode;
 import dev.regent.protocol.state.Promotion;
 import java.util.List;
 import java.util.Map;
@@ -78,11 +78,11 @@ final class PromotionGate {
       refusedAfter = Optional.of(after);
       return Optional.of(
           new JobResult.Failed(
-              NodeReport.Problem.GATE, "not promoted: " + result.outcome(), isAgain));
+              ProblemCode.PRE_PROMOTE, "not promoted: " + result.outcome(), isAgain));
     } catch (InterruptedException cancelled) {
       Thread.currentThread().interrupt();
       return Optional.of(
-          new JobResult.Failed("cancelled", "cancelled while pre-promote ran", true));
+          new JobResult.Failed(ProblemCode.CANCELLED, "cancelled while pre-promote ran", true));
     }
   }
 }

@@ -3,6 +3,7 @@ package dev.regent.agent.hook;
 import dev.regent.agent.engine.Warnings;
 import dev.regent.protocol.HookResult;
 import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.report.WarningCode;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -18,7 +19,6 @@ import java.util.function.Consumer;
  * always told; one that was over before its turn came may be left out.
  */
 final class RoleHook {
-  private static final String WARNING = "hook";
 
   private final HookProgram program;
   private final Warnings warnings;
@@ -75,7 +75,8 @@ final class RoleHook {
         }
         if (!told.equals(Optional.of(next))) {
           HookResult result = tell(next);
-          warnings.set(WARNING, Optional.of(result.outcome()).filter(_ -> !result.succeeded()));
+          warnings.set(
+              WarningCode.HOOK, Optional.of(result.outcome()).filter(_ -> !result.succeeded()));
           // Until the server has run once, calls are for a daemon's start, not for a change.
           if (hasRun) {
             history.accept(result);

@@ -1,5 +1,7 @@
 package dev.regent.agent.opengauss;
 
+import dev.regent.agent.postgres.process.Tool;
+import dev.regent.protocol.report.ProblemCode;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.server.ControlFile;
@@ -34,7 +36,7 @@ record GaussBuild(GaussServer server, GaussConfig config, GaussRecovery recovery
       server
           .helpers()
           .run(
-              "initdb",
+              Tool.INITDB,
               server.command(
                   "gs_initdb",
                   "-D",
@@ -74,7 +76,7 @@ record GaussBuild(GaussServer server, GaussConfig config, GaussRecovery recovery
     if (server.files().exists(side.resolve("build_completed.start"))
         || !ControlFile.systemIdOf(server.files(), side).equals(Optional.of(upstream.systemId()))) {
       throw JobFailed.retry(
-          "gs_ctl-failed",
+          ProblemCode.GS_CTL_FAILED,
           "gs_ctl build reported success, and %s is no whole copy of %s"
               .formatted(side, upstream.node()));
     }
@@ -132,7 +134,7 @@ record GaussBuild(GaussServer server, GaussConfig config, GaussRecovery recovery
   private void requireNoTablespace(Path directory) throws JobFailed, IOException {
     if (!server.files().holdsOnly(directory.resolve("pg_tblspc"))) {
       throw JobFailed.stop(
-          "build-by-hand",
+          ProblemCode.BUILD_BY_HAND,
           "the database has tablespaces; during a pause: gs_ctl build -D " + server.data());
     }
   }

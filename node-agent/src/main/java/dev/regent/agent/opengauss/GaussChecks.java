@@ -5,6 +5,7 @@ import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.job.Waits;
 import dev.regent.agent.postgres.slots.IdleSlots;
 import dev.regent.protocol.Lsn;
+import dev.regent.protocol.report.WarningCode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -15,7 +16,6 @@ import org.slf4j.LoggerFactory;
 /** Warns of idle slots on a primary, and of a primary that overwrites its standbys' settings. */
 final class GaussChecks {
   private static final Logger LOG = LoggerFactory.getLogger(GaussChecks.class);
-  private static final String WARNING = "settings";
   private static final Duration INTERVAL = Duration.ofSeconds(10);
 
   /** An adopted primary keeps its {@code sync_config_strategy} until it restarts. */
@@ -39,14 +39,15 @@ final class GaussChecks {
   void runIfDue(Gsql sql, GaussLook look, Lsn written) throws IOException {
     if (look.inRecovery()) {
       idle.update(List.of());
-      warnings.set(WARNING, Optional.empty());
+      warnings.set(WarningCode.SETTINGS, Optional.empty());
     } else if (waits.passed(last, INTERVAL)) {
       last = waits.now();
       try {
         idle.update(inactiveSlots(sql, written));
         String strategy = sql.row("current_setting('sync_config_strategy')").getFirst();
         warnings.set(
-            WARNING, Optional.of(COPIES_SETTINGS).filter(_ -> !strategy.equals("none_node")));
+            WarningCode.SETTINGS,
+            Optional.of(COPIES_SETTINGS).filter(_ -> !strategy.equals("none_node")));
       } catch (JobFailed failed) {
         LOG.info("Slots and settings were not checked: {}", failed.getMessage());
       }

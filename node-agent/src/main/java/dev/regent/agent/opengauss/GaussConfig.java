@@ -1,5 +1,6 @@
 package dev.regent.agent.opengauss;
 
+import dev.regent.protocol.report.ProblemCode;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.process.Libc;
 import dev.regent.agent.sql.Quote;
@@ -82,7 +83,7 @@ record GaussConfig(GaussServer server, GaussLinks links, Gsql sql) {
       reload();
       if (!server.waits().until(() -> has(wanted), GaussServer.STEP, RELOAD_LIMIT)) {
         throw JobFailed.retry(
-            "setting-overridden", "after a reload openGauss does not have " + wanted);
+            ProblemCode.SETTING_OVERRIDDEN, "after a reload openGauss does not have " + wanted);
       }
     }
   }
@@ -138,7 +139,7 @@ record GaussConfig(GaussServer server, GaussLinks links, Gsql sql) {
     if (!server
         .waits()
         .until(() -> !sql.row(loaded).equals(before), GaussServer.STEP, RELOAD_LIMIT)) {
-      throw JobFailed.retry("reload-timeout", "openGauss has not read its files since " + before);
+      throw JobFailed.retry(ProblemCode.RELOAD_TIMEOUT, "openGauss has not read its files since " + before);
     }
   }
 }

@@ -1,5 +1,7 @@
 package dev.regent.agent.opengauss;
 
+import dev.regent.protocol.report.WarningCode;
+import dev.regent.protocol.report.ProblemCode;
 import static dev.regent.agent.postgres.server.JobRunner.done;
 
 import dev.regent.agent.engine.Job;
@@ -110,7 +112,7 @@ public final class GaussEngine implements ManagedEngine {
   private void stop() throws JobFailed, IOException {
     if (!server.stop(STOP_LIMIT)) {
       throw JobFailed.retry(
-          "still-stopping", "openGauss has not stopped within " + DurationFormat.of(STOP_LIMIT));
+          ProblemCode.STILL_STOPPING, "openGauss has not stopped within " + DurationFormat.of(STOP_LIMIT));
     }
   }
 
@@ -118,7 +120,7 @@ public final class GaussEngine implements ManagedEngine {
   @Override
   public void know(List<DataNodeSettings> dataNodes) {
     warnings.set(
-        "unlinked",
+        WarningCode.UNLINKED,
         dataNodes.stream()
             .map(DataNodeSettings::node)
             .filter(node -> !node.equals(server.settings().node()) && !config.links().has(node))
@@ -142,7 +144,7 @@ public final class GaussEngine implements ManagedEngine {
   @Override
   public void delay(Duration delay) {
     warnings.set(
-        "not-delayed",
+        WarningCode.NOT_DELAYED,
         Optional.of("Regent does not delay openGauss: this standby applies at once")
             .filter(_ -> delay.isPositive()));
   }

@@ -1,5 +1,6 @@
 package dev.regent.agent.opengauss;
 
+import dev.regent.protocol.report.ProblemCode;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.job.Waits;
@@ -48,7 +49,7 @@ final class GaussFollowing {
     if (UNFIT.contains(look.detail())) {
       if (!job.remedy().allowsCopy()) {
         throw JobFailed.retry(
-            "diverged",
+            ProblemCode.DIVERGED,
             "%s here does not fit %s (%s); a rebuild is not permitted yet"
                 .formatted(look.replayed(), upstream.node(), look.detail()));
       }
@@ -58,7 +59,7 @@ final class GaussFollowing {
     if (!follows(look, upstream)) {
       tried = Optional.empty();
       throw JobFailed.retry(
-          "not-streaming",
+          ProblemCode.NOT_STREAMING,
           "no WAL of term %s from %s: %s"
               .formatted(upstream.timeline(), upstream.node(), look.detail()));
     }
@@ -69,7 +70,7 @@ final class GaussFollowing {
   private void requireKnown(Job.Upstream upstream) throws JobFailed, IOException {
     if (!config.links().has(upstream.node())) {
       throw JobFailed.retry(
-          "unknown-server",
+          ProblemCode.UNKNOWN_SERVER,
           upstream.node() + " was none of the data-nodes in cluster.conf when this daemon started");
     }
     if (!server.directory().isAbsent()) {
@@ -77,7 +78,7 @@ final class GaussFollowing {
       Optional<SystemId> own = ControlFile.systemIdOf(server.files(), server.data());
       if (!own.equals(Optional.of(upstream.systemId()))) {
         throw JobFailed.stop(
-            "wrong-system-id",
+            ProblemCode.WRONG_SYSTEM_ID,
             "system identifier here is %s, that of %s is %s"
                 .formatted(
                     own.map(SystemId::toString).orElse("unreadable"),

@@ -1,5 +1,6 @@
 package dev.regent.agent.opengauss;
 
+import dev.regent.protocol.report.ProblemCode;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.guard.ServerKind;
@@ -50,14 +51,14 @@ record GaussPrimary(GaussServer server, GaussConfig config, GaussRecovery recove
     server.keepInRecovery(server.data());
     if (!inTime) {
       throw JobFailed.retry(
-          NodeReport.Problem.NOT_PROMOTED,
+          ProblemCode.NOT_PROMOTED,
           "told to promote %d s ago, and is no writable primary; gs_ctl query says %s"
               .formatted(PROMOTION_LIMIT.toSeconds(), server.query()));
     }
     WalPosition end = look().replayed();
     if (!end.timeline().equals(job.timeline())) {
       throw JobFailed.stop(
-          "wrong-timeline", "promoted with term " + end.timeline() + ", not " + job.timeline());
+          ProblemCode.WRONG_TIMELINE, "promoted with term " + end.timeline() + ", not " + job.timeline());
     }
     config.apply(_ -> true, job.initial());
     return new JobResult.Promoted(job.token(), job.timeline(), end.lsn());
@@ -75,7 +76,7 @@ record GaussPrimary(GaussServer server, GaussConfig config, GaussRecovery recove
       checkpoint();
       Lsn written = GaussLook.written(config.sql());
       if (!server.waits().until(() -> haveAllSent(written), GaussServer.STEP, SENDER_LIMIT)) {
-        throw JobFailed.retry("walsenders-stuck", "a walsender did not send up to " + written);
+        throw JobFailed.retry(ProblemCode.WALSENDERS_STUCK, "a walsender did not send up to " + written);
       }
     }
     return new JobResult.SyncInForce(job.revision(), job.rule(), GaussLook.written(config.sql()));
@@ -103,11 +104,11 @@ record GaussPrimary(GaussServer server, GaussConfig config, GaussRecovery recove
     if (!server.stop(job.bound())) {
       if (!job.immediateOnBound()) {
         throw JobFailed.retry(
-            "stop-bound", "openGauss did not stop within " + DurationFormat.of(job.bound()));
+            ProblemCode.STOP_BOUND, "openGauss did not stop within " + DurationFormat.of(job.bound()));
       }
       recovery.kill();
       throw JobFailed.stop(
-          "stopped-immediately",
+          ProblemCode.STOPPED_IMMEDIATELY,
           "killed because it did not stop within " + DurationFormat.of(job.bound()));
     }
     ByteBuffer control =
@@ -115,7 +116,7 @@ record GaussPrimary(GaussServer server, GaussConfig config, GaussRecovery recove
             .order(ByteOrder.nativeOrder());
     int state = control.getInt(ServerKind.OPENGAUSS.stateOffset());
     if (state != SHUT_DOWN) {
-      throw JobFailed.stop("not-shut-down", "after the stop pg_control has the state " + state);
+      throw JobFailed.stop(ProblemCode.NOT_SHUT_DOWN, "after the stop pg_control has the state " + state);
     }
     // A standby's position is the end of a record: past the checkpoint's start it has all of it.
     return new JobResult.Stopped(new Lsn(control.getLong(CHECKPOINT_OFFSET) + 1));
@@ -130,7 +131,7 @@ record GaussPrimary(GaussServer server, GaussConfig config, GaussRecovery recove
                     sender.node().equals(job.target()) && sender.replayed().isAtLeast(written));
     if (!server.waits().until(near, GaussServer.STEP, SENDER_LIMIT)) {
       throw JobFailed.retry(
-          "target-lags",
+          ProblemCode.TARGET_LAGS,
           "%s did not replay up to %s within %s"
               .formatted(job.target(), written, DurationFormat.of(SENDER_LIMIT)));
     }
@@ -140,7 +141,7 @@ record GaussPrimary(GaussServer server, GaussConfig config, GaussRecovery recove
     GaussLook look = look();
     if (!look.isPrimary()) {
       throw JobFailed.retry(
-          "not-primary",
+          ProblemCode.NOT_PRIMARY,
           "%s is no writable Primary; its role is %s"
               .formatted(server.settings().node(), look.role()));
     }

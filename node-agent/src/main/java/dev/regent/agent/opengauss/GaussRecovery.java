@@ -1,5 +1,6 @@
 package dev.regent.agent.opengauss;
 
+import dev.regent.protocol.report.ProblemCode;
 import dev.regent.agent.guard.Guard;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.job.Waits;
@@ -27,7 +28,7 @@ record GaussRecovery(GaussServer server, GaussConfig config, Guard guard) {
 
   void startAlone() throws JobFailed, IOException {
     if (!server.directory().isIntact()) {
-      throw JobFailed.retry("not-intact", "the copy in " + server.data() + " has not streamed yet");
+      throw JobFailed.retry(ProblemCode.NOT_INTACT, "the copy in " + server.data() + " has not streamed yet");
     }
     start(_ -> false);
     exhaust();
@@ -40,7 +41,7 @@ record GaussRecovery(GaussServer server, GaussConfig config, Guard guard) {
       launch(sources);
     }
     if (!server.waits().until(this::answers, START_STEP, PATIENCE)) {
-      throw JobFailed.retry("start-timeout", "no answer yet; gs_ctl query says " + server.query());
+      throw JobFailed.retry(ProblemCode.START_TIMEOUT, "no answer yet; gs_ctl query says " + server.query());
     }
     requireRecovery();
   }
@@ -48,7 +49,7 @@ record GaussRecovery(GaussServer server, GaussConfig config, Guard guard) {
   private void launch(Predicate<NodeId> sources) throws JobFailed, IOException {
     if (!server.processes().left().isEmpty()) {
       throw JobFailed.retry(
-          "processes-left",
+          ProblemCode.PROCESSES_LEFT,
           "processes of the old server are still running: " + server.processes().left());
     }
     // Of its last life; a start would obey them.
@@ -90,7 +91,7 @@ record GaussRecovery(GaussServer server, GaussConfig config, Guard guard) {
         .waits()
         .until(() -> !server.processes().left().isEmpty(), START_STEP, Duration.ofSeconds(1))) {
       throw JobFailed.retry(
-          "died-at-start",
+          ProblemCode.DIED_AT_START,
           "openGauss did not start: "
               + server.files().readTail(server.settings().logFile(), 1500).strip());
     }
@@ -117,7 +118,7 @@ record GaussRecovery(GaussServer server, GaussConfig config, Guard guard) {
         .waits()
         .whileAdvancing(this::isExhausted, replayed, new Waits.Pace(GaussServer.STEP, PATIENCE))) {
       throw JobFailed.retry(
-          "replay-stands-still",
+          ProblemCode.REPLAY_STANDS_STILL,
           "replay is incomplete, and has made no progress for " + DurationFormat.of(PATIENCE));
     }
   }
@@ -140,7 +141,7 @@ record GaussRecovery(GaussServer server, GaussConfig config, Guard guard) {
   private void requireRecovery() throws JobFailed, IOException {
     if (!GaussLook.ask(config.sql()).inRecovery()) {
       throw JobFailed.stop(
-          "not-in-recovery", server.settings().node() + " is writable; kill it first");
+          ProblemCode.NOT_IN_RECOVERY, server.settings().node() + " is writable; kill it first");
     }
   }
 
@@ -150,7 +151,7 @@ record GaussRecovery(GaussServer server, GaussConfig config, Guard guard) {
 
   static void require(Guard.Answer answer, String what) throws JobFailed {
     if (answer instanceof Guard.Answer.Refused(String reason)) {
-      throw JobFailed.retry("guard-refused", "the guard refused to " + what + ": " + reason);
+      throw JobFailed.retry(ProblemCode.GUARD_REFUSED, "the guard refused to " + what + ": " + reason);
     }
   }
 }

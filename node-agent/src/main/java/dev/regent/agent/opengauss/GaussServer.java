@@ -7,6 +7,7 @@ import dev.regent.agent.postgres.job.Waits;
 import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.agent.postgres.process.DataProcesses;
+import dev.regent.agent.postgres.process.Tool;
 import dev.regent.agent.postgres.process.ToolRunner;
 import dev.regent.agent.postgres.server.DataDirectory;
 import java.io.IOException;
@@ -73,7 +74,7 @@ record GaussServer(
   void control(Path directory, Duration limit, String... arguments) throws JobFailed, IOException {
     List<String> command = new ArrayList<>(command("gs_ctl", arguments));
     command.addAll(List.of("-D", directory.toString()));
-    helpers().run("gs_ctl", command, limit);
+    helpers().run(Tool.GS_CTL, command, limit);
   }
 
   /** Stops it fast; returns whether no process was left within the bound. */
@@ -89,7 +90,7 @@ record GaussServer(
     try {
       return helpers()
           .runBeside(
-              "gs_query",
+              Tool.GS_QUERY,
               command("gs_ctl", "query", "-D", data().toString()),
               "",
               Duration.ofSeconds(15))

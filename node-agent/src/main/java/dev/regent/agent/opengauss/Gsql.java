@@ -1,5 +1,6 @@
 package dev.regent.agent.opengauss;
 
+import dev.regent.protocol.report.ProblemCode;
 import com.google.errorprone.annotations.CompileTimeConstant;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.process.DataProcesses;
@@ -58,7 +59,7 @@ final class Gsql implements AutoCloseable {
       throws JobFailed, IOException {
     return select(what, values).stream()
         .findFirst()
-        .orElseThrow(() -> JobFailed.retry("sql-failed", "no row for SELECT " + what));
+        .orElseThrow(() -> JobFailed.retry(ProblemCode.SQL_FAILED, "no row for SELECT " + what));
   }
 
   /** Gives what it printed, notices included. */
@@ -72,7 +73,7 @@ final class Gsql implements AutoCloseable {
         if (line == null || line.equals(GONE)) {
           close();
           throw JobFailed.retry(
-              "sql-failed",
+              ProblemCode.SQL_FAILED,
               statement
                   + ": "
                   + (line == null ? "no answer within " + DurationFormat.of(limit) : printed));
@@ -85,7 +86,7 @@ final class Gsql implements AutoCloseable {
     } catch (InterruptedException cancelled) {
       close();
       Thread.currentThread().interrupt();
-      throw JobFailed.retry("cancelled", "the job was cancelled");
+      throw JobFailed.retry(ProblemCode.CANCELLED, "the job was cancelled");
     }
   }
 
@@ -100,7 +101,7 @@ final class Gsql implements AutoCloseable {
     List<String> lock =
         server.files().read(server.layout().postmasterPid()).orElse("").lines().toList();
     if (life.isEmpty() || lock.size() < 5) {
-      throw JobFailed.retry("sql-failed", "no openGauss listens in " + server.data());
+      throw JobFailed.retry(ProblemCode.SQL_FAILED, "no openGauss listens in " + server.data());
     }
     List<String> command =
         server.command(

@@ -2,8 +2,10 @@ package dev.regent.agent.opengauss;
 
 import dev.regent.agent.engine.Warnings;
 import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.process.Tool;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.report.PostgresView;
+import dev.regent.protocol.report.WarningCode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -35,10 +37,10 @@ final class RecordedRoles {
   /** Returns at once. */
   void saw(PostgresView view) {
     if (view.status() == PostgresStatus.STANDBY) {
-      warnings.set("refreshconf", Optional.empty());
+      warnings.set(WarningCode.REFRESHCONF, Optional.empty());
     }
     if (view.walSenders().size() == server.settings().peers().size() && due.getAndSet(false)) {
-      Thread.ofVirtual().start(() -> warnings.set("refreshconf", refresh()));
+      Thread.ofVirtual().start(() -> warnings.set(WarningCode.REFRESHCONF, refresh()));
     }
   }
 
@@ -47,7 +49,7 @@ final class RecordedRoles {
       server
           .helpers()
           .runBeside(
-              "gs_om",
+              Tool.GS_OM,
               List.of("bash", "-lc", REFRESH, server.settings().binDirectory().toString()),
               "",
               Duration.ofMinutes(2));

@@ -185,9 +185,13 @@ public abstract sealed class FileReads permits PostgresFiles {
 
   /** A whole file as {@link RawText}; empty if there is no regular file of that name. */
   public Optional<String> read(Path path) throws IOException {
-    return stat(path).filter(BasicFileAttributes::isRegularFile).isPresent()
-        ? Optional.of(RawText.decode(readBytes(path)))
-        : Optional.empty();
+    try {
+      return stat(path).filter(BasicFileAttributes::isRegularFile).isPresent()
+          ? Optional.of(RawText.decode(readBytes(path)))
+          : Optional.empty();
+    } catch (NoSuchFileException removedMeanwhile) {
+      return Optional.empty();
+    }
   }
 
   /** A whole file of at most {@link #MOST_BYTES}. */

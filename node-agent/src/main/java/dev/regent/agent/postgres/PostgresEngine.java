@@ -1,5 +1,7 @@
 package dev.regent.agent.postgres;
 
+import dev.regent.protocol.report.WarningCode;
+import dev.regent.protocol.report.ProblemCode;
 import static dev.regent.agent.postgres.server.JobRunner.done;
 
 import dev.regent.agent.engine.Engine;
@@ -137,7 +139,7 @@ public final class PostgresEngine implements ManagedEngine {
       throws IOException {
     ServerContext server = ServerContext.create(settings, guard, nanos);
     server.helpers().endLeftovers();
-    server.warnings().set("mount-point", DataDirectory.of(server).mountPoint());
+    server.warnings().set(WarningCode.MOUNT_POINT, DataDirectory.of(server).mountPoint());
     return new PostgresEngine(server);
   }
 
@@ -290,7 +292,7 @@ public final class PostgresEngine implements ManagedEngine {
     pgbouncers.pauseIfPrimary();
     if (!FastShutdown.stop(server, STOP_LIMIT)) {
       throw JobFailed.retry(
-          "still-stopping",
+          ProblemCode.STILL_STOPPING,
           "PostgreSQL is still shutting down after " + DurationFormat.of(STOP_LIMIT));
     }
   }

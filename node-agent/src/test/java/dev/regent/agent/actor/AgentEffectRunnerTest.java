@@ -16,6 +16,7 @@ import dev.regent.protocol.Term;
 import dev.regent.protocol.message.Desired;
 import dev.regent.protocol.message.Instruction;
 import dev.regent.protocol.report.PostgresView;
+import dev.regent.protocol.report.ProblemCode;
 import dev.regent.protocol.state.VoterSet;
 import java.util.List;
 import java.util.Optional;
@@ -52,7 +53,7 @@ class AgentEffectRunnerTest {
         .isInstanceOfSatisfying(
             JobResult.Failed.class,
             failed -> {
-              assertThat(failed.code()).isEqualTo("unforeseen");
+              assertThat(failed.code()).isEqualTo(ProblemCode.UNFORESEEN);
               assertThat(failed.message()).contains("planted");
               assertThat(failed.retry()).isTrue();
             });

@@ -131,7 +131,7 @@ public final class EngineNode implements AutoCloseable {
     assertThat(result)
         .isInstanceOfSatisfying(
             JobResult.Failed.class,
-            failed -> assertThat(failed.code()).as(failed.message()).isEqualTo(code));
+            failed -> assertThat(failed.code().text()).as(failed.message()).isEqualTo(code));
     return ((JobResult.Failed) result).message();
   }
 

@@ -3,6 +3,7 @@ package dev.regent.agent.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.protocol.report.NodeReport.Warning;
+import dev.regent.protocol.report.WarningCode;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -10,16 +11,16 @@ class WarningsTest {
   private final Warnings warnings = new Warnings();
 
   @Test
-  void aCheckHasOneWordAtATimeAndTakesItBack() {
-    warnings.set("vip-device", Optional.of("no eth1"));
-    warnings.set("archive", Optional.of("3 failed"));
-    warnings.set("archive", Optional.of("4 failed"));
+  void eachCodeHasOneWarningUntilItIsCleared() {
+    warnings.set(WarningCode.VIP, Optional.of("no eth1"));
+    warnings.set(WarningCode.ARCHIVING, Optional.of("3 failed"));
+    warnings.set(WarningCode.ARCHIVING, Optional.of("4 failed"));
 
     assertThat(warnings.now())
-        .containsExactly(new Warning("archive", "4 failed"), new Warning("vip-device", "no eth1"));
+        .containsExactly(new Warning("archiving", "4 failed"), new Warning("vip", "no eth1"));
 
-    warnings.set("archive", Optional.empty());
+    warnings.set(WarningCode.ARCHIVING, Optional.empty());
 
-    assertThat(warnings.now()).containsExactly(new Warning("vip-device", "no eth1"));
+    assertThat(warnings.now()).containsExactly(new Warning("vip", "no eth1"));
   }
 }

@@ -13,6 +13,7 @@ import dev.regent.protocol.message.Desired;
 import dev.regent.protocol.message.Message;
 import dev.regent.protocol.message.Remedy;
 import dev.regent.protocol.report.PostgresStatus;
+import dev.regent.protocol.report.ProblemCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -146,8 +147,8 @@ class AgentMatrixTest {
             new JobResult.Promoted(Node.T1, Node.TL2, Node.END),
             new JobResult.SyncInForce(Node.revision(12), Node.B1.rule(), new Lsn(1)),
             new JobResult.Stopped(new Lsn(900)),
-            new JobResult.Failed("code", "message", true),
-            new JobResult.Failed("code", "message", false));
+            new JobResult.Failed(ProblemCode.SQL_FAILED, "message", true),
+            new JobResult.Failed(ProblemCode.SQL_FAILED, "message", false));
     results.forEach(result -> all.add(new AgentInput.JobEnded(1, result)));
     for (Message message : messages()) {
       all.add(new AgentInput.Received(Node.W, message));

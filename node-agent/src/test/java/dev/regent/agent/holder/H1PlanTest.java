@@ -16,6 +16,7 @@ import dev.regent.protocol.message.Desired;
 import dev.regent.protocol.message.Remedy;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.report.PostgresView;
+import dev.regent.protocol.report.ProblemCode;
 import dev.regent.protocol.state.Promotion;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -218,7 +219,7 @@ class H1PlanTest {
     assertThat(done.started()).isEmpty();
     assertThat(done.after(Duration.ofMillis(1)).sees(PostgresStatus.PRIMARY).started()).isEmpty();
     Node failed = Node.serving().told(12, handOff);
-    failed.ends(new JobResult.Failed("code", "message", true));
+    failed.ends(new JobResult.Failed(ProblemCode.SQL_FAILED, "message", true));
     failed.after(Duration.ofSeconds(1)).sees(PostgresStatus.PRIMARY);
     assertThat(failed.started()).isEmpty();
     assertThat(Node.serving().told(12, handOff).started())
@@ -304,7 +305,7 @@ class H1PlanTest {
   void aBegunPromotionIsEndedBeforeFollowing() {
     Node node = new Node().sees(PostgresStatus.STANDBY).told(11, Node.lead(Node.T1)).leased();
     node.told(21, Node.follow(Remedy.REWIND)).after(Duration.ofMillis(1));
-    node.ends(new JobResult.Failed("cancelled", "cancelled", true));
+    node.ends(new JobResult.Failed(ProblemCode.CANCELLED, "cancelled", true));
     node.after(Duration.ofMillis(1)).sees(PostgresStatus.STANDBY);
     assertThat(node.started()).containsExactly(new Job.Kill());
     node.after(Duration.ofMillis(1)).ends(new JobResult.Done());

@@ -12,6 +12,7 @@ import dev.regent.protocol.Session;
 import dev.regent.protocol.message.Desired;
 import dev.regent.protocol.message.Message;
 import dev.regent.protocol.report.PostgresStatus;
+import dev.regent.protocol.report.ProblemCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +36,7 @@ class H2FenceTest {
     assertThat(node.of(AgentEffect.Cancel.class))
         .containsExactly(new AgentEffect.Cancel(promotion));
     assertThat(node.of(AgentEffect.Broadcast.class)).as("told at once").hasSize(1);
-    node.ends(new JobResult.Failed("cancelled", "cancelled", true));
+    node.ends(new JobResult.Failed(ProblemCode.CANCELLED, "cancelled", true));
     assertThat(node.report().problem()).as("it was told to end").isEmpty();
     node.after(Duration.ofMillis(1)).sees(PostgresStatus.STOPPED);
     assertThat(node.started()).isEmpty();

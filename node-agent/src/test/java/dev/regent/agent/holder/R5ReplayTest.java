@@ -12,6 +12,7 @@ import dev.regent.protocol.message.Desired;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.report.PostgresView;
+import dev.regent.protocol.report.ProblemCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -99,7 +100,8 @@ class R5ReplayTest {
   void aReplayNoLongerWantedIsEnded() {
     Node node = told().leased().told(12, new Desired.Yield(Node.T1));
     assertThat(node.of(AgentEffect.Cancel.class)).hasSize(1);
-    ends(node, new JobResult.Failed("cancelled", "cancelled", true)).looks(replaying(LEFT));
+    ends(node, new JobResult.Failed(ProblemCode.CANCELLED, "cancelled", true))
+        .looks(replaying(LEFT));
     assertThat(node.started()).containsExactly(new Job.Cut(Node.revision(12)));
   }
 

@@ -9,6 +9,7 @@ import dev.regent.protocol.message.Desired;
 import dev.regent.protocol.message.Remedy;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresStatus;
+import dev.regent.protocol.report.ProblemCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +18,8 @@ import org.junit.jupiter.api.Test;
 
 @DisplayName("R5, L5: what the agent does about a job that failed, or that is wanted no more")
 class R5RetryTest {
-  private static final JobResult FAILED = new JobResult.Failed("code", "message", true);
+  private static final JobResult FAILED =
+      new JobResult.Failed(ProblemCode.SQL_FAILED, "message", true);
 
   @Test
   @DisplayName("R5: a job that failed is tried again after a pause that doubles up to 8 s")
@@ -47,7 +49,7 @@ class R5RetryTest {
   @Test
   @DisplayName("R5: what a retry cannot mend is tried again after half a minute")
   void whatARetryCannotMendWaits() {
-    Node node = standing().ends(new JobResult.Failed("code", "message", false));
+    Node node = standing().ends(new JobResult.Failed(ProblemCode.SQL_FAILED, "message", false));
     assertThat(node.state.work().notBefore()).isEqualTo(node.now.plus(Duration.ofSeconds(30)));
   }
 

@@ -15,6 +15,7 @@ import dev.regent.protocol.message.Remedy;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.report.PostgresView;
+import dev.regent.protocol.report.ProblemCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -149,7 +150,8 @@ class R6PrimaryTest {
     Node node = new Node().sees(PostgresStatus.STANDBY).told(11, Node.lead(Node.T1)).leased();
     node.told(12, new Desired.Yield(Node.T1));
     assertThat(node.sent(Message.Release.class)).isEmpty();
-    node.after(Duration.ofMillis(1)).ends(new JobResult.Failed("cancelled", "cancelled", true));
+    node.after(Duration.ofMillis(1))
+        .ends(new JobResult.Failed(ProblemCode.CANCELLED, "cancelled", true));
     assertThat(node.sent(Message.Release.class)).isEmpty();
     node.after(Duration.ofSeconds(1)).sees(PostgresStatus.STANDBY);
     assertThat(node.sent(Message.Release.class)).isEmpty();

@@ -17,6 +17,7 @@ import dev.regent.protocol.message.Message;
 import dev.regent.protocol.message.Remedy;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresStatus;
+import dev.regent.protocol.report.ProblemCode;
 import dev.regent.protocol.state.Promotion;
 import java.time.Duration;
 import java.util.List;
@@ -28,7 +29,8 @@ import org.junit.jupiter.api.Test;
 class S2AnswerTest {
   private static final Message.ReportRequest REQUEST =
       new Message.ReportRequest(Node.SESSION, Node.revision(12), 7);
-  private static final JobResult FAILED = new JobResult.Failed("cancelled", "cancelled", true);
+  private static final JobResult FAILED =
+      new JobResult.Failed(ProblemCode.CANCELLED, "cancelled", true);
 
   @Test
   @DisplayName("S2: the look that answers is reported at once, and so is the request repeated")

@@ -6,6 +6,7 @@ import dev.regent.agent.engine.Job;
 import dev.regent.agent.os.PostgresFiles;
 import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.agent.postgres.process.DataProcesses;
+import dev.regent.agent.postgres.process.Tool;
 import dev.regent.agent.postgres.process.ToolRunner;
 import dev.regent.agent.postgres.sql.PlainSql;
 import dev.regent.protocol.SyncRule;
@@ -114,7 +115,8 @@ class AdoptionTest {
     List<String> command = new ArrayList<>(List.of(a.settings.program(program)));
     command.addAll(Arrays.asList(arguments));
     command.addAll(List.of("-D", a.settings.dataDirectory().toString()));
-    new ToolRunner(a.settings, PostgresFiles.of("postgres")).run(program, command, TestNode.LIMIT);
+    new ToolRunner(a.settings, PostgresFiles.of("postgres"))
+        .run(Tool.other(program), command, TestNode.LIMIT);
   }
 
   private static Connection client(TestNode a) throws Exception {

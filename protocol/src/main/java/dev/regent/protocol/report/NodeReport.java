@@ -80,11 +80,6 @@ public record NodeReport(
       @Limit(bytes = Limit.CODE_BYTES) String code,
       @Limit(bytes = Limit.MESSAGE_BYTES) String message,
       boolean retry) {
-    /** The code of a promotion that the operator's gate refused. */
-    public static final String GATE = "pre-promote";
-
-    /** The server was told to promote and does not write, whatever it says of its role. */
-    public static final String NOT_PROMOTED = "not-promoted";
 
     /** Every reader sees the message, which may quote PostgreSQL's log. */
     public Problem {
@@ -93,58 +88,36 @@ public record NodeReport(
 
     /** Whether another grant to the same node would likely end the same way. */
     public boolean barsPromotion() {
-      return code.equals(GATE) || code.equals(NOT_PROMOTED);
+      return code.equals(ProblemCode.PRE_PROMOTE.text())
+          || code.equals(ProblemCode.NOT_PROMOTED.text());
     }
   }
 
   /**
-   * Something that will do harm later, as access rules that no server would take. The agent goes
-   * on.
+   * A condition that will do harm later, such as invalid pg_hba.conf rules. The agent continues.
    *
-   * @param code one word for programs, as {@code archive-failing}; at most one of a code at a time
+   * @param code the text of a {@link WarningCode}; a node has at most one warning for each code
    * @param message what is wrong, where, and what to do
    */
   public record Warning(
       @Limit(bytes = Limit.CODE_BYTES) String code,
       @Limit(bytes = Limit.MESSAGE_BYTES) String message) {
-    /** The code of whatever this node needs for a change of roles and cannot write. */
-    public static final String NOT_WRITABLE = "not-writable";
-
-    /** The code of settings that PostgreSQL takes up at its next start. */
-    public static final String PENDING_RESTART = "pending-restart";
-
-    /** The code of a second site that does not answer, or does not fit. */
-    public static final String OTHER_SITE = "other-site";
-
-    /** The code of whatever would keep clients away from this copy if it became the primary. */
-    public static final String CANNOT_SERVE = "cannot-serve";
-
-    /** The code of a data directory that was restored for point-in-time recovery. */
-    public static final String RECOVERY_TARGET = "recovery-target";
-
-    /** The code of a data or WAL volume that has too little room for a promotion. */
-    public static final String VOLUME_FULL = "volume-full";
-
-    /** The code of a watchdog that is required and cannot be used. */
-    public static final String NO_WATCHDOG = "no-watchdog";
-
-    /** The code of cluster settings for which this node has another value. */
-    public static final String LOCAL_OVERRIDE = "local-override";
-
-    /** The code of a node that is about to stop its PostgreSQL and its daemon. */
-    public static final String STOPPING = "stopping";
 
     /** Every reader sees the message, which may quote PostgreSQL's log. */
     public Warning {
       message = MessageText.forReaders(message);
     }
 
+    public boolean is(WarningCode known) {
+      return code.equals(known.text());
+    }
+
     /** Returns why the promotion of a node with this warning would fail, if it would. */
     public static Optional<String> promotionObstacle(String code) {
-      if (code.equals(VOLUME_FULL)) {
+      if (code.equals(WarningCode.VOLUME_FULL.text())) {
         return Optional.of("its data or WAL volume is full");
       }
-      return code.equals(NO_WATCHDOG)
+      return code.equals(WarningCode.NO_WATCHDOG.text())
           ? Optional.of("its required watchdog cannot be used")
           : Optional.empty();
     }
@@ -195,7 +168,7 @@ public record NodeReport(
 
   /** Whether the node has announced that it is shutting down. */
   public boolean announcesStop() {
-    return warnings.orElse(List.of()).stream().anyMatch(one -> one.code().equals(Warning.STOPPING));
+    return warnings.orElse(List.of()).stream().anyMatch(one -> one.is(WarningCode.STOPPING));
   }
 
   /** Returns why a promotion of this node would fail, if one of its warnings shows that. */

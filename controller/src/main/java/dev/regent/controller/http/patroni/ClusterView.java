@@ -6,7 +6,7 @@ import dev.regent.controller.http.view.StatusView;
 import dev.regent.controller.http.view.StatusView.NodeView;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
-import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.report.WarningCode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -91,7 +91,7 @@ public record ClusterView(
         PatroniTags.of(node.tags(), node.follows()),
         PatroniView.flag(
             node.warnings().stream()
-                .anyMatch(one -> one.code().equals(NodeReport.Warning.PENDING_RESTART))),
+                .anyMatch(one -> one.code().equals(WarningCode.PENDING_RESTART.text()))),
         scheduled(status, "restart")
             .filter(one -> one.node().equals(Optional.of(node.node())))
             .findFirst()

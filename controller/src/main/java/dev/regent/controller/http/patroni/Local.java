@@ -11,6 +11,7 @@ import dev.regent.protocol.NodeTags;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.report.PostgresView;
+import dev.regent.protocol.report.WarningCode;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;
 import java.time.Duration;
@@ -115,7 +116,7 @@ public record Local(
   /** PostgreSQL here has settings that wait for its next start. */
   public boolean isRestartPending() {
     return fresh().flatMap(NodeReport::warnings).orElse(List.of()).stream()
-        .anyMatch(warning -> warning.code().equals(NodeReport.Warning.PENDING_RESTART));
+        .anyMatch(warning -> warning.is(WarningCode.PENDING_RESTART));
   }
 
   public boolean isStreaming() {

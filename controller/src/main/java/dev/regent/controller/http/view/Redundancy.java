@@ -7,6 +7,7 @@ import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTags;
 import dev.regent.protocol.message.VoterHealth;
 import dev.regent.protocol.report.NodeReport.Warning;
+import dev.regent.protocol.report.WarningCode;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;
 import java.util.ArrayList;
@@ -114,7 +115,8 @@ final class Redundancy {
       return obstacle.map(
           why -> "standby %s could not be promoted: %s".formatted(node.node(), why));
     }
-    if (node.warnings().stream().anyMatch(one -> one.code().equals(Warning.CANNOT_SERVE))) {
+    if (node.warnings().stream()
+        .anyMatch(one -> one.code().equals(WarningCode.CANNOT_SERVE.text()))) {
       return Optional.of(
           "standby %s could not serve clients if it were promoted".formatted(node.node()));
     }

@@ -3,6 +3,7 @@ package dev.regent.controller.role.view;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.message.VoterHealth;
 import dev.regent.protocol.report.NodeReport.Warning;
+import dev.regent.protocol.report.WarningCode;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -37,12 +38,12 @@ public record Upkeep(
   }
 
   /** Sets the warning for {@code code}, or clears it if {@code message} is empty. */
-  public Upkeep warning(String code, Optional<String> message) {
+  public Upkeep warning(WarningCode code, Optional<String> message) {
     return new Upkeep(
         committed,
         Stream.concat(
-                warnings.stream().filter(known -> !known.code().equals(code)),
-                message.map(text -> new Warning(code, text)).stream())
+                warnings.stream().filter(known -> !known.is(code)),
+                message.map(text -> new Warning(code.text(), text)).stream())
             .toList(),
         voters,
         leaderFormat);

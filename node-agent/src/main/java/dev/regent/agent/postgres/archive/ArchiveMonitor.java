@@ -6,6 +6,7 @@ import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.postgres.wal.ArchiveStatus;
 import dev.regent.agent.postgres.wal.SkippedTimelines;
 import dev.regent.agent.process.Libc;
+import dev.regent.protocol.report.WarningCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -23,7 +24,6 @@ import org.slf4j.LoggerFactory;
 public final class ArchiveMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiveMonitor.class);
 
-  private static final String WARNING = "archiving";
   private static final Duration INTERVAL = Duration.ofSeconds(10);
   private static final Duration INTERVAL_AT_WORK = Duration.ofSeconds(2);
   private static final String QUERY =
@@ -56,7 +56,7 @@ public final class ArchiveMonitor {
     }
     lookedAt = Optional.of(server.waits().now());
     try {
-      server.warnings().set(WARNING, look(session, inRecovery));
+      server.warnings().set(WarningCode.ARCHIVING, look(session, inRecovery));
     } catch (JobFailed | IOException | UncheckedIOException notNow) {
       LOG.info("cannot check the archiver: {}", notNow.getMessage());
     }

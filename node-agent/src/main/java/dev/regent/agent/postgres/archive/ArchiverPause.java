@@ -4,6 +4,7 @@ import dev.regent.agent.engine.Job;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.process.Libc;
+import dev.regent.protocol.report.ProblemCode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -79,7 +80,7 @@ public record ArchiverPause(ServerContext server) {
 
   private static JobFailed behind() {
     return JobFailed.retry(
-        "archiver-behind",
+        ProblemCode.ARCHIVER_BEHIND,
         "The WAL archiver did not catch up within %d s, so the primary keeps serving."
                 .formatted(LIMIT.toSeconds())
             + " Check archive_command, and switch over when pg_stat_archiver shows no backlog.");

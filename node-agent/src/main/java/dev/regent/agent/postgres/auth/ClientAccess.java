@@ -3,6 +3,7 @@ package dev.regent.agent.postgres.auth;
 import dev.regent.agent.postgres.hba.HbaRules;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.protocol.report.ProblemCode;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -29,7 +30,7 @@ public record ClientAccess(ServerContext server) {
     }
     server.config().writeHba(false);
     throw JobFailed.retry(
-        "bad-hba",
+        ProblemCode.BAD_HBA,
         "no client is admitted: %s; correct the file, no reload is needed"
             .formatted(wrong.orElse("")));
   }

@@ -6,6 +6,7 @@ import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.server.PeriodicChecks;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.sql.SqlSession;
+import dev.regent.protocol.report.WarningCode;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -18,7 +19,6 @@ import java.util.Optional;
  * takes those: a mistake does not lock anybody out.
  */
 public final class HbaReloader implements PeriodicChecks.Check {
-  private static final String WARNING = "pg-hba";
 
   private final ServerContext server;
 
@@ -70,7 +70,7 @@ public final class HbaReloader implements PeriodicChecks.Check {
     server
         .warnings()
         .set(
-            WARNING,
+            WarningCode.PG_HBA,
             error.map(wrong ->
                 wrong
                     + "; the previous rules stay in force, also for a new primary; correct the"

@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres.hba;
 
+import dev.regent.protocol.report.WarningCode;
 import dev.regent.agent.engine.Warnings;
 import dev.regent.agent.os.PostgresFiles;
 import dev.regent.agent.postgres.layout.Layout;
@@ -35,7 +36,6 @@ public final class HostAddresses {
   /** What a start waits for a name server; what comes later comes into the rules by a check. */
   private static final Duration PATIENCE = Duration.ofSeconds(1);
 
-  private static final String WARNING = "host-names";
 
   private final PostgresSettings settings;
   private final OtherDataNodes peers;
@@ -96,7 +96,7 @@ public final class HostAddresses {
     if (asking.filter(Thread::isAlive).isPresent()) {
       return;
     }
-    warnings.set(WARNING, problem());
+    warnings.set(WarningCode.HOST_NAMES, problem());
     String text =
         known.entrySet().stream()
             .map(entry -> entry.getKey() + " " + entry.getValue() + "\n")

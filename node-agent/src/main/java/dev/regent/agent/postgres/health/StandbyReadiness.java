@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres.health;
 
+import dev.regent.protocol.report.WarningCode;
 import dev.regent.agent.postgres.health.HostRequirements.Finding;
 import dev.regent.agent.postgres.health.HostRequirements.Kind;
 import dev.regent.agent.postgres.job.JobFailed;
@@ -66,7 +67,7 @@ public final class StandbyReadiness {
   private void round(boolean all) {
     try {
       Optional<String> volume = new VolumeCheck(server.layout()).warning();
-      server.warnings().set(Warning.VOLUME_FULL, volume);
+      server.warnings().set(WarningCode.VOLUME_FULL, volume);
       lacking |= volume.isPresent();
       if (all) {
         ofDatabases = missing();
@@ -76,7 +77,7 @@ public final class StandbyReadiness {
       server
           .warnings()
           .set(
-              Warning.CANNOT_SERVE,
+              WarningCode.CANNOT_SERVE,
               missing.isEmpty()
                   ? Optional.empty()
                   : Optional.of(

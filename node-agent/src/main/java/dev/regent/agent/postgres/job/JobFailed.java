@@ -2,31 +2,32 @@ package dev.regent.agent.postgres.job;
 
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.postgres.server.JobRunner;
+import dev.regent.protocol.report.ProblemCode;
 
 /** Ends a job; {@link JobRunner} turns it into its {@link JobResult.Failed}. */
 public class JobFailed extends Exception {
   private static final long serialVersionUID = 1L;
 
-  private final String code;
+  private final ProblemCode code;
   private final boolean retry;
 
-  private JobFailed(String code, String message, boolean retry) {
+  private JobFailed(ProblemCode code, String message, boolean retry) {
     super(message);
     this.code = code;
     this.retry = retry;
   }
 
-  public String code() {
+  public ProblemCode code() {
     return code;
   }
 
   /** A later attempt can succeed without the operator's help. */
-  public static JobFailed retry(String code, String message) {
+  public static JobFailed retry(ProblemCode code, String message) {
     return new JobFailed(code, message, true);
   }
 
   /** The operator has to act first. */
-  public static JobFailed stop(String code, String message) {
+  public static JobFailed stop(ProblemCode code, String message) {
     return new JobFailed(code, message, false);
   }
 
@@ -50,7 +51,7 @@ public class JobFailed extends Exception {
     private final String state;
 
     public Sql(String message, String state) {
-      super("sql-failed", message + " (SQLSTATE " + state + ")", true);
+      super(ProblemCode.SQL_FAILED, message + " (SQLSTATE " + state + ")", true);
       this.state = state;
     }
 

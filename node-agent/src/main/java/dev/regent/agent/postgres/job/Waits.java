@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres.job;
 
+import dev.regent.protocol.report.ProblemCode;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
@@ -87,7 +88,7 @@ public final class Waits {
       Thread.sleep(step);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      throw JobFailed.retry("cancelled", "the job was cancelled");
+      throw JobFailed.retry(ProblemCode.CANCELLED, "the job was cancelled");
     }
   }
 }

@@ -1,11 +1,13 @@
 package dev.regent.agent.postgres.primary;
 
 import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.process.Tool;
 import dev.regent.agent.postgres.recovery.RecoveryMinimums;
 import dev.regent.agent.postgres.server.DataDirectory;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.sql.Roles;
 import dev.regent.agent.sql.Sql;
+import dev.regent.protocol.report.ProblemCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,13 +45,13 @@ public record Bootstrap(ServerContext server) {
     command.addAll(List.of("-U", "postgres", "-E", "UTF8", "--locale=C.UTF-8"));
     command.addAll(List.of("--data-checksums", "--auth-host=scram-sha-256", "--auth-local=peer"));
     try {
-      server.helpers().run("initdb", command, LIMIT);
+      server.helpers().run(Tool.INITDB, command, LIMIT);
     } catch (JobFailed failed) {
       if (!String.valueOf(failed.getMessage()).contains("invalid locale name")) {
         throw failed;
       }
       command.replaceAll(word -> word.startsWith("--locale=") ? "--no-locale" : word);
-      server.helpers().run("initdb", command, LIMIT);
+      server.helpers().run(Tool.INITDB, command, LIMIT);
     }
   }
 
@@ -70,12 +72,12 @@ public record Bootstrap(ServerContext server) {
         server
             .helpers()
             .run(
-                "roles",
+                Tool.ROLES,
                 whole,
                 Sql.join("\n", new Roles(server.settings().secrets()).creation()).text() + "\n",
                 LIMIT);
     if (output.contains("ERROR:")) {
-      throw JobFailed.retry("roles-failed", "roles were not created: " + output);
+      throw JobFailed.retry(ProblemCode.ROLES_FAILED, "roles were not created: " + output);
     }
   }
 }

@@ -2,10 +2,12 @@ package dev.regent.agent.postgres.primary;
 
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.PgBouncerAccess;
+import dev.regent.agent.postgres.process.Tool;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.sql.Quote;
 import dev.regent.config.settings.local.PgBouncer;
 import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.report.WarningCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -133,7 +135,7 @@ public final class PgBouncers {
         problems.entrySet().stream()
             .map(entry -> "PgBouncer at " + entry.getKey() + ": " + entry.getValue())
             .reduce((first, second) -> first + "; " + second);
-    server.warnings().set("pgbouncer", message);
+    server.warnings().set(WarningCode.PGBOUNCER, message);
     return problem.isEmpty();
   }
 
@@ -143,7 +145,7 @@ public final class PgBouncers {
     try {
       return server
           .helpers()
-          .runBeside(name, psql(one), orders, limit)
+          .runBeside(Tool.other(name), psql(one), orders, limit)
           .lines()
           .filter(line -> line.contains("ERROR") && !line.contains("paused"))
           .findFirst();

@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres.primary;
 
+import dev.regent.protocol.report.ProblemCode;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.guard.Guard;
@@ -69,13 +70,13 @@ public record PromotionJob(ServerContext server, DataDirectory directory, SyncCo
 
   private void promote(Job.Promote job) throws JobFailed, IOException {
     if (server.guard().promote(job.token()) instanceof Guard.Answer.Refused(String reason)) {
-      throw JobFailed.retry("guard-refused", "the guard refused to promote: " + reason);
+      throw JobFailed.retry(ProblemCode.GUARD_REFUSED, "the guard refused to promote: " + reason);
     }
     // An archive may have more to replay.
     Replay replay = new Replay(server);
     if (!server.waits().whileAdvancing(() -> !server.isInRecovery(), replay::done, PROMOTING)) {
       throw JobFailed.retry(
-          "promote-timeout",
+          ProblemCode.PROMOTE_TIMEOUT,
           "the promotion has made no progress for %s; see %s"
               .formatted(DurationFormat.of(PROMOTING.patience()), server.settings().logFile()));
     }
@@ -85,13 +86,13 @@ public record PromotionJob(ServerContext server, DataDirectory directory, SyncCo
     TimelineId timeline = FlushPosition.identify(server.sql()).timeline();
     if (!timeline.equals(job.timeline())) {
       throw JobFailed.stop(
-          "wrong-timeline", "promoted onto timeline " + timeline + ", not " + job.timeline());
+          ProblemCode.WRONG_TIMELINE, "promoted onto timeline " + timeline + ", not " + job.timeline());
     }
     Lsn begin =
         new FlushPosition(server.layout())
             .history(timeline)
             .begin()
-            .orElseThrow(() -> JobFailed.stop("no-history", "timeline " + timeline));
+            .orElseThrow(() -> JobFailed.stop(ProblemCode.NO_HISTORY, "timeline " + timeline));
     return new JobResult.Promoted(job.token(), timeline, begin);
   }
 }

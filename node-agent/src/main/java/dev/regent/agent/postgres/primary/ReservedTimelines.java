@@ -6,6 +6,7 @@ import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.wal.ArchiveStatus;
 import dev.regent.agent.postgres.wal.TimelineHistory;
 import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.report.ProblemCode;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
@@ -40,7 +41,7 @@ public final class ReservedTimelines {
     }
     if (free.compareTo(wanted) > 0) {
       throw JobFailed.stop(
-          "timeline-taken",
+          ProblemCode.TIMELINE_TAKEN,
           "timeline " + wanted + " is already used here; the next free one is " + free);
     }
     for (; free.compareTo(wanted) < 0; free = free.next()) {

@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres.primary;
 
+import dev.regent.protocol.report.ProblemCode;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.guard.Guard;
@@ -51,7 +52,7 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers) {
     }
     ControlFile control = ControlFile.read(server);
     if (!control.state().equals(ControlFile.SHUT_DOWN)) {
-      throw JobFailed.stop("not-shut-down", "after the stop pg_control says " + control.state());
+      throw JobFailed.stop(ProblemCode.NOT_SHUT_DOWN, "after the stop pg_control says " + control.state());
     }
     WalFiles wal = new WalFiles(server.layout().wal(), control.segmentBytes());
     return new JobResult.Stopped(
@@ -101,7 +102,7 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers) {
     }
     if (!lacking.isEmpty()) {
       throw JobFailed.retry(
-          "target-unfit",
+          ProblemCode.TARGET_UNFIT,
           "%s could not serve clients correctly. Its machine lacks %s. Install that, or promote it"
                   .formatted(target.node(), HostRequirements.describe(lacking))
               + " anyway with regent failover and then run REINDEX where a collation differs.");
@@ -137,7 +138,7 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers) {
   private void requireTargetNear(Job.StopForSwitchover job) throws JobFailed, IOException {
     if (!server.waits().until(() -> isNear(job), STEP, job.bound())) {
       throw JobFailed.retry(
-          "target-lags",
+          ProblemCode.TARGET_LAGS,
           "%s has had more than %d MB of WAL to receive or to replay for %d s, and has %s now;"
                   .formatted(job.target(), LAG_MAX_BYTES >> 20, job.bound().toSeconds(), lag(job))
               + " switch over when status shows less");
@@ -154,7 +155,7 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers) {
                     written);
     if (!server.waits().until(confirmed, STEP, ANSWER)) {
       throw JobFailed.retry(
-          "target-silent",
+          ProblemCode.TARGET_SILENT,
           "%s did not confirm position %s within %s"
               .formatted(job.target(), written, DurationFormat.of(ANSWER)));
     }
@@ -196,14 +197,14 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers) {
   private JobFailed boundReached(Job.StopForSwitchover job) {
     if (!job.immediateOnBound()) {
       return JobFailed.retry(
-          "stop-bound", "PostgreSQL did not stop within " + DurationFormat.of(job.bound()));
+          ProblemCode.STOP_BOUND, "PostgreSQL did not stop within " + DurationFormat.of(job.bound()));
     }
     return switch (server.guard().kill(true)) {
       case Guard.Answer.Done() ->
           JobFailed.stop(
-              "stopped-immediately",
+              ProblemCode.STOPPED_IMMEDIATELY,
               "killed because it did not stop within " + DurationFormat.of(job.bound()));
-      case Guard.Answer.Refused(String reason) -> JobFailed.retry("guard-refused", reason);
+      case Guard.Answer.Refused(String reason) -> JobFailed.retry(ProblemCode.GUARD_REFUSED, reason);
     };
   }
 }

@@ -10,6 +10,7 @@ import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.agent.process.Libc;
 import dev.regent.agent.process.Processes;
+import dev.regent.protocol.report.ProblemCode;
 import dev.regent.protocol.text.DurationFormat;
 import dev.regent.protocol.text.Secrets;
 import java.io.IOException;
@@ -64,31 +65,30 @@ public final class ToolRunner {
   }
 
   /** Runs a program to its end and returns its output. */
-  public String run(String name, List<String> command, Duration limit)
-      throws JobFailed, IOException {
-    return run(name, command, "", limit);
+  public String run(Tool tool, List<String> command, Duration limit) throws JobFailed, IOException {
+    return run(tool, command, "", limit);
   }
 
   /** The same with text on standard input, for what must not be in argv. */
-  public String run(String name, List<String> command, String input, Duration limit)
+  public String run(Tool tool, List<String> command, String input, Duration limit)
       throws JobFailed, IOException {
-    Path output = output(name);
+    Path output = output(tool);
     Process process = start(command, output);
     files.write(layout.helperPid(), process.pid() + " " + startTime(process.pid()) + "\n");
     try {
-      return finish(name, process, input, limit);
+      return finish(tool, process, input, limit);
     } finally {
       files.delete(layout.helperPid());
     }
   }
 
   /** The same beside the job that runs, for a program that changes no file and ends by itself. */
-  public String runBeside(String name, List<String> command, String input, Duration limit)
+  public String runBeside(Tool tool, List<String> command, String input, Duration limit)
       throws JobFailed, IOException {
-    return finish(name, start(command, output(name)), input, limit);
+    return finish(tool, start(command, output(tool)), input, limit);
   }
 
-  private String finish(String name, Process process, String input, Duration limit)
+  private String finish(Tool tool, Process process, String input, Duration limit)
       throws JobFailed, IOException {
     try {
       try (var stdin = process.getOutputStream()) {
@@ -96,16 +96,16 @@ public final class ToolRunner {
       } catch (IOException closedEarly) {
         // It ended before reading everything: its exit code and output say why.
       }
-      await(name, process, limit);
+      await(tool, process, limit);
     } finally {
       Libc.killGroup(process.pid());
     }
-    Path output = output(name);
+    Path output = output(tool);
     String text = files.readTail(output, MOST_OUTPUT_BYTES);
     if (process.exitValue() != 0) {
       throw JobFailed.retry(
-          name + "-failed",
-          name
+          tool.failed(),
+          tool.name()
               + " ended with "
               + process.exitValue()
               + ": "
@@ -117,8 +117,8 @@ public final class ToolRunner {
     return text;
   }
 
-  private Path output(String name) {
-    return layout.run().resolve("helper-" + name + ".log");
+  private Path output(Tool tool) {
+    return layout.run().resolve("helper-" + tool.name() + ".log");
   }
 
   /**
@@ -173,15 +173,15 @@ public final class ToolRunner {
     return builder.redirectErrorStream(true);
   }
 
-  private static void await(String name, Process process, Duration limit) throws JobFailed {
+  private static void await(Tool tool, Process process, Duration limit) throws JobFailed {
     try {
       if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
         throw JobFailed.retry(
-            name + "-timeout", name + " did not end within " + DurationFormat.of(limit));
+            tool.timeout(), tool.name() + " did not end within " + DurationFormat.of(limit));
       }
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      throw JobFailed.retry("cancelled", name + " was cancelled");
+      throw JobFailed.retry(ProblemCode.CANCELLED, tool.name() + " was cancelled");
     }
   }
 

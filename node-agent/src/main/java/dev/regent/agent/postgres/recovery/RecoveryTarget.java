@@ -5,7 +5,8 @@ import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.server.SettingsFiles;
 import dev.regent.agent.process.Failure;
-import dev.regent.protocol.report.NodeReport.Warning;
+import dev.regent.protocol.report.ProblemCode;
+import dev.regent.protocol.report.WarningCode;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -31,7 +32,7 @@ public record RecoveryTarget(ServerContext server) {
   public void requireNone() throws JobFailed, IOException {
     Optional<String> refusal = refusal();
     if (refusal.isPresent()) {
-      throw JobFailed.stop("recovery-target", refusal.get());
+      throw JobFailed.stop(ProblemCode.RECOVERY_TARGET, refusal.get());
     }
   }
 
@@ -46,7 +47,7 @@ public record RecoveryTarget(ServerContext server) {
               "recovery.signal exists, but Regent cannot read the recovery target: "
                   + Failure.describe(unreadable));
     }
-    server.warnings().set(Warning.RECOVERY_TARGET, message);
+    server.warnings().set(WarningCode.RECOVERY_TARGET, message);
   }
 
   private Optional<String> refusal() throws IOException {

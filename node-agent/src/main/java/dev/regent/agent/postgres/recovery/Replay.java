@@ -6,6 +6,7 @@ import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.process.Libc;
 import dev.regent.agent.process.ProcessStat;
 import dev.regent.protocol.Lsn;
+import dev.regent.protocol.report.ProblemCode;
 import dev.regent.protocol.text.DurationFormat;
 import java.io.IOException;
 import java.time.Duration;
@@ -30,7 +31,7 @@ public record Replay(ServerContext server) {
     server.sql().run("SELECT pg_wal_replay_resume()");
     if (!server.waits().whileAdvancing(this::isFinished, this::done, PACE)) {
       throw JobFailed.retry(
-          "replay-stands-still",
+          ProblemCode.REPLAY_STANDS_STILL,
           "%d bytes of WAL are left to replay on %s, and replay has made no progress for %s; see %s"
               .formatted(
                   left(),

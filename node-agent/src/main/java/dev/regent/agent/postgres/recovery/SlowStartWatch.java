@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres.recovery;
 
+import dev.regent.protocol.report.WarningCode;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.config.load.TextFile;
 import dev.regent.protocol.report.PostgresStatus;
@@ -77,7 +78,7 @@ public final class SlowStartWatch {
     server
         .warnings()
         .set(
-            "slow-start",
+            WarningCode.SLOW_START,
             words.map(text ->
                 "PostgreSQL is still starting and does not accept connections yet; %s ends with: %s"
                     .formatted(server.settings().logFile(), text)));

@@ -1,5 +1,7 @@
 package dev.regent.agent.postgres.recovery;
 
+import dev.regent.protocol.report.WarningCode;
+import dev.regent.protocol.report.ProblemCode;
 import dev.regent.agent.engine.Job.Upstream;
 import dev.regent.agent.guard.Guard;
 import dev.regent.agent.postgres.job.JobFailed;
@@ -52,7 +54,7 @@ public record Starter(ServerContext server, DataDirectory directory, SyncControl
   public void startAlone() throws JobFailed, IOException {
     if (!directory.isWhole()) {
       throw JobFailed.retry(
-          "not-intact",
+          ProblemCode.NOT_INTACT,
           "a rewind of " + server.layout().data() + " did not end; follow rebuilds it");
     }
     start(Optional.empty());
@@ -68,7 +70,7 @@ public record Starter(ServerContext server, DataDirectory directory, SyncControl
             .whileAdvancing(() -> server.sql().isTrue(EXHAUSTED), replay::done, RECOVERING);
     if (!exhausted) {
       throw JobFailed.retry(
-          "replay-stands-still",
+          ProblemCode.REPLAY_STANDS_STILL,
           "replay of the local WAL has made no progress for "
               + DurationFormat.of(RECOVERING.patience()));
     }
@@ -89,7 +91,7 @@ public record Starter(ServerContext server, DataDirectory directory, SyncControl
   private void launch(Optional<Upstream> upstream) throws JobFailed, IOException {
     if (!server.processes().left().isEmpty()) {
       throw JobFailed.retry(
-          "processes-left",
+          ProblemCode.PROCESSES_LEFT,
           "processes of the old server are still running: " + server.processes().left());
     }
     removeLocksOfNobody();
@@ -100,12 +102,12 @@ public record Starter(ServerContext server, DataDirectory directory, SyncControl
     server.config().writeForStart(major, dynamic);
     sync.startedUnder(dynamic.syncNames());
     server.config().markLoaded();
-    server.warnings().set(NodeReport.Warning.PENDING_RESTART, Optional.empty());
+    server.warnings().set(WarningCode.PENDING_RESTART, Optional.empty());
     new LogicalAnchor(server).removeUnlessPossible();
     Map<String, String> floors = new RecoveryMinimums(server).raised();
     server.files().keepFromOthers(server.settings().logFile());
     if (server.guard().start(command(floors)) instanceof Guard.Answer.Refused(String reason)) {
-      throw JobFailed.retry("guard-refused", "the guard refused to start: " + reason);
+      throw JobFailed.retry(ProblemCode.GUARD_REFUSED, "the guard refused to start: " + reason);
     }
   }
 
@@ -152,7 +154,7 @@ public record Starter(ServerContext server, DataDirectory directory, SyncControl
                 RECOVERING);
     if (!answers) {
       throw JobFailed.retry(
-          "start-timeout",
+          ProblemCode.START_TIMEOUT,
           "PostgreSQL does not answer, and recovery has made no progress for %s: %s"
               .formatted(DurationFormat.of(RECOVERING.patience()), logTail()));
     }
@@ -165,7 +167,7 @@ public record Starter(ServerContext server, DataDirectory directory, SyncControl
     } catch (JobFailed.Sql notYet) {
       server.sessions().dropWorking();
       if (isGone(start, deaths)) {
-        throw JobFailed.retry("died-at-start", "PostgreSQL did not start: " + logTail());
+        throw JobFailed.retry(ProblemCode.DIED_AT_START, "PostgreSQL did not start: " + logTail());
       }
       return false;
     }
@@ -183,7 +185,7 @@ public record Starter(ServerContext server, DataDirectory directory, SyncControl
     String version = server.files().read(file).orElse("").strip();
     if (!version.equals(Integer.toString(major))) {
       throw JobFailed.stop(
-          "wrong-version",
+          ProblemCode.WRONG_VERSION,
           "%s is of version '%s', the binaries in %s are %d"
               .formatted(server.layout().data(), version, server.settings().binDirectory(), major));
     }

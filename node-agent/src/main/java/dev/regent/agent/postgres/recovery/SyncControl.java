@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres.recovery;
 
+import dev.regent.protocol.report.ProblemCode;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.postgres.job.JobFailed;
@@ -126,7 +127,7 @@ public final class SyncControl {
     try (SqlSession fresh = server.sessions().fresh()) {
       if (!isSet(fresh, rule)) {
         throw JobFailed.stop(
-            "setting-overridden",
+            ProblemCode.SETTING_OVERRIDDEN,
             "synchronous_standby_names is overridden, see pg_settings.sourcefile; expected "
                 + ConfigFiles.standbyNames(rule));
       }
@@ -136,7 +137,7 @@ public final class SyncControl {
   private void awaitWalSenders(Lsn written) throws JobFailed, IOException {
     long start = server.waits().now();
     if (!server.waits().until(() -> allSent(written, start), STEP, SENDER_LIMIT)) {
-      throw JobFailed.retry("walsenders-stuck", "a walsender did not send up to " + written);
+      throw JobFailed.retry(ProblemCode.WALSENDERS_STUCK, "a walsender did not send up to " + written);
     }
   }
 

@@ -3,9 +3,11 @@ package dev.regent.agent.postgres.server;
 import dev.regent.agent.os.PostgresFiles;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.Layout;
+import dev.regent.agent.postgres.process.Tool;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.report.ProblemCode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -33,7 +35,7 @@ public record ControlFile(
     Path directory = server.layout().data();
     String program = server.settings().program("pg_controldata");
     String output =
-        server.helpers().run("pg_controldata", List.of(program, directory.toString()), LIMIT);
+        server.helpers().run(Tool.PG_CONTROLDATA, List.of(program, directory.toString()), LIMIT);
     Map<String, String> fields = new TreeMap<>();
     for (String line : output.lines().toList()) {
       int colon = line.indexOf(':');
@@ -85,7 +87,7 @@ public record ControlFile(
   private static String field(Map<String, String> fields, String name) throws JobFailed {
     String value = fields.get(name);
     if (value == null) {
-      throw JobFailed.stop("bad-control-file", "pg_controldata shows no '" + name + "'");
+      throw JobFailed.stop(ProblemCode.BAD_CONTROL_FILE, "pg_controldata shows no '" + name + "'");
     }
     return value;
   }

@@ -8,6 +8,7 @@ import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.agent.postgres.layout.RelocatedDirectories;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.Term;
+import dev.regent.protocol.report.ProblemCode;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
@@ -74,17 +75,17 @@ public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFi
     Path place = layout.place();
     if (files.isSymbolicLink(layout.data()) && !files.isDirectory(place)) {
       throw JobFailed.stop(
-          "link-to-nothing",
+          ProblemCode.LINK_TO_NOTHING,
           "data directory %s is a link to %s, which does not exist; mount its volume, or create it"
               .formatted(layout.data(), place));
     }
     Optional<String> missing = isAbsent() ? DataVolume.of(place).missing() : Optional.empty();
     if (missing.isPresent()) {
-      throw JobFailed.stop("not-mounted", missing.get());
+      throw JobFailed.stop(ProblemCode.NOT_MOUNTED, missing.get());
     }
     Optional<String> mountPoint = mountPoint();
     if (mountPoint.isPresent()) {
-      throw JobFailed.stop("mount-point", mountPoint.get());
+      throw JobFailed.stop(ProblemCode.MOUNT_POINT, mountPoint.get());
     }
   }
 
@@ -106,7 +107,7 @@ public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFi
     boolean emptiedByRewind = owner.filter(name -> name.trim().isEmpty()).isPresent() && !isWhole();
     if (!emptiedByRewind && !owner.equals(Optional.of(settings.database().name()))) {
       throw JobFailed.stop(
-          "not-ours",
+          ProblemCode.NOT_OURS,
           "data directory %s is not empty and belongs to %s, not to database %s; empty it or name"
                   .formatted(
                       layout.data(),

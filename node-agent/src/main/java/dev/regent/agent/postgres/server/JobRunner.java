@@ -6,6 +6,7 @@ import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.engine.ManagedEngine;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.process.Failure;
+import dev.regent.protocol.report.ProblemCode;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -42,12 +43,13 @@ public final class JobRunner {
     } catch (JobFailed failed) {
       return failed.result();
     } catch (ContainerUnfit unfit) {
-      return new JobResult.Failed("container-unfit", String.valueOf(unfit.getMessage()), true);
+      return new JobResult.Failed(
+          ProblemCode.CONTAINER_UNFIT, String.valueOf(unfit.getMessage()), true);
     } catch (IOException failed) {
-      return new JobResult.Failed("file-failed", Failure.describe(failed), true);
+      return new JobResult.Failed(ProblemCode.FILE_FAILED, Failure.describe(failed), true);
     } catch (InterruptedException cancelled) {
       Thread.currentThread().interrupt();
-      return new JobResult.Failed("cancelled", "cancelled while another job ran", true);
+      return new JobResult.Failed(ProblemCode.CANCELLED, "cancelled while another job ran", true);
     }
   }
 

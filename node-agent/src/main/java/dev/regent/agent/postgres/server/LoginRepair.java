@@ -1,5 +1,7 @@
 package dev.regent.agent.postgres.server;
 
+import dev.regent.agent.postgres.process.Tool;
+import dev.regent.protocol.report.WarningCode;
 import dev.regent.agent.postgres.auth.RolesCheck;
 import dev.regent.agent.postgres.hba.HbaFile;
 import dev.regent.agent.postgres.job.JobFailed;
@@ -26,8 +28,6 @@ import org.slf4j.LoggerFactory;
 public final class LoginRepair {
   private static final Logger LOG = LoggerFactory.getLogger(LoginRepair.class);
 
-  private static final String WARNING = "login-refused";
-  private static final String MENDED = "roles";
   private static final Duration SAID = Duration.ofMinutes(10);
   private static final Duration PAUSE = Duration.ofSeconds(2);
   private static final Duration LIMIT = Duration.ofSeconds(5);
@@ -43,7 +43,7 @@ public final class LoginRepair {
   }
 
   void admitted() {
-    server.warnings().set(WARNING, Optional.empty());
+    server.warnings().set(WarningCode.LOGIN_REFUSED, Optional.empty());
   }
 
   /**
@@ -80,7 +80,7 @@ public final class LoginRepair {
       server
           .warnings()
           .set(
-              WARNING,
+              WarningCode.LOGIN_REFUSED,
               why.map(reason ->
                   "PostgreSQL refuses Regent's own login, so this node cannot be monitored: %s; %s"
                       .formatted(how.getMessage(), reason)));
@@ -96,7 +96,7 @@ public final class LoginRepair {
     server
         .warnings()
         .set(
-            MENDED,
+            WarningCode.ROLES,
             Optional.of(
                 "Regent's roles were changed (%s), by ALTER ROLE or a dump of another cluster;"
                         .formatted(String.join(", ", RolePasswords.ROLES))
@@ -108,7 +108,7 @@ public final class LoginRepair {
   public synchronized void forgetWhatWasMended() {
     if (mended.filter(at -> server.waits().passed(at, SAID)).isPresent()) {
       mended = Optional.empty();
-      server.warnings().set(MENDED, Optional.empty());
+      server.warnings().set(WarningCode.ROLES, Optional.empty());
     }
   }
 
@@ -153,7 +153,7 @@ public final class LoginRepair {
       try {
         return server
             .helpers()
-            .runBeside("login", command, PlainSql.PREAMBLE + sql.text() + ";\n", LIMIT);
+            .runBeside(Tool.LOGIN, command, PlainSql.PREAMBLE + sql.text() + ";\n", LIMIT);
       } catch (JobFailed notYet) {
         if (server.waits().passed(start, PAUSE)) {
           throw notYet;

@@ -1,5 +1,7 @@
 package dev.regent.agent.postgres.server;
 
+import dev.regent.agent.postgres.process.Tool;
+import dev.regent.protocol.report.ProblemCode;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.Versions;
 import java.io.IOException;
@@ -28,12 +30,12 @@ public final class ProgramVersion {
 
   public static int majorOf(ServerContext server) throws JobFailed, IOException {
     String program = server.settings().program("postgres");
-    String text = server.helpers().run("version", List.of(program, "--version"), LIMIT);
+    String text = server.helpers().run(Tool.VERSION, List.of(program, "--version"), LIMIT);
     Matcher matcher = MAJOR.matcher(text);
     int major = matcher.find() ? Integer.parseInt(matcher.group(1)) : 0;
     if (major < Versions.OLDEST || major > Versions.NEWEST) {
       throw JobFailed.stop(
-          "wrong-version",
+          ProblemCode.WRONG_VERSION,
           program
               + " is '%s'; Regent manages %d to %d"
                   .formatted(text.strip(), Versions.OLDEST, Versions.NEWEST));

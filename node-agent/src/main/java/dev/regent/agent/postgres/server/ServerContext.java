@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres.server;
 
+import dev.regent.protocol.report.ProblemCode;
 import com.google.errorprone.annotations.CompileTimeConstant;
 import dev.regent.agent.engine.Warnings;
 import dev.regent.agent.guard.Guard;
@@ -100,7 +101,7 @@ public record ServerContext(
   /** Returns when every process of this PostgreSQL is gone; there may have been none. */
   public void kill() throws JobFailed {
     if (guard.kill(true) instanceof Guard.Answer.Refused(String reason)) {
-      throw JobFailed.retry("guard-refused", "the guard did not kill: " + reason);
+      throw JobFailed.retry(ProblemCode.GUARD_REFUSED, "the guard did not kill: " + reason);
     }
   }
 
@@ -120,7 +121,7 @@ public record ServerContext(
   public void reloadProven() throws JobFailed, IOException {
     String before = sql().value("SELECT now() FROM pg_reload_conf()");
     if (!waits.until(() -> isLoadedSince(before), STEP, RELOAD_LIMIT)) {
-      throw JobFailed.retry("reload-timeout", "no new backend saw the reload of " + before);
+      throw JobFailed.retry(ProblemCode.RELOAD_TIMEOUT, "no new backend saw the reload of " + before);
     }
     config.markLoaded();
   }
@@ -134,7 +135,7 @@ public record ServerContext(
     String before = sql().value("SELECT now() FROM pg_reload_conf()");
 
     if (!waits.until(() -> sql().isTrue(LOADED_SINCE, before), SHORT_STEP, RELOAD_LIMIT)) {
-      throw JobFailed.retry("reload-timeout", "the held session saw no reload since " + before);
+      throw JobFailed.retry(ProblemCode.RELOAD_TIMEOUT, "the held session saw no reload since " + before);
     }
     config.markLoaded();
   }
@@ -170,13 +171,13 @@ public record ServerContext(
   /** The server is there and would not commit; whatever else is a job that does not fit. */
   public void requireRecovery() throws JobFailed {
     if (!isInRecovery()) {
-      throw JobFailed.stop("not-in-recovery", settings.node() + " is writable; kill it first");
+      throw JobFailed.stop(ProblemCode.NOT_IN_RECOVERY, settings.node() + " is writable; kill it first");
     }
   }
 
   public void requireWritable() throws JobFailed {
     if (isInRecovery()) {
-      throw JobFailed.retry("not-primary", settings.node() + " is in recovery, not a primary");
+      throw JobFailed.retry(ProblemCode.NOT_PRIMARY, settings.node() + " is in recovery, not a primary");
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres.server;
 
+import dev.regent.protocol.report.WarningCode;
 import dev.regent.agent.os.PostgresFiles;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.Layout;
@@ -156,7 +157,7 @@ public record ServerTls(PostgresSettings settings) {
     server
         .warnings()
         .set(
-            "postgres-tls",
+            WarningCode.POSTGRES_TLS,
             Optional.of("TLS is off in PostgreSQL; set ssl = on").filter(_ -> isOff));
   }
 

@@ -10,6 +10,7 @@ import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.postgres.sql.WalSenderLimit;
 import dev.regent.agent.sql.Quote;
 import dev.regent.protocol.Endpoint;
+import dev.regent.protocol.report.ProblemCode;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.Arrays;
@@ -146,7 +147,7 @@ public final class Sessions implements AutoCloseable {
   public void requireTrusted(Endpoint endpoint) throws JobFailed {
     if (!settings.trusts(endpoint)) {
       throw JobFailed.retry(
-          "unknown-server",
+          ProblemCode.UNKNOWN_SERVER,
           "%s is not among the data-nodes in the cluster.conf of %s; add it if it is a data node"
               .formatted(endpoint, settings.node()));
     }
@@ -156,7 +157,7 @@ public final class Sessions implements AutoCloseable {
   public SqlSession in(Endpoint endpoint, String database) throws JobFailed {
     if (database.indexOf(SqlSession.UNREADABLE) >= 0) {
       throw JobFailed.stop(
-          "sql-failed",
+          ProblemCode.SQL_FAILED,
           "Regent cannot connect to database %s, because its name is not valid UTF-8; rename it"
               .formatted(Quote.forMessage(database)));
     }

@@ -1,6 +1,7 @@
 package dev.regent.agent.postgres.server;
 
 import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.process.Tool;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,7 +48,7 @@ public final class StartValues {
     command.add(server.settings().program("postgres"));
     command.addAll(RegentSettings.arguments(server.layout()));
     command.addAll(List.of("-C", setting));
-    return valueIn(server.helpers().runBeside("setting", command, "", LIMIT));
+    return valueIn(server.helpers().runBeside(Tool.SETTING, command, "", LIMIT));
   }
 
   /** Of {@code postgres -C}: the last line, which may be empty. Warnings may come before it. */

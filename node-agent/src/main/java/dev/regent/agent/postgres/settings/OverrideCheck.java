@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres.settings;
 
+import dev.regent.protocol.report.WarningCode;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.agent.postgres.server.ServerContext;
@@ -24,7 +25,6 @@ import java.util.TreeMap;
  * cluster's values that this node overrides, and those of postgresql.conf that Regent overrides.
  */
 record OverrideCheck(ServerContext server) {
-  private static final String WARNING = "ignored-settings";
 
   /** The operator did not choose this line: initdb writes it into every postgresql.conf. */
   private static final Map<String, String> FROM_INITDB = Map.of("shared_buffers", "128MB");
@@ -47,10 +47,10 @@ record OverrideCheck(ServerContext server) {
       overriddenHere(lines).ifPresent(overridden::add);
       overriddenByRegent(lines).ifPresent(ignored::add);
     }
-    server.warnings().set(Warning.LOCAL_OVERRIDE, summary(overridden, ""));
+    server.warnings().set(WarningCode.LOCAL_OVERRIDE, summary(overridden, ""));
     server
         .warnings()
-        .set(WARNING, summary(ignored, ". Use regent settings set, or remove each such line."));
+        .set(WarningCode.IGNORED_SETTINGS, summary(ignored, ". Use regent settings set, or remove each such line."));
   }
 
   /** The lines for each setting, in the order in which PostgreSQL reads them. */

@@ -6,7 +6,7 @@ import dev.regent.agent.postgres.server.PeriodicChecks;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.protocol.ServerSettings;
-import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.report.WarningCode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +27,7 @@ public record PendingRestart(ServerContext server) implements PeriodicChecks.Che
     server
         .warnings()
         .set(
-            NodeReport.Warning.PENDING_RESTART,
+            WarningCode.PENDING_RESTART,
             changed.isEmpty()
                 ? Optional.empty()
                 : Optional.of(

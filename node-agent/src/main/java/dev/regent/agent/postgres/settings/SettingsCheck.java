@@ -8,6 +8,7 @@ import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.sql.Quote;
 import dev.regent.agent.sql.Sql;
 import dev.regent.config.settings.parameters.ServerParameters;
+import dev.regent.protocol.report.WarningCode;
 import dev.regent.protocol.text.MessageText;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,7 +24,6 @@ import java.util.TreeMap;
  */
 public final class SettingsCheck implements PeriodicChecks.Check {
   private static final int MOST_NAMES = 40;
-  private static final String WARNING = "settings";
 
   /** PostgreSQL's word for a line that waits for a restart. */
   private static final String LATER = "setting could not be applied";
@@ -41,7 +41,7 @@ public final class SettingsCheck implements PeriodicChecks.Check {
   @Override
   public void run(SqlSession session) throws JobFailed {
     if (!isStartedByRegent(session)) {
-      server.warnings().set(WARNING, Optional.of(STARTED_BEFORE));
+      server.warnings().set(WarningCode.SETTINGS, Optional.of(STARTED_BEFORE));
       return;
     }
     List<String> found = new ArrayList<>();
@@ -56,7 +56,7 @@ public final class SettingsCheck implements PeriodicChecks.Check {
     server
         .warnings()
         .set(
-            WARNING,
+            WarningCode.SETTINGS,
             found.isEmpty() ? Optional.empty() : Optional.of(Quote.forMessage(summary(found))));
   }
 

@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres.settings;
 
+import dev.regent.protocol.report.WarningCode;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.agent.postgres.layout.Versions;
@@ -126,7 +127,7 @@ public final class SharedSettings implements PeriodicChecks.Check {
       boolean differ =
           !here.parameters().equals(told.get().parameters())
               || !here.accessRules().equals(told.get().accessRules());
-      server.warnings().set("unsigned-settings", Optional.of(UNSIGNED).filter(_ -> differ));
+      server.warnings().set(WarningCode.UNSIGNED_SETTINGS, Optional.of(UNSIGNED).filter(_ -> differ));
     }
   }
 

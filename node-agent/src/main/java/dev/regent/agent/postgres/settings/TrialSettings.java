@@ -2,6 +2,7 @@ package dev.regent.agent.postgres.settings;
 
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.Versions;
+import dev.regent.agent.postgres.process.Tool;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.server.StartValues;
 import dev.regent.protocol.ServerSettings;
@@ -43,6 +44,6 @@ record TrialSettings(ServerContext server, Path config) {
 
   /** The output of a program that runs as the server would. */
   String run(List<String> command) throws JobFailed, IOException {
-    return server.helpers().runBeside("trial", command, "", LIMIT);
+    return server.helpers().runBeside(Tool.TRIAL, command, "", LIMIT);
   }
 }

@@ -6,6 +6,7 @@ import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.report.WarningCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -56,7 +57,7 @@ final class AnchorPace {
     server
         .warnings()
         .set(
-            "no-logical-anchor",
+            WarningCode.NO_LOGICAL_ANCHOR,
             Optional.of(
                     "logical replication slots of the primary cannot follow to this node: its"
                         + " slot "

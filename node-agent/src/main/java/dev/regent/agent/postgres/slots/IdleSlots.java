@@ -6,6 +6,7 @@ import dev.regent.agent.postgres.job.Waits;
 import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.sql.Sql;
 import dev.regent.protocol.Lsn;
+import dev.regent.protocol.report.WarningCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,7 +20,6 @@ import java.util.Optional;
  * position has also stood still for a while.
  */
 public final class IdleSlots {
-  private static final String WARNING = "idle-slot";
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final int MOST_NAMED = 10;
 
@@ -73,7 +73,8 @@ public final class IdleSlots {
       }
     }
     since = next;
-    warnings.set(WARNING, idle.isEmpty() ? Optional.empty() : Optional.of(message(idle)));
+    warnings.set(
+        WarningCode.IDLE_SLOT, idle.isEmpty() ? Optional.empty() : Optional.of(message(idle)));
   }
 
   private static String message(List<String> idle) {

@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres.slots;
 
+import dev.regent.protocol.report.ProblemCode;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.sql.SqlSession;
@@ -159,7 +160,7 @@ public record LogicalAnchor(ServerContext server) {
     Optional<Lsn> from = position(inItsDatabase, primary);
     if (from.filter(slot.position()::isAtLeast).isEmpty()) {
       throw JobFailed.stop(
-          "no-anchor",
+          ProblemCode.NO_ANCHOR,
           "%s needs changes from %s on, %s can give them from %s on"
               .formatted(
                   slot.name(),

@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres.slots;
 
+import dev.regent.protocol.report.WarningCode;
 import dev.regent.agent.postgres.archive.ArchivePosition;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.PostgresSettings;
@@ -142,7 +143,7 @@ public final class SlotFailover {
         }
       }
     }
-    tell("slots-missing", List.copyOf(missing.values()));
+    tell(WarningCode.SLOTS_MISSING, List.copyOf(missing.values()));
   }
 
   /** Makes a slot on a primary; returns why not. */
@@ -171,7 +172,7 @@ public final class SlotFailover {
       wasPrimary = false;
     }
     missing.clear();
-    tell("slots-missing", List.of());
+    tell(WarningCode.SLOTS_MISSING, List.of());
     ahead.forget();
     Optional<Peer> primary = primary(server);
     if (primary.isEmpty()) {
@@ -256,7 +257,7 @@ public final class SlotFailover {
       }
     }
     lost.removeIf(name -> UserSlot.isIn(theirs, name));
-    tell("slots-dropped", List.copyOf(lost));
+    tell(WarningCode.SLOTS_DROPPED, List.copyOf(lost));
   }
 
   private static void followPhysical(SqlSession own, List<UserSlot> theirs) throws JobFailed {
@@ -279,7 +280,7 @@ public final class SlotFailover {
     }
   }
 
-  private void tell(String code, List<String> names) {
+  private void tell(WarningCode code, List<String> names) {
     server
         .warnings()
         .set(

@@ -6,6 +6,7 @@ import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.postgres.wal.FlushPosition;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.report.WarningCode;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -76,7 +77,7 @@ final class SubscribersAhead {
     server
         .warnings()
         .set(
-            "subscriber-ahead",
+            WarningCode.SUBSCRIBER_AHEAD,
             Optional.of(
                     "consumers of these logical slots may have changes that were lost with the old"
                         + " primary, and lack others made here since: "

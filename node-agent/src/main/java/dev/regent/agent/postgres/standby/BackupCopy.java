@@ -2,12 +2,15 @@ package dev.regent.agent.postgres.standby;
 
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.Layout;
+import dev.regent.agent.postgres.process.Tool;
 import dev.regent.agent.postgres.server.ControlFile;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.WalPosition;
+import dev.regent.protocol.report.ProblemCode;
+import dev.regent.protocol.report.WarningCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,7 +26,6 @@ import org.slf4j.LoggerFactory;
  */
 record BackupCopy(ServerContext server) {
   private static final Logger LOG = LoggerFactory.getLogger(BackupCopy.class);
-  private static final String WARNING = "copy-program";
   private static final String LABEL = "backup_label";
   private static final Pattern START =
       Pattern.compile("START WAL LOCATION: (\\S+) \\(file ([0-9A-F]{8})[0-9A-F]{16}\\)");
@@ -38,7 +40,7 @@ record BackupCopy(ServerContext server) {
     if (program.isEmpty()) {
       return false;
     }
-    server.warnings().set(WARNING, Optional.empty());
+    server.warnings().set(WarningCode.COPY_PROGRAM, Optional.empty());
     if (!sizes.tablespaces().isEmpty() || server.files().isSymbolicLink(server.layout().wal())) {
       giveUp(upstream, "it would overwrite this node's tablespaces or its linked pg_wal");
       return false;
@@ -52,7 +54,7 @@ record BackupCopy(ServerContext server) {
 
   /** Whether a start failed as one does whose backup is damaged, or whose archive has a gap. */
   static boolean isToBlame(JobFailed failed) {
-    return List.of(StreamingCheck.NOT_STREAMING, "died-at-start", "start-timeout")
+    return List.of(ProblemCode.NOT_STREAMING, ProblemCode.DIED_AT_START, ProblemCode.START_TIMEOUT)
         .contains(failed.code());
   }
 
@@ -61,7 +63,7 @@ record BackupCopy(ServerContext server) {
     String text =
         "copy-program gave no usable backup, so the base backup comes from "
             + upstream.upstream().node();
-    server.warnings().set(WARNING, Optional.of(text + ": " + why));
+    server.warnings().set(WarningCode.COPY_PROGRAM, Optional.of(text + ": " + why));
   }
 
   /**
@@ -77,7 +79,12 @@ record BackupCopy(ServerContext server) {
   private Optional<String> run(Path program, UpstreamServer upstream, Path side)
       throws JobFailed, IOException {
     try {
-      server.helpers().run(WARNING, List.of(program.toString(), side.toString()), BaseBackup.LIMIT);
+      server
+          .helpers()
+          .run(
+              Tool.other("copy-program"),
+              List.of(program.toString(), side.toString()),
+              BaseBackup.LIMIT);
     } catch (JobFailed failed) {
       if (Thread.currentThread().isInterrupted()) {
         throw failed;

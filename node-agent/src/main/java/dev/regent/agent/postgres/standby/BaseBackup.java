@@ -5,11 +5,13 @@ import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.agent.postgres.layout.RelocatedDirectories;
+import dev.regent.agent.postgres.process.Tool;
 import dev.regent.agent.postgres.server.ControlFile;
 import dev.regent.agent.postgres.server.DataDirectory;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.sql.WalSenderLimit;
 import dev.regent.protocol.SystemId;
+import dev.regent.protocol.report.ProblemCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -114,7 +116,7 @@ record BaseBackup(ServerContext server, DataDirectory directory) {
     List<Path> places = new ArrayList<>(outside());
     places.add(side);
     try (var _ = server.copying().of(places, bytes)) {
-      server.helpers().run("pg_basebackup", command, LIMIT);
+      server.helpers().run(Tool.PG_BASEBACKUP, command, LIMIT);
     }
   }
 
@@ -232,7 +234,7 @@ record BaseBackup(ServerContext server, DataDirectory directory) {
 
   private JobFailed noSpace(Volumes.Need need) throws IOException {
     return JobFailed.retry(
-        "no-space",
+        ProblemCode.NO_SPACE,
         "a base backup needs %d bytes in %s, but only %d are free; free some space"
                 .formatted(need.bytes(), need.place(), need.usable())
             + " of %s*".formatted(server.layout().sibling(DataDirectory.KEPT)));
@@ -242,7 +244,7 @@ record BaseBackup(ServerContext server, DataDirectory directory) {
     Optional<SystemId> copied = ControlFile.systemIdOf(server.files(), side);
     if (!copied.equals(Optional.of(upstream.upstream().systemId()))) {
       throw JobFailed.stop(
-          "wrong-system-id",
+          ProblemCode.WRONG_SYSTEM_ID,
           "the base backup has the wrong system identifier: "
               + copied.map(SystemId::toString).orElse("unreadable"));
     }

@@ -2,6 +2,7 @@ package dev.regent.agent.postgres.standby;
 
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.Layout;
+import dev.regent.agent.postgres.process.Tool;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.wal.WalFiles;
 import dev.regent.protocol.WalPosition;
@@ -57,7 +58,7 @@ record DivergedWalBackup(ServerContext server) {
             "--end=" + end.lsn(),
             "--rmgr=Transaction");
     try {
-      return server.helpers().run("pg_waldump", command, LIST_LIMIT);
+      return server.helpers().run(Tool.PG_WALDUMP, command, LIST_LIMIT);
     } catch (JobFailed atEnd) {
       return String.valueOf(atEnd.getMessage());
     }

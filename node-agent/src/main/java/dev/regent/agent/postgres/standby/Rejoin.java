@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres.standby;
 
+import dev.regent.protocol.report.ProblemCode;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.Job.Upstream;
 import dev.regent.agent.postgres.auth.ClientAccess;
@@ -106,10 +107,10 @@ public record Rejoin(ServerContext server, DataDirectory directory, Starter star
     } else if (rewind.isDone()) {
       goOnRewound(job, upstream, rewind);
     } else if (!directory.isWhole()) {
-      requirePermission(job, "not-intact", "a rewind on this node did not finish");
+      requirePermission(job, ProblemCode.NOT_INTACT, "a rewind on this node did not finish");
       rebuild(job, upstream, copy);
     } else if (new RecoveryWalCheck(server).lacksBeginning()) {
-      requirePermission(job, "wal-missing", "the WAL files that recovery starts from are missing");
+      requirePermission(job, ProblemCode.WAL_MISSING, "the WAL files that recovery starts from are missing");
       rebuild(job, upstream, copy);
     } else {
       placeAnchor(job);
@@ -145,13 +146,13 @@ public record Rejoin(ServerContext server, DataDirectory directory, Starter star
     TimelineHistory history = upstream.history();
     Lsn theirs = upstream.flushed();
     if (!history.contains(end)) {
-      requirePermission(job, "diverged", divergedText(job, end, history));
+      requirePermission(job, ProblemCode.DIVERGED, divergedText(job, end, history));
       rewind(job, upstream, copy, end);
     } else if (end.timeline().equals(history.timeline()) && !theirs.isAtLeast(end.lsn())) {
-      requirePermission(job, "ahead", end + " here is ahead of " + theirs + " there");
+      requirePermission(job, ProblemCode.AHEAD, end + " here is ahead of " + theirs + " there");
       rebuild(job, upstream, copy);
     } else if (!upstream.hasWalFrom(end)) {
-      requirePermission(job, "wal-gone", job.upstream().node() + " has no WAL from " + end);
+      requirePermission(job, ProblemCode.WAL_GONE, job.upstream().node() + " has no WAL from " + end);
       rebuild(job, upstream, copy);
     } else {
       attach(job, upstream);
@@ -192,7 +193,7 @@ public record Rejoin(ServerContext server, DataDirectory directory, Starter star
     try {
       startFollowing(job, upstream);
     } catch (JobFailed failed) {
-      if (failed.code().equals(StreamingCheck.NOT_STREAMING)) {
+      if (failed.code() == ProblemCode.NOT_STREAMING) {
         rewind.failed();
       }
       throw failed;
@@ -270,12 +271,12 @@ public record Rejoin(ServerContext server, DataDirectory directory, Starter star
     return ControlFile.systemIdOf(server.files(), server.layout().data())
         .or(() -> Optional.of(upstream.systemId()).filter(_ -> broken))
         .orElseThrow(
-            () -> JobFailed.stop("no-control-file", "no pg_control in " + server.layout().data()));
+            () -> JobFailed.stop(ProblemCode.NO_CONTROL_FILE, "no pg_control in " + server.layout().data()));
   }
 
   private JobFailed foreign(SystemId own, Upstream upstream) {
     return JobFailed.stop(
-        "wrong-system-id",
+        ProblemCode.WRONG_SYSTEM_ID,
         "system identifier here is %s, that of %s is %s; they cannot replicate from each other"
             .formatted(own, upstream.node(), upstream.systemId()));
   }
@@ -285,7 +286,7 @@ public record Rejoin(ServerContext server, DataDirectory directory, Starter star
         .formatted(end, job.upstream().node(), history.timeline(), history.forks());
   }
 
-  private static void requirePermission(Job.Follow job, String code, String what) throws JobFailed {
+  private static void requirePermission(Job.Follow job, ProblemCode code, String what) throws JobFailed {
     if (!job.remedy().allowsCopy()) {
       throw JobFailed.retry(code, what + "; a rewind or rebuild is not permitted yet");
     }

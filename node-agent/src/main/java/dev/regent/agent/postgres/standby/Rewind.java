@@ -2,6 +2,7 @@ package dev.regent.agent.postgres.standby;
 
 import dev.regent.agent.engine.Job.Upstream;
 import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.process.Tool;
 import dev.regent.agent.postgres.server.DataDirectory;
 import dev.regent.agent.postgres.server.FastShutdown;
 import dev.regent.agent.postgres.server.ServerContext;
@@ -10,6 +11,7 @@ import dev.regent.agent.postgres.wal.FlushPosition;
 import dev.regent.agent.postgres.wal.WalFiles;
 import dev.regent.agent.process.Failure;
 import dev.regent.protocol.WalPosition;
+import dev.regent.protocol.report.WarningCode;
 import dev.regent.protocol.text.DurationFormat;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -33,7 +35,6 @@ import java.util.Optional;
  * forever on its forked timeline.
  */
 record Rewind(ServerContext server, DataDirectory directory) {
-  private static final String WARNING = "rewind-failed";
   private static final String BEGUN = "rewind";
   private static final String DONE = "rewound";
   private static final Duration STOP_LIMIT = Duration.ofSeconds(30);
@@ -56,7 +57,7 @@ record Rewind(ServerContext server, DataDirectory directory) {
     server
         .warnings()
         .set(
-            WARNING,
+            WarningCode.REWIND_FAILED,
             failure.map(
                 why -> "the rewind failed, so this node needed a full base backup: " + why));
     return failure.isEmpty();
@@ -74,7 +75,7 @@ record Rewind(ServerContext server, DataDirectory directory) {
     directory.putPlainStandbySignal();
     try {
       own.prepareForRewind();
-      String output = server.helpers().run("pg_rewind", command, LIMIT);
+      String output = server.helpers().run(Tool.PG_REWIND, command, LIMIT);
       own.restoreInto(server.layout().data());
       directory.mark(server.layout().data());
       if (output.contains("no rewind required")) {

@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres.standby;
 
+import dev.regent.protocol.report.ProblemCode;
 import dev.regent.agent.engine.Job.Upstream;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.job.Waits;
@@ -28,7 +29,6 @@ import java.util.Optional;
  * @param through whom it may stream from in place of the upstream
  */
 record StreamingCheck(ServerContext server, Optional<Upstream> through) {
-  static final String NOT_STREAMING = "not-streaming";
 
   private static final Waits.Pace FOLLOWING =
       new Waits.Pace(Duration.ofMillis(20), Duration.ofSeconds(20));
@@ -45,7 +45,7 @@ record StreamingCheck(ServerContext server, Optional<Upstream> through) {
             .whileAdvancing(() -> follows(upstream.upstream(), target), this::done, FOLLOWING);
     if (!follows) {
       throw JobFailed.retry(
-          NOT_STREAMING,
+          ProblemCode.NOT_STREAMING,
           "no progress towards %s of %s, at %s"
               .formatted(target, upstream.upstream().node(), reached()));
     }
@@ -90,7 +90,7 @@ record StreamingCheck(ServerContext server, Optional<Upstream> through) {
             && FlushPosition.identify(server.sql()).timeline().equals(upstream.timeline());
     if (!follows && new RecoveryMinimums(server).stopIfTooLow(server.sql())) {
       throw JobFailed.retry(
-          "settings-too-low", "stopped, to start with the higher settings of a primary");
+          ProblemCode.SETTINGS_TOO_LOW, "stopped, to start with the higher settings of a primary");
     }
     return follows;
   }

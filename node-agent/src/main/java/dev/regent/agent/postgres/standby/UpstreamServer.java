@@ -12,6 +12,7 @@ import dev.regent.agent.postgres.wal.WalFiles;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.WalPosition;
+import dev.regent.protocol.report.ProblemCode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -26,7 +27,8 @@ record UpstreamServer(Upstream upstream, SqlSession session) implements AutoClos
     try {
       return new UpstreamServer(upstream, sessions.remote(upstream.endpoint()));
     } catch (JobFailed.Sql refused) {
-      throw JobFailed.retry("upstream-unreachable", upstream.node() + ": " + refused.getMessage());
+      throw JobFailed.retry(
+          ProblemCode.UPSTREAM_UNREACHABLE, upstream.node() + ": " + refused.getMessage());
     }
   }
 
@@ -39,7 +41,7 @@ record UpstreamServer(Upstream upstream, SqlSession session) implements AutoClos
     if (session.isTrue("SELECT pg_is_in_recovery()")
         || !identity.timeline().equals(upstream.timeline())) {
       throw JobFailed.retry(
-          "upstream-not-promoted",
+          ProblemCode.UPSTREAM_NOT_PROMOTED,
           "%s is on timeline %s, expected a primary on timeline %s"
               .formatted(upstream.node(), identity.timeline(), upstream.timeline()));
     }
@@ -47,7 +49,7 @@ record UpstreamServer(Upstream upstream, SqlSession session) implements AutoClos
 
   JobFailed wrongSystem(SystemId own, SystemId theirs) {
     return JobFailed.stop(
-        "wrong-system-id",
+        ProblemCode.WRONG_SYSTEM_ID,
         "system identifier here is %s, at %s it is %s; they cannot replicate from each other"
             .formatted(own, upstream.node(), theirs));
   }
@@ -104,7 +106,8 @@ record UpstreamServer(Upstream upstream, SqlSession session) implements AutoClos
     String now = session.value(shown);
     if (!now.equals(upstream.timeline().toString())) {
       throw JobFailed.retry(
-          "upstream-control-file", upstream.node() + "'s control file shows timeline " + now);
+          ProblemCode.UPSTREAM_CONTROL_FILE,
+          upstream.node() + "'s control file shows timeline " + now);
     }
   }
 

@@ -48,7 +48,7 @@ class StandbyReadinessTest {
       TestNode.await(() -> !b.observe().warnings().isEmpty(), "a warning of b");
 
       List<Warning> warnings = b.observe().warnings();
-      assertThat(warnings).extracting(Warning::code).containsExactly(Warning.CANNOT_SERVE);
+      assertThat(warnings).extracting(Warning::code).containsExactly("cannot-serve");
       assertThat(warnings.getFirst().message())
           .contains("library " + library, "locale of database abroad");
       assertThat(a.observe().warnings()).isEmpty();

@@ -15,6 +15,7 @@ import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.report.PostgresStatus;
+import dev.regent.protocol.report.ProblemCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -75,7 +76,8 @@ class BootstrapTest {
       for (Job job : new Job[] {new Job.Bootstrap(), new Job.Start()}) {
         assertThat(a.run(job))
             .isInstanceOfSatisfying(
-                JobResult.Failed.class, failed -> assertThat(failed.code()).isEqualTo("not-ours"));
+                JobResult.Failed.class,
+                failed -> assertThat(failed.code()).isEqualTo(ProblemCode.NOT_OURS));
       }
       assertThat(a.settings.dataDirectory().resolve("precious")).exists();
     }

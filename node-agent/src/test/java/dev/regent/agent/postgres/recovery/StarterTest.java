@@ -14,6 +14,7 @@ import dev.regent.agent.process.ProcessStat;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.message.Remedy;
 import dev.regent.protocol.report.PostgresStatus;
+import dev.regent.protocol.report.ProblemCode;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -51,7 +52,7 @@ class StarterTest {
           .isInstanceOfSatisfying(
               JobResult.Failed.class,
               failed -> {
-                assertThat(failed.code()).isEqualTo("died-at-start");
+                assertThat(failed.code()).isEqualTo(ProblemCode.DIED_AT_START);
                 assertThat(failed.message()).contains("\"recovery.conf\" is not supported");
               });
     }
@@ -76,7 +77,8 @@ class StarterTest {
 
       Path signal = Files.createFile(b.settings.dataDirectory().resolve("recovery.signal"));
       for (Job job : List.of(new Job.Start(), new Job.Follow(a.upstream(), Remedy.COPY, true))) {
-        assertThat(b.must(job, JobResult.Failed.class).code()).isEqualTo("recovery-target");
+        assertThat(b.must(job, JobResult.Failed.class).code())
+            .isEqualTo(ProblemCode.RECOVERY_TARGET);
       }
       assertThat(b.observe().warnings().toString()).contains("restored with recovery_target_lsn");
       assertThat(b.settings.dataDirectory().resolve("postgresql.auto.conf"))

@@ -12,6 +12,7 @@ import dev.regent.agent.postgres.TestNode;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.agent.postgres.primary.ReservedTimelinesTest;
+import dev.regent.agent.postgres.process.Tool;
 import dev.regent.agent.postgres.process.ToolRunner;
 import dev.regent.agent.postgres.server.DataDirectory;
 import dev.regent.protocol.Revision;
@@ -114,7 +115,7 @@ class BackupCopyTest {
 
   private static void asOsUser(TestNode node, String command) throws JobFailed, IOException {
     ToolRunner helpers = new ToolRunner(node.settings, PostgresFiles.of("postgres"));
-    helpers.run("backup", List.of(command.split(" ", -1)), TestNode.LIMIT);
+    helpers.run(Tool.other("backup"), List.of(command.split(" ", -1)), TestNode.LIMIT);
   }
 
   @Test

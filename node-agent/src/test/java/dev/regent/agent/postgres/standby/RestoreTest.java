@@ -11,6 +11,7 @@ import dev.regent.agent.postgres.TestNode;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.agent.postgres.primary.ReservedTimelinesTest;
+import dev.regent.agent.postgres.process.Tool;
 import dev.regent.agent.postgres.process.ToolRunner;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.SyncRule;
@@ -191,6 +192,6 @@ class RestoreTest {
       command.addAll(List.of("-p", Integer.toString(node.endpoint.port())));
     }
     return new ToolRunner(node.settings, PostgresFiles.of("postgres"))
-        .run(program, command, TestNode.LIMIT);
+        .run(Tool.other(program), command, TestNode.LIMIT);
   }
 }

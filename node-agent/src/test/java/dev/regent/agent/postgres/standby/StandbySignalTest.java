@@ -7,6 +7,7 @@ import dev.regent.agent.os.PostgresFiles;
 import dev.regent.agent.postgres.TestCluster;
 import dev.regent.agent.postgres.TestNode;
 import dev.regent.agent.postgres.layout.Layout;
+import dev.regent.agent.postgres.process.Tool;
 import dev.regent.agent.postgres.process.ToolRunner;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.report.PostgresStatus;
@@ -39,7 +40,7 @@ class StandbySignalTest {
 
       Path backup = a.root.resolve("backup");
       new ToolRunner(a.settings, PostgresFiles.of("postgres"))
-          .run("pg_basebackup", baseBackup(a, backup), TestNode.LIMIT);
+          .run(Tool.PG_BASEBACKUP, baseBackup(a, backup), TestNode.LIMIT);
       assertThat(backup.resolve("PG_VERSION")).exists();
       assertThat(Files.isSymbolicLink(backup.resolve(Layout.SIGNAL))).isFalse();
       assertThat(backup.resolve(Layout.SIGNAL)).doesNotExist();

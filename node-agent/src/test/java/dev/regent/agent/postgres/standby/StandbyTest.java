@@ -191,7 +191,7 @@ public class StandbyTest {
   public static void assertRefused(JobResult result, String code) {
     assertThat(result)
         .isInstanceOfSatisfying(
-            JobResult.Failed.class, failed -> assertThat(failed.code()).isEqualTo(code));
+            JobResult.Failed.class, failed -> assertThat(failed.code().text()).isEqualTo(code));
   }
 
   private static CompletableFuture<Void> insertLater(TestNode node, int row)

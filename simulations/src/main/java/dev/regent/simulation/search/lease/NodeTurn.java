@@ -32,6 +32,7 @@ import dev.regent.protocol.message.Instruction;
 import dev.regent.protocol.message.Message;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.report.PostgresView;
+import dev.regent.protocol.report.ProblemCode;
 import dev.regent.simulation.search.model.DecisionFunctions;
 import dev.regent.simulation.search.model.EntrySequence;
 import dev.regent.simulation.search.model.Participants;
@@ -189,7 +190,7 @@ final class NodeTurn {
       case Job.Promote promote ->
           ask(new GuardCommand.Promote(promote.token()))
               ? new JobResult.Promoted(promote.token(), promote.timeline(), Lsn.ZERO)
-              : new JobResult.Failed("refused", "the guard refused", true);
+              : new JobResult.Failed(ProblemCode.GUARD_REFUSED, "the guard refused", true);
       case Job.Start start -> {
         ask(new GuardCommand.Start(new Launch(List.of(), List.of(), "", "")));
         yield new JobResult.Done();

@@ -1,5 +1,6 @@
 package dev.regent.simulation.world.postgres;
 
+import dev.regent.protocol.report.ProblemCode;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.guard.core.Answer;
@@ -24,7 +25,7 @@ public final class EngineModel {
 
   private static final long START_LIMIT = 1_800 * Nanos.SECOND;
   private static final JobRun.Patience REPLAYING =
-      new JobRun.Patience(10 * Nanos.SECOND, "replay-stands-still");
+      new JobRun.Patience(10 * Nanos.SECOND, ProblemCode.REPLAY_STANDS_STILL);
   private static final long PROMOTE_LIMIT = 30 * Nanos.SECOND;
 
   private final Sim sim;
@@ -103,7 +104,7 @@ public final class EngineModel {
         run,
         (directory, step) -> {
           if (!directory.intact) {
-            step.fail("not-intact", "a rewind did not end; follow rebuilds it", true);
+            step.fail(ProblemCode.NOT_INTACT, "a rewind did not end; follow rebuilds it", true);
             return;
           }
           launch(step, Optional.empty(), () -> awaitRecovery(step, then));
@@ -116,12 +117,12 @@ public final class EngineModel {
             postgres.server().filter(s -> s.answers() && s.isConsistent()).isPresent()
                 || postgres.server().isEmpty(),
         START_LIMIT,
-        "start-timeout",
+        ProblemCode.START_TIMEOUT,
         () -> {
           if (postgres.server().isEmpty()) {
-            run.fail("died-at-start", "it did not start", true);
+            run.fail(ProblemCode.DIED_AT_START, "it did not start", true);
           } else if (!postgres.isInRecovery()) {
-            run.fail("not-in-recovery", "it is out of recovery", true);
+            run.fail(ProblemCode.NOT_IN_RECOVERY, "it is out of recovery", true);
           } else {
             then.run();
           }
@@ -135,7 +136,7 @@ public final class EngineModel {
       return;
     }
     if (postgres.isAnythingLeft()) {
-      run.fail("processes-left", "processes of the old server live", true);
+      run.fail(ProblemCode.PROCESSES_LEFT, "processes of the old server live", true);
       return;
     }
     withDirectory(
@@ -157,7 +158,7 @@ public final class EngineModel {
   private static void answered(JobRun run, Answer answer, Runnable then) {
     switch (answer) {
       case Answer.Done() -> then.run();
-      case Answer.Refused(String reason) -> run.fail("guard-refused", reason, true);
+      case Answer.Refused(String reason) -> run.fail(ProblemCode.GUARD_REFUSED, reason, true);
     }
   }
 
@@ -241,7 +242,7 @@ public final class EngineModel {
 
   private void reserve(Job.Promote job, JobRun run) {
     if (postgres.timeline().next().compareTo(job.timeline()) > 0) {
-      run.fail("timeline-taken", "timeline " + job.timeline() + " is taken here", false);
+      run.fail(ProblemCode.TIMELINE_TAKEN, "timeline " + job.timeline() + " is taken here", false);
       return;
     }
     postgres.reserve(Optional.of(job.timeline()));
@@ -255,7 +256,7 @@ public final class EngineModel {
                     run.until(
                         () -> postgres.server().isPresent() && !postgres.isInRecovery(),
                         PROMOTE_LIMIT,
-                        "promote-timeout",
+                        ProblemCode.PROMOTE_TIMEOUT,
                         () -> closed(job, run))));
   }
 
@@ -266,7 +267,7 @@ public final class EngineModel {
           directory.open = false;
           TimelineId timeline = directory.wal.timeline();
           if (!timeline.equals(job.timeline())) {
-            step.fail("wrong-timeline", "on " + timeline + ", not " + job.timeline(), false);
+            step.fail(ProblemCode.WRONG_TIMELINE, "on " + timeline + ", not " + job.timeline(), false);
           } else {
             step.end(new JobResult.Promoted(job.token(), timeline, directory.wal.begin(timeline)));
           }
@@ -339,6 +340,6 @@ public final class EngineModel {
         .filter(server -> server.phase() == SimPostmaster.Phase.PRIMARY && server.answers())
         .ifPresentOrElse(
             server -> then.accept(server, run),
-            () -> run.fail("not-writable", "it is no primary that answers", true));
+            () -> run.fail(ProblemCode.NOT_PRIMARY, "it is no primary that answers", true));
   }
 }

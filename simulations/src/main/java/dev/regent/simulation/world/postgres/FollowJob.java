@@ -3,6 +3,7 @@ package dev.regent.simulation.world.postgres;
 import dev.regent.agent.engine.Job;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.WalPosition;
+import dev.regent.protocol.report.ProblemCode;
 import dev.regent.simulation.world.base.Nanos;
 import dev.regent.simulation.world.base.Sim;
 import java.util.Optional;
@@ -28,7 +29,7 @@ final class FollowJob {
     }
     SimDirectory own = postgres.directory().get();
     if (!own.systemId.equals(job.upstream().systemId())) {
-      run.fail("wrong-system-id", own.systemId + " here", false);
+      run.fail(ProblemCode.WRONG_SYSTEM_ID, own.systemId + " here", false);
       return;
     }
     withUpstream(job, run, () -> join(job, run, own));
@@ -43,7 +44,7 @@ final class FollowJob {
     } else if (own.fresh) {
       startFollowing(job, run);
     } else if (!own.intact) {
-      permitted(job, run, "not-intact", () -> copy(job, run));
+      permitted(job, run, ProblemCode.NOT_INTACT, () -> copy(job, run));
     } else {
       engine.startAlone(run, () -> joinRunning(job, run, own));
     }
@@ -63,12 +64,12 @@ final class FollowJob {
     Wal theirs = postgres.directoryOf(upstream(job)).orElseThrow().wal;
     WalPosition end = postgres.server().map(SimPostmaster::end).orElseGet(own.wal::flushedEnd);
     if (!theirs.contains(end)) {
-      permitted(job, run, "diverged", () -> converge(job, run, own));
+      permitted(job, run, ProblemCode.DIVERGED, () -> converge(job, run, own));
     } else if (end.timeline().equals(theirs.timeline())
         && !theirs.byteEnd().lsn().isAtLeast(end.lsn())) {
-      permitted(job, run, "ahead", () -> copy(job, run));
+      permitted(job, run, ProblemCode.AHEAD, () -> copy(job, run));
     } else if (!postgres.directoryOf(upstream(job)).orElseThrow().hasWalFrom(end.lsn())) {
-      permitted(job, run, "wal-gone", () -> copy(job, run));
+      permitted(job, run, ProblemCode.WAL_GONE, () -> copy(job, run));
     } else {
       attach(job, run, own);
     }
@@ -178,7 +179,7 @@ final class FollowJob {
                 && postgres.timeline().equals(job.upstream().timeline())
                 && postgres.server().filter(SimPostmaster::isConsistent).isPresent(),
         STREAM_LIMIT,
-        "not-streaming",
+        ProblemCode.NOT_STREAMING,
         then);
   }
 
@@ -191,7 +192,7 @@ final class FollowJob {
         .isPresent();
   }
 
-  private static void permitted(Job.Follow job, JobRun run, String code, Runnable then) {
+  private static void permitted(Job.Follow job, JobRun run, ProblemCode code, Runnable then) {
     if (job.remedy().allowsCopy()) {
       then.run();
     } else {
@@ -212,7 +213,7 @@ final class FollowJob {
           if (found.isPresent()) {
             then.run();
           } else {
-            run.fail("upstream-unreachable", upstream(job) + " is no such primary", true);
+            run.fail(ProblemCode.UPSTREAM_UNREACHABLE, upstream(job) + " is no such primary", true);
           }
         });
   }

@@ -1,6 +1,7 @@
 package dev.regent.simulation.world.postgres;
 
 import dev.regent.agent.engine.JobResult;
+import dev.regent.protocol.report.ProblemCode;
 import dev.regent.simulation.world.base.Life;
 import dev.regent.simulation.world.base.Nanos;
 import dev.regent.simulation.world.base.Sim;
@@ -51,16 +52,16 @@ public final class JobRun {
       return;
     }
     if (cancelled) {
-      fail("cancelled", "cancelled", true);
+      fail(ProblemCode.CANCELLED, "cancelled", true);
     } else if (volume.filter(Volume::isFull).isPresent()) {
-      fail("no-space", "no space is left on the volume", true);
+      fail(ProblemCode.NO_SPACE, "no space is left on the volume", true);
     } else {
       step.run();
     }
   }
 
   /** Waits for something, at most so long; then fails with this code. */
-  void until(BooleanSupplier ready, long limit, String code, Runnable then) {
+  void until(BooleanSupplier ready, long limit, ProblemCode code, Runnable then) {
     poll(ready, sim.now() + limit, () -> fail(code, code + " within its limit", true), then);
   }
 
@@ -81,7 +82,7 @@ public final class JobRun {
   }
 
   /** How long something may stand still, and the code of the failure after that. */
-  record Patience(long nanos, String code) {}
+  record Patience(long nanos, ProblemCode code) {}
 
   /** Waits for something, and goes on in one way or the other. */
   void poll(BooleanSupplier ready, long end, Runnable otherwise, Runnable then) {
@@ -98,7 +99,7 @@ public final class JobRun {
     end(new JobResult.Done());
   }
 
-  void fail(String code, String message, boolean retry) {
+  void fail(ProblemCode code, String message, boolean retry) {
     end(new JobResult.Failed(code, message, retry));
   }
 

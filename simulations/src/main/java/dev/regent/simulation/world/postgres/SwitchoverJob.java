@@ -3,6 +3,7 @@ package dev.regent.simulation.world.postgres;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.protocol.Lsn;
+import dev.regent.protocol.report.ProblemCode;
 import dev.regent.simulation.world.base.Nanos;
 import dev.regent.simulation.world.base.Sim;
 import java.util.Optional;
@@ -34,7 +35,9 @@ final class SwitchoverJob {
         .flatMap(directory -> directory.shutDownAt)
         .ifPresentOrElse(
             end -> run.end(new JobResult.Stopped(end)),
-            () -> run.fail("not-shut-down", "it ended before its shutdown checkpoint", false));
+            () ->
+                run.fail(
+                    ProblemCode.NOT_SHUT_DOWN, "it ended before its shutdown checkpoint", false));
   }
 
   private void stop(Job.StopForSwitchover job, JobRun run) {
@@ -45,7 +48,7 @@ final class SwitchoverJob {
                 run,
                 (server, step) -> {
                   if (server.sender(job.target()).isEmpty()) {
-                    step.fail("target-lags", job.target() + " does not stream", true);
+                    step.fail(ProblemCode.TARGET_LAGS, job.target() + " does not stream", true);
                     return;
                   }
                   postgres.directory().ifPresent(directory -> directory.open = false);
@@ -76,7 +79,7 @@ final class SwitchoverJob {
 
   private void ended(JobRun run, SimPostmaster server, Lsn end) {
     if (server.life().isEnded()) {
-      run.fail("not-shut-down", "it ended before its shutdown checkpoint", false);
+      run.fail(ProblemCode.NOT_SHUT_DOWN, "it ended before its shutdown checkpoint", false);
     } else {
       postgres.stopped(server);
       postgres.directory().ifPresent(directory -> directory.shutDownAt = Optional.of(end));
@@ -86,9 +89,11 @@ final class SwitchoverJob {
 
   private void boundReached(Job.StopForSwitchover job, JobRun run) {
     if (job.immediateOnBound()) {
-      engine.kill(run, () -> run.fail("stopped-immediately", "killed after " + job.bound(), false));
+      engine.kill(
+          run,
+          () -> run.fail(ProblemCode.STOPPED_IMMEDIATELY, "killed after " + job.bound(), false));
     } else {
-      run.fail("stop-bound", "it did not stop within " + job.bound(), true);
+      run.fail(ProblemCode.STOP_BOUND, "it did not stop within " + job.bound(), true);
     }
   }
 }

@@ -12,7 +12,7 @@ import dev.regent.agent.cli.syntax.CommonOptions;
 import dev.regent.agent.cli.syntax.Option;
 import dev.regent.agent.cli.syntax.Syntax;
 import dev.regent.agent.cli.terminal.Units;
-import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.report.WarningCode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -108,7 +108,7 @@ public final class RestartCommand extends DatabaseCommand {
 
   private static boolean isPending(JsonObject node) {
     return node.objects("warnings").stream()
-        .anyMatch(warning -> warning.shown("code").equals(NodeReport.Warning.PENDING_RESTART));
+        .anyMatch(warning -> warning.shown("code").equals(WarningCode.PENDING_RESTART.text()));
   }
 
   /** The steps while they are done, each of which begins when the one before it is finished. */

@@ -4,6 +4,7 @@ import dev.regent.agent.cli.client.ApiRevision;
 import dev.regent.agent.cli.client.ClusterClient;
 import dev.regent.agent.cli.client.JsonObject;
 import dev.regent.agent.cli.command.change.CompletionWaiter;
+import dev.regent.protocol.report.WarningCode;
 import java.util.List;
 import java.util.Optional;
 
@@ -34,7 +35,7 @@ record LocalOverrides(ClusterClient nodes, String path) {
       arrived += hasArrived(status.get(), change) ? 1 : 0;
     }
     return status
-        .map(last -> SettingsDifferences.warnings(last, List.of("local-override")))
+        .map(last -> SettingsDifferences.warnings(last, List.of(WarningCode.LOCAL_OVERRIDE)))
         .orElse(List.of());
   }
 

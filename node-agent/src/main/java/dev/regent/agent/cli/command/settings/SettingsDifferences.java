@@ -8,13 +8,19 @@ import dev.regent.agent.cli.client.JsonObject;
 import dev.regent.agent.cli.command.DatabaseCommand;
 import dev.regent.agent.cli.syntax.CommonOptions;
 import dev.regent.agent.cli.syntax.Syntax;
+import dev.regent.protocol.report.WarningCode;
 import java.util.List;
 import java.util.Optional;
 
 /** {@code regent settings diff}: where something else is in force than what was set, and why. */
 final class SettingsDifferences extends DatabaseCommand {
-  private static final List<String> CODES =
-      List.of("pending-restart", "settings", "local-override", "ignored-settings", "pg-hba");
+  private static final List<WarningCode> CODES =
+      List.of(
+          WarningCode.PENDING_RESTART,
+          WarningCode.SETTINGS,
+          WarningCode.LOCAL_OVERRIDE,
+          WarningCode.IGNORED_SETTINGS,
+          WarningCode.PG_HBA);
 
   SettingsDifferences() {
     super(
@@ -47,11 +53,12 @@ final class SettingsDifferences extends DatabaseCommand {
   }
 
   /** Returns a line for each of the nodes' warnings that has one of these codes. */
-  static List<String> warnings(JsonObject status, List<String> codes) {
+  static List<String> warnings(JsonObject status, List<WarningCode> codes) {
+    List<String> texts = codes.stream().map(WarningCode::text).toList();
     return status.objects("nodes").stream()
         .flatMap(node ->
             node.objects("warnings").stream()
-                .filter(warning -> codes.contains(warning.shown("code")))
+                .filter(warning -> texts.contains(warning.shown("code")))
                 .map(warning -> node.shown("node") + ": " + warning.shown("message")))
         .toList();
   }

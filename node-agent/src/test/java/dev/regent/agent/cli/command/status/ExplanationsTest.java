@@ -7,6 +7,8 @@ import dev.regent.agent.cli.ExitCodes;
 import dev.regent.agent.cli.command.status.Explanations.Explanation;
 import dev.regent.controller.role.Reason;
 import dev.regent.protocol.event.RevokeReason;
+import dev.regent.protocol.report.ProblemCode;
+import dev.regent.protocol.report.WarningCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,28 +21,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Whoever meets a code finds what it means; and nothing is explained that no longer exists. */
+/** Every code that a user can meet is explained, and no other. */
 class ExplanationsTest {
   private static final Path DOCUMENT = Path.of("../docs/codes.md");
 
-  /** Where the code that makes a problem, a warning, a refusal or a phase has its name. */
+  /** The places in the sources where a refusal or a phase gets its code. */
   private static final List<Pattern> GIVEN =
-      Stream.of(
-              "(?:JobFailed\\s*\\.(?:retry|stop)|JobResult\\.Failed)\\(\\s*%s",
-              "requirePermission\\(\\s*job,\\s*%s",
-              "(?:warnings\\(?\\)?\\s*\\.set|[^.\\w]tell|turn\\.warn)\\(\\s*%s",
-              "String (?:WARNING|GATE|NOT_PROMOTED|OTHER_SITE|"
-                  + "MENDED|NOT_STREAMING|NOT_WRITABLE|CANNOT_SERVE|STOPPING|PENDING_RESTART|"
-                  + "VOLUME_FULL|NO_WATCHDOG|LOCAL_OVERRIDE) = %s",
-              "\\berror\\(\\s*\\d+,\\s*%s",
-              "super\\(\\s*%s",
-              "new (?:Roles|PhaseView)\\(\\s*%s")
+      Stream.of("\\berror\\(\\s*\\d+,\\s*%s", "new (?:Roles|PhaseView)\\(\\s*%s")
           .map(place -> Pattern.compile(place.formatted("\"([a-z-]+)\"")))
           .toList();
-
-  /** PostgreSQL's programs: each can fail and hang. */
-  private static final Pattern PROGRAM =
-      Pattern.compile("helpers\\(\\)\\s*\\.run(?:Beside)?\\(\\s*\"(\\w+)\"");
 
   @Test
   void everyCodeOfTheProductIsExplainedAndNoOther() throws IOException {
@@ -82,6 +71,8 @@ class ExplanationsTest {
 
   private static Set<String> given() throws IOException {
     Set<String> codes = new TreeSet<>();
+    Stream.of(ProblemCode.values()).map(ProblemCode::text).forEach(codes::add);
+    Stream.of(WarningCode.values()).map(WarningCode::text).forEach(codes::add);
     Stream.of(Reason.values(), RevokeReason.values())
         .flatMap(Stream::of)
         .map(one -> one.name().toLowerCase(Locale.ROOT).replace('_', '-'))
@@ -92,11 +83,6 @@ class ExplanationsTest {
           String text = Files.readString(file);
           GIVEN.forEach(place ->
               place.matcher(text).results().map(found -> found.group(1)).forEach(codes::add));
-          PROGRAM
-              .matcher(text)
-              .results()
-              .map(found -> found.group(1))
-              .forEach(name -> codes.addAll(List.of(name + "-failed", name + "-timeout")));
         }
       }
     }

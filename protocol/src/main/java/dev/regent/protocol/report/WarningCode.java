@@ -1,0 +1,65 @@
+package dev.regent.protocol.report;
+
+/**
+ * The conditions that an operator should fix before they cause harm. {@code explanations.conf}
+ * explains each. Reports carry the text, as for a {@link ProblemCode}.
+ */
+public enum WarningCode {
+  ARCHIVING("archiving"),
+  CANNOT_SERVE("cannot-serve"),
+  CERTIFICATE("certificate"),
+  CONFIGURATION("configuration"),
+  COPY_PROGRAM("copy-program"),
+  GUARD("guard"),
+  HOOK("hook"),
+  HOST_NAMES("host-names"),
+  IDLE_SLOT("idle-slot"),
+  IGNORED_SETTINGS("ignored-settings"),
+  JOURNAL_WENT_BACK("journal-went-back"),
+  LEDGER_WENT_BACK("ledger-went-back"),
+  LOCAL_OVERRIDE("local-override"),
+  LOGIN_REFUSED("login-refused"),
+  MOUNT_POINT("mount-point"),
+  NO_LOGICAL_ANCHOR("no-logical-anchor"),
+  NO_WATCHDOG("no-watchdog"),
+  NODE_ADDRESS("node-address"),
+  NOT_DELAYED("not-delayed"),
+  NOT_WRITABLE("not-writable"),
+  OTHER_SITE("other-site"),
+  PENDING_RESTART("pending-restart"),
+  PG_HBA("pg-hba"),
+  PGBOUNCER("pgbouncer"),
+  POSTGRES_TLS("postgres-tls"),
+  READERS_ADDRESS("readers-address"),
+  RECOVERY_TARGET("recovery-target"),
+  REFRESHCONF("refreshconf"),
+  REWIND_FAILED("rewind-failed"),
+  ROLES("roles"),
+  SETTINGS("settings"),
+  SLOTS_DROPPED("slots-dropped"),
+  SLOTS_MISSING("slots-missing"),
+  SLOW_START("slow-start"),
+  STOPPING("stopping"),
+  SUBSCRIBER_AHEAD("subscriber-ahead"),
+  UNLINKED("unlinked"),
+  UNSIGNED_SETTINGS("unsigned-settings"),
+  VIP("vip"),
+  VOLUME_FULL("volume-full"),
+  VOTER_WENT_BACK("voter-went-back");
+
+  private final String text;
+
+  WarningCode(String text) {
+    this.text = text;
+  }
+
+  /** Returns the code as it appears in reports, the API and the manual. */
+  public String text() {
+    return text;
+  }
+
+  @Override
+  public String toString() {
+    return text;
+  }
+}
