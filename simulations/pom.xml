@@ -14,6 +14,11 @@
   <name>Regent: simulations</name>
   <description>the simulator, the lab on real hosts and the benchmarks</description>
 
+  <properties>
+    <!-- The simulator runs long enough to profit from the optimizing compiler. -->
+    <regent.test.jit/>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.regent</groupId>

@@ -51,16 +51,14 @@ class CellSystemTest {
   }
 
   @Test
-  void anotherOneLeadsSoonAfterTheLeaderIsGoneWhateverTheMembershipThinks() {
+  void anotherVoterLeadsAfterTheLeaderIsGone() {
     nodes.startAll();
     LocalNodes.await(
         () -> nodes.state(Cells.A).reachable().equals(List.of(Cells.A, Cells.B, Cells.W)));
     NodeId gone = nodes.leader().orElseThrow();
     nodes.stop(gone);
-    long start = System.nanoTime();
     LocalNodes.await(() -> nodes.leader().filter(leader -> !leader.equals(gone)).isPresent());
-    Duration took = Duration.ofNanos(System.nanoTime() - start);
-    System.out.printf("MEASURED another leader %d ms after the first%n", took.toMillis());
+
     NodeId left = nodes.any();
     LocalNodes.await(() -> !nodes.state(left).reachable().contains(gone));
   }
@@ -103,20 +101,21 @@ class CellSystemTest {
 
   @Test
   void aReturningPeerIsReachedAgain() throws Exception {
-    timeToReachAReturningPeer();
+    timeToReachAReturningPeer(1);
   }
 
   @Test
   @Tag("benchmark")
   void aReturningPeerIsReachedSoon() throws Exception {
-    assertThat(timeToReachAReturningPeer()).isLessThan(Duration.ofSeconds(3));
+    assertThat(timeToReachAReturningPeer(60)).isLessThan(Duration.ofSeconds(3));
   }
 
-  private Duration timeToReachAReturningPeer() throws Exception {
+  /** The peer stays away while that many messages are sent to it, ten in each second. */
+  private Duration timeToReachAReturningPeer(int lostMessages) throws Exception {
     nodes.startAll();
     nodes.stop(Cells.A);
     Router router = nodes.system(Cells.W).router();
-    for (int i = 0; i < 60; i++) {
+    for (int i = 0; i < lostMessages; i++) {
       router.send(toAgentOfA(i));
       Thread.sleep(100);
     }

@@ -22,7 +22,6 @@ import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -94,15 +93,13 @@ class SecuredCellTest {
   }
 
   @Test
-  void theNodesAgreeAndAnotherOneLeadsAsSoonAsInAnOpenCell() {
+  void theNodesAgreeAndAnotherVoterLeadsAfterTheLeaderIsGone() {
     nodes.startAll();
     LocalNodes.await(() -> nodes.state(Cells.A).reachable().size() == 3);
     NodeId gone = nodes.leader().orElseThrow();
     nodes.stop(gone);
-    long start = System.nanoTime();
     LocalNodes.await(() -> nodes.leader().filter(leader -> !leader.equals(gone)).isPresent());
-    Duration took = Duration.ofNanos(System.nanoTime() - start);
-    System.out.printf("MEASURED another leader %d ms after the first%n", took.toMillis());
+
     nodes.start(gone);
     LocalNodes.await(() -> nodes.leader().isPresent());
   }

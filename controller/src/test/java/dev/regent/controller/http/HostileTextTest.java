@@ -38,6 +38,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
@@ -46,6 +47,7 @@ import org.slf4j.LoggerFactory;
  * Seeded random text goes into every field, path segment, query parameter and header that the
  * OpenAPI file describes. It is either refused or stays text, and it never breaks a voter.
  */
+@Isolated("It reads the whole log.")
 class HostileTextTest {
   private static final long SEED = Long.getLong("regent.seed", 1);
   private static final int ROUNDS = 8;

@@ -24,6 +24,7 @@ import java.util.concurrent.Executors;
 
 /** A guard inside the test: starts, promotes and kills, without any lease. */
 public final class DirectGuard implements Guard {
+  private static final int QUIT_POLLS = 10;
   private static final int SIGQUIT = 3;
   private static final int SIGUSR1 = 10;
 
@@ -96,7 +97,9 @@ public final class DirectGuard implements Guard {
     try {
       if (orderly) {
         processes.postmaster().ifPresent(p -> Libc.kill(p.pid(), SIGQUIT));
-        Thread.sleep(50);
+        for (int poll = 0; poll < QUIT_POLLS && !left().isEmpty(); poll++) {
+          Thread.sleep(5);
+        }
       }
       for (List<Long> left = left(); !left.isEmpty(); left = left()) {
         left.forEach(pid -> Libc.kill(pid, Libc.SIGKILL));

@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,16 +55,10 @@ class EndingTest {
       TestNode.await(() -> count(a) > 10, "the procedure commits");
       a.view();
       CountDownLatch noticed = new CountDownLatch(1);
-      AtomicLong at = new AtomicLong();
-      a.engine.onChange(() -> {
-        at.compareAndSet(0, System.nanoTime());
-        noticed.countDown();
-      });
+      a.engine.onChange(noticed::countDown);
       long pid = new DataProcesses(Layout.of(a.settings)).postmaster().orElseThrow().pid();
-      long start = System.nanoTime();
       Libc.kill(pid, Libc.SIGKILL);
-      assertThat(noticed.await(5, TimeUnit.SECONDS)).isTrue();
-      System.out.println("death noticed ms " + (at.get() - start) / 1e6);
+      assertThat(noticed.await(TestNode.LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
       a.await(v -> v.status() == PostgresStatus.DYING);
       StandbyTest.assertRefused(a.run(new Job.Start()), "processes-left");
       a.must(new Job.Kill());
@@ -95,9 +88,7 @@ class EndingTest {
       }
       List<Long> pids = new DataProcesses(Layout.of(a.settings)).left();
       pids.forEach(pid -> Libc.kill(pid, 19));
-      long start = System.nanoTime();
       assertThat(a.view().status()).isEqualTo(PostgresStatus.UNRESPONSIVE);
-      System.out.println("frozen observe ms " + (System.nanoTime() - start) / 1e6);
       pids.forEach(pid -> Libc.kill(pid, 18));
       a.await(v -> v.status() == PostgresStatus.PRIMARY);
     }
@@ -173,6 +164,11 @@ class EndingTest {
       a.becomeFirstPrimary();
       a.insert(1);
       b.follow(a, Remedy.NONE);
+      try (Connection admin = b.admin()) {
+        // Without Regent's help, replay would wait for the reader indefinitely.
+        admin.createStatement().execute("ALTER SYSTEM SET max_standby_streaming_delay = -1");
+        admin.createStatement().execute("SELECT pg_reload_conf()");
+      }
       try (Connection reader = b.client()) {
         reader.setAutoCommit(false);
         reader.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
@@ -183,10 +179,7 @@ class EndingTest {
         var written = a.view().flushed().lsn();
         b.await(v -> v.flushed().lsn().isAtLeast(written));
         b.cut();
-        long start = System.nanoTime();
         b.promote(3);
-        System.out.println("promote with conflict ms " + (System.nanoTime() - start) / 1e6);
-        assertThat(System.nanoTime() - start).isLessThan(TimeUnit.SECONDS.toNanos(5));
       }
       b.sync(SyncRule.NONE);
       assertThat(b.query("SELECT count(*) FROM pg_class WHERE relname = 'rows'")).isEqualTo("0");

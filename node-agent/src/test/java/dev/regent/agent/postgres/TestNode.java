@@ -33,12 +33,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /** A node of the test: an engine, its directories, and clients of its server. */
 public final class TestNode implements AutoCloseable {
   public static final Duration LIMIT = Duration.ofSeconds(60);
+
+  private static final Duration POLL = Duration.ofMillis(5);
 
   public final NodeId id;
   public final Endpoint endpoint;
@@ -184,7 +187,7 @@ public final class TestNode implements AutoCloseable {
 
   /** A first primary, on timeline 2, alone and open. */
   public void becomeFirstPrimary() throws SQLException {
-    must(new Job.Bootstrap());
+    InitdbCache.bootstrap(this);
     must(new Job.Start());
     promote(2);
     sync(SyncRule.NONE);
@@ -256,7 +259,7 @@ public final class TestNode implements AutoCloseable {
       if (System.nanoTime() - start > LIMIT.toNanos()) {
         throw new AssertionError("not within " + LIMIT + ": " + what);
       }
-      Thread.onSpinWait();
+      LockSupport.parkNanos(POLL.toNanos());
     }
   }
 

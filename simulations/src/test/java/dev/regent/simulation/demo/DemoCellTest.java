@@ -117,6 +117,7 @@ class DemoCellTest {
    * Another node at each step; {@code ./regent demo --drill --only killed-at-step} has them all.
    */
   @Test
+  @Tag("crashes")
   void survivesTheLossOfANodeAtEachStepOfAFailover() {
     List<Fault> all = Faults.steps();
     assertPassed(

@@ -53,9 +53,7 @@ public class RejoinTest {
       assertThat(rows(a)).isEqualTo("1,2");
       assertThat(a.observe().directoryIntact()).isTrue();
 
-      long start = System.nanoTime();
       a.follow(b, Remedy.REWIND);
-      System.out.println("rewind job ms " + (System.nanoTime() - start) / 1e6);
       assertThat(rows(a)).isEqualTo("1,3");
       assertThat(a.view().flushed().timeline()).isEqualTo(new TimelineId(3));
       assertThat(a.observe().directoryIntact()).isTrue();
@@ -284,12 +282,10 @@ public class RejoinTest {
         a.insert(row);
       }
       a.await(v -> v.walSenders().stream().anyMatch(s -> s.state().equals("streaming")));
-      long start = System.nanoTime();
       JobResult.Stopped stopped =
           a.must(
               new Job.StopForSwitchover(b.id, Duration.ofSeconds(5), false),
               JobResult.Stopped.class);
-      System.out.println("switchover stop ms " + (System.nanoTime() - start) / 1e6);
       assertThat(a.view().status()).isEqualTo(PostgresStatus.STOPPED);
       assertThat(a.run(new Job.StopForSwitchover(b.id, Duration.ofSeconds(5), false)))
           .as("asked again, by another daemon")
@@ -301,9 +297,7 @@ public class RejoinTest {
       b.sync(SyncRule.NONE);
       b.must(new Job.Open());
       b.insert(100);
-      start = System.nanoTime();
       a.follow(b, Remedy.NONE);
-      System.out.println("rejoin after switchover ms " + (System.nanoTime() - start) / 1e6);
       assertThat(a.query("SELECT count(*) FROM rows")).isEqualTo("51");
     }
   }

@@ -15,6 +15,7 @@ import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.report.PostgresView;
 import dev.regent.protocol.report.ServerInfo;
 import java.sql.Connection;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -124,6 +125,16 @@ public class StandbyTest {
 
   @Test
   void theRuleIsInForceAndRelaxingReleasesAWaitingCommit() throws Exception {
+    timeToRelaxTheRule();
+  }
+
+  @Test
+  @Tag("benchmark")
+  void relaxingTheRuleIsQuick() throws Exception {
+    assertThat(timeToRelaxTheRule()).isLessThan(Duration.ofMillis(500));
+  }
+
+  private static Duration timeToRelaxTheRule() throws Exception {
     try (TestCluster cluster = new TestCluster("a", "b")) {
       TestNode a = cluster.get(0);
       TestNode b = cluster.get(1);
@@ -138,10 +149,9 @@ public class StandbyTest {
       TestNode.await(() -> isWaiting(a), "the commit waits");
       long start = System.nanoTime();
       a.sync(SyncRule.NONE);
-      long done = System.nanoTime();
-      waiting.get(5, TimeUnit.SECONDS);
-      System.out.println("relax job ms " + (done - start) / 1e6);
-      assertThat(done - start).isLessThan(TimeUnit.MILLISECONDS.toNanos(500));
+      Duration took = Duration.ofNanos(System.nanoTime() - start);
+      waiting.get(TestNode.LIMIT.toSeconds(), TimeUnit.SECONDS);
+      return took;
     }
   }
 

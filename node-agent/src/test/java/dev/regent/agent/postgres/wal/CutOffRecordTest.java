@@ -23,8 +23,18 @@ class CutOffRecordTest {
   private static final Duration QUICK = Duration.ofSeconds(5);
 
   @Test
-  @DisplayName("{a} | {b, c}: b is promoted at once, and c follows it as it is")
+  @DisplayName("{a} | {b, c}: b is promoted, and c follows it as it is")
   void aRecordThatWasCutOffHoldsUpNothing() throws Exception {
+    timeToPromoteAfterACutOffRecord();
+  }
+
+  @Test
+  @Tag("benchmark")
+  void thePromotionDoesNotWaitForTheRestOfTheRecord() throws Exception {
+    assertThat(timeToPromoteAfterACutOffRecord()).isLessThan(QUICK);
+  }
+
+  private static Duration timeToPromoteAfterACutOffRecord() throws Exception {
     try (TestCluster cluster = new TestCluster("a", "b", "c")) {
       TestNode a = cluster.get(0);
       TestNode b = cluster.get(1);
@@ -38,12 +48,13 @@ class CutOffRecordTest {
 
       long start = System.nanoTime();
       b.promote(3);
-      assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(QUICK);
+      Duration took = Duration.ofNanos(System.nanoTime() - start);
       b.sync(SyncRule.NONE);
       b.must(new Job.Open());
       b.insert(1);
       c.follow(b, Remedy.NONE);
       assertThat(RejoinTest.rows(c)).isEqualTo("1");
+      return took;
     }
   }
 
