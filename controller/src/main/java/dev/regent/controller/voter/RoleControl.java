@@ -118,7 +118,7 @@ final class RoleControl {
    */
   private static void handOver(Turn turn, NodeId to) {
     Leadership.Leading leading = (Leadership.Leading) turn.leadership();
-    turn.note(Effect.Level.INFO, "hand over the lead to=" + to);
+    turn.note(Effect.Level.INFO, "Transferring the coordinator role to " + to);
     turn.rest(turn.now().plus(turn.setup().election().electionTimeout().multipliedBy(3)));
     turn.send(to, new Message.HandOver(leading.term()));
   }

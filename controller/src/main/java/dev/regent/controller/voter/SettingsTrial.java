@@ -49,7 +49,7 @@ final class SettingsTrial {
         ? Optional.empty()
         : refuse(
             CommandResult.Kind.UNFIT,
-            "nothing was changed: %s did not say within %d s whether its PostgreSQL accepts this"
+            "nothing was changed: %s did not report within %d s whether its PostgreSQL accepts this"
                 .formatted(missing, PATIENCE.toSeconds()));
   }
 

@@ -265,7 +265,7 @@ class L8ShieldTest {
     for (int millis = 0; millis < 1_000 && cell.of(Given.W).isLeading(); millis++) {
       cell.run(Duration.ofMillis(1));
     }
-    assertThat(notes(cell)).contains("hand over the lead to=a");
+    assertThat(notes(cell)).contains("Transferring the coordinator role to a");
     return cell;
   }
 

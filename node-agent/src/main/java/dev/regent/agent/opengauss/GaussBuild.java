@@ -1,11 +1,11 @@
 package dev.regent.agent.opengauss;
 
-import dev.regent.agent.postgres.process.Tool;
-import dev.regent.protocol.report.ProblemCode;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.process.Tool;
 import dev.regent.agent.postgres.server.ControlFile;
 import dev.regent.protocol.SyncRule;
+import dev.regent.protocol.report.ProblemCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.nio.file.PathMatcher;
@@ -77,7 +77,7 @@ record GaussBuild(GaussServer server, GaussConfig config, GaussRecovery recovery
         || !ControlFile.systemIdOf(server.files(), side).equals(Optional.of(upstream.systemId()))) {
       throw JobFailed.retry(
           ProblemCode.GS_CTL_FAILED,
-          "gs_ctl build reported success, and %s is no whole copy of %s"
+          "gs_ctl build reported success, but %s is not a complete copy of %s"
               .formatted(side, upstream.node()));
     }
     requireNoTablespace(side);
@@ -135,7 +135,8 @@ record GaussBuild(GaussServer server, GaussConfig config, GaussRecovery recovery
     if (!server.files().holdsOnly(directory.resolve("pg_tblspc"))) {
       throw JobFailed.stop(
           ProblemCode.BUILD_BY_HAND,
-          "the database has tablespaces; during a pause: gs_ctl build -D " + server.data());
+          "a database with tablespaces must be rebuilt by hand; pause, then run gs_ctl build -D "
+              + server.data());
     }
   }
 }

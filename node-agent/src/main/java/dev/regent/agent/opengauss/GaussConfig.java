@@ -1,12 +1,12 @@
 package dev.regent.agent.opengauss;
 
-import dev.regent.protocol.report.ProblemCode;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.process.Libc;
 import dev.regent.agent.sql.Quote;
 import dev.regent.agent.sql.Sql;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.SyncRule;
+import dev.regent.protocol.report.ProblemCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -83,7 +83,8 @@ record GaussConfig(GaussServer server, GaussLinks links, Gsql sql) {
       reload();
       if (!server.waits().until(() -> has(wanted), GaussServer.STEP, RELOAD_LIMIT)) {
         throw JobFailed.retry(
-            ProblemCode.SETTING_OVERRIDDEN, "after a reload openGauss does not have " + wanted);
+            ProblemCode.SETTING_OVERRIDDEN,
+            "these settings are not in effect after a reload: " + wanted);
       }
     }
   }
@@ -139,7 +140,9 @@ record GaussConfig(GaussServer server, GaussLinks links, Gsql sql) {
     if (!server
         .waits()
         .until(() -> !sql.row(loaded).equals(before), GaussServer.STEP, RELOAD_LIMIT)) {
-      throw JobFailed.retry(ProblemCode.RELOAD_TIMEOUT, "openGauss has not read its files since " + before);
+      throw JobFailed.retry(
+          ProblemCode.RELOAD_TIMEOUT,
+          "openGauss did not reload its configuration; the last reload was at " + before);
     }
   }
 }

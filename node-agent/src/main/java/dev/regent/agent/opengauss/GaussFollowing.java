@@ -1,12 +1,12 @@
 package dev.regent.agent.opengauss;
 
-import dev.regent.protocol.report.ProblemCode;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.job.Waits;
 import dev.regent.agent.postgres.server.ControlFile;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.SystemId;
+import dev.regent.protocol.report.ProblemCode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -60,7 +60,7 @@ final class GaussFollowing {
       tried = Optional.empty();
       throw JobFailed.retry(
           ProblemCode.NOT_STREAMING,
-          "no WAL of term %s from %s: %s"
+          "no WAL of term %s has arrived from %s: %s"
               .formatted(upstream.timeline(), upstream.node(), look.detail()));
     }
     server.directory().markIntact();
@@ -71,7 +71,7 @@ final class GaussFollowing {
     if (!config.links().has(upstream.node())) {
       throw JobFailed.retry(
           ProblemCode.UNKNOWN_SERVER,
-          upstream.node() + " was none of the data-nodes in cluster.conf when this daemon started");
+          upstream.node() + " was not a data node in cluster.conf when this daemon started");
     }
     if (!server.directory().isAbsent()) {
       server.directory().requireOurs();

@@ -100,7 +100,7 @@ final class GaussObserver implements AutoCloseable {
           server.processes().left().isEmpty() ? PostgresStatus.STOPPED : PostgresStatus.DYING);
     }
     if (now.equals(life)) {
-      LOG.warn("observation failed reason={}", why);
+      LOG.warn("The health check of the server failed: {}", why);
       return only(PostgresStatus.UNRESPONSIVE);
     }
     return only(PostgresStatus.STARTING).recovering(ProcessWork.of(now.get().pid()));

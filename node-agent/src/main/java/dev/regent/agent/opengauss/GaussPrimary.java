@@ -1,6 +1,5 @@
 package dev.regent.agent.opengauss;
 
-import dev.regent.protocol.report.ProblemCode;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.guard.ServerKind;
@@ -9,7 +8,7 @@ import dev.regent.agent.postgres.job.Waits;
 import dev.regent.agent.sql.Sql;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.WalPosition;
-import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.report.ProblemCode;
 import dev.regent.protocol.text.DurationFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -52,13 +51,14 @@ record GaussPrimary(GaussServer server, GaussConfig config, GaussRecovery recove
     if (!inTime) {
       throw JobFailed.retry(
           ProblemCode.NOT_PROMOTED,
-          "told to promote %d s ago, and is no writable primary; gs_ctl query says %s"
+          "openGauss is still not writable %d s after its promotion; gs_ctl query reports %s"
               .formatted(PROMOTION_LIMIT.toSeconds(), server.query()));
     }
     WalPosition end = look().replayed();
     if (!end.timeline().equals(job.timeline())) {
       throw JobFailed.stop(
-          ProblemCode.WRONG_TIMELINE, "promoted with term " + end.timeline() + ", not " + job.timeline());
+          ProblemCode.WRONG_TIMELINE,
+          "promoted with term " + end.timeline() + ", not " + job.timeline());
     }
     config.apply(_ -> true, job.initial());
     return new JobResult.Promoted(job.token(), job.timeline(), end.lsn());
@@ -76,7 +76,8 @@ record GaussPrimary(GaussServer server, GaussConfig config, GaussRecovery recove
       checkpoint();
       Lsn written = GaussLook.written(config.sql());
       if (!server.waits().until(() -> haveAllSent(written), GaussServer.STEP, SENDER_LIMIT)) {
-        throw JobFailed.retry(ProblemCode.WALSENDERS_STUCK, "a walsender did not send up to " + written);
+        throw JobFailed.retry(
+            ProblemCode.WALSENDERS_STUCK, "a WAL sender has not sent the WAL up to " + written);
       }
     }
     return new JobResult.SyncInForce(job.revision(), job.rule(), GaussLook.written(config.sql()));
@@ -104,7 +105,8 @@ record GaussPrimary(GaussServer server, GaussConfig config, GaussRecovery recove
     if (!server.stop(job.bound())) {
       if (!job.immediateOnBound()) {
         throw JobFailed.retry(
-            ProblemCode.STOP_BOUND, "openGauss did not stop within " + DurationFormat.of(job.bound()));
+            ProblemCode.STOP_BOUND,
+            "openGauss did not stop within " + DurationFormat.of(job.bound()));
       }
       recovery.kill();
       throw JobFailed.stop(
@@ -116,7 +118,8 @@ record GaussPrimary(GaussServer server, GaussConfig config, GaussRecovery recove
             .order(ByteOrder.nativeOrder());
     int state = control.getInt(ServerKind.OPENGAUSS.stateOffset());
     if (state != SHUT_DOWN) {
-      throw JobFailed.stop(ProblemCode.NOT_SHUT_DOWN, "after the stop pg_control has the state " + state);
+      throw JobFailed.stop(
+          ProblemCode.NOT_SHUT_DOWN, "openGauss did not shut down cleanly; its state is " + state);
     }
     // A standby's position is the end of a record: past the checkpoint's start it has all of it.
     return new JobResult.Stopped(new Lsn(control.getLong(CHECKPOINT_OFFSET) + 1));
@@ -142,7 +145,7 @@ record GaussPrimary(GaussServer server, GaussConfig config, GaussRecovery recove
     if (!look.isPrimary()) {
       throw JobFailed.retry(
           ProblemCode.NOT_PRIMARY,
-          "%s is no writable Primary; its role is %s"
+          "%s is not a writable primary; its role is %s"
               .formatted(server.settings().node(), look.role()));
     }
   }

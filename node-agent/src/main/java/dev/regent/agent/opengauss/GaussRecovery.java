@@ -1,12 +1,12 @@
 package dev.regent.agent.opengauss;
 
-import dev.regent.protocol.report.ProblemCode;
 import dev.regent.agent.guard.Guard;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.job.Waits;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.SyncRule;
+import dev.regent.protocol.report.ProblemCode;
 import dev.regent.protocol.text.DurationFormat;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,7 +28,8 @@ record GaussRecovery(GaussServer server, GaussConfig config, Guard guard) {
 
   void startAlone() throws JobFailed, IOException {
     if (!server.directory().isIntact()) {
-      throw JobFailed.retry(ProblemCode.NOT_INTACT, "the copy in " + server.data() + " has not streamed yet");
+      throw JobFailed.retry(
+          ProblemCode.NOT_INTACT, "the copy in " + server.data() + " has not streamed yet");
     }
     start(_ -> false);
     exhaust();
@@ -41,7 +42,9 @@ record GaussRecovery(GaussServer server, GaussConfig config, Guard guard) {
       launch(sources);
     }
     if (!server.waits().until(this::answers, START_STEP, PATIENCE)) {
-      throw JobFailed.retry(ProblemCode.START_TIMEOUT, "no answer yet; gs_ctl query says " + server.query());
+      throw JobFailed.retry(
+          ProblemCode.START_TIMEOUT,
+          "openGauss does not answer yet; gs_ctl query reports " + server.query());
     }
     requireRecovery();
   }
@@ -141,7 +144,8 @@ record GaussRecovery(GaussServer server, GaussConfig config, Guard guard) {
   private void requireRecovery() throws JobFailed, IOException {
     if (!GaussLook.ask(config.sql()).inRecovery()) {
       throw JobFailed.stop(
-          ProblemCode.NOT_IN_RECOVERY, server.settings().node() + " is writable; kill it first");
+          ProblemCode.NOT_IN_RECOVERY,
+          server.settings().node() + " is writable, so it must be stopped first");
     }
   }
 
@@ -151,7 +155,8 @@ record GaussRecovery(GaussServer server, GaussConfig config, Guard guard) {
 
   static void require(Guard.Answer answer, String what) throws JobFailed {
     if (answer instanceof Guard.Answer.Refused(String reason)) {
-      throw JobFailed.retry(ProblemCode.GUARD_REFUSED, "the guard refused to " + what + ": " + reason);
+      throw JobFailed.retry(
+          ProblemCode.GUARD_REFUSED, "the guard refused to " + what + ": " + reason);
     }
   }
 }

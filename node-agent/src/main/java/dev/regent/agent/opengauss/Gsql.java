@@ -1,11 +1,11 @@
 package dev.regent.agent.opengauss;
 
-import dev.regent.protocol.report.ProblemCode;
 import com.google.errorprone.annotations.CompileTimeConstant;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.process.DataProcesses;
 import dev.regent.agent.process.Failure;
 import dev.regent.agent.sql.Sql;
+import dev.regent.protocol.report.ProblemCode;
 import dev.regent.protocol.text.DurationFormat;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -59,7 +59,8 @@ final class Gsql implements AutoCloseable {
       throws JobFailed, IOException {
     return select(what, values).stream()
         .findFirst()
-        .orElseThrow(() -> JobFailed.retry(ProblemCode.SQL_FAILED, "no row for SELECT " + what));
+        .orElseThrow(() ->
+            JobFailed.retry(ProblemCode.SQL_FAILED, "this query returned no row: SELECT " + what));
   }
 
   /** Gives what it printed, notices included. */
@@ -101,7 +102,7 @@ final class Gsql implements AutoCloseable {
     List<String> lock =
         server.files().read(server.layout().postmasterPid()).orElse("").lines().toList();
     if (life.isEmpty() || lock.size() < 5) {
-      throw JobFailed.retry(ProblemCode.SQL_FAILED, "no openGauss listens in " + server.data());
+      throw JobFailed.retry(ProblemCode.SQL_FAILED, "openGauss is not running in " + server.data());
     }
     List<String> command =
         server.command(

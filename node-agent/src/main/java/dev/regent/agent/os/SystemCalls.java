@@ -76,6 +76,21 @@ final class SystemCalls {
    * Changing only the file-system ID would not do: {@code /proc/sys} checks the effective one.
    */
   static void become(Account account) throws IOException {
+    long uid = Integer.toUnsignedLong(account.uid());
+    takeGroups(account);
+    require(call(NUMBERS.setresuid, UNCHANGED, uid, UNCHANGED, 0), uid);
+    forbidDumps(uid);
+  }
+
+  /** Undoes {@link #become}. The user ID comes first, because it brings the capabilities back. */
+  static void becomeSelf() throws IOException {
+    long uid = Integer.toUnsignedLong(Account.SELF.uid());
+    require(call(NUMBERS.setresuid, UNCHANGED, uid, UNCHANGED, 0), uid);
+    takeGroups(Account.SELF);
+    forbidDumps(uid);
+  }
+
+  private static void takeGroups(Account account) throws IOException {
     try (Arena arena = Arena.ofConfined()) {
       int[] groups = account.groups().stream().mapToInt(Integer::intValue).toArray();
       long list = arena.allocateFrom(JAVA_INT, groups).address();
@@ -83,17 +98,12 @@ final class SystemCalls {
       long gid = Integer.toUnsignedLong(account.gid());
       require(call(NUMBERS.setgroups, groups.length, list, 0, 0), uid);
       require(call(NUMBERS.setresgid, UNCHANGED, gid, UNCHANGED, 0), uid);
-      require(call(NUMBERS.setresuid, UNCHANGED, uid, UNCHANGED, 0), uid);
-      // Whatever fs.suid_dumpable says, /proc/self/task/TID/mem must stay root's.
-      require(call(NUMBERS.prctl, PR_SET_DUMPABLE, 0, 0, 0), uid);
     }
   }
 
-  /** Undoes {@link #become}. The user ID comes first, because it brings the capabilities back. */
-  static void becomeSelf() throws IOException {
-    long uid = Integer.toUnsignedLong(Account.SELF.uid());
-    require(call(NUMBERS.setresuid, UNCHANGED, uid, UNCHANGED, 0), uid);
-    become(Account.SELF);
+  /** Whatever fs.suid_dumpable says, /proc/self/task/TID/mem must stay root's. */
+  private static void forbidDumps(long uid) throws IOException {
+    require(call(NUMBERS.prctl, PR_SET_DUMPABLE, 0, 0, 0), uid);
   }
 
   private static void require(long result, long uid) throws IOException {

@@ -58,7 +58,7 @@ public final class SiteChannel implements AutoCloseable {
               "regent_site %d %d%s".formatted(report.site(), report.epoch(), position));
       return true;
     } catch (JobFailed notNow) {
-      LOG.debug("the other site is told nothing: {}", notNow.getMessage());
+      LOG.debug("Could not send this site's state to the other site: {}", notNow.getMessage());
       return false;
     }
   }

@@ -227,7 +227,7 @@ final class EventTexts {
     return "in epoch %d this site is %s"
             .formatted(site.epoch(), site.isActive() ? "active" : "a standby")
         + site.upstream().map(primary -> "; it follows " + primary.node()).orElse("")
-        + site.handOver().map("; handed over at %s"::formatted).orElse("");
+        + site.handOver().map("; switched over at %s"::formatted).orElse("");
   }
 
   private static String sync(SyncSet sync) {

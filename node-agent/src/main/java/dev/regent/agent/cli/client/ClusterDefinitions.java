@@ -5,9 +5,8 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
 import dev.regent.agent.cli.Terminal;
-import dev.regent.agent.cli.syntax.InputFile;
-import dev.regent.agent.process.Failure;
-import java.io.IOException;
+import dev.regent.config.load.ConfigProblem;
+import dev.regent.config.load.HoconFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -42,8 +41,7 @@ public final class ClusterDefinitions {
             .filter(Files::exists)
             .findFirst()
             .orElseGet(() -> terminal.personal(FILE));
-    requireSmall(file);
-    Config all = ConfigFactory.parseFile(file.toFile()).resolve();
+    Config all = Files.exists(file) ? read(file) : ConfigFactory.empty();
     SortedMap<String, Context> cells = new TreeMap<>();
     for (String name : all.root().keySet()) {
       cells.put(name, context(file, name, all.getConfig(ConfigUtil.joinPath(name))));
@@ -57,14 +55,12 @@ public final class ClusterDefinitions {
     return cells;
   }
 
-  private static void requireSmall(Path file) {
-    try {
-      if (Files.exists(file)) {
-        var _ = InputFile.bytes(file);
-      }
-    } catch (IOException unusable) {
-      throw new ConfigException.Generic(Failure.describe(unusable), unusable);
-    }
+  private static Config read(Path file) {
+    return switch (HoconFile.read(file)) {
+      case HoconFile.Content.Parsed parsed -> parsed.root().toConfig();
+      case HoconFile.Content.Unreadable(ConfigProblem problem) ->
+          throw new ConfigException.Generic(problem.toString());
+    };
   }
 
   private static Context context(Path file, String name, Config cell) {

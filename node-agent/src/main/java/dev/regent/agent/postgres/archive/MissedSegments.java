@@ -63,7 +63,8 @@ final class MissedSegments {
    */
   boolean goOn(long archived, Optional<String> failing) throws IOException {
     while (offered.isPresent() && !archive.isWaiting(offered.get())) {
-      LOG.info("segment={} archived for the primary before", left.removeFirst());
+      LOG.info(
+          "Archived WAL segment {}, which the former primary had not archived", left.removeFirst());
       aside = Optional.empty();
       offerFirst();
     }
@@ -96,7 +97,7 @@ final class MissedSegments {
     archive.settle(left.getFirst());
     offered = Optional.empty();
     if (aside.isPresent()) {
-      LOG.info("segment={} is in the archive, and so are those before it", left.getFirst());
+      LOG.info("WAL segment {} and all earlier ones are already in the archive", left.getFirst());
       left.clear();
     } else {
       aside = Optional.of(archived);

@@ -1,12 +1,12 @@
 package dev.regent.agent.postgres.hba;
 
-import dev.regent.protocol.report.WarningCode;
 import dev.regent.agent.engine.Warnings;
 import dev.regent.agent.os.PostgresFiles;
 import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.agent.postgres.layout.OtherDataNodes;
 import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.agent.postgres.layout.PostgresSettings.Peer;
+import dev.regent.protocol.report.WarningCode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -35,7 +35,6 @@ public final class HostAddresses {
 
   /** What a start waits for a name server; what comes later comes into the rules by a check. */
   private static final Duration PATIENCE = Duration.ofSeconds(1);
-
 
   private final PostgresSettings settings;
   private final OtherDataNodes peers;
@@ -126,7 +125,7 @@ public final class HostAddresses {
               .collect(Collectors.joining(" "));
       String before = known.put(host, found);
       if (before != null && !before.equals(found)) {
-        LOG.info("host={} address={} before={}", host, found, before);
+        LOG.info("Host {} now resolves to {} instead of {}", host, found, before);
       }
     } catch (UnknownHostException unknown) {
       LOG.debug("host={} not found", host);

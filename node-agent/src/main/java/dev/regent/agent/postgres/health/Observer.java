@@ -124,7 +124,7 @@ public final class Observer {
       }
       return asked();
     } catch (IOException | JobFailed failed) {
-      LOG.warn("observation failed reason={}", failed.getMessage());
+      LOG.warn("The health check of the server failed: {}", failed.getMessage());
       return stateOnly(PostgresStatus.UNRESPONSIVE);
     }
   }
@@ -250,7 +250,8 @@ public final class Observer {
     try {
       return connecting ? Optional.empty() : directory.cut();
     } catch (IOException unreadable) {
-      LOG.warn("cut marker unreadable reason={}", unreadable.getMessage());
+      LOG.warn(
+          "Could not read the marker of the stopped WAL receiver: {}", unreadable.getMessage());
       return Optional.empty();
     }
   }

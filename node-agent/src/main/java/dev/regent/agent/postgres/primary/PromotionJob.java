@@ -1,6 +1,5 @@
 package dev.regent.agent.postgres.primary;
 
-import dev.regent.protocol.report.ProblemCode;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.guard.Guard;
@@ -14,6 +13,7 @@ import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.wal.FlushPosition;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.report.ProblemCode;
 import dev.regent.protocol.text.DurationFormat;
 import java.io.IOException;
 import java.time.Duration;
@@ -86,13 +86,16 @@ public record PromotionJob(ServerContext server, DataDirectory directory, SyncCo
     TimelineId timeline = FlushPosition.identify(server.sql()).timeline();
     if (!timeline.equals(job.timeline())) {
       throw JobFailed.stop(
-          ProblemCode.WRONG_TIMELINE, "promoted onto timeline " + timeline + ", not " + job.timeline());
+          ProblemCode.WRONG_TIMELINE,
+          "promoted onto timeline " + timeline + ", not " + job.timeline());
     }
     Lsn begin =
         new FlushPosition(server.layout())
             .history(timeline)
             .begin()
-            .orElseThrow(() -> JobFailed.stop(ProblemCode.NO_HISTORY, "timeline " + timeline));
+            .orElseThrow(() ->
+                JobFailed.stop(
+                    ProblemCode.NO_HISTORY, "there is no history file for timeline " + timeline));
     return new JobResult.Promoted(job.token(), timeline, begin);
   }
 }

@@ -1,6 +1,5 @@
 package dev.regent.agent.postgres.primary;
 
-import dev.regent.protocol.report.ProblemCode;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.guard.Guard;
@@ -14,6 +13,7 @@ import dev.regent.agent.postgres.server.ControlFile;
 import dev.regent.agent.postgres.server.FastShutdown;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.wal.WalFiles;
+import dev.regent.protocol.report.ProblemCode;
 import dev.regent.protocol.text.DurationFormat;
 import java.io.IOException;
 import java.time.Duration;
@@ -52,7 +52,9 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers) {
     }
     ControlFile control = ControlFile.read(server);
     if (!control.state().equals(ControlFile.SHUT_DOWN)) {
-      throw JobFailed.stop(ProblemCode.NOT_SHUT_DOWN, "after the stop pg_control says " + control.state());
+      throw JobFailed.stop(
+          ProblemCode.NOT_SHUT_DOWN,
+          "PostgreSQL did not shut down cleanly; its state is " + control.state());
     }
     WalFiles wal = new WalFiles(server.layout().wal(), control.segmentBytes());
     return new JobResult.Stopped(
@@ -197,14 +199,16 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers) {
   private JobFailed boundReached(Job.StopForSwitchover job) {
     if (!job.immediateOnBound()) {
       return JobFailed.retry(
-          ProblemCode.STOP_BOUND, "PostgreSQL did not stop within " + DurationFormat.of(job.bound()));
+          ProblemCode.STOP_BOUND,
+          "PostgreSQL did not stop within " + DurationFormat.of(job.bound()));
     }
     return switch (server.guard().kill(true)) {
       case Guard.Answer.Done() ->
           JobFailed.stop(
               ProblemCode.STOPPED_IMMEDIATELY,
               "killed because it did not stop within " + DurationFormat.of(job.bound()));
-      case Guard.Answer.Refused(String reason) -> JobFailed.retry(ProblemCode.GUARD_REFUSED, reason);
+      case Guard.Answer.Refused(String reason) ->
+          JobFailed.retry(ProblemCode.GUARD_REFUSED, reason);
     };
   }
 }

@@ -87,7 +87,7 @@ public final class DelayedReplay implements PeriodicChecks.Check {
     } catch (JobFailed notNow) {
       LOG.info("the apply delay is not set yet: {}", notNow.getMessage());
     } catch (IOException failed) {
-      LOG.warn("the delay cannot be written", failed);
+      LOG.warn("Could not write the apply delay", failed);
     }
   }
 

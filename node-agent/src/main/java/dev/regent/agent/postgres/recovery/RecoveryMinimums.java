@@ -102,7 +102,7 @@ public record RecoveryMinimums(ServerContext server) {
           session.value("SELECT setting FROM pg_settings WHERE name = ?", floor.getKey());
       if (Integer.parseInt(value) < floor.getValue()) {
         LOG.warn(
-            "setting={} value={} the primary has {}: restart",
+            "Restarting PostgreSQL, because {} is {} here and {} on the primary",
             floor.getKey(),
             value,
             floor.getValue());

@@ -1,9 +1,9 @@
 package dev.regent.agent.postgres.recovery;
 
-import dev.regent.protocol.report.WarningCode;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.config.load.TextFile;
 import dev.regent.protocol.report.PostgresStatus;
+import dev.regent.protocol.report.WarningCode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -61,7 +61,7 @@ public final class SlowStartWatch {
       return lastOf(
           server.files().readTail(server.settings().logFile(), TAIL_BYTES).lines().toList());
     } catch (IOException unreadable) {
-      LOG.info("log not readable reason={}", TextFile.reason(unreadable));
+      LOG.info("Could not read PostgreSQL's log: {}", TextFile.reason(unreadable));
       return "(unreadable)";
     }
   }

@@ -1,7 +1,5 @@
 package dev.regent.agent.postgres.recovery;
 
-import dev.regent.protocol.report.WarningCode;
-import dev.regent.protocol.report.ProblemCode;
 import dev.regent.agent.engine.Job.Upstream;
 import dev.regent.agent.guard.Guard;
 import dev.regent.agent.postgres.job.JobFailed;
@@ -13,7 +11,8 @@ import dev.regent.agent.postgres.server.RegentSettings;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.slots.LogicalAnchor;
 import dev.regent.agent.postgres.wal.SkippedTimelines;
-import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.report.ProblemCode;
+import dev.regent.protocol.report.WarningCode;
 import dev.regent.protocol.text.DurationFormat;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -55,7 +54,9 @@ public record Starter(ServerContext server, DataDirectory directory, SyncControl
     if (!directory.isWhole()) {
       throw JobFailed.retry(
           ProblemCode.NOT_INTACT,
-          "a rewind of " + server.layout().data() + " did not end; follow rebuilds it");
+          "a rewind of "
+              + server.layout().data()
+              + " was interrupted; the node will be reinitialized");
     }
     start(Optional.empty());
     server.requireRecovery();
@@ -123,8 +124,7 @@ public record Starter(ServerContext server, DataDirectory directory, SyncControl
     Path socketLock = layout.socketLock(server.settings().endpoint().port());
     for (Path lock : List.of(layout.postmasterPid(), socketLock)) {
       if (server.processes().isOfNobody(lock)) {
-        LOG.warn(
-            "lock={} removed: it names a process that is not PostgreSQL's here, or ended", lock);
+        LOG.warn("Removed the stale lock file {}", lock);
         server.files().delete(lock);
       }
     }

@@ -1,6 +1,5 @@
 package dev.regent.agent.postgres.recovery;
 
-import dev.regent.protocol.report.ProblemCode;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.postgres.job.JobFailed;
@@ -10,6 +9,7 @@ import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.sql.Sql;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.SyncRule;
+import dev.regent.protocol.report.ProblemCode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -137,7 +137,8 @@ public final class SyncControl {
   private void awaitWalSenders(Lsn written) throws JobFailed, IOException {
     long start = server.waits().now();
     if (!server.waits().until(() -> allSent(written, start), STEP, SENDER_LIMIT)) {
-      throw JobFailed.retry(ProblemCode.WALSENDERS_STUCK, "a walsender did not send up to " + written);
+      throw JobFailed.retry(
+          ProblemCode.WALSENDERS_STUCK, "a WAL sender has not sent the WAL up to " + written);
     }
   }
 

@@ -1,12 +1,12 @@
 package dev.regent.agent.postgres.recovery;
 
-import dev.regent.protocol.report.ProblemCode;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.server.ConfigFiles;
 import dev.regent.agent.postgres.server.DataDirectory;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.process.Libc;
 import dev.regent.protocol.Revision;
+import dev.regent.protocol.report.ProblemCode;
 import dev.regent.protocol.text.DurationFormat;
 import java.io.IOException;
 import java.time.Duration;
@@ -56,12 +56,14 @@ public record WalReceiverStop(ServerContext server, DataDirectory directory) {
     boolean gone = server.waits().until(() -> isGone(start), STEP, LIMIT);
     if (!gone) {
       throw JobFailed.retry(
-          ProblemCode.RECEIVER_LIVES, "the walreceiver did not end within " + DurationFormat.of(LIMIT));
+          ProblemCode.RECEIVER_LIVES,
+          "the WAL receiver did not stop within " + DurationFormat.of(LIMIT));
     }
     // Asleep, or so long ago that a receiver asked for before would be here.
     var _ = server.waits().until(this::isAsleep, STEP, CONFIRM);
     if (!server.waits().until(() -> isGone(start), STEP, LIMIT)) {
-      throw JobFailed.retry(ProblemCode.RECEIVER_LIVES, "a walreceiver came back");
+      throw JobFailed.retry(
+          ProblemCode.RECEIVER_LIVES, "the WAL receiver started again after it was stopped");
     }
   }
 

@@ -77,7 +77,7 @@ public final class PeriodicChecks implements AutoCloseable {
       logins.admitted();
       checks.forEach(check -> one(check, held));
     } catch (JobFailed failed) {
-      LOG.info("no checks now refused={} {}", logins.isRefusal(failed), failed.getMessage());
+      LOG.info("Skipped the periodic checks (login refused: {}): {}", logins.isRefusal(failed), failed.getMessage());
     } finally {
       ended = server.waits().now();
       running.set(false);
@@ -88,7 +88,7 @@ public final class PeriodicChecks implements AutoCloseable {
     try {
       check.run(held);
     } catch (JobFailed failed) {
-      LOG.info("check failed refused={} {}", logins.isRefusal(failed), failed.getMessage());
+      LOG.info("A periodic check failed (login refused: {}): {}", logins.isRefusal(failed), failed.getMessage());
     } catch (IOException | RuntimeException failed) {
       LOG.warn("check failed", failed);
     }

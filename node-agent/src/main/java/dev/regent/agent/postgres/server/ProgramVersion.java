@@ -1,9 +1,9 @@
 package dev.regent.agent.postgres.server;
 
-import dev.regent.agent.postgres.process.Tool;
-import dev.regent.protocol.report.ProblemCode;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.Versions;
+import dev.regent.agent.postgres.process.Tool;
+import dev.regent.protocol.report.ProblemCode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -49,7 +49,7 @@ public final class ProgramVersion {
     int minor = matcher.find() ? Integer.parseInt(matcher.group(1)) : 0;
     if (minor < FIRST_MINOR_THAT_WAITS.getOrDefault(major, 0)) {
       LOG.warn(
-          "version={}.{} just after a start commits could skip the synchronous wait; upgrade to {}",
+          "PostgreSQL {}.{} can skip the synchronous wait just after a start; upgrade to {}",
           major,
           minor,
           FIRST_MINOR_THAT_WAITS.get(major));

@@ -101,7 +101,7 @@ public record ServerContext(
   /** Returns when every process of this PostgreSQL is gone; there may have been none. */
   public void kill() throws JobFailed {
     if (guard.kill(true) instanceof Guard.Answer.Refused(String reason)) {
-      throw JobFailed.retry(ProblemCode.GUARD_REFUSED, "the guard did not kill: " + reason);
+      throw JobFailed.retry(ProblemCode.GUARD_REFUSED, "the guard refused to kill PostgreSQL: " + reason);
     }
   }
 
@@ -121,7 +121,7 @@ public record ServerContext(
   public void reloadProven() throws JobFailed, IOException {
     String before = sql().value("SELECT now() FROM pg_reload_conf()");
     if (!waits.until(() -> isLoadedSince(before), STEP, RELOAD_LIMIT)) {
-      throw JobFailed.retry(ProblemCode.RELOAD_TIMEOUT, "no new backend saw the reload of " + before);
+      throw JobFailed.retry(ProblemCode.RELOAD_TIMEOUT, "PostgreSQL did not reload its configuration; the last reload was at " + before);
     }
     config.markLoaded();
   }
@@ -135,7 +135,7 @@ public record ServerContext(
     String before = sql().value("SELECT now() FROM pg_reload_conf()");
 
     if (!waits.until(() -> sql().isTrue(LOADED_SINCE, before), SHORT_STEP, RELOAD_LIMIT)) {
-      throw JobFailed.retry(ProblemCode.RELOAD_TIMEOUT, "the held session saw no reload since " + before);
+      throw JobFailed.retry(ProblemCode.RELOAD_TIMEOUT, "Regent's session has seen no configuration reload since " + before);
     }
     config.markLoaded();
   }
@@ -171,7 +171,7 @@ public record ServerContext(
   /** The server is there and would not commit; whatever else is a job that does not fit. */
   public void requireRecovery() throws JobFailed {
     if (!isInRecovery()) {
-      throw JobFailed.stop(ProblemCode.NOT_IN_RECOVERY, settings.node() + " is writable; kill it first");
+      throw JobFailed.stop(ProblemCode.NOT_IN_RECOVERY, settings.node() + " is writable, so it must be stopped first");
     }
   }
 

@@ -1,6 +1,5 @@
 package dev.regent.agent.postgres.server;
 
-import dev.regent.protocol.report.WarningCode;
 import dev.regent.agent.os.PostgresFiles;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.Layout;
@@ -11,6 +10,7 @@ import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.sql.Quote;
 import dev.regent.agent.sql.Sql;
 import dev.regent.config.settings.PostgresTls;
+import dev.regent.protocol.report.WarningCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -145,7 +145,7 @@ public record ServerTls(PostgresSettings settings) {
     boolean changed = server.config().writeSettings(Versions.of(Layout.of(settings))) || isFirst;
     for (var wanted : fixed().entrySet()) {
       if (!session.value("SELECT current_setting(?)", wanted.getKey()).equals(wanted.getValue())) {
-        LOG.warn("setting={} is Regent's under postgres-tls = verify-full", wanted.getKey());
+        LOG.warn("Regent manages {} while postgres-tls is verify-full", wanted.getKey());
         session.run("ALTER SYSTEM RESET ?", Sql.identifier(wanted.getKey()));
         changed = true;
       }

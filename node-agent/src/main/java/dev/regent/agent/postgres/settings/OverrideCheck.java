@@ -1,6 +1,5 @@
 package dev.regent.agent.postgres.settings;
 
-import dev.regent.protocol.report.WarningCode;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.agent.postgres.server.ServerContext;
@@ -10,7 +9,7 @@ import dev.regent.agent.sql.Quote;
 import dev.regent.config.settings.parameters.ServerParameters;
 import dev.regent.config.settings.parameters.SettingValues;
 import dev.regent.protocol.ServerSettings;
-import dev.regent.protocol.report.NodeReport.Warning;
+import dev.regent.protocol.report.WarningCode;
 import dev.regent.protocol.text.MessageText;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,6 +24,8 @@ import java.util.TreeMap;
  * cluster's values that this node overrides, and those of postgresql.conf that Regent overrides.
  */
 record OverrideCheck(ServerContext server) {
+
+  private static final int LINES_MAX = 10_000;
 
   /** The operator did not choose this line: initdb writes it into every postgresql.conf. */
   private static final Map<String, String> FROM_INITDB = Map.of("shared_buffers", "128MB");
@@ -50,7 +51,9 @@ record OverrideCheck(ServerContext server) {
     server.warnings().set(WarningCode.LOCAL_OVERRIDE, summary(overridden, ""));
     server
         .warnings()
-        .set(WarningCode.IGNORED_SETTINGS, summary(ignored, ". Use regent settings set, or remove each such line."));
+        .set(
+            WarningCode.IGNORED_SETTINGS,
+            summary(ignored, ". Use regent settings set, or remove each such line."));
   }
 
   /** The lines for each setting, in the order in which PostgreSQL reads them. */
@@ -59,7 +62,8 @@ record OverrideCheck(ServerContext server) {
     for (List<String> row :
         session.rows(
             "SELECT lower(name), setting, sourcefile FROM pg_file_settings"
-                + " WHERE name IS NOT NULL AND setting IS NOT NULL ORDER BY seqno")) {
+                + " WHERE name IS NOT NULL AND setting IS NOT NULL ORDER BY seqno LIMIT ?",
+            LINES_MAX)) {
       lines
           .computeIfAbsent(row.get(0), _ -> new ArrayList<>())
           .add(new Line(row.get(0), row.get(1), Path.of(row.get(2))));

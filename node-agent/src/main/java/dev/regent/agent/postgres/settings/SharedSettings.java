@@ -1,6 +1,5 @@
 package dev.regent.agent.postgres.settings;
 
-import dev.regent.protocol.report.WarningCode;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.agent.postgres.layout.Versions;
@@ -12,6 +11,7 @@ import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.sql.Quote;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.ServerSettings;
+import dev.regent.protocol.report.WarningCode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -88,7 +88,7 @@ public final class SharedSettings implements PeriodicChecks.Check {
     } catch (JobFailed notNow) {
       LOG.info("the settings are not applied yet: {}", notNow.getMessage());
     } catch (IOException failed) {
-      LOG.warn("settings cannot be written", failed);
+      LOG.warn("Could not write the cluster's settings", failed);
     }
   }
 
@@ -127,7 +127,9 @@ public final class SharedSettings implements PeriodicChecks.Check {
       boolean differ =
           !here.parameters().equals(told.get().parameters())
               || !here.accessRules().equals(told.get().accessRules());
-      server.warnings().set(WarningCode.UNSIGNED_SETTINGS, Optional.of(UNSIGNED).filter(_ -> differ));
+      server
+          .warnings()
+          .set(WarningCode.UNSIGNED_SETTINGS, Optional.of(UNSIGNED).filter(_ -> differ));
     }
   }
 

@@ -1,6 +1,5 @@
 package dev.regent.agent.postgres.slots;
 
-import dev.regent.protocol.report.ProblemCode;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.sql.SqlSession;
@@ -8,6 +7,7 @@ import dev.regent.agent.sql.Sql;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.report.ProblemCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -178,7 +178,7 @@ public record LogicalAnchor(ServerContext server) {
       inItsDatabase.runWithin(
           ADVANCE_LIMIT, "SELECT pg_replication_slot_advance(?, ?)", slot.name(), slot.position());
     } catch (JobFailed.Sql inUse) {
-      LOG.info("slot={} not advanced reason={}", slot.name(), inUse.getMessage());
+      LOG.info("Could not advance replication slot {}: {}", slot.name(), inUse.getMessage());
     }
   }
 }

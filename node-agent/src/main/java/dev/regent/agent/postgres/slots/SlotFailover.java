@@ -157,7 +157,7 @@ public final class SlotFailover {
       } else {
         LogicalAnchor.carry(there, primary.node(), slot);
       }
-      LOG.info("slot={} follows to {} from {}", slot.name(), primary.node(), slot.position());
+      LOG.info("Created replication slot {} on {} at {}", slot.name(), primary.node(), slot.position());
       return Optional.empty();
     } catch (JobFailed failed) {
       return Optional.of(
@@ -232,7 +232,7 @@ public final class SlotFailover {
     for (UserSlot slot : here) {
       if (!UserSlot.isIn(theirs, slot.name())) {
         give(primary, slot, SlotNotes.Seen.STANDBY)
-            .ifPresent(why -> LOG.info("slot not given to {}: {}", primary.node(), why));
+            .ifPresent(why -> LOG.info("Could not create a replication slot on {}: {}", primary.node(), why));
       }
     }
   }
@@ -250,7 +250,7 @@ public final class SlotFailover {
             "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots"
                 + " WHERE NOT active AND slot_name = ?",
             slot.name());
-        LOG.info("slot={} dropped on this standby, on the primary={}", slot.name(), isThere);
+        LOG.info("Dropped replication slot {} on this standby (present on the primary: {})", slot.name(), isThere);
       }
       if (gone && demoted.isPresent()) {
         lost.add(slot.name());

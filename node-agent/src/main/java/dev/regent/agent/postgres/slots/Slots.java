@@ -51,7 +51,7 @@ public final class Slots {
         }
       } catch (JobFailed notNow) {
         // The next round tries again: the slot is in use, or max_replication_slots is reached.
-        LOG.info("slot={} not maintained reason={}", slot, notNow.getMessage());
+        LOG.info("Could not maintain replication slot {}: {}", slot, notNow.getMessage());
       }
     }
     if (server.peers().areCertain()) {
@@ -77,10 +77,10 @@ public final class Slots {
                   + " WHERE NOT active AND slot_name ~ ? AND slot_name <> ALL (?)",
               UserSlot.OURS,
               Sql.array(wanted))) {
-        LOG.info("slot={} dropped: its node is no member", dropped.getFirst());
+        LOG.info("Dropped replication slot {}, because its node has left the cluster", dropped.getFirst());
       }
     } catch (JobFailed notNow) {
-      LOG.info("slots of former members not dropped reason={}", notNow.getMessage());
+      LOG.info("Could not drop the replication slots of removed nodes: {}", notNow.getMessage());
     }
   }
 

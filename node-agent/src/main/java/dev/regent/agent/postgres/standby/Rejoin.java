@@ -253,7 +253,7 @@ public record Rejoin(ServerContext server, DataDirectory directory, Starter star
     try {
       new LogicalAnchor(server).place(job.upstream().endpoint());
     } catch (JobFailed notNow) {
-      LOG.warn("logical slots will not follow reason={}", notNow.getMessage());
+      LOG.warn("Logical replication slots will not move to the new primary: {}", notNow.getMessage());
     }
   }
 

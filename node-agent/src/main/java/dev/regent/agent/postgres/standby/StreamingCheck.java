@@ -1,6 +1,5 @@
 package dev.regent.agent.postgres.standby;
 
-import dev.regent.protocol.report.ProblemCode;
 import dev.regent.agent.engine.Job.Upstream;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.job.Waits;
@@ -12,6 +11,7 @@ import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.sql.WalSenderLimit;
 import dev.regent.agent.postgres.wal.FlushPosition;
 import dev.regent.protocol.Lsn;
+import dev.regent.protocol.report.ProblemCode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -46,7 +46,7 @@ record StreamingCheck(ServerContext server, Optional<Upstream> through) {
     if (!follows) {
       throw JobFailed.retry(
           ProblemCode.NOT_STREAMING,
-          "no progress towards %s of %s, at %s"
+          "replication has made no progress towards %s of %s; it is at %s"
               .formatted(target, upstream.upstream().node(), reached()));
     }
   }
@@ -90,7 +90,8 @@ record StreamingCheck(ServerContext server, Optional<Upstream> through) {
             && FlushPosition.identify(server.sql()).timeline().equals(upstream.timeline());
     if (!follows && new RecoveryMinimums(server).stopIfTooLow(server.sql())) {
       throw JobFailed.retry(
-          ProblemCode.SETTINGS_TOO_LOW, "stopped, to start with the higher settings of a primary");
+          ProblemCode.SETTINGS_TOO_LOW,
+          "PostgreSQL is restarting with the primary's higher settings");
     }
     return follows;
   }

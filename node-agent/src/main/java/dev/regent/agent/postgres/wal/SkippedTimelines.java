@@ -82,7 +82,7 @@ public final class SkippedTimelines {
     }
     if (triedAgain.contains(file)) {
       archive.settle(file);
-      LOG.warn("history={} refused by an archive that works: it has one of that name", file);
+      LOG.warn("The archive refused {}, because it already has a history file of that name", file);
     } else {
       archive.withdraw(file);
       aside.put(file, archived);

@@ -104,7 +104,7 @@ public final class EngineModel {
         run,
         (directory, step) -> {
           if (!directory.intact) {
-            step.fail(ProblemCode.NOT_INTACT, "a rewind did not end; follow rebuilds it", true);
+            step.fail(ProblemCode.NOT_INTACT, "a rewind was interrupted; the node will be reinitialized", true);
             return;
           }
           launch(step, Optional.empty(), () -> awaitRecovery(step, then));
