@@ -1,6 +1,5 @@
 package dev.regent.agent.actor;
 
-import dev.regent.protocol.report.ProblemCode;
 import akka.actor.typed.javadsl.ActorContext;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
@@ -17,6 +16,7 @@ import dev.regent.protocol.Token;
 import dev.regent.protocol.message.Envelope;
 import dev.regent.protocol.message.Instruction;
 import dev.regent.protocol.message.Message;
+import dev.regent.protocol.report.ProblemCode;
 import dev.regent.protocol.text.MessageText;
 import java.time.Duration;
 import java.util.List;
@@ -70,7 +70,7 @@ final class AgentEffectRunner {
       case AgentEffect.MarkDead(var token) -> warnIfRefused(ports.guard().markDead(token));
       case AgentEffect.Obey(var instruction) -> {
         warnIfRefused(ports.guard().obey(instruction.revision()));
-        instruction.members().ifPresent(_ -> ports.engine().know(dataNodes(state)));
+        instruction.members().ifPresent(_ -> ports.engine().setDataNodes(dataNodes(state)));
         instruction.serverSettings().ifPresent(ports.engine()::use);
         ports.engine().delay(ApplyDelay.of(instruction, ports.setup().self()));
         keep(instruction);

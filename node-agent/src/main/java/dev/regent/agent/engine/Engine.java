@@ -30,7 +30,7 @@ public interface Engine extends AutoCloseable {
    * The data nodes of the database by the ledger, this one among them; returns at once. Until then
    * those of the file count (M8).
    */
-  void know(List<DataNodeSettings> dataNodes);
+  void setDataNodes(List<DataNodeSettings> dataNodes);
 
   /**
    * PostgreSQL's settings for all data nodes from now on; returns at once. What needs no restart

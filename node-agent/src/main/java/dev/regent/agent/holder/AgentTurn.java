@@ -176,7 +176,7 @@ final class AgentTurn {
   }
 
   /** Records the offset between the wall clock and the boot clock (V5). */
-  void differing(Duration next) {
+  void setClockOffset(Duration next) {
     clock = next;
   }
 

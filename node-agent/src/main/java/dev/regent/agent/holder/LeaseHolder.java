@@ -32,7 +32,7 @@ final class LeaseHolder {
     if (offset.equals(known)) {
       return;
     }
-    turn.differing(offset);
+    turn.setClockOffset(offset);
     boolean jumped =
         !known.isZero()
             && offset.minus(known).abs().compareTo(turn.setup().lease().fenceBudget()) > 0;

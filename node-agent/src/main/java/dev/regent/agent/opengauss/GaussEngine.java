@@ -1,7 +1,5 @@
 package dev.regent.agent.opengauss;
 
-import dev.regent.protocol.report.WarningCode;
-import dev.regent.protocol.report.ProblemCode;
 import static dev.regent.agent.postgres.server.JobRunner.done;
 
 import dev.regent.agent.engine.Job;
@@ -15,6 +13,8 @@ import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.agent.postgres.server.JobRunner;
 import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.protocol.ServerSettings;
+import dev.regent.protocol.report.ProblemCode;
+import dev.regent.protocol.report.WarningCode;
 import dev.regent.protocol.text.DurationFormat;
 import java.io.IOException;
 import java.time.Duration;
@@ -112,13 +112,14 @@ public final class GaussEngine implements ManagedEngine {
   private void stop() throws JobFailed, IOException {
     if (!server.stop(STOP_LIMIT)) {
       throw JobFailed.retry(
-          ProblemCode.STILL_STOPPING, "openGauss has not stopped within " + DurationFormat.of(STOP_LIMIT));
+          ProblemCode.STILL_STOPPING,
+          "openGauss has not stopped within " + DurationFormat.of(STOP_LIMIT));
     }
   }
 
   /** Whom a primary names it lets in without a password: so only this node's file says who. */
   @Override
-  public void know(List<DataNodeSettings> dataNodes) {
+  public void setDataNodes(List<DataNodeSettings> dataNodes) {
     warnings.set(
         WarningCode.UNLINKED,
         dataNodes.stream()

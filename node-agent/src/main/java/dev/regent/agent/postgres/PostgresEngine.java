@@ -1,7 +1,5 @@
 package dev.regent.agent.postgres;
 
-import dev.regent.protocol.report.WarningCode;
-import dev.regent.protocol.report.ProblemCode;
 import static dev.regent.agent.postgres.server.JobRunner.done;
 
 import dev.regent.agent.engine.Engine;
@@ -50,7 +48,9 @@ import dev.regent.agent.postgres.standby.Rejoin;
 import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.report.PostgresStatus;
+import dev.regent.protocol.report.ProblemCode;
 import dev.regent.protocol.report.ServerInfo;
+import dev.regent.protocol.report.WarningCode;
 import dev.regent.protocol.text.DurationFormat;
 import java.io.IOException;
 import java.time.Duration;
@@ -149,9 +149,9 @@ public final class PostgresEngine implements ManagedEngine {
     Observation look = observer.observe();
     PostgresStatus status = look.postgres().status();
     starts.saw(status);
-    needs.sometimes(status == PostgresStatus.STANDBY);
+    needs.runIfDue(status == PostgresStatus.STANDBY);
     if (status.answers() && !clientsWait) {
-      checks.sometimes();
+      checks.runIfDue();
     }
     return look;
   }
@@ -182,7 +182,7 @@ public final class PostgresEngine implements ManagedEngine {
   }
 
   @Override
-  public void know(List<DataNodeSettings> dataNodes) {
+  public void setDataNodes(List<DataNodeSettings> dataNodes) {
     if (server.peers().learn(dataNodes)) {
       server.addresses().renew();
     }
@@ -261,7 +261,7 @@ public final class PostgresEngine implements ManagedEngine {
       case Job.Checkpoint() -> done(() -> server.sql().runWithin(CHECKPOINT_LIMIT, "CHECKPOINT"));
       case Job.StopForSwitchover stop -> new Switchover(server, pgbouncers).run(stop);
       case Job.Restart _ -> done(this::restart);
-      case Job.CopyAnew copy -> done(() -> rejoin().anew(copy));
+      case Job.CopyAnew copy -> done(() -> rejoin().reinitialize(copy));
       case Job.Reload _ -> done(server::reload);
       case Job.Kill() -> done(server::kill);
     };

@@ -28,7 +28,7 @@ public final class Killer {
   /** How the killing begins. */
   public enum Manner {
     /** SIGQUIT first: clients hear of it, and shared memory is given back. */
-    ORDERLY,
+    QUIT_THEN_KILL,
     /** SIGSTOP and SIGKILL at once: a fence that is late. */
     AT_ONCE
   }
@@ -61,7 +61,7 @@ public final class Killer {
   /** Kills what a scan finds, until it found none twice or the bound is reached. */
   public static Outcome kill(Supplier<List<ProcessStat>> scan, Manner manner, Duration bound) {
     long start = System.nanoTime();
-    if (manner == Manner.ORDERLY) {
+    if (manner == Manner.QUIT_THEN_KILL) {
       quit(scan, start);
     }
     int empty = 0;

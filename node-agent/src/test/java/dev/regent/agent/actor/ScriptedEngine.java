@@ -25,7 +25,7 @@ record ScriptedEngine(Supplier<Observation> looks, Function<Job, JobResult> jobs
   }
 
   @Override
-  public void know(List<DataNodeSettings> dataNodes) {}
+  public void setDataNodes(List<DataNodeSettings> dataNodes) {}
 
   @Override
   public void use(ServerSettings settings) {}

@@ -225,7 +225,7 @@ public final class EngineNode implements AutoCloseable {
     // A stand-in has its server one directory further down.
     for (Path directory :
         List.of(settings.dataDirectory(), settings.dataDirectory().resolve("pg"))) {
-      assertThat(Killer.killAll(directory, Killer.Manner.ORDERLY, LIMIT).left()).isEmpty();
+      assertThat(Killer.killAll(directory, Killer.Manner.QUIT_THEN_KILL, LIMIT).left()).isEmpty();
     }
   }
 }

@@ -49,7 +49,7 @@ final class BlockingEngine implements Engine {
 
   /** The world's servers find each other by name. */
   @Override
-  public void know(List<DataNodeSettings> dataNodes) {}
+  public void setDataNodes(List<DataNodeSettings> dataNodes) {}
 
   @Override
   public void use(ServerSettings settings) {}

@@ -57,7 +57,7 @@ public abstract class CommandedGuard implements Guard {
 
   @Override
   public Answer kill(boolean orderly) {
-    return answer(new GuardCommand.Kill(orderly ? Manner.ORDERLY : Manner.AT_ONCE), DEED);
+    return answer(new GuardCommand.Kill(orderly ? Manner.QUIT_THEN_KILL : Manner.AT_ONCE), DEED);
   }
 
   @Override

@@ -161,7 +161,7 @@ public final class GuardLauncher {
         files
             .settings()
             .account()
-            .killAll(files.settings().dataDirectory(), Killer.Manner.ORDERLY, KILL_BOUND);
+            .killAll(files.settings().dataDirectory(), Killer.Manner.QUIT_THEN_KILL, KILL_BOUND);
     if (!outcome.isGone()) {
       throw new IOException(
           "processes "

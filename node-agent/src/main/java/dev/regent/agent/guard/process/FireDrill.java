@@ -36,6 +36,6 @@ final class FireDrill {
     } catch (IOException noSleep) {
       log.say("cannot start a process to rehearse fencing on: " + Failure.describe(noSleep));
     }
-    settings.account().killAll(nobodyElse, Killer.Manner.ORDERLY, BOUND);
+    settings.account().killAll(nobodyElse, Killer.Manner.QUIT_THEN_KILL, BOUND);
   }
 }

@@ -47,7 +47,7 @@ final class GuardEffectRunner {
     Worker worker =
         switch (effect.manner()) {
           case AT_ONCE -> killsAtOnce;
-          case ORDERLY -> killsInOrder;
+          case QUIT_THEN_KILL -> killsInOrder;
         };
     worker.begin(() -> killNow(effect));
   }
@@ -114,14 +114,14 @@ final class GuardEffectRunner {
   private static Killer.Manner manner(Manner manner) {
     return switch (manner) {
       case AT_ONCE -> Killer.Manner.AT_ONCE;
-      case ORDERLY -> Killer.Manner.ORDERLY;
+      case QUIT_THEN_KILL -> Killer.Manner.QUIT_THEN_KILL;
     };
   }
 
   private static String describe(GuardEffect.KillAll effect) {
     return "killing the processes of the data directory"
         + effect.spare().map(pid -> " except postmaster " + pid).orElse("")
-        + (effect.manner() == Manner.ORDERLY ? " with SIGQUIT, then SIGKILL" : " with SIGKILL")
+        + (effect.manner() == Manner.QUIT_THEN_KILL ? " with SIGQUIT, then SIGKILL" : " with SIGKILL")
         + (effect.asker().isPresent() ? ": requested by the daemon" : ": decided by the guard");
   }
 }

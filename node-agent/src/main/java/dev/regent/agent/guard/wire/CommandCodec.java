@@ -26,7 +26,7 @@ final class CommandCodec {
       case GuardCommand.Obey(Revision revision) -> Fields.putRevision(out, revision);
       case GuardCommand.Start(Launch launch) -> putLaunch(out, launch);
       case GuardCommand.Promote(Token token) -> Fields.putToken(out, token);
-      case GuardCommand.Kill(Manner manner) -> out.writeBoolean(manner == Manner.ORDERLY);
+      case GuardCommand.Kill(Manner manner) -> out.writeBoolean(manner == Manner.QUIT_THEN_KILL);
       case GuardCommand.AddVip(Token token, Duration lifetime) -> {
         Fields.putToken(out, token);
         out.writeLong(lifetime.toMillis());
@@ -62,7 +62,7 @@ final class CommandCodec {
   }
 
   private static Manner manner(DataInputStream in) throws IOException {
-    return in.readBoolean() ? Manner.ORDERLY : Manner.AT_ONCE;
+    return in.readBoolean() ? Manner.QUIT_THEN_KILL : Manner.AT_ONCE;
   }
 
   static void putArmed(DataOutputStream out, Armed armed) throws IOException {

@@ -40,7 +40,7 @@ public final class RolesCheck implements PeriodicChecks.Check {
     if (repair.isEmpty()) {
       right = seen;
     } else {
-      logins.mended();
+      logins.reportRepair();
     }
   }
 }

@@ -1,13 +1,12 @@
 package dev.regent.agent.postgres.health;
 
-import dev.regent.protocol.report.WarningCode;
 import dev.regent.agent.postgres.health.HostRequirements.Finding;
 import dev.regent.agent.postgres.health.HostRequirements.Kind;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.PostgresSettings.Peer;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.slots.SlotFailover;
-import dev.regent.protocol.report.NodeReport.Warning;
+import dev.regent.protocol.report.WarningCode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +44,7 @@ public final class StandbyReadiness {
   }
 
   /** Called with each look. A new primary is looked at for as long as it lacks something. */
-  public void sometimes(boolean isStandby) {
+  public void runIfDue(boolean isStandby) {
     if (due.isEmpty() || isStandby != standby) {
       standby = isStandby;
       due = Optional.of(server.waits().now());

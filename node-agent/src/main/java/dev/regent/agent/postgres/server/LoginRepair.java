@@ -1,15 +1,15 @@
 package dev.regent.agent.postgres.server;
 
-import dev.regent.agent.postgres.process.Tool;
-import dev.regent.protocol.report.WarningCode;
 import dev.regent.agent.postgres.auth.RolesCheck;
 import dev.regent.agent.postgres.hba.HbaFile;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.job.Waits;
 import dev.regent.agent.postgres.layout.RolePasswords;
+import dev.regent.agent.postgres.process.Tool;
 import dev.regent.agent.postgres.sql.PlainSql;
 import dev.regent.agent.postgres.sql.Roles;
 import dev.regent.agent.sql.Sql;
+import dev.regent.protocol.report.WarningCode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -75,7 +75,7 @@ public final class LoginRepair {
       Optional<String> why = repair();
       if (why.isEmpty()) {
         LOG.warn("PostgreSQL refused the agent: {}", how.getMessage());
-        mended();
+        reportRepair();
       }
       server
           .warnings()
@@ -90,7 +90,7 @@ public final class LoginRepair {
   }
 
   /** Says so for a while: whoever changed a password wants to know why it is not in force. */
-  public synchronized void mended() {
+  public synchronized void reportRepair() {
     mended = Optional.of(server.waits().now());
     LOG.warn("roles={} were changed in the database, and have been restored", RolePasswords.ROLES);
     server

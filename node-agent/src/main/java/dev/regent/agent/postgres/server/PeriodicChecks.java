@@ -63,7 +63,7 @@ public final class PeriodicChecks implements AutoCloseable {
   }
 
   /** With each look. */
-  public void sometimes() {
+  public void runIfDue() {
     if (server.waits().passed(ended, PAUSE)
         && !thread.isShutdown()
         && running.compareAndSet(false, true)) {
@@ -77,7 +77,10 @@ public final class PeriodicChecks implements AutoCloseable {
       logins.admitted();
       checks.forEach(check -> one(check, held));
     } catch (JobFailed failed) {
-      LOG.info("Skipped the periodic checks (login refused: {}): {}", logins.isRefusal(failed), failed.getMessage());
+      LOG.info(
+          "Skipped the periodic checks (login refused: {}): {}",
+          logins.isRefusal(failed),
+          failed.getMessage());
     } finally {
       ended = server.waits().now();
       running.set(false);
@@ -88,7 +91,10 @@ public final class PeriodicChecks implements AutoCloseable {
     try {
       check.run(held);
     } catch (JobFailed failed) {
-      LOG.info("A periodic check failed (login refused: {}): {}", logins.isRefusal(failed), failed.getMessage());
+      LOG.info(
+          "A periodic check failed (login refused: {}): {}",
+          logins.isRefusal(failed),
+          failed.getMessage());
     } catch (IOException | RuntimeException failed) {
       LOG.warn("check failed", failed);
     }

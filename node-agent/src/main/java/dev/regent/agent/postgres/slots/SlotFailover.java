@@ -1,6 +1,5 @@
 package dev.regent.agent.postgres.slots;
 
-import dev.regent.protocol.report.WarningCode;
 import dev.regent.agent.postgres.archive.ArchivePosition;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.PostgresSettings;
@@ -10,6 +9,7 @@ import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.sql.Quote;
 import dev.regent.protocol.Lsn;
+import dev.regent.protocol.report.WarningCode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -71,7 +71,7 @@ public final class SlotFailover {
   }
 
   /** Called with each look. */
-  void sometimes(boolean inRecovery) {
+  void runIfDue(boolean inRecovery) {
     Duration interval = hasLogical ? INTERVAL_WITH_LOGICAL : INTERVAL;
     boolean due =
         begun.isEmpty()
@@ -157,7 +157,8 @@ public final class SlotFailover {
       } else {
         LogicalAnchor.carry(there, primary.node(), slot);
       }
-      LOG.info("Created replication slot {} on {} at {}", slot.name(), primary.node(), slot.position());
+      LOG.info(
+          "Created replication slot {} on {} at {}", slot.name(), primary.node(), slot.position());
       return Optional.empty();
     } catch (JobFailed failed) {
       return Optional.of(
@@ -232,7 +233,8 @@ public final class SlotFailover {
     for (UserSlot slot : here) {
       if (!UserSlot.isIn(theirs, slot.name())) {
         give(primary, slot, SlotNotes.Seen.STANDBY)
-            .ifPresent(why -> LOG.info("Could not create a replication slot on {}: {}", primary.node(), why));
+            .ifPresent(why ->
+                LOG.info("Could not create a replication slot on {}: {}", primary.node(), why));
       }
     }
   }
@@ -250,7 +252,10 @@ public final class SlotFailover {
             "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots"
                 + " WHERE NOT active AND slot_name = ?",
             slot.name());
-        LOG.info("Dropped replication slot {} on this standby (present on the primary: {})", slot.name(), isThere);
+        LOG.info(
+            "Dropped replication slot {} on this standby (present on the primary: {})",
+            slot.name(),
+            isThere);
       }
       if (gone && demoted.isPresent()) {
         lost.add(slot.name());

@@ -34,7 +34,7 @@ public final class Slots {
   }
 
   public void maintainSometimes(SqlSession session, boolean inRecovery) {
-    following.sometimes(inRecovery);
+    following.runIfDue(inRecovery);
     if (maintainedAt.isPresent() && !server.waits().passed(maintainedAt.get(), INTERVAL)) {
       return;
     }
@@ -77,7 +77,9 @@ public final class Slots {
                   + " WHERE NOT active AND slot_name ~ ? AND slot_name <> ALL (?)",
               UserSlot.OURS,
               Sql.array(wanted))) {
-        LOG.info("Dropped replication slot {}, because its node has left the cluster", dropped.getFirst());
+        LOG.info(
+            "Dropped replication slot {}, because its node has left the cluster",
+            dropped.getFirst());
       }
     } catch (JobFailed notNow) {
       LOG.info("Could not drop the replication slots of removed nodes: {}", notNow.getMessage());

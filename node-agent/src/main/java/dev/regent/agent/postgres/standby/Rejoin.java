@@ -1,6 +1,5 @@
 package dev.regent.agent.postgres.standby;
 
-import dev.regent.protocol.report.ProblemCode;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.Job.Upstream;
 import dev.regent.agent.postgres.auth.ClientAccess;
@@ -19,6 +18,7 @@ import dev.regent.agent.postgres.wal.TimelineHistory;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.WalPosition;
+import dev.regent.protocol.report.ProblemCode;
 import java.io.IOException;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -57,7 +57,7 @@ public record Rejoin(ServerContext server, DataDirectory directory, Starter star
   }
 
   /** A new copy, whatever is here. */
-  public void anew(Job.CopyAnew job) throws JobFailed, IOException {
+  public void reinitialize(Job.CopyAnew job) throws JobFailed, IOException {
     BaseBackup copy = new BaseBackup(server, directory);
     copy.resume();
     if (!directory.isAbsent()) {
@@ -110,7 +110,8 @@ public record Rejoin(ServerContext server, DataDirectory directory, Starter star
       requirePermission(job, ProblemCode.NOT_INTACT, "a rewind on this node did not finish");
       rebuild(job, upstream, copy);
     } else if (new RecoveryWalCheck(server).lacksBeginning()) {
-      requirePermission(job, ProblemCode.WAL_MISSING, "the WAL files that recovery starts from are missing");
+      requirePermission(
+          job, ProblemCode.WAL_MISSING, "the WAL files that recovery starts from are missing");
       rebuild(job, upstream, copy);
     } else {
       placeAnchor(job);
@@ -152,7 +153,8 @@ public record Rejoin(ServerContext server, DataDirectory directory, Starter star
       requirePermission(job, ProblemCode.AHEAD, end + " here is ahead of " + theirs + " there");
       rebuild(job, upstream, copy);
     } else if (!upstream.hasWalFrom(end)) {
-      requirePermission(job, ProblemCode.WAL_GONE, job.upstream().node() + " has no WAL from " + end);
+      requirePermission(
+          job, ProblemCode.WAL_GONE, job.upstream().node() + " has no WAL from " + end);
       rebuild(job, upstream, copy);
     } else {
       attach(job, upstream);
@@ -253,7 +255,8 @@ public record Rejoin(ServerContext server, DataDirectory directory, Starter star
     try {
       new LogicalAnchor(server).place(job.upstream().endpoint());
     } catch (JobFailed notNow) {
-      LOG.warn("Logical replication slots will not move to the new primary: {}", notNow.getMessage());
+      LOG.warn(
+          "Logical replication slots will not move to the new primary: {}", notNow.getMessage());
     }
   }
 
@@ -270,8 +273,9 @@ public record Rejoin(ServerContext server, DataDirectory directory, Starter star
     boolean broken = new Rewind(server, directory).isUnfinished();
     return ControlFile.systemIdOf(server.files(), server.layout().data())
         .or(() -> Optional.of(upstream.systemId()).filter(_ -> broken))
-        .orElseThrow(
-            () -> JobFailed.stop(ProblemCode.NO_CONTROL_FILE, "no pg_control in " + server.layout().data()));
+        .orElseThrow(() ->
+            JobFailed.stop(
+                ProblemCode.NO_CONTROL_FILE, "no pg_control in " + server.layout().data()));
   }
 
   private JobFailed foreign(SystemId own, Upstream upstream) {
@@ -286,7 +290,8 @@ public record Rejoin(ServerContext server, DataDirectory directory, Starter star
         .formatted(end, job.upstream().node(), history.timeline(), history.forks());
   }
 
-  private static void requirePermission(Job.Follow job, ProblemCode code, String what) throws JobFailed {
+  private static void requirePermission(Job.Follow job, ProblemCode code, String what)
+      throws JobFailed {
     if (!job.remedy().allowsCopy()) {
       throw JobFailed.retry(code, what + "; a rewind or rebuild is not permitted yet");
     }

@@ -191,7 +191,7 @@ class GuardMatrixTest {
     }
     commands.add(new GuardCommand.Obey(Revision.NONE));
     commands.add(new GuardCommand.Start(LAUNCH));
-    commands.add(new GuardCommand.Kill(Manner.ORDERLY));
+    commands.add(new GuardCommand.Kill(Manner.QUIT_THEN_KILL));
     commands.add(new GuardCommand.Kill(Manner.AT_ONCE));
     commands.add(new GuardCommand.DropVip());
     commands.add(new GuardCommand.Pause(true));

@@ -98,7 +98,7 @@ class H4WatchdogTest {
   void restsWhenACondemnedTokenIsSettled() {
     GuardPlay guard = primary(AUTOMATIC).at(1).ask(MARK_DEAD).fed();
 
-    guard.ask(new GuardCommand.Kill(Manner.ORDERLY)).leavesTheWatchdog();
+    guard.ask(new GuardCommand.Kill(Manner.QUIT_THEN_KILL)).leavesTheWatchdog();
     guard.input(new GuardInput.Killed(Optional.of(guard.asker()), true, List.of())).rested();
   }
 

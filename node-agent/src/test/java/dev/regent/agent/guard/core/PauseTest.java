@@ -41,7 +41,11 @@ class PauseTest {
 
   @Test
   void killsNothingEvenIfAsked() {
-    GuardPlay.primary().ask(PAUSE).stored().ask(new GuardCommand.Kill(Manner.ORDERLY)).refused();
+    GuardPlay.primary()
+        .ask(PAUSE)
+        .stored()
+        .ask(new GuardCommand.Kill(Manner.QUIT_THEN_KILL))
+        .refused();
   }
 
   @Test

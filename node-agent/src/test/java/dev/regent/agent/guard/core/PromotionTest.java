@@ -100,7 +100,7 @@ class PromotionTest {
 
   @Test
   void saysWhatAKillingLeft() {
-    GuardPlay guard = GuardPlay.primary().ask(new GuardCommand.Kill(Manner.ORDERLY));
+    GuardPlay guard = GuardPlay.primary().ask(new GuardCommand.Kill(Manner.QUIT_THEN_KILL));
 
     guard.input(new GuardInput.Killed(Optional.of(guard.asker()), true, List.of(5L))).refused();
   }

@@ -36,7 +36,7 @@ class WireTest {
             new GuardCommand.Start(
                 new Launch(List.of("postgres", "-D"), List.of("A=ä"), "/data", "/log")),
             new GuardCommand.Promote(TOKEN),
-            new GuardCommand.Kill(Manner.ORDERLY),
+            new GuardCommand.Kill(Manner.QUIT_THEN_KILL),
             new GuardCommand.Kill(Manner.AT_ONCE),
             new GuardCommand.AddVip(TOKEN, Duration.ofMillis(1500)),
             new GuardCommand.DropVip(),

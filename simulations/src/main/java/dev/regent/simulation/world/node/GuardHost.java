@@ -134,7 +134,7 @@ public final class GuardHost {
 
   private void kill(GuardEffect.KillAll kill) {
     sim.trace().news(state.session(), "kills", kill);
-    boolean orderly = kill.manner() == Manner.ORDERLY;
+    boolean orderly = kill.manner() == Manner.QUIT_THEN_KILL;
     boolean isAnythingLeft = postgres.isAnythingLeft();
     if (orderly) {
       // Only what runs now is asked: a server that starts right after is none of it.

@@ -1,6 +1,5 @@
 package dev.regent.simulation.world.postgres;
 
-import dev.regent.protocol.report.ProblemCode;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.guard.core.Answer;
@@ -11,6 +10,7 @@ import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.report.ProblemCode;
 import dev.regent.simulation.world.base.Life;
 import dev.regent.simulation.world.base.Nanos;
 import dev.regent.simulation.world.base.Sim;
@@ -104,7 +104,10 @@ public final class EngineModel {
         run,
         (directory, step) -> {
           if (!directory.intact) {
-            step.fail(ProblemCode.NOT_INTACT, "a rewind was interrupted; the node will be reinitialized", true);
+            step.fail(
+                ProblemCode.NOT_INTACT,
+                "a rewind was interrupted; the node will be reinitialized",
+                true);
             return;
           }
           launch(step, Optional.empty(), () -> awaitRecovery(step, then));
@@ -163,7 +166,7 @@ public final class EngineModel {
   }
 
   void kill(JobRun run, Runnable then) {
-    ask(run, new GuardCommand.Kill(Manner.ORDERLY), then);
+    ask(run, new GuardCommand.Kill(Manner.QUIT_THEN_KILL), then);
   }
 
   private void cut(JobRun run, Revision revision) {
@@ -210,7 +213,7 @@ public final class EngineModel {
 
   private void promote(Job.Promote job, JobRun run) {
     if (postgres.server().isEmpty()) {
-      run.fail("not-running", "there is no server to promote", true);
+      run.fail(ProblemCode.SQL_FAILED, "there is no server to promote", true);
     } else if (postgres.isInRecovery()) {
       prepare(job, run);
     } else {
@@ -267,7 +270,8 @@ public final class EngineModel {
           directory.open = false;
           TimelineId timeline = directory.wal.timeline();
           if (!timeline.equals(job.timeline())) {
-            step.fail(ProblemCode.WRONG_TIMELINE, "on " + timeline + ", not " + job.timeline(), false);
+            step.fail(
+                ProblemCode.WRONG_TIMELINE, "on " + timeline + ", not " + job.timeline(), false);
           } else {
             step.end(new JobResult.Promoted(job.token(), timeline, directory.wal.begin(timeline)));
           }
@@ -331,7 +335,7 @@ public final class EngineModel {
         .directory()
         .ifPresentOrElse(
             directory -> then.accept(directory, run),
-            () -> run.fail("no-directory", "there is no data directory", true));
+            () -> run.fail(ProblemCode.NO_CONTROL_FILE, "there is no data directory", true));
   }
 
   void withPrimary(JobRun run, BiConsumer<SimPostmaster, JobRun> then) {
