@@ -43,9 +43,7 @@ class DocumentsTest {
         matches(LINK, index).stream()
             .map(link -> index.resolveSibling(link.group(1)).normalize())
             .toList();
-    assertThat(documents())
-        .filteredOn(document -> !document.equals(index) && !isPartOfFolder(document))
-        .isSubsetOf(listed);
+    assertThat(documents()).filteredOn(document -> !document.equals(index)).isSubsetOf(listed);
   }
 
   @Test
@@ -59,11 +57,6 @@ class DocumentsTest {
       }
     }
     assertThat(missing).isEmpty();
-  }
-
-  /** A folder's own README leads to its other documents. */
-  private static boolean isPartOfFolder(Path document) {
-    return document.startsWith(ROOT.resolve("docs/benchmarks")) && !document.endsWith("README.md");
   }
 
   private static boolean leadsTo(Path target, String anchor) throws IOException {
