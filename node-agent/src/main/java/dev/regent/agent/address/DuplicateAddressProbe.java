@@ -10,10 +10,10 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Asks the neighbours whether somebody else has addresses, before this machine takes them (P1).
+ * Checks that no other machine has an address before this machine takes it (P1).
  *
- * <p>It takes 200 ms, however many they are, which is part of every failover with a VIP; a
- * neighbour that is there answers within a few.
+ * <p>It takes 200 ms for any number of addresses. {@link AdvanceProbe} overlaps that time with the
+ * promotion.
  *
  * @param free what may be added
  * @param objection why the others must not

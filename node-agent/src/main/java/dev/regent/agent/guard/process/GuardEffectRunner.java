@@ -65,6 +65,7 @@ final class GuardEffectRunner {
               + effect.token());
       loop.post(new GuardInput.PromoteEnded(effect.asker(), refusal));
     });
+    vip.prepare();
   }
 
   void store(GuardEffect.Store effect) {
@@ -121,7 +122,9 @@ final class GuardEffectRunner {
   private static String describe(GuardEffect.KillAll effect) {
     return "killing the processes of the data directory"
         + effect.spare().map(pid -> " except postmaster " + pid).orElse("")
-        + (effect.manner() == Manner.QUIT_THEN_KILL ? " with SIGQUIT, then SIGKILL" : " with SIGKILL")
+        + (effect.manner() == Manner.QUIT_THEN_KILL
+            ? " with SIGQUIT, then SIGKILL"
+            : " with SIGKILL")
         + (effect.asker().isPresent() ? ": requested by the daemon" : ": decided by the guard");
   }
 }

@@ -1,5 +1,6 @@
 package dev.regent.agent.guard.process;
 
+import dev.regent.agent.address.AdvanceProbe;
 import dev.regent.agent.address.DuplicateAddressProbe;
 import dev.regent.agent.address.VirtualAddress;
 import dev.regent.agent.clock.BootClock;
@@ -20,6 +21,7 @@ import java.util.function.Function;
  */
 final class VipEffectRunner {
   private final List<VirtualAddress> vip;
+  private final AdvanceProbe probe;
   private final GuardLoop loop;
   private final BootClock clock;
   private final GuardLog log;
@@ -32,12 +34,18 @@ final class VipEffectRunner {
             .flatMap(one ->
                 one.addresses().stream().map(address -> new VirtualAddress(address, one.device())))
             .toList();
+    this.probe = new AdvanceProbe(vip, clock::now);
     this.loop = loop;
     this.clock = clock;
     this.log = log;
     if (!vip.isEmpty()) {
       drops.begin(this::rehearse);
     }
+  }
+
+  /** Checks that the addresses are free, because a promotion has begun. */
+  void prepare() {
+    adds.begin(probe::run);
   }
 
   void begin(GuardEffect.VipChange change) {
@@ -58,7 +66,7 @@ final class VipEffectRunner {
     if (vip.isEmpty()) {
       return Optional.of("no VIP is configured");
     }
-    DuplicateAddressProbe asked = DuplicateAddressProbe.about(vip);
+    DuplicateAddressProbe asked = probe.result();
     if (!mayHold(add)) {
       return Optional.of("token " + add.token() + " ended before the VIP was added");
     }

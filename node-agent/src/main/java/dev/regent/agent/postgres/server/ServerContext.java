@@ -1,6 +1,5 @@
 package dev.regent.agent.postgres.server;
 
-import dev.regent.protocol.report.ProblemCode;
 import com.google.errorprone.annotations.CompileTimeConstant;
 import dev.regent.agent.engine.Warnings;
 import dev.regent.agent.guard.Guard;
@@ -20,6 +19,7 @@ import dev.regent.agent.process.Libc;
 import dev.regent.agent.sql.Sql;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.WalPosition;
+import dev.regent.protocol.report.ProblemCode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -101,7 +101,8 @@ public record ServerContext(
   /** Returns when every process of this PostgreSQL is gone; there may have been none. */
   public void kill() throws JobFailed {
     if (guard.kill(true) instanceof Guard.Answer.Refused(String reason)) {
-      throw JobFailed.retry(ProblemCode.GUARD_REFUSED, "the guard refused to kill PostgreSQL: " + reason);
+      throw JobFailed.retry(
+          ProblemCode.GUARD_REFUSED, "the guard refused to kill PostgreSQL: " + reason);
     }
   }
 
@@ -121,7 +122,8 @@ public record ServerContext(
   public void reloadProven() throws JobFailed, IOException {
     String before = sql().value("SELECT now() FROM pg_reload_conf()");
     if (!waits.until(() -> isLoadedSince(before), STEP, RELOAD_LIMIT)) {
-      throw JobFailed.retry(ProblemCode.RELOAD_TIMEOUT, "PostgreSQL did not reload its configuration; the last reload was at " + before);
+      throw JobFailed.retry(
+          ProblemCode.RELOAD_TIMEOUT, "PostgreSQL did not apply the reload requested at " + before);
     }
     config.markLoaded();
   }
@@ -135,7 +137,9 @@ public record ServerContext(
     String before = sql().value("SELECT now() FROM pg_reload_conf()");
 
     if (!waits.until(() -> sql().isTrue(LOADED_SINCE, before), SHORT_STEP, RELOAD_LIMIT)) {
-      throw JobFailed.retry(ProblemCode.RELOAD_TIMEOUT, "Regent's session has seen no configuration reload since " + before);
+      throw JobFailed.retry(
+          ProblemCode.RELOAD_TIMEOUT,
+          "Regent's session has seen no configuration reload since " + before);
     }
     config.markLoaded();
   }
@@ -171,13 +175,16 @@ public record ServerContext(
   /** The server is there and would not commit; whatever else is a job that does not fit. */
   public void requireRecovery() throws JobFailed {
     if (!isInRecovery()) {
-      throw JobFailed.stop(ProblemCode.NOT_IN_RECOVERY, settings.node() + " is writable, so it must be stopped first");
+      throw JobFailed.stop(
+          ProblemCode.NOT_IN_RECOVERY,
+          settings.node() + " is writable, so it must be stopped first");
     }
   }
 
   public void requireWritable() throws JobFailed {
     if (isInRecovery()) {
-      throw JobFailed.retry(ProblemCode.NOT_PRIMARY, settings.node() + " is in recovery, not a primary");
+      throw JobFailed.retry(
+          ProblemCode.NOT_PRIMARY, settings.node() + " is in recovery, not a primary");
     }
   }
 

@@ -5,11 +5,13 @@ import static dev.regent.agent.guard.process.GuardedNode.token;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.regent.agent.address.AdvanceProbe;
 import dev.regent.agent.address.Neighbour;
 import dev.regent.agent.address.VirtualAddress;
 import dev.regent.agent.guard.GuardSettings.VipSettings;
 import dev.regent.agent.guard.client.GuardClient;
 import dev.regent.agent.process.Libc;
+import dev.regent.protocol.MonotonicTime;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -18,6 +20,7 @@ import java.net.SocketException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
@@ -82,6 +85,25 @@ class GuardVipTest {
     Checks.refused(guard.addVip(token(1), LEASE), "in use by");
 
     assertThat(address.isHere()).isFalse();
+  }
+
+  @Test
+  void aProbeInAdvanceCountsOnceAndOnlyWhileItIsRecentAndClear() {
+    AtomicLong nanos = new AtomicLong();
+    AdvanceProbe probe = new AdvanceProbe(List.of(address), () -> new MonotonicTime(nanos.get()));
+    probe.run();
+    ip("addr", "add", VIP + "/24", "dev", NEIGHBOUR);
+    assertThat(probe.result().free()).as("no second probe").containsExactly(address);
+    assertThat(probe.result().free()).as("used already").isEmpty();
+
+    probe.run();
+    assertThat(probe.result().free()).as("found in use").isEmpty();
+
+    ip("addr", "del", VIP + "/24", "dev", NEIGHBOUR);
+    probe.run();
+    ip("addr", "add", VIP + "/24", "dev", NEIGHBOUR);
+    nanos.addAndGet(Duration.ofSeconds(1).toNanos());
+    assertThat(probe.result().free()).as("too old").isEmpty();
   }
 
   @Test
