@@ -37,20 +37,21 @@ public final class ConfigLoader {
     Path whole = file.toAbsolutePath();
     return switch (HoconFile.read(whole)) {
       case HoconFile.Content.Parsed parsed ->
-          read(part.apply(parsed.root()), new Place(whole.toString(), 1), parsed.usesOldName());
+          read(
+              part.apply(parsed.root()), new SourceLine(whole.toString(), 1), parsed.usesOldName());
       case HoconFile.Content.Unreadable unreadable ->
           new LoadResult.Invalid(List.of(unreadable.problem()));
     };
   }
 
-  private static LoadResult read(ConfigObject root, Place start, boolean usesOldName) {
+  private static LoadResult read(ConfigObject root, SourceLine start, boolean usesOldName) {
     Findings findings = new Findings(start);
     Defaults defaults = Defaults.fromReference();
     Section regent = Section.file(root, start, findings).section("regent", defaults.regent());
     Section cellSection = regent.section("cell", Defaults.none(Schema.CELL));
 
-    CellReader.Draft cell =
-        new CellReader(defaults, findings)
+    ClusterReader.Draft cell =
+        new ClusterReader(defaults, findings)
             .read(cellSection, regent.value("profile", Forms.PROFILE));
     LocalSettings local = new LocalReader(defaults).read(regent);
     findings.refuseAll(LocalRules.violations(cell.forLocalRules(), local));

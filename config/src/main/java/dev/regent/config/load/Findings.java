@@ -19,20 +19,20 @@ import java.util.stream.Stream;
 final class Findings {
   private static final int MAX_PROBLEMS = 200;
 
-  private final Place start;
-  private final Map<String, Place> places = new TreeMap<>();
+  private final SourceLine start;
+  private final Map<String, SourceLine> places = new TreeMap<>();
   private final Map<String, Optional<String>> values = new TreeMap<>();
   private final TreeSet<String> unusable = new TreeSet<>();
   private final TreeSet<String> incomplete = new TreeSet<>();
   private final List<ConfigProblem> problems = new ArrayList<>();
 
   /** Settings that are written nowhere are missing at {@code start}. */
-  Findings(Place start) {
+  Findings(SourceLine start) {
     this.start = start;
   }
 
   /** Records where a setting is written, and how it may be shown. */
-  void wrote(String key, Place place, Optional<String> shown) {
+  void wrote(String key, SourceLine place, Optional<String> shown) {
     places.put(key, place);
     values.put(key, shown);
   }
@@ -81,7 +81,7 @@ final class Findings {
   }
 
   private void report(String key, String wrong, String allowed) {
-    Place place = placeOf(key);
+    SourceLine place = placeOf(key);
     Optional<String> value = values.getOrDefault(key, Optional.empty());
     problems.add(new ConfigProblem(place.file(), place.line(), key, value, wrong, allowed));
   }
@@ -98,7 +98,7 @@ final class Findings {
   }
 
   /** Returns the setting's own place, or that of the innermost written section around it. */
-  private Place placeOf(String key) {
+  private SourceLine placeOf(String key) {
     return withSections(key)
         .flatMap(one -> Stream.ofNullable(places.get(one)))
         .findFirst()

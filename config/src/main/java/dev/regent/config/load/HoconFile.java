@@ -32,7 +32,7 @@ public final class HoconFile {
 
   /** Never throws because of what is in the file, or because the file is missing. */
   public static Content read(Path file) {
-    Place start = new Place(file.toAbsolutePath().toString(), 1);
+    SourceLine start = new SourceLine(file.toAbsolutePath().toString(), 1);
     try {
       HoconIncluder files = new HoconIncluder();
       Config config = files.resolve(file.toAbsolutePath());
@@ -57,13 +57,15 @@ public final class HoconFile {
         : config;
   }
 
-  private static Content unreadable(Place place, String wrong) {
+  private static Content unreadable(SourceLine place, String wrong) {
     return new Content.Unreadable(
         new ConfigProblem(place.file(), place.line(), "", Optional.empty(), wrong, ""));
   }
 
-  private static Place placeOf(ConfigException e, Place start) {
-    return Optional.ofNullable(e.origin()).map(origin -> Place.of(origin, start)).orElse(start);
+  private static SourceLine placeOf(ConfigException e, SourceLine start) {
+    return Optional.ofNullable(e.origin())
+        .map(origin -> SourceLine.of(origin, start))
+        .orElse(start);
   }
 
   private static String withoutLocation(ConfigException e) {

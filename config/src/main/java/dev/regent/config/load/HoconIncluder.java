@@ -129,7 +129,7 @@ final class HoconIncluder implements ConfigIncluder, ConfigIncluderFile {
     return file.toString().endsWith(".properties") ? ConfigSyntax.PROPERTIES : ConfigSyntax.CONF;
   }
 
-  private static Place start(Path file) {
-    return new Place(file.toString(), 1);
+  private static SourceLine start(Path file) {
+    return new SourceLine(file.toString(), 1);
   }
 }

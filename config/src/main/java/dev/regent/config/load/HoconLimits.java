@@ -28,36 +28,36 @@ final class HoconLimits {
   private int appends;
   private long length;
 
-  void file(Place place) {
+  void file(SourceLine place) {
     require(++files <= MAX_FILES, place, "more than %d files are included", MAX_FILES);
   }
 
   /** Counts the text of a file without its comments. */
-  void text(int characters, Place place) {
+  void text(int characters, SourceLine place) {
     length += characters;
     require(length <= 2L * TextFile.MAX_BYTES, place, "the files hold more than %d MB", 2);
   }
 
-  void depth(int depth, Place place) {
+  void depth(int depth, SourceLine place) {
     require(depth <= MAX_DEPTH, place, "values are nested more than %d levels deep", MAX_DEPTH);
   }
 
-  void keyLength(int characters, Place place) {
+  void keyLength(int characters, SourceLine place) {
     require(
         characters <= MAX_KEY_LENGTH, place, "a key has more than %d characters", MAX_KEY_LENGTH);
   }
 
-  void key(List<String> names, Place place) {
+  void key(List<String> names, SourceLine place) {
     keyNames.addAll(names);
     require(++keys <= MAX_KEYS, place, "there are more than %d keys", MAX_KEYS);
   }
 
   /** The parser's time grows with the cube of the number of appends to one list. */
-  void append(Place place) {
+  void append(SourceLine place) {
     require(++appends <= MAX_APPENDS, place, "+= is used more than %d times", MAX_APPENDS);
   }
 
-  void reference(String path, Place place) {
+  void reference(String path, SourceLine place) {
     references.add(path.split("\\.", 2)[0]);
     require(
         references.size() <= MAX_SUBSTITUTIONS,
@@ -67,7 +67,7 @@ final class HoconLimits {
   }
 
   /** Substitutions of keys can multiply each other. Those of environment variables cannot. */
-  void beforeResolving(Place place) {
+  void beforeResolving(SourceLine place) {
     int most = (int) (Math.log(MAX_EXPANDED_LENGTH / Math.max(1, length)) / Math.log(GROWTH));
     require(
         references.stream().filter(keyNames::contains).count() <= most,
@@ -76,7 +76,7 @@ final class HoconLimits {
         most);
   }
 
-  private static void require(boolean holds, Place place, String excess, int limit) {
+  private static void require(boolean holds, SourceLine place, String excess, int limit) {
     if (!holds) {
       throw new Refusal(
           place, excess.replace("%d", Integer.toString(limit)) + ", which is the limit");

@@ -208,7 +208,7 @@ final class HoconScanner {
     line += (int) token.chars().filter(character -> character == '\n').count();
   }
 
-  private Place place() {
-    return new Place(file, line);
+  private SourceLine place() {
+    return new SourceLine(file, line);
   }
 }

@@ -5,7 +5,7 @@ import dev.regent.config.settings.local.Hooks;
 import dev.regent.config.settings.local.JournalSettings;
 import dev.regent.config.settings.local.LocalPostgres;
 import dev.regent.config.settings.local.LocalSettings;
-import dev.regent.config.settings.local.OtherCell;
+import dev.regent.config.settings.local.OtherCluster;
 import dev.regent.config.settings.local.SecretFiles;
 import dev.regent.config.settings.local.WatchdogSettings;
 import java.util.List;
@@ -44,12 +44,12 @@ final class LocalReader {
         otherCells(node));
   }
 
-  private static List<OtherCell> otherCells(Section node) {
+  private static List<OtherCluster> otherCells(Section node) {
     return Stream.of("other-clusters", "other-cells")
         .filter(node::has)
         .flatMap(key -> node.elements(key, Defaults.none(Schema.OTHER_CELL)).stream())
         .map(cell ->
-            new OtherCell(
+            new OtherCluster(
                 cell.value("name", Forms.CELL_NAME), cell.oneOrMore("nodes", Forms.ENDPOINT)))
         .toList();
   }

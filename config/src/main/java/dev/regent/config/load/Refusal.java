@@ -7,7 +7,7 @@ import com.typesafe.config.ConfigOriginFactory;
 final class Refusal extends ConfigException {
   private static final long serialVersionUID = 1L;
 
-  Refusal(Place place, String reason) {
+  Refusal(SourceLine place, String reason) {
     super(ConfigOriginFactory.newSimple(place.file()).withLineNumber(place.line()), reason, null);
   }
 }

@@ -24,7 +24,7 @@ final class Section {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,40}");
 
   private final String path;
-  private final Place place;
+  private final SourceLine place;
   private final ConfigObject written;
   private final Config defaults;
   private final Schema schema;
@@ -32,7 +32,7 @@ final class Section {
 
   private Section(Section parent, String path, ConfigObject written, Shape shape) {
     this.path = path;
-    this.place = Place.of(written.origin(), parent.place);
+    this.place = SourceLine.of(written.origin(), parent.place);
     this.written = written;
     this.defaults = shape.defaults;
     this.schema = shape.schema;
@@ -40,7 +40,7 @@ final class Section {
     refuseUnknownKeys();
   }
 
-  private Section(ConfigObject file, Place start, Findings findings) {
+  private Section(ConfigObject file, SourceLine start, Findings findings) {
     this.path = "";
     this.place = start;
     this.written = file;
@@ -54,7 +54,7 @@ final class Section {
   record Shape(Schema schema, Config defaults) {}
 
   /** The whole file. */
-  static Section file(ConfigObject file, Place start, Findings findings) {
+  static Section file(ConfigObject file, SourceLine start, Findings findings) {
     return new Section(file, start, findings);
   }
 
@@ -242,8 +242,8 @@ final class Section {
     findings.wrote(key, placeOf(value), Scalars.shown(key, value));
   }
 
-  private Place placeOf(ConfigValue value) {
-    return Place.of(value.origin(), place);
+  private SourceLine placeOf(ConfigValue value) {
+    return SourceLine.of(value.origin(), place);
   }
 
   private Optional<ConfigValue> find(String key) {

@@ -6,7 +6,7 @@ import akka.japi.function.Function;
 import akka.stream.Materializer;
 import dev.regent.config.settings.AccessRole;
 import dev.regent.controller.http.history.HistoryService;
-import dev.regent.controller.http.patroni.PatroniOrders;
+import dev.regent.controller.http.patroni.PatroniRequests;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -29,7 +29,7 @@ final class HttpApi implements Function<HttpRequest, CompletionStage<HttpRespons
   private final transient DatabaseRoutes databases;
   private final transient PatroniRoutes patroni;
   private final transient PageRoutes pages;
-  private final transient CellsRoute cells;
+  private final transient ClustersRoute cells;
   private final transient HttpAuthenticator door;
   private final transient Materializer materializer;
 
@@ -41,7 +41,7 @@ final class HttpApi implements Function<HttpRequest, CompletionStage<HttpRespons
         new PatroniRoutes(
             access, options, new PatroniCommands(access, options, gate, materializer), history);
     this.pages = new PageRoutes(access, options);
-    this.cells = new CellsRoute(options.cells(), access::now);
+    this.cells = new ClustersRoute(options.cells(), access::now);
     this.door = options.door();
     this.materializer = materializer;
   }
@@ -68,7 +68,7 @@ final class HttpApi implements Function<HttpRequest, CompletionStage<HttpRespons
 
   private CompletionStage<HttpResponse> route(HttpRequest request) {
     List<String> segments = RequiredRole.segments(request);
-    if (segments.equals(CellsRoute.PATH)) {
+    if (segments.equals(ClustersRoute.PATH)) {
       return DatabaseRoutes.reading(request, cells::answer);
     }
     boolean own = segments.size() >= 3 && segments.subList(0, 3).equals(OWN);
@@ -96,7 +96,7 @@ final class HttpApi implements Function<HttpRequest, CompletionStage<HttpRespons
     boolean wasRead =
         WITH_BODY.contains(method)
             || (method.equals("DELETE")
-                && PatroniOrders.Verb.of(method, String.join("/", RequiredRole.segments(request)))
+                && PatroniRequests.Verb.of(method, String.join("/", RequiredRole.segments(request)))
                     .isPresent());
     if (!wasRead) {
       request.discardEntityBytes(materializer);

@@ -3,7 +3,7 @@ package dev.regent.controller.http;
 import dev.regent.config.settings.CellSettings;
 import dev.regent.config.settings.NodeSettings;
 import dev.regent.config.settings.local.LocalSettings;
-import dev.regent.config.settings.local.OtherCell;
+import dev.regent.config.settings.local.OtherCluster;
 import dev.regent.controller.tls.MemberTls;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.Invariants;
@@ -29,7 +29,7 @@ public record HttpOptions(
     String version,
     HttpAuthenticator door,
     ServedNames names,
-    List<OtherCell> cells) {
+    List<OtherCluster> cells) {
   /** Below Akka HTTP's own request timeout of 20 s, which would answer without saying anything. */
   private static final Duration LONGEST = Duration.ofSeconds(15);
 
@@ -66,8 +66,8 @@ public record HttpOptions(
   private static HttpOptions usual(
       Endpoint listen, HttpAuthenticator door, CellSettings cell, LocalSettings local) {
     ServedNames names = ServedNames.of(cell, local.httpNames());
-    OtherCell own = new OtherCell(cell.name(), List.copyOf(names.nodes().values()));
-    List<OtherCell> cells =
+    OtherCluster own = new OtherCluster(cell.name(), List.copyOf(names.nodes().values()));
+    List<OtherCluster> cells =
         Stream.concat(Stream.of(own), local.otherCells().stream().filter(one -> !one.equals(own)))
             .toList();
     return new HttpOptions(listen, Duration.ofSeconds(5), BuildVersion.text(), door, names, cells);

@@ -9,9 +9,9 @@ import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import dev.regent.controller.http.patroni.ConfigView;
 import dev.regent.controller.http.patroni.Local;
-import dev.regent.controller.http.patroni.PatroniOrders;
-import dev.regent.controller.http.patroni.PatroniOrders.Parsed;
-import dev.regent.controller.http.patroni.PatroniOrders.Verb;
+import dev.regent.controller.http.patroni.PatroniRequests;
+import dev.regent.controller.http.patroni.PatroniRequests.Parsed;
+import dev.regent.controller.http.patroni.PatroniRequests.Verb;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.DatabaseName;
@@ -58,7 +58,7 @@ final class PatroniCommands {
         request,
         verb == Verb.CONFIG ? CommandGate.Limit.SETTINGS : CommandGate.Limit.COMMAND,
         body ->
-            switch (PatroniOrders.parse(verb, body, node, caller.signed(PatroniOrders.BY))) {
+            switch (PatroniRequests.parse(verb, body, node, caller.signed(PatroniRequests.BY))) {
               case Parsed.Bad(var code, var message) -> done(text(code, message));
               case Parsed.Good(var commands) ->
                   options

@@ -15,7 +15,7 @@ import dev.regent.controller.http.patroni.Filter;
 import dev.regent.controller.http.patroni.Health;
 import dev.regent.controller.http.patroni.Local;
 import dev.regent.controller.http.patroni.PatroniHistory;
-import dev.regent.controller.http.patroni.PatroniOrders.Verb;
+import dev.regent.controller.http.patroni.PatroniRequests.Verb;
 import dev.regent.controller.http.patroni.PatroniView;
 import dev.regent.controller.http.patroni.Probe;
 import dev.regent.controller.http.view.StatusViews;

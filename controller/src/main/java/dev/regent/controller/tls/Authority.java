@@ -111,7 +111,7 @@ public record Authority(MemberKey key) {
   }
 
   /** Writes a certificate for a node's own key, from yesterday for so many days. */
-  ShownKey issue(Path file, List<String> names, MemberKey node, int days) throws IOException {
+  KeyWithChain issue(Path file, List<String> names, MemberKey node, int days) throws IOException {
     try (Keytool keytool = Keytool.beside(file)) {
       keytool.put(Map.of(ALIAS, key, "node", node));
       keytool.run(List.of("-certreq", "-alias", "node", "-file", "request"), List.of());
@@ -131,7 +131,7 @@ public record Authority(MemberKey key) {
               extensions(names));
       X509Certificate issued = Pem.certificates(said).getFirst();
       keytool.keep(file, head(names) + Pem.text(issued));
-      return new ShownKey(node.secret(), List.of(issued));
+      return new KeyWithChain(node.secret(), List.of(issued));
     }
   }
 

@@ -25,9 +25,9 @@ public final class HttpsCertificates {
 
   private final MemberTls tls;
   private final Sources sources;
-  private ShownKey own;
-  private Optional<ShownKey> given = Optional.empty();
-  private List<ShownKey> shown = List.of();
+  private KeyWithChain own;
+  private Optional<KeyWithChain> given = Optional.empty();
+  private List<KeyWithChain> shown = List.of();
 
   /**
    * Where they come from.
@@ -48,35 +48,36 @@ public final class HttpsCertificates {
   public HttpsCertificates(MemberTls tls, Sources sources) {
     this.tls = tls;
     this.sources = sources;
-    this.own = ShownKey.of(tls.own());
+    this.own = KeyWithChain.of(tls.own());
   }
 
   /** From the next refresh on, a node without an authority shows this self-signed certificate. */
   public void useSelfSigned(MemberKey corrected) {
-    own = ShownKey.of(corrected);
+    own = KeyWithChain.of(corrected);
   }
 
   /** Renews and reads them, which may take seconds; gives what a person has to mend. */
   public Optional<String> refresh(Instant now) {
     Optional<String> ofAuthority = sources.authority().flatMap(authority -> renew(authority, now));
     Optional<String> ofFile = sources.given().flatMap(file -> read(file, now));
-    List<ShownKey> next = List.of(given.filter(this::isForOwnKey).orElse(own), given.orElse(own));
+    List<KeyWithChain> next =
+        List.of(given.filter(this::isForOwnKey).orElse(own), given.orElse(own));
     if (!next.equals(shown)) {
       shown = next;
-      Map<String, ShownKey> byName = new TreeMap<>();
+      Map<String, KeyWithChain> byName = new TreeMap<>();
       sources.outside().forEach(name -> byName.put(name.toLowerCase(Locale.ROOT), next.getLast()));
-      tls.show(new OwnKey(next.getFirst(), byName));
+      tls.show(new NodeKeyManager(next.getFirst(), byName));
     }
     return ofFile.or(() -> ofAuthority);
   }
 
-  private boolean isForOwnKey(ShownKey key) {
+  private boolean isForOwnKey(KeyWithChain key) {
     return key.secret().equals(tls.own().secret());
   }
 
   private Optional<String> renew(Authority authority, Instant now) {
     try {
-      Optional<ShownKey> good = kept(authority).filter(key -> key.lasts(now, NOTICE));
+      Optional<KeyWithChain> good = kept(authority).filter(key -> key.lasts(now, NOTICE));
       own =
           good.isPresent()
               ? good.get()
@@ -87,11 +88,11 @@ public final class HttpsCertificates {
     }
   }
 
-  private Optional<ShownKey> kept(Authority authority) {
+  private Optional<KeyWithChain> kept(Authority authority) {
     try {
       String text = Files.readString(sources.issued());
       return authority.isIssued(text, sources.names())
-          ? Optional.of(ShownKey.parse(text, tls.own()))
+          ? Optional.of(KeyWithChain.parse(text, tls.own()))
           : Optional.empty();
     } catch (IOException missingDamagedOrOfAnEarlierKey) {
       return Optional.empty();
@@ -100,7 +101,8 @@ public final class HttpsCertificates {
 
   private Optional<String> read(Path file, Instant now) {
     try {
-      ShownKey key = ShownKey.parse(Files.readString(file, StandardCharsets.ISO_8859_1), tls.own());
+      KeyWithChain key =
+          KeyWithChain.parse(Files.readString(file, StandardCharsets.ISO_8859_1), tls.own());
       given = Optional.of(key);
       if (!isForOwnKey(key) && sources.outside().isEmpty()) {
         return Optional.of(

@@ -49,7 +49,7 @@ public final class MemberTls {
     this.called =
         context(own, () -> List.copyOf(security.get().keys().values()), "An unknown peer");
     this.own = own;
-    this.https = forHttps(new OwnKey(own));
+    this.https = forHttps(new NodeKeyManager(own));
     this.maker =
         node -> context(own, () -> security.get().key(node).stream().toList(), "Node " + node);
   }
@@ -87,7 +87,7 @@ public final class MemberTls {
 
   private SSLContext context(MemberKey own, Supplier<List<KeyDigest>> known, String who) {
     return context(
-        new KeyManager[] {new OwnKey(own)},
+        new KeyManager[] {new NodeKeyManager(own)},
         new KnownKeys(known, key -> refusals.refused(who, key)));
   }
 
@@ -99,7 +99,7 @@ public final class MemberTls {
 
   /** For somebody without a configuration yet, to be called by whoever knows this key. */
   public static SSLServerSocketFactory welcoming(MemberKey own) {
-    return context(new KeyManager[] {new OwnKey(own)}, new KnownKeys(List::of, key -> {}))
+    return context(new KeyManager[] {new NodeKeyManager(own)}, new KnownKeys(List::of, key -> {}))
         .getServerSocketFactory();
   }
 
@@ -134,12 +134,12 @@ public final class MemberTls {
   }
 
   /** What {@link #calledByAnybody} shows from now on. */
-  void show(OwnKey keys) {
+  void show(NodeKeyManager keys) {
     https = forHttps(keys);
   }
 
   /** Clients' certificates count here alone, never between nodes. */
-  private SSLContext forHttps(OwnKey keys) {
+  private SSLContext forHttps(NodeKeyManager keys) {
     Supplier<List<KeyDigest>> known =
         () ->
             Stream.concat(

@@ -25,7 +25,7 @@ public final class AgentActor {
   private final TimerScheduler<AgentCommand> timers;
   private final AgentPorts ports;
   private final AgentEffectRunner runner;
-  private final Looks looks;
+  private final ProbeRunner looks;
   private AgentState state;
 
   private AgentActor(
@@ -34,7 +34,7 @@ public final class AgentActor {
     this.timers = timers;
     this.ports = ports;
     this.runner = new AgentEffectRunner(context, ports);
-    this.looks = new Looks(context.getSelf(), ports);
+    this.looks = new ProbeRunner(context.getSelf(), ports);
     this.state = Agent.initial(ports.setup(), takeOver(ports), ports.clock().get());
   }
 

@@ -56,7 +56,7 @@ final class AgentEffectRunner {
     this.orders = ports.workers().inOrder("last-order");
   }
 
-  void carryOut(AgentEffect effect, AgentState state, Looks looks) {
+  void carryOut(AgentEffect effect, AgentState state, ProbeRunner looks) {
     switch (effect) {
       case AgentEffect.Send(var to, var message) -> send(to, message);
       case AgentEffect.Broadcast(var report) -> {

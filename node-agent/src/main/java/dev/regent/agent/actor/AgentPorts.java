@@ -35,7 +35,7 @@ public record AgentPorts(
     AgentSetup setup,
     Engine engine,
     Guard guard,
-    LastOrder lastOrder,
+    InstructionStore lastOrder,
     Workers workers,
     Supplier<MonotonicTime> clock,
     InstantSource wall,

@@ -1,6 +1,6 @@
 package dev.regent.agent.daemon;
 
-import dev.regent.agent.actor.LastOrder;
+import dev.regent.agent.actor.InstructionStore;
 import dev.regent.controller.journal.PrivateFiles;
 import dev.regent.controller.serialization.Shape;
 import dev.regent.controller.serialization.WireFormat;
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * <p><b>Failure modes.</b> A file that cannot be written or read is logged and treated as missing.
  * The agent then waits for its leader.
  */
-final class OrderFile implements LastOrder {
+final class OrderFile implements InstructionStore {
   private static final Logger LOG = LoggerFactory.getLogger(OrderFile.class);
 
   private final Path file;

@@ -131,8 +131,8 @@ public final class Agent {
 
   private static void received(AgentTurn turn, NodeId from, Message message) {
     switch (message) {
-      case Instruction instruction -> Obedience.received(turn, from, instruction);
-      case Message.ReportRequest request -> Obedience.asked(turn, request);
+      case Instruction instruction -> InstructionFilter.received(turn, from, instruction);
+      case Message.ReportRequest request -> InstructionFilter.asked(turn, request);
       case Message.TrySettings request -> turn.effect(new AgentEffect.TrySettings(from, request));
       case Message.LeaseAck ack -> LeaseHolder.acked(turn, ack);
       case Message.LeaseRefused refused -> LeaseHolder.refused(turn, from, refused);

@@ -1,8 +1,8 @@
 package dev.regent.agent.importer;
 
-import static dev.regent.agent.importer.KeyFate.Kind.IGNORED;
-import static dev.regent.agent.importer.KeyFate.Kind.IMPORTED;
-import static dev.regent.agent.importer.KeyFate.Kind.MANUAL;
+import static dev.regent.agent.importer.KeyMapping.Kind.IGNORED;
+import static dev.regent.agent.importer.KeyMapping.Kind.IMPORTED;
+import static dev.regent.agent.importer.KeyMapping.Kind.MANUAL;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,14 +24,15 @@ final class MemberReport {
   private static final int MAX_DEPTH = 5;
 
   private final PatroniMember member;
-  private final Map<String, KeyFate> byValue = new HashMap<>();
-  private final List<KeyFate> lines = new ArrayList<>();
+  private final Map<String, KeyMapping> byValue = new HashMap<>();
+  private final List<KeyMapping> lines = new ArrayList<>();
 
   private MemberReport(PatroniMember member) {
     this.member = member;
   }
 
-  static List<KeyFate> of(PatroniMember member, PatroniReplication replication) throws Unreadable {
+  static List<KeyMapping> of(PatroniMember member, PatroniReplication replication)
+      throws Unreadable {
     MemberReport report = new MemberReport(member);
     replication.fates().forEach(report::note);
     member.tags().fates().forEach(report::note);
@@ -44,7 +45,7 @@ final class MemberReport {
     return report.lines;
   }
 
-  private void note(KeyFate fate) {
+  private void note(KeyMapping fate) {
     byValue.put(fate.path(), fate);
   }
 
@@ -52,14 +53,15 @@ final class MemberReport {
     String source = noteOverridden(path);
     if (member.program(path).isEmpty()) {
       String text = "Regent calls an absolute path without arguments. Wrap it in a script and set ";
-      note(new KeyFate(source, MANUAL, text + "regent.node." + key));
+      note(new KeyMapping(source, MANUAL, text + "regent.node." + key));
     }
   }
 
   private void noteDirectory(String path, String key) throws Unreadable {
     String source = noteOverridden(path);
     if (member.file().text(path).filter(directory -> !directory.startsWith("/")).isPresent()) {
-      note(new KeyFate(source, MANUAL, "The path is relative. Make %s absolute.".formatted(key)));
+      note(
+          new KeyMapping(source, MANUAL, "The path is relative. Make %s absolute.".formatted(key)));
     }
   }
 
@@ -67,20 +69,20 @@ final class MemberReport {
   private String noteOverridden(String path) {
     String source = member.file().source(path);
     if (source.equals(path)) {
-      note(new KeyFate(PatroniFile.DCS + "." + path, IGNORED, "The member's own section wins."));
+      note(new KeyMapping(PatroniFile.DCS + "." + path, IGNORED, "The member's own section wins."));
     }
     return source;
   }
 
   private void noteAddresses() throws Unreadable {
     if (member.file().text("restapi.connect_address").isEmpty()) {
-      note(new KeyFate("restapi.listen", IMPORTED, "http-port"));
+      note(new KeyMapping("restapi.listen", IMPORTED, "http-port"));
     }
     if (member.file().text("postgresql.connect_address").isEmpty()) {
       String text =
           "There is no connect_address. Check that the other nodes reach %s at %s:%d."
               .formatted(member.name(), member.host(), member.port());
-      note(new KeyFate("postgresql.listen", MANUAL, text));
+      note(new KeyMapping("postgresql.listen", MANUAL, text));
     }
   }
 
@@ -93,7 +95,7 @@ final class MemberReport {
     } else if (!value.entries().isEmpty() && depth < MAX_DEPTH) {
       value.entries().forEach((inner, child) -> list(path + ".", inner, child, depth + 1));
     } else if (value.isTruthy() || value.text().filter(text -> !text.isEmpty()).isPresent()) {
-      lines.add(byValue.getOrDefault(path, KeyFates.of(path)));
+      lines.add(byValue.getOrDefault(path, KeyMappings.of(path)));
     }
   }
 }

@@ -24,9 +24,9 @@ import java.util.stream.Stream;
  */
 public final class PatroniImport {
   private final List<Output> outputs;
-  private final List<KeyFate> fates;
+  private final List<KeyMapping> fates;
 
-  private PatroniImport(List<Output> outputs, List<KeyFate> fates) {
+  private PatroniImport(List<Output> outputs, List<KeyMapping> fates) {
     this.outputs = outputs;
     this.fates = fates;
   }
@@ -48,14 +48,14 @@ public final class PatroniImport {
     YamlValue dcs = dynamic.isEmpty() ? new YamlValue.Null() : dynamic.getFirst();
     PatroniReplication replication = PatroniReplication.of(dcs, files.size());
     List<PatroniMember> members = new ArrayList<>();
-    Set<KeyFate> fates = new LinkedHashSet<>();
+    Set<KeyMapping> fates = new LinkedHashSet<>();
     for (PatroniFile file : files) {
       members.add(PatroniMember.of(file.withDynamicConfiguration(dcs)));
       fates.addAll(MemberReport.of(members.getLast(), replication));
     }
     if (dynamic.stream().anyMatch(other -> !other.equals(dcs))) {
       String text = "The files differ here. The first was used; check patronictl show-config.";
-      fates.add(new KeyFate(PatroniFile.DCS, KeyFate.Kind.MANUAL, text));
+      fates.add(new KeyMapping(PatroniFile.DCS, KeyMapping.Kind.MANUAL, text));
     }
     return new PatroniImport(
         outputs(new ConfigurationText(scope(files), replication, members, witnesses(witnesses))),
@@ -114,7 +114,7 @@ public final class PatroniImport {
   }
 
   /** Returns what became of each key, file by file. A line that several files share comes once. */
-  public List<KeyFate> fates() {
+  public List<KeyMapping> fates() {
     return fates;
   }
 

@@ -1,9 +1,9 @@
 package dev.regent.agent.importer;
 
-import static dev.regent.agent.importer.KeyFate.Kind.IGNORED;
-import static dev.regent.agent.importer.KeyFate.Kind.IMPORTED;
-import static dev.regent.agent.importer.KeyFate.Kind.MANUAL;
-import static dev.regent.agent.importer.KeyFate.Kind.UNNEEDED;
+import static dev.regent.agent.importer.KeyMapping.Kind.IGNORED;
+import static dev.regent.agent.importer.KeyMapping.Kind.IMPORTED;
+import static dev.regent.agent.importer.KeyMapping.Kind.MANUAL;
+import static dev.regent.agent.importer.KeyMapping.Kind.UNNEEDED;
 
 import dev.regent.agent.postgres.layout.Versions;
 import dev.regent.config.patroni.PatroniValues;
@@ -23,7 +23,7 @@ import java.util.Set;
  * <p>The rules are those of {@code _process_postgresql_parameters} and {@code CMDLINE_OPTIONS} in
  * Patroni 4.
  */
-record PatroniParameters(Map<String, String> settings, List<KeyFate> fates) {
+record PatroniParameters(Map<String, String> settings, List<KeyMapping> fates) {
   static final String LOCAL = "postgresql.parameters";
   static final String DYNAMIC = PatroniFile.DCS + "." + LOCAL;
 
@@ -76,29 +76,32 @@ record PatroniParameters(Map<String, String> settings, List<KeyFate> fates) {
     return result;
   }
 
-  private KeyFate take(String section, String name, YamlValue value) {
+  private KeyMapping take(String section, String name, YamlValue value) {
     if (!ValueFormats.isSettingName(name)) {
-      return new KeyFate(section, IGNORED, "A key here is not the name of a PostgreSQL setting.");
+      return new KeyMapping(
+          section, IGNORED, "A key here is not the name of a PostgreSQL setting.");
     }
     String path = section + "." + name;
     if (isSetByRegent(name)) {
-      return new KeyFate(path, UNNEEDED, "Regent sets this itself.");
+      return new KeyMapping(path, UNNEEDED, "Regent sets this itself.");
     }
     if (name.equals("cluster_name") || (section.equals(LOCAL) && isDynamicOnly(name))) {
-      return new KeyFate(path, IGNORED, "Patroni does not take this parameter from here.");
+      return new KeyMapping(path, IGNORED, "Patroni does not take this parameter from here.");
     }
     if (RECOVERY.contains(name)) {
-      return new KeyFate(path, IGNORED, "Patroni ignores recovery settings among the parameters.");
+      return new KeyMapping(
+          path, IGNORED, "Patroni ignores recovery settings among the parameters.");
     }
     if (value.text().isEmpty()) {
       settings.remove(name);
-      return new KeyFate(path, IGNORED, "It has no value, so Patroni does not set it.");
+      return new KeyMapping(path, IGNORED, "It has no value, so Patroni does not set it.");
     }
     Optional<String> accepted = accepted(name, text(name, value));
     accepted.ifPresent(text -> settings.put(name, text));
     return accepted.isPresent()
-        ? new KeyFate(path, IMPORTED, "settings." + name.replace("keep_segments", "keep_size"))
-        : new KeyFate(path, MANUAL, "Patroni rejects this value and uses its default. Check it.");
+        ? new KeyMapping(path, IMPORTED, "settings." + name.replace("keep_segments", "keep_size"))
+        : new KeyMapping(
+            path, MANUAL, "Patroni rejects this value and uses its default. Check it.");
   }
 
   /** An extension's setting may be a string, to which Patroni passes Python's True or False. */

@@ -15,7 +15,7 @@ import java.util.function.Function;
  * @param fates the keys that need the operator's attention
  */
 record PatroniReplication(
-    ProtectionMode mode, long confirmations, Optional<Long> maxLag, List<KeyFate> fates) {
+    ProtectionMode mode, long confirmations, Optional<Long> maxLag, List<KeyMapping> fates) {
   private static final String COUNT = "synchronous_node_count";
 
   static PatroniReplication of(YamlValue dcs, int members) {
@@ -41,7 +41,7 @@ record PatroniReplication(
     return new PatroniReplication(mode, confirmations, maxLag, keys.fates);
   }
 
-  private record Keys(YamlValue dcs, List<KeyFate> fates) {
+  private record Keys(YamlValue dcs, List<KeyMapping> fates) {
     <T> Optional<T> read(String key, Function<String, Optional<T>> parser, String fallback) {
       Optional<String> text = dcs.get(key).text();
       Optional<T> value = text.flatMap(parser);
@@ -53,7 +53,7 @@ record PatroniReplication(
     }
 
     void note(String key, String text) {
-      fates.add(new KeyFate(PatroniFile.DCS + "." + key, KeyFate.Kind.MANUAL, text));
+      fates.add(new KeyMapping(PatroniFile.DCS + "." + key, KeyMapping.Kind.MANUAL, text));
     }
   }
 }

@@ -1,7 +1,7 @@
 package dev.regent.agent.importer;
 
-import static dev.regent.agent.importer.KeyFate.Kind.MANUAL;
-import static dev.regent.agent.importer.KeyFate.Kind.UNNEEDED;
+import static dev.regent.agent.importer.KeyMapping.Kind.MANUAL;
+import static dev.regent.agent.importer.KeyMapping.Kind.UNNEEDED;
 
 import dev.regent.config.patroni.PatroniValues;
 import dev.regent.config.settings.DataNodeSettings;
@@ -26,11 +26,11 @@ record PatroniTags(String node, YamlValue tags) {
   }
 
   /** Regent keeps these properties in the ledger, so each needs a command. */
-  List<KeyFate> fates() {
-    List<KeyFate> fates = new ArrayList<>();
+  List<KeyMapping> fates() {
+    List<KeyMapping> fates = new ArrayList<>();
     for (String tag : List.of("nofailover", "nosync", "noloadbalance", "clonefrom", "nostream")) {
       if (!tags.get(tag).isTruthy()) {
-        fates.add(new KeyFate("tags." + tag, UNNEEDED, "It is off, which is Regent's default."));
+        fates.add(new KeyMapping("tags." + tag, UNNEEDED, "It is off, which is Regent's default."));
       }
     }
     cause("nofailover", "failover_priority")
@@ -59,8 +59,8 @@ record PatroniTags(String node, YamlValue tags) {
     return tags.get(tag).text().flatMap(PatroniValues::parseInteger);
   }
 
-  private KeyFate command(String tag, String option) {
-    return new KeyFate(
+  private KeyMapping command(String tag, String option) {
+    return new KeyMapping(
         "tags." + tag,
         MANUAL,
         "After regent resume, run: regent set-node --node %s %s".formatted(node, option));

@@ -38,7 +38,7 @@ public final class GaussAdoption {
   public List<String> obstacles() throws IOException {
     List<String> found = new ArrayList<>();
     try (Gsql sql = new Gsql(server)) {
-      GaussLook look = GaussLook.ask(sql);
+      GaussStatus look = GaussStatus.ask(sql);
       if (look.isPrimary()
           ? sql.select("pid FROM pg_stat_replication").isEmpty()
           : !look.streams()) {
@@ -93,7 +93,7 @@ public final class GaussAdoption {
   public void handBack() throws IOException {
     try (Gsql sql = new Gsql(server)) {
       if (server.runs() || !server.files().exists(roleNote())) {
-        server.files().write(roleNote(), GaussLook.ask(sql).inRecovery() ? "standby" : "primary");
+        server.files().write(roleNote(), GaussStatus.ask(sql).inRecovery() ? "standby" : "primary");
       }
       if (!server.stop(LIMIT)) {
         throw new IOException("openGauss has not stopped within " + DurationFormat.of(LIMIT));

@@ -36,7 +36,7 @@ final class GaussChecks {
   }
 
   /** A check that fails says nothing about the server's health, and is repeated later. */
-  void runIfDue(Gsql sql, GaussLook look, Lsn written) throws IOException {
+  void runIfDue(Gsql sql, GaussStatus look, Lsn written) throws IOException {
     if (look.inRecovery()) {
       idle.update(List.of());
       warnings.set(WarningCode.SETTINGS, Optional.empty());

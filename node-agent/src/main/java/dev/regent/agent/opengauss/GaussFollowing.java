@@ -45,7 +45,7 @@ final class GaussFollowing {
     if (anew || server.directory().isAbsent()) {
       build.copy(upstream);
     }
-    GaussLook look = attach(upstream);
+    GaussStatus look = attach(upstream);
     if (UNFIT.contains(look.detail())) {
       if (!job.remedy().allowsCopy()) {
         throw JobFailed.retry(
@@ -88,9 +88,9 @@ final class GaussFollowing {
     }
   }
 
-  private GaussLook attach(Job.Upstream upstream) throws JobFailed, IOException {
+  private GaussStatus attach(Job.Upstream upstream) throws JobFailed, IOException {
     boolean hasVerdict =
-        GaussLook.askIfUp(config.sql())
+        GaussStatus.askIfUp(config.sql())
             .filter(look -> look.detail().matches(".* (removed|not matched)"))
             .isPresent();
     if (hasVerdict && !tried.equals(Optional.of(upstream))) {
@@ -109,17 +109,17 @@ final class GaussFollowing {
     return look();
   }
 
-  private boolean isDecided(GaussLook look, Job.Upstream upstream) {
+  private boolean isDecided(GaussStatus look, Job.Upstream upstream) {
     return follows(look, upstream) || UNFIT.contains(look.detail());
   }
 
-  private boolean follows(GaussLook look, Job.Upstream upstream) {
+  private boolean follows(GaussStatus look, Job.Upstream upstream) {
     return look.streams()
         && config.links().source(look.channel()).equals(upstream.node())
         && look.replayed().timeline().equals(upstream.timeline());
   }
 
-  private GaussLook look() throws JobFailed, IOException {
-    return GaussLook.ask(config.sql());
+  private GaussStatus look() throws JobFailed, IOException {
+    return GaussStatus.ask(config.sql());
   }
 }

@@ -6,7 +6,7 @@ import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.process.DataProcesses;
 import dev.regent.agent.postgres.process.ProcessExitWatch;
 import dev.regent.agent.postgres.server.ControlFile;
-import dev.regent.agent.process.ProcessWork;
+import dev.regent.agent.process.ProcessUsage;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.TimelineId;
@@ -59,7 +59,7 @@ final class GaussObserver implements AutoCloseable {
     Optional<DataProcesses.Identity> asked = server.processes().postmaster();
     // Before the position, which has to be one from after the cut (S2).
     Optional<Revision> marked = server.directory().cut();
-    GaussLook look = GaussLook.ask(sql);
+    GaussStatus look = GaussStatus.ask(sql);
     consistent =
         (consistent && life.equals(asked))
             || look.exhausted()
@@ -68,7 +68,7 @@ final class GaussObserver implements AutoCloseable {
     life = asked;
     life.ifPresent(deathWatch::postmaster);
     TimelineId term = look.replayed().timeline();
-    Lsn end = look.inRecovery() ? look.replayed().lsn() : GaussLook.written(sql);
+    Lsn end = look.inRecovery() ? look.replayed().lsn() : GaussStatus.written(sql);
     PostgresView view =
         new PostgresView(
             look.inRecovery() ? PostgresStatus.STANDBY : PostgresStatus.PRIMARY,
@@ -76,7 +76,7 @@ final class GaussObserver implements AutoCloseable {
             new WalPosition(term, end),
             end,
             consistent,
-            look.inRecovery() ? List.of() : GaussLook.senders(sql, config.links()),
+            look.inRecovery() ? List.of() : GaussStatus.senders(sql, config.links()),
             look.streams()
                 ? Optional.of(
                     new PostgresView.Receiver(config.links().source(look.channel()), term, true))
@@ -103,7 +103,7 @@ final class GaussObserver implements AutoCloseable {
       LOG.warn("The health check of the server failed: {}", why);
       return only(PostgresStatus.UNRESPONSIVE);
     }
-    return only(PostgresStatus.STARTING).recovering(ProcessWork.of(now.get().pid()));
+    return only(PostgresStatus.STARTING).recovering(ProcessUsage.of(now.get().pid()));
   }
 
   private Observation only(PostgresStatus status) {

@@ -45,7 +45,7 @@ record GaussPrimary(GaussServer server, GaussConfig config, GaussRecovery recove
     }
     // A session may not live through the change of role.
     Waits.Condition promoted =
-        () -> GaussLook.askIfUp(config.sql()).filter(GaussLook::isPrimary).isPresent();
+        () -> GaussStatus.askIfUp(config.sql()).filter(GaussStatus::isPrimary).isPresent();
     boolean inTime = server.waits().until(promoted, GaussServer.STEP, PROMOTION_LIMIT);
     server.keepInRecovery(server.data());
     if (!inTime) {
@@ -74,13 +74,13 @@ record GaussPrimary(GaussServer server, GaussConfig config, GaussRecovery recove
     config.apply(_ -> true, job.rule());
     if (job.rule().required() > 0) {
       checkpoint();
-      Lsn written = GaussLook.written(config.sql());
+      Lsn written = GaussStatus.written(config.sql());
       if (!server.waits().until(() -> haveAllSent(written), GaussServer.STEP, SENDER_LIMIT)) {
         throw JobFailed.retry(
             ProblemCode.WALSENDERS_STUCK, "a WAL sender has not sent the WAL up to " + written);
       }
     }
-    return new JobResult.SyncInForce(job.revision(), job.rule(), GaussLook.written(config.sql()));
+    return new JobResult.SyncInForce(job.revision(), job.rule(), GaussStatus.written(config.sql()));
   }
 
   private boolean haveAllSent(Lsn written) throws JobFailed, IOException {
@@ -126,10 +126,10 @@ record GaussPrimary(GaussServer server, GaussConfig config, GaussRecovery recove
   }
 
   private void awaitTarget(Job.StopForSwitchover job) throws JobFailed, IOException {
-    Lsn written = GaussLook.written(config.sql());
+    Lsn written = GaussStatus.written(config.sql());
     Waits.Condition near =
         () ->
-            GaussLook.senders(config.sql(), config.links()).stream()
+            GaussStatus.senders(config.sql(), config.links()).stream()
                 .anyMatch(sender ->
                     sender.node().equals(job.target()) && sender.replayed().isAtLeast(written));
     if (!server.waits().until(near, GaussServer.STEP, SENDER_LIMIT)) {
@@ -141,7 +141,7 @@ record GaussPrimary(GaussServer server, GaussConfig config, GaussRecovery recove
   }
 
   private void requirePrimary() throws JobFailed, IOException {
-    GaussLook look = look();
+    GaussStatus look = look();
     if (!look.isPrimary()) {
       throw JobFailed.retry(
           ProblemCode.NOT_PRIMARY,
@@ -150,7 +150,7 @@ record GaussPrimary(GaussServer server, GaussConfig config, GaussRecovery recove
     }
   }
 
-  private GaussLook look() throws JobFailed, IOException {
-    return GaussLook.ask(config.sql());
+  private GaussStatus look() throws JobFailed, IOException {
+    return GaussStatus.ask(config.sql());
   }
 }

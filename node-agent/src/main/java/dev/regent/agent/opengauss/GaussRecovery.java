@@ -98,7 +98,7 @@ record GaussRecovery(GaussServer server, GaussConfig config, Guard guard) {
           "openGauss did not start: "
               + server.files().readTail(server.settings().logFile(), 1500).strip());
     }
-    return GaussLook.askIfUp(config.sql()).isPresent();
+    return GaussStatus.askIfUp(config.sql()).isPresent();
   }
 
   void cut(Revision revision) throws JobFailed, IOException {
@@ -116,7 +116,7 @@ record GaussRecovery(GaussServer server, GaussConfig config, Guard guard) {
   void exhaust() throws JobFailed, IOException {
     requireRecovery();
     config.apply(_ -> false, SyncRule.BLOCK);
-    Waits.Progress replayed = () -> GaussLook.ask(config.sql()).replayed().lsn().value();
+    Waits.Progress replayed = () -> GaussStatus.ask(config.sql()).replayed().lsn().value();
     if (!server
         .waits()
         .whileAdvancing(this::isExhausted, replayed, new Waits.Pace(GaussServer.STEP, PATIENCE))) {
@@ -127,7 +127,7 @@ record GaussRecovery(GaussServer server, GaussConfig config, Guard guard) {
   }
 
   private boolean isExhausted() throws JobFailed, IOException {
-    GaussLook look = GaussLook.ask(config.sql());
+    GaussStatus look = GaussStatus.ask(config.sql());
     if (look.exhausted() && !look.prohibited()) {
       try {
         config.sql().select("* FROM disable_conn('prohibit_connection', '', 0)");
@@ -136,13 +136,13 @@ record GaussRecovery(GaussServer server, GaussConfig config, Guard guard) {
           throw refused;
         }
       }
-      look = GaussLook.ask(config.sql());
+      look = GaussStatus.ask(config.sql());
     }
     return look.exhausted() && look.prohibited();
   }
 
   private void requireRecovery() throws JobFailed, IOException {
-    if (!GaussLook.ask(config.sql()).inRecovery()) {
+    if (!GaussStatus.ask(config.sql()).inRecovery()) {
       throw JobFailed.stop(
           ProblemCode.NOT_IN_RECOVERY,
           server.settings().node() + " is writable, so it must be stopped first");

@@ -45,21 +45,21 @@ public record FirstMachine(
       throws SetupRefused, IOException, InterruptedException {
     files.requireNew();
     SetupFiles.Server server = own.server(database);
-    CellMachine self = own.describe(NodeRole.DATA, address, files.state());
+    ClusterMachine self = own.describe(NodeRole.DATA, address, files.state());
     SecureRandom random = new SecureRandom();
     List<JoinToken> tokens =
         Stream.of(NodeRole.DATA, NodeRole.WITNESS)
             .map(role -> JoinToken.make(role, self.key(), random))
             .toList();
     MemberKey key = MemberKey.read(files.state().resolve(MemberKey.FILE));
-    try (Gathering gathering =
-        Gathering.at(
+    try (JoinServer gathering =
+        JoinServer.at(
             new InetSocketAddress(address, PORT),
             key,
-            new Gathering.Invitation(tokens, InvitingMachine.LIFETIME),
+            new JoinServer.Invitation(tokens, InvitingMachine.LIFETIME),
             say)) {
       show.accept(tokens);
-      CellDraft cell = gathering.await(new CellDraft(database, vip, List.of(self)));
+      ClusterDraft cell = gathering.await(new ClusterDraft(database, vip, List.of(self)));
       var passwords = new RolePasswords(password(random), password(random), password(random));
       Authority authority = Authority.make(files.state());
       Offer offer =
@@ -79,12 +79,12 @@ public record FirstMachine(
     return Base64.getEncoder().encodeToString(bytes);
   }
 
-  private void prepare(List<Guest> guests, Offer offer, SetupFiles.Server server)
+  private void prepare(List<JoinConnection> guests, Offer offer, SetupFiles.Server server)
       throws SetupRefused, IOException {
     Optional<String> problem = problem(guests, offer, server);
     if (problem.isPresent()) {
       files.undo();
-      for (Guest guest : guests) {
+      for (JoinConnection guest : guests) {
         tryToEnd(guest, problem.get());
       }
       throw new SetupRefused(problem.get());
@@ -92,7 +92,7 @@ public record FirstMachine(
     guests.forEach(this::start);
   }
 
-  private void start(Guest guest) {
+  private void start(JoinConnection guest) {
     try {
       guest.start();
     } catch (IOException gone) {
@@ -105,11 +105,11 @@ public record FirstMachine(
   }
 
   /** What keeps the first of them from starting. */
-  private Optional<String> problem(List<Guest> guests, Offer offer, SetupFiles.Server server)
-      throws IOException {
-    for (Guest guest : guests) {
+  private Optional<String> problem(
+      List<JoinConnection> guests, Offer offer, SetupFiles.Server server) throws IOException {
+    for (JoinConnection guest : guests) {
       String problem = answer(guest, offer);
-      if (!problem.equals(Guest.READY)) {
+      if (!problem.equals(JoinConnection.READY)) {
         return Optional.of("on %s: %s".formatted(guest.machine().name(), problem));
       }
     }
@@ -120,7 +120,7 @@ public record FirstMachine(
   }
 
   /** A witness is told no secret. */
-  static String answer(Guest guest, Offer offer) {
+  static String answer(JoinConnection guest, Offer offer) {
     boolean isWitness = guest.machine().role() == NodeRole.WITNESS;
     try {
       return guest.prepare(isWitness ? offer.forWitness() : offer);
@@ -129,7 +129,7 @@ public record FirstMachine(
     }
   }
 
-  private static void tryToEnd(Guest guest, String why) {
+  private static void tryToEnd(JoinConnection guest, String why) {
     try {
       guest.end(why);
     } catch (IOException gone) {

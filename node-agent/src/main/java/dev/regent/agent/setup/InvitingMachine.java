@@ -60,15 +60,15 @@ public record InvitingMachine(
     Function<String, Offer> offer = offer(role);
     MemberKey key = MemberKey.read(NodeKey.file(settings.local()));
     JoinToken token = JoinToken.make(role, key.digest(), new SecureRandom());
-    try (Gathering gathering =
-        Gathering.at(
+    try (JoinServer gathering =
+        JoinServer.at(
             new InetSocketAddress(self().host(), PORT),
             key,
-            new Gathering.Invitation(List.of(token), LIFETIME),
+            new JoinServer.Invitation(List.of(token), LIFETIME),
             say)) {
       show.accept(token);
       gathering.await(cell());
-      Guest guest = gathering.guests().getFirst();
+      JoinConnection guest = gathering.guests().getFirst();
       take(guest, offer);
       return guest.machine().name();
     }
@@ -101,16 +101,16 @@ public record InvitingMachine(
   }
 
   /** This machine first, as the others are compared with it. */
-  private CellDraft cell() throws SetupRefused, IOException {
+  private ClusterDraft cell() throws SetupRefused, IOException {
     CellSettings cell = settings.cell();
     Optional<VipSettings> vip = cell.database(database).flatMap(DatabaseSettings::vip);
     int major =
         cell.database(database).orElseThrow().dataNode(self().id()).isPresent() ? major() : 0;
     CellSecurity security = cell.security().orElseThrow();
-    List<CellMachine> machines =
+    List<ClusterMachine> machines =
         Stream.concat(Stream.of(self()), cell.nodes().stream().filter(node -> !node.equals(self())))
             .map(node ->
-                new CellMachine(
+                new ClusterMachine(
                     node.role(),
                     node.id(),
                     node.host(),
@@ -118,7 +118,7 @@ public record InvitingMachine(
                     major,
                     security.key(node.id()).orElseThrow()))
             .toList();
-    return new CellDraft(database, vip.map(VipSettings::text), machines);
+    return new ClusterDraft(database, vip.map(VipSettings::text), machines);
   }
 
   private int major() throws SetupRefused, IOException {
@@ -127,10 +127,11 @@ public record InvitingMachine(
     return new OwnMachine(self().id(), programs, Optional.empty()).major();
   }
 
-  private void take(Guest guest, Function<String, Offer> offer) throws SetupRefused, IOException {
+  private void take(JoinConnection guest, Function<String, Offer> offer)
+      throws SetupRefused, IOException {
     NodeId name = guest.machine().name();
-    CellFile before = CellFile.beside(node);
-    CellFile after;
+    ClusterFile before = ClusterFile.beside(node);
+    ClusterFile after;
     try {
       after = before.with(guest.machine(), database, node);
     } catch (SetupRefused byHand) {
@@ -145,7 +146,7 @@ public record InvitingMachine(
     try {
       String problem =
           guest.prepare(offer.apply(SharedFileName.beside(node).toOffered(after.text())));
-      if (!problem.equals(Guest.READY)) {
+      if (!problem.equals(JoinConnection.READY)) {
         guest.end(problem);
         throw new SetupRefused(
             "on %s: %s. %s is unchanged".formatted(name, problem, before.place()));

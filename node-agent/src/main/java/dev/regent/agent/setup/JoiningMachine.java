@@ -33,10 +33,10 @@ public record JoiningMachine(OwnMachine own, SetupFiles files, Consumer<String> 
     files.requireNew();
     // Whoever is called does not wait for it.
     own.key(files.state());
-    Visit.Part part =
-        new Visit.Part() {
+    JoinClient.Part part =
+        new JoinClient.Part() {
           @Override
-          public CellMachine describe(InetAddress address) throws SetupRefused, IOException {
+          public ClusterMachine describe(InetAddress address) throws SetupRefused, IOException {
             return own.describe(token.role(), address, files.state());
           }
 
@@ -50,7 +50,7 @@ public record JoiningMachine(OwnMachine own, SetupFiles files, Consumer<String> 
             files.undo();
           }
         };
-    new Visit(part, say).run(first, token, from);
+    new JoinClient(part, say).run(first, token, from);
   }
 
   private String write(Offer offer, NodeRole role) {

@@ -74,11 +74,11 @@ public record OwnMachine(NodeId name, Optional<Path> programs, Optional<Path> da
   }
 
   /** Its description. */
-  CellMachine describe(NodeRole role, InetAddress address, Path state)
+  ClusterMachine describe(NodeRole role, InetAddress address, Path state)
       throws SetupRefused, IOException {
     Optional<NetworkInterface> device =
         Optional.ofNullable(NetworkInterface.getByInetAddress(address));
-    return new CellMachine(
+    return new ClusterMachine(
         role,
         name,
         address.getHostAddress(),

@@ -37,15 +37,16 @@ public record Securing(Path node, LoadResult.Loaded settings, Consumer<String> s
 
   /** On each other node; returns when its daemon is to be restarted. */
   public void join(String first, JoinToken token) throws SetupRefused, IOException {
-    OpenNode own = new OpenNode(node, settings);
+    UnsecuredNode own = new UnsecuredNode(node, settings);
     own.key();
-    new Visit(own, say).run(first, token, Optional.of(InetAddress.getByName(own.self().host())));
+    new JoinClient(own, say)
+        .run(first, token, Optional.of(InetAddress.getByName(own.self().host())));
   }
 
   /** On one data node; returns when its daemon is to be restarted. */
   public void lead(BiConsumer<NodeId, JoinToken> show, Pause pause)
       throws SetupRefused, IOException, InterruptedException {
-    OpenNode own = new OpenNode(node, settings);
+    UnsecuredNode own = new UnsecuredNode(node, settings);
     if (own.self().role() != NodeRole.DATA) {
       throw new SetupRefused(
           "run this on a data node, because a witness must not hold the certificate authority");
@@ -58,13 +59,13 @@ public record Securing(Path node, LoadResult.Loaded settings, Consumer<String> s
             tokens.put(one.id(), JoinToken.make(one.role(), key.digest(), new SecureRandom())));
     var address = new InetSocketAddress(own.self().host(), InvitingMachine.PORT);
     var invitation =
-        new Gathering.Invitation(List.copyOf(tokens.values()), InvitingMachine.LIFETIME);
-    try (Gathering gathering = Gathering.at(address, key, invitation, say)) {
+        new JoinServer.Invitation(List.copyOf(tokens.values()), InvitingMachine.LIFETIME);
+    try (JoinServer gathering = JoinServer.at(address, key, invitation, say)) {
       tokens.forEach(show);
       DatabaseName database = settings.cell().databases().getFirst().name();
-      CellDraft cell =
+      ClusterDraft cell =
           gathering.await(
-              new CellDraft(
+              new ClusterDraft(
                   database, Optional.empty(), List.of(own.describe(address.getAddress()))));
       Offer offer =
           new Offer(database, section(cell), Optional.empty(), Optional.of(authority(own)), false);
@@ -73,15 +74,15 @@ public record Securing(Path node, LoadResult.Loaded settings, Consumer<String> s
     }
   }
 
-  private Authority authority(OpenNode own) throws IOException {
+  private Authority authority(UnsecuredNode own) throws IOException {
     return Files.exists(own.secrets().resolve(Authority.FILE))
         ? Authority.read(own.secrets())
         : Authority.make(Path.of(settings.local().stateDirectory()));
   }
 
-  private String section(CellDraft cell) throws SetupRefused {
+  private String section(ClusterDraft cell) throws SetupRefused {
     StringBuilder keys = new StringBuilder();
-    for (CellMachine machine : cell.machines()) {
+    for (ClusterMachine machine : cell.machines()) {
       if (settings
           .cell()
           .node(machine.name())
@@ -96,12 +97,13 @@ public record Securing(Path node, LoadResult.Loaded settings, Consumer<String> s
   }
 
   /** Guests who are not told to start take their files back when the gathering ends. */
-  private void prepare(OpenNode own, List<Guest> guests, Offer offer) throws SetupRefused {
-    for (Guest guest : guests) {
+  private void prepare(UnsecuredNode own, List<JoinConnection> guests, Offer offer)
+      throws SetupRefused {
+    for (JoinConnection guest : guests) {
       requireReady(guest.machine().name(), FirstMachine.answer(guest, offer));
     }
     requireReady(own.self().id(), own.prepare(offer));
-    for (Guest guest : guests) {
+    for (JoinConnection guest : guests) {
       try {
         guest.start();
       } catch (IOException gone) {
@@ -113,7 +115,7 @@ public record Securing(Path node, LoadResult.Loaded settings, Consumer<String> s
   }
 
   private static void requireReady(NodeId node, String answer) throws SetupRefused {
-    if (!answer.equals(Guest.READY)) {
+    if (!answer.equals(JoinConnection.READY)) {
       throw new SetupRefused("on %s: %s; the cluster is still unsecured".formatted(node, answer));
     }
   }

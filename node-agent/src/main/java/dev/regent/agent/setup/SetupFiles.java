@@ -138,7 +138,8 @@ public record SetupFiles(Path node, Path state, Path root, List<DistributionClus
   /** What {@link #write} would write, read again; nothing of it is here yet. */
   LoadResult.Loaded draft(NodeId self, Offer offer, Optional<Server> server)
       throws SetupRefused, IOException {
-    return switch (CellFile.load(text(self, offer, server), offer.fileName(), offer.fileText())) {
+    return switch (ClusterFile.load(
+        text(self, offer, server), offer.fileName(), offer.fileText())) {
       case LoadResult.Invalid invalid -> throw new SetupRefused(invalid.message());
       case LoadResult.Loaded loaded -> loaded;
     };

@@ -80,12 +80,12 @@ class AgentEffectRunnerTest {
   }
 
   /** An actor carries these out; what its workers tell it comes to the probe. */
-  private void carryOut(LastOrder lastOrder, Engine engine, AgentEffect... effects) {
+  private void carryOut(InstructionStore lastOrder, Engine engine, AgentEffect... effects) {
     AgentPorts ports = Ports.of(engine, lastOrder);
     kit.spawn(
         Behaviors.<AgentCommand>setup(context -> {
           AgentEffectRunner runner = new AgentEffectRunner(context, ports);
-          Looks looks = new Looks(context.getSelf(), ports);
+          ProbeRunner looks = new ProbeRunner(context.getSelf(), ports);
           List.of(effects).forEach(effect -> runner.carryOut(effect, Ports.state(), looks));
           return Behaviors.receiveMessage(command -> {
             told.ref().tell(command);
@@ -114,7 +114,7 @@ class AgentEffectRunnerTest {
 
   /** Keeps an order when the disk goes on. */
   private record StallingDisk(CountDownLatch goesOn, ActorRef<Instruction> kept)
-      implements LastOrder {
+      implements InstructionStore {
     @Override
     public Optional<Instruction> read() {
       return Optional.empty();

@@ -4,7 +4,7 @@ import dev.regent.protocol.message.Instruction;
 import java.util.Optional;
 
 /** Keeps no order. */
-record Nowhere() implements LastOrder {
+record Nowhere() implements InstructionStore {
   @Override
   public Optional<Instruction> read() {
     return Optional.empty();

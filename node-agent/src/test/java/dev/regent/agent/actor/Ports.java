@@ -43,7 +43,7 @@ final class Ports {
 
   private Ports() {}
 
-  static AgentPorts of(Engine engine, LastOrder lastOrder) {
+  static AgentPorts of(Engine engine, InstructionStore lastOrder) {
     return new AgentPorts(
         SETUP,
         engine,

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /** The result of importing one member with two witnesses and loading the member's file. */
-record ImportedCluster(Path nodeFile, LoadResult.Loaded loaded, List<KeyFate> fates) {
+record ImportedCluster(Path nodeFile, LoadResult.Loaded loaded, List<KeyMapping> fates) {
   /** Returns a member's file with extra top-level lines and extra entries in two sections. */
   static String member(String top, String dcs, String postgresql) {
     return """
@@ -55,8 +55,8 @@ record ImportedCluster(Path nodeFile, LoadResult.Loaded loaded, List<KeyFate> fa
   /** Returns the report's lines that ask the operator to act. */
   String manualSteps() {
     return fates.stream()
-        .filter(fate -> fate.kind() == KeyFate.Kind.MANUAL)
-        .map(KeyFate::text)
+        .filter(fate -> fate.kind() == KeyMapping.Kind.MANUAL)
+        .map(KeyMapping::text)
         .collect(Collectors.joining("\n"));
   }
 }

@@ -70,22 +70,23 @@ class PatroniImportTest {
   @Test
   void reportsEveryKeyButNoPassword() throws Exception {
     PatroniImport read = PatroniImport.of(members(1), List.of());
-    assertThat(fate(read, "etcd3.hosts")).contains(KeyFate.Kind.UNNEEDED);
-    assertThat(fate(read, "postgresql.callbacks.on_role_change")).contains(KeyFate.Kind.IMPORTED);
+    assertThat(fate(read, "etcd3.hosts")).contains(KeyMapping.Kind.UNNEEDED);
+    assertThat(fate(read, "postgresql.callbacks.on_role_change"))
+        .contains(KeyMapping.Kind.IMPORTED);
     assertThat(read.fates())
         .filteredOn(fate -> fate.path().endsWith("on_role_change"))
         .allMatch(fate -> fate.text().contains("runs as the user postgres"));
-    assertThat(fate(read, "postgresql.paramters.jit")).contains(KeyFate.Kind.UNKNOWN);
-    assertThat(fate(read, "tags.nosync")).contains(KeyFate.Kind.MANUAL);
-    assertThat(fate(read, "tags.nofailover")).contains(KeyFate.Kind.UNNEEDED);
+    assertThat(fate(read, "postgresql.paramters.jit")).contains(KeyMapping.Kind.UNKNOWN);
+    assertThat(fate(read, "tags.nosync")).contains(KeyMapping.Kind.MANUAL);
+    assertThat(fate(read, "tags.nofailover")).contains(KeyMapping.Kind.UNNEEDED);
     assertThat(read.fates().toString()).doesNotContain("se#cret");
   }
 
   @Test
   void aTagBecomesTheCommandForItsOwnNode() throws Exception {
     assertThat(PatroniImport.of(members(2), List.of()).fates())
-        .filteredOn(fate -> fate.kind() == KeyFate.Kind.MANUAL)
-        .map(KeyFate::text)
+        .filteredOn(fate -> fate.kind() == KeyMapping.Kind.MANUAL)
+        .map(KeyMapping::text)
         .containsExactly(
             "After regent resume, run: regent set-node --node db1 --never-synchronous yes",
             "After regent resume, run: regent set-node --node db2 --never-synchronous yes");
@@ -93,9 +94,10 @@ class PatroniImportTest {
 
   @Test
   void keysThatMatterAreNotReportedAsUnneeded() {
-    assertThat(KeyFates.of("bootstrap.dcs.synchronus_mode").kind()).isEqualTo(KeyFate.Kind.UNKNOWN);
-    assertThat(KeyFates.of("bootstrap.dcs.postgresql.recovery_conf.restore_command").kind())
-        .isEqualTo(KeyFate.Kind.MANUAL);
+    assertThat(KeyMappings.of("bootstrap.dcs.synchronus_mode").kind())
+        .isEqualTo(KeyMapping.Kind.UNKNOWN);
+    assertThat(KeyMappings.of("bootstrap.dcs.postgresql.recovery_conf.restore_command").kind())
+        .isEqualTo(KeyMapping.Kind.MANUAL);
   }
 
   @Test
@@ -149,10 +151,10 @@ class PatroniImportTest {
     assertThat(out.resolve("cluster.conf")).doesNotExist();
   }
 
-  private static Optional<KeyFate.Kind> fate(PatroniImport read, String path) {
+  private static Optional<KeyMapping.Kind> fate(PatroniImport read, String path) {
     return read.fates().stream()
         .filter(fate -> fate.path().equals(path))
-        .map(KeyFate::kind)
+        .map(KeyMapping::kind)
         .findFirst();
   }
 

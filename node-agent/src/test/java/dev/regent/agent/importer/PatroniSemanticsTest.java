@@ -133,7 +133,7 @@ class PatroniSemanticsTest {
     PatroniTags read = new PatroniTags("a", yaml("{" + tags + "}"));
     assertThat(read.priority()).isEqualTo(priority);
     assertThat(read.fates())
-        .filteredOn(fate -> fate.kind() == KeyFate.Kind.MANUAL)
+        .filteredOn(fate -> fate.kind() == KeyMapping.Kind.MANUAL)
         .map(fate -> fate.text().replaceFirst(".* --node a ", ""))
         .isEqualTo(option.isEmpty() ? List.of() : List.of(option));
   }

@@ -56,7 +56,7 @@ class GaussEngineTest extends EngineContract {
     FutureTask<String> refusal = new FutureTask<>(() -> a.refuses(a.promotion(2), "not-promoted"));
     Thread.ofVirtual().start(refusal);
     try (Gsql sql = new Gsql(GaussServer.of(a.settings, System::nanoTime))) {
-      a.await(() -> GaussLook.ask(sql).role().equals("Primary"));
+      a.await(() -> GaussStatus.ask(sql).role().equals("Primary"));
     }
     skipped.set(Duration.ofMinutes(1).toNanos());
     assertThat(refusal.get()).contains("no writable primary", "local_role: Primary");

@@ -38,10 +38,10 @@ class InviteTest {
 
   @BeforeEach
   void formACell() throws Exception {
-    CellMachine a =
+    ClusterMachine a =
         own("a").describe(NodeRole.DATA, InetAddress.getByName(FIRST), files("a").state());
-    CellDraft cell =
-        new CellDraft(ORDERS, Optional.empty(), List.of(a))
+    ClusterDraft cell =
+        new ClusterDraft(ORDERS, Optional.empty(), List.of(a))
             .with(machine(NodeRole.DATA, "b", "127.0.67.2"))
             .with(machine(NodeRole.WITNESS, "w", "127.0.67.3"));
     Offer offer =
@@ -55,9 +55,9 @@ class InviteTest {
         .isEmpty();
   }
 
-  private static CellMachine machine(NodeRole role, String name, String host) {
+  private static ClusterMachine machine(NodeRole role, String name, String host) {
     String key = name.equals("b") ? "b" : "c";
-    return new CellMachine(role, new NodeId(name), host, "", 0, new KeyDigest(key.repeat(64)));
+    return new ClusterMachine(role, new NodeId(name), host, "", 0, new KeyDigest(key.repeat(64)));
   }
 
   private OwnMachine own(String name) {
@@ -180,7 +180,7 @@ class InviteTest {
     String other =
         Files.readString(cellFile("a")).replace("data-nodes = [", "data-nodes = ${none} [");
     Files.writeString(cellFile("a"), "none = []\n" + other);
-    CellFile file = CellFile.beside(files("a").node());
+    ClusterFile file = ClusterFile.beside(files("a").node());
 
     assertThatThrownBy(
             () -> file.with(machine(NodeRole.DATA, "c", "127.0.67.4"), ORDERS, files("a").node()))

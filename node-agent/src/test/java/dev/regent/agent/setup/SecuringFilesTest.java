@@ -128,7 +128,7 @@ class SecuringFilesTest {
 
   @Test
   void noTokenIsGivenForMoreThanAnHour() {
-    assertThatThrownBy(() -> new Gathering.Invitation(List.of(), Duration.ofMinutes(61)))
+    assertThatThrownBy(() -> new JoinServer.Invitation(List.of(), Duration.ofMinutes(61)))
         .hasMessageContaining("at most one hour");
   }
 }

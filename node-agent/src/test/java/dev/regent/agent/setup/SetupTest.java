@@ -188,17 +188,17 @@ class SetupTest {
   @Test
   void aTokenHasItsTime() throws Exception {
     JoinToken data = token(NodeRole.DATA);
-    CellMachine self =
+    ClusterMachine self =
         own("a").describe(NodeRole.DATA, InetAddress.getByName(FIRST), files("a").state());
     MemberKey key = MemberKey.read(files("a").state().resolve(MemberKey.FILE));
-    try (Gathering gathering =
-        Gathering.at(
+    try (JoinServer gathering =
+        JoinServer.at(
             new InetSocketAddress(InetAddress.getByName("127.0.66.9"), FirstMachine.PORT),
             key,
-            new Gathering.Invitation(List.of(data), Duration.ofMillis(50)),
+            new JoinServer.Invitation(List.of(data), Duration.ofMillis(50)),
             said::add)) {
       assertThatThrownBy(
-              () -> gathering.await(new CellDraft(ORDERS, Optional.empty(), List.of(self))))
+              () -> gathering.await(new ClusterDraft(ORDERS, Optional.empty(), List.of(self))))
           .isInstanceOf(SetupRefused.class)
           .hasMessageContaining("have expired");
     }

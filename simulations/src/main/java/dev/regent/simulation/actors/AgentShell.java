@@ -36,7 +36,7 @@ final class AgentShell implements AgentHost {
             setup,
             new BlockingEngine(process, strands, around.postgres(), guard),
             guard,
-            new KeptOrder(around.guard()),
+            new StoredInstruction(around.guard()),
             strands,
             clock::now,
             clock::wall,

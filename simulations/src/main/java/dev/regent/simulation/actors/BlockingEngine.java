@@ -10,7 +10,7 @@ import dev.regent.simulation.world.base.Sim;
 import dev.regent.simulation.world.postgres.EngineModel;
 import dev.regent.simulation.world.postgres.JobRun;
 import dev.regent.simulation.world.postgres.Postgres;
-import dev.regent.simulation.world.postgres.ServerLooks;
+import dev.regent.simulation.world.postgres.ServerObservations;
 import java.time.Duration;
 import java.util.List;
 
@@ -20,13 +20,13 @@ final class BlockingEngine implements Engine {
   private final Strands strands;
   private final BlockingGuard guard;
   private final EngineModel model;
-  private final ServerLooks looks;
+  private final ServerObservations looks;
 
   BlockingEngine(DaemonProcess process, Strands strands, Postgres postgres, BlockingGuard guard) {
     this.process = process;
     this.strands = strands;
     this.guard = guard;
-    this.looks = new ServerLooks(postgres);
+    this.looks = new ServerObservations(postgres);
     this.model = new EngineModel(process.sim(), postgres, guard::ask);
   }
 

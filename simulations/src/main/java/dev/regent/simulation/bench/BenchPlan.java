@@ -4,7 +4,7 @@ import dev.regent.simulation.bench.contender.ComparedSystem;
 import dev.regent.simulation.bench.contender.Level;
 import dev.regent.simulation.bench.contender.Product;
 import dev.regent.simulation.bench.contender.Replicated;
-import dev.regent.simulation.bench.report.Strike;
+import dev.regent.simulation.bench.report.FaultUnderLoad;
 import dev.regent.simulation.bench.run.BenchFaults;
 import dev.regent.simulation.command.CommandWords;
 import dev.regent.simulation.harness.load.Load;
@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  *
  * @param strikes in their order
  */
-record BenchPlan(int runs, List<ComparedSystem> entries, List<Strike> strikes) {
+record BenchPlan(int runs, List<ComparedSystem> entries, List<FaultUnderLoad> strikes) {
   private static final int RUNS = 5;
   private static final int RUNS_MAX = 100;
 
@@ -40,9 +40,9 @@ record BenchPlan(int runs, List<ComparedSystem> entries, List<Strike> strikes) {
     List<String> faults = faults(words, "");
     List<String> loads =
         list(words, "--load", Load.none().name(), new Known<>(Loads.names(), name -> name));
-    List<Strike> strikes =
+    List<FaultUnderLoad> strikes =
         loads.stream()
-            .flatMap(load -> faults.stream().map(fault -> new Strike(fault, load)))
+            .flatMap(load -> faults.stream().map(fault -> new FaultUnderLoad(fault, load)))
             .toList();
     return new BenchPlan((int) runs, entries(words), strikes);
   }

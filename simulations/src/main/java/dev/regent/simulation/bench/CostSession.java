@@ -43,12 +43,12 @@ final class CostSession {
   private static final int DATABASES_A_MIB = 5;
 
   private final CostPlan plan;
-  private final Desk desk;
+  private final BenchPlace desk;
   private CostReport report;
 
   CostSession(CommandWords words, Terminal terminal) throws CommandWords.Wrong, IOException {
     this.plan = CostPlan.of(words);
-    this.desk = Desk.of(words, terminal, "cost");
+    this.desk = BenchPlace.of(words, terminal, "cost");
     LabHosts.check();
     PostgresBinaries programs = new PostgresInstallation(desk.site().say()).find();
     List<Product> products =

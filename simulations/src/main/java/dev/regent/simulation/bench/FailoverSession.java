@@ -5,10 +5,10 @@ import dev.regent.agent.cli.Terminal;
 import dev.regent.simulation.bench.contender.ComparedSystem;
 import dev.regent.simulation.bench.contender.PeerPackages;
 import dev.regent.simulation.bench.contender.ProgramVersions;
+import dev.regent.simulation.bench.report.FaultUnderLoad;
 import dev.regent.simulation.bench.report.MarkdownReport;
 import dev.regent.simulation.bench.report.Report;
 import dev.regent.simulation.bench.report.RunOutcome;
-import dev.regent.simulation.bench.report.Strike;
 import dev.regent.simulation.bench.run.Benchmark;
 import dev.regent.simulation.command.CommandWords;
 import dev.regent.simulation.harness.hosts.LabHosts;
@@ -25,14 +25,14 @@ import java.util.TreeMap;
 /** One comparison of failovers, with what it has found so far. */
 final class FailoverSession {
   private final BenchPlan plan;
-  private final Desk desk;
+  private final BenchPlace desk;
   private final LabSetup site;
   private final Screen screen;
   private Report report;
 
   FailoverSession(CommandWords words, Terminal terminal) throws CommandWords.Wrong, IOException {
     this.plan = BenchPlan.of(words);
-    this.desk = Desk.of(words, terminal, "failover");
+    this.desk = BenchPlace.of(words, terminal, "failover");
     this.screen = desk.screen();
     this.site = desk.site();
     PeerPackages.provide(plan.products(), screen::say);
@@ -59,7 +59,7 @@ final class FailoverSession {
 
   int run() throws IOException {
     for (int run = report.floorMs().size(); run < plan.runs(); run++) {
-      long floor = LabHosts.with(site, Floor::millis);
+      long floor = LabHosts.with(site, PromotionBaseline::millis);
       screen.say("floor: PostgreSQL alone promotes a standby in %d ms".formatted(floor));
       report = report.withFloor(floor);
     }
@@ -69,7 +69,7 @@ final class FailoverSession {
     return report.isRegentWell() ? ExitCodes.OK : ExitCodes.FAILED;
   }
 
-  private boolean isWanted(ComparedSystem entry, Strike strike, int run) {
+  private boolean isWanted(ComparedSystem entry, FaultUnderLoad strike, int run) {
     return !report.has(entry.label(), strike, run);
   }
 

@@ -9,11 +9,11 @@ import java.util.List;
 
 /** Makes one report of what several calls of {@code bench failover} measured. */
 final class JoinSession {
-  private final Desk desk;
+  private final BenchPlace desk;
   private final List<Path> files;
 
   JoinSession(CommandWords words, Terminal terminal) throws CommandWords.Wrong {
-    this.desk = Desk.of(words, terminal, "failover");
+    this.desk = BenchPlace.of(words, terminal, "failover");
     this.files = words.plain().stream().map(terminal.directory()::resolve).toList();
     if (files.isEmpty()) {
       throw new CommandWords.Wrong("say the files that regent bench failover wrote");

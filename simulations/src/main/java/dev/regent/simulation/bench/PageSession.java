@@ -10,11 +10,11 @@ import dev.regent.simulation.bench.contender.Product;
 import dev.regent.simulation.bench.contender.ProgramVersions;
 import dev.regent.simulation.bench.contender.Replicated;
 import dev.regent.simulation.bench.cost.IdleUsage;
+import dev.regent.simulation.bench.report.FaultUnderLoad;
 import dev.regent.simulation.bench.report.JsonReport;
 import dev.regent.simulation.bench.report.MarkdownReport;
 import dev.regent.simulation.bench.report.Report;
 import dev.regent.simulation.bench.report.RunOutcome;
-import dev.regent.simulation.bench.report.Strike;
 import dev.regent.simulation.bench.run.BenchFaults;
 import dev.regent.simulation.bench.run.Benchmark;
 import dev.regent.simulation.command.CommandWords;
@@ -40,8 +40,8 @@ final class PageSession {
   /** Patroni 3.0.2, which Debian 12 has, can lose commits after a partition. */
   private static final Pattern OLD_PATRONI = Pattern.compile("patroni [0-3]\\..*");
 
-  private final Desk desk;
-  private final List<Strike> strikes;
+  private final BenchPlace desk;
+  private final List<FaultUnderLoad> strikes;
   private final Duration rest;
   private final SortedMap<String, IdleUsage> usage = new TreeMap<>();
   private Report report;
@@ -49,7 +49,7 @@ final class PageSession {
   PageSession(CommandWords words, Terminal terminal) throws CommandWords.Wrong, IOException {
     this.strikes = strikes(words);
     this.rest = Duration.ofSeconds(words.between("--rest", 30, 10, 3600));
-    this.desk = Desk.of(words, terminal, "results");
+    this.desk = BenchPlace.of(words, terminal, "results");
     LabHosts.check();
     PeerPackages.provide(PRODUCTS, desk.screen()::say);
     Path binaries = new PostgresInstallation(desk.screen()::say).find().directory();
@@ -64,13 +64,13 @@ final class PageSession {
   }
 
   /** Returns the faults in order. A lasting fault comes once, to keep the benchmark short. */
-  static List<Strike> strikes(CommandWords words) throws CommandWords.Wrong {
+  static List<FaultUnderLoad> strikes(CommandWords words) throws CommandWords.Wrong {
     List<String> faults = BenchPlan.faults(words, FAULTS);
-    List<Strike> strikes = new ArrayList<>();
+    List<FaultUnderLoad> strikes = new ArrayList<>();
     for (long left = words.between("--runs", 3, 1, 100); left > 0; left--) {
       for (String fault : faults) {
         if (left == 1 || !BenchFaults.isLasting(fault)) {
-          strikes.add(new Strike(fault, RunOutcome.NO_LOAD));
+          strikes.add(new FaultUnderLoad(fault, RunOutcome.NO_LOAD));
         }
       }
     }

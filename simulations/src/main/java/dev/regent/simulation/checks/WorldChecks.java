@@ -14,12 +14,12 @@ public record WorldChecks(OneLine ledger, NothingLost rows) {
     world.watch(new OnlyAsAuthorised(world, ledger));
     world.watch(new WithinLease(world));
     world.watch(slots);
-    world.watch(new AfterTheWait(world, ledger, slots));
-    world.watch(new Durable(world));
-    world.watch(new KeptPromises(world));
-    world.watch(new Rightful(world));
-    world.watch(new PromiseKept(world, ledger));
-    world.watch(new CutStands(world));
+    world.watch(new GrantAfterExpiryCheck(world, ledger, slots));
+    world.watch(new DurabilityCheck(world));
+    world.watch(new PaxosPromiseCheck(world));
+    world.watch(new TokenUseCheck(world));
+    world.watch(new SynchronousCommitCheck(world, ledger));
+    world.watch(new ReceiverStaysCutCheck(world));
     return new WorldChecks(ledger, rows);
   }
 }

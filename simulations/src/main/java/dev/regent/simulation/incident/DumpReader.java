@@ -81,9 +81,9 @@ final class DumpReader {
 
   private Transition transition(String place, JsonNode entry) throws BadDump {
     String event = text(place, entry, "event");
-    Happening what =
-        Happening.named(event)
-            .orElseThrow(() -> unknown(place + ".event", event, Happening.texts()));
+    TransitionKind what =
+        TransitionKind.named(event)
+            .orElseThrow(() -> unknown(place + ".event", event, TransitionKind.texts()));
     Optional<String> reason = optional(entry, "reason");
     checkReason(place + ".reason", what, reason);
     Optional<String> node = optional(entry, "node");
@@ -101,7 +101,8 @@ final class DumpReader {
         text(place, entry, "phase"));
   }
 
-  private void checkReason(String place, Happening what, Optional<String> reason) throws BadDump {
+  private void checkReason(String place, TransitionKind what, Optional<String> reason)
+      throws BadDump {
     List<String> known =
         switch (what) {
           case PRIMARY_REVOKED -> names(RevokeReason.values());

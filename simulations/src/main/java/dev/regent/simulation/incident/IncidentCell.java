@@ -63,7 +63,8 @@ record IncidentCell(WorldSettings settings, List<String> assumed) {
     for (Transition each : dump.transitions()) {
       TransitionWords words = new TransitionWords(each);
       boolean votesOnly =
-          each.what() == Happening.LEADER_ELECTED || each.what() == Happening.VOTER_REPLACED;
+          each.what() == TransitionKind.LEADER_ELECTED
+              || each.what() == TransitionKind.VOTER_REPLACED;
       SortedSet<String> shownAs = votesOnly ? all : data;
       each.node().ifPresent(node -> shownAs.add(node));
       data.addAll(words.considered());

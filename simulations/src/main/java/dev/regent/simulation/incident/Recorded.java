@@ -65,7 +65,8 @@ record Recorded(List<Transition> formed, String primary, List<Moment> moments, i
     while (at < all.size() && !all.get(at).phase().equals("primary")) {
       at++;
     }
-    boolean isFounded = all.subList(0, at).stream().anyMatch(it -> it.what() == Happening.GENESIS);
+    boolean isFounded =
+        all.subList(0, at).stream().anyMatch(it -> it.what() == TransitionKind.GENESIS);
     int rest = Math.min(at + 1, all.size());
     while (isFounded && rest < all.size() && isForming(all.get(rest - 1), all.get(rest), leader)) {
       rest++;
@@ -93,8 +94,8 @@ record Recorded(List<Transition> formed, String primary, List<Moment> moments, i
   /** Standbys join for the first time, and the lead goes to who is to have it. */
   private static boolean isForming(Transition before, Transition next, String leader) {
     boolean joins =
-        next.what() == Happening.SYNC_PLANNED
-            || (next.what() == Happening.LEADER_ELECTED && next.who().equals(leader))
+        next.what() == TransitionKind.SYNC_PLANNED
+            || (next.what() == TransitionKind.LEADER_ELECTED && next.who().equals(leader))
             || next.isReason("joined");
     return joins && quiet(before, next).compareTo(FORMING) < 0;
   }
@@ -104,9 +105,9 @@ record Recorded(List<Transition> formed, String primary, List<Moment> moments, i
     Optional<String> last =
         before.stream()
             .filter(it ->
-                it.what() == Happening.PROMOTED
-                    || it.what() == Happening.RESUMED
-                    || it.what() == Happening.RESTART_PLANNED)
+                it.what() == TransitionKind.PROMOTED
+                    || it.what() == TransitionKind.RESUMED
+                    || it.what() == TransitionKind.RESTART_PLANNED)
             .flatMap(it -> it.node().stream())
             .reduce((_, newer) -> newer);
     return last.or(() -> after.stream().flatMap(it -> named(it).stream()).findFirst());

@@ -18,7 +18,7 @@ import java.util.Optional;
  */
 record Transition(
     String revision,
-    Happening what,
+    TransitionKind what,
     Optional<String> node,
     Optional<String> reason,
     String why,
@@ -42,13 +42,15 @@ record Transition(
   /** This release's sentence for a reason. The history may be from a release with other wording. */
   private String sentence(String code) {
     String name = code.toUpperCase(Locale.ROOT).replace('-', '_');
-    if (what == Happening.PRIMARY_REVOKED) {
+    if (what == TransitionKind.PRIMARY_REVOKED) {
       return EventReasons.of(RevokeReason.valueOf(name));
     }
-    if (what == Happening.PRIMARY_GRANTED) {
+    if (what == TransitionKind.PRIMARY_GRANTED) {
       return EventReasons.of(GrantReason.valueOf(name));
     }
-    return what == Happening.SYNC_SET_CHANGED ? EventReasons.of(SyncReason.valueOf(name)) : why;
+    return what == TransitionKind.SYNC_SET_CHANGED
+        ? EventReasons.of(SyncReason.valueOf(name))
+        : why;
   }
 
   boolean isReason(String name) {

@@ -26,7 +26,7 @@ record TransitionWords(Transition transition) {
 
   /** Who confirms writes from now on; empty when the transition does not say. */
   Optional<List<String>> members() {
-    if (transition.what() == Happening.SYNC_PLANNED) {
+    if (transition.what() == TransitionKind.SYNC_PLANNED) {
       return Optional.empty();
     }
     Matcher some = SYNC.matcher(transition.details());

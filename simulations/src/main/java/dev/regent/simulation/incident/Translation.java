@@ -125,7 +125,7 @@ final class Translation {
   private StepVerb loss(int index, String node, StepVerb otherwise) {
     boolean isReplaced =
         soon(index, LATER)
-            .anyMatch(it -> it.what() == Happening.VOTER_REPLACED && it.who().equals(node));
+            .anyMatch(it -> it.what() == TransitionKind.VOTER_REPLACED && it.who().equals(node));
     if (isReplaced) {
       replacing.add(node);
     }

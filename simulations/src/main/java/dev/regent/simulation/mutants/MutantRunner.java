@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 public final class MutantRunner {
   private final Path root;
   private final MemoryCompiler compiler;
-  private final Specimen healthy = Specimen.healthy();
+  private final SimulatorBuild healthy = SimulatorBuild.healthy();
   private final ConcurrentMap<String, String> healthyScenes = new ConcurrentHashMap<>();
 
   /**
@@ -42,9 +42,9 @@ public final class MutantRunner {
   public MutantVerdict judge(Mutant mutant) {
     long began = System.nanoTime();
     Tried tried =
-        switch (Plant.in(mutant, root)) {
-          case Plant.Planted.Misfit misfit -> Tried.unfit(misfit.why());
-          case Plant.Planted.Source source -> compile(mutant, source.text());
+        switch (SourcePatch.in(mutant, root)) {
+          case SourcePatch.Planted.Misfit misfit -> Tried.unfit(misfit.why());
+          case SourcePatch.Planted.Source source -> compile(mutant, source.text());
         };
     Duration took = Duration.ofNanos(System.nanoTime() - began);
     return new MutantVerdict(mutant, tried.outcome(), tried.seeds(), took);
@@ -62,18 +62,18 @@ public final class MutantRunner {
       case MemoryCompiler.Outcome.Errors errors ->
           Tried.unfit("does not compile: " + errors.text());
       case MemoryCompiler.Outcome.Classes classes ->
-          search(mutant.finder(), Specimen.of(classes.byName()));
+          search(mutant.finder(), SimulatorBuild.of(classes.byName()));
     };
   }
 
-  private Tried search(Finder finder, Specimen mutated) {
+  private Tried search(Finder finder, SimulatorBuild mutated) {
     return switch (finder) {
       case Finder.Seeds seeds -> fuzz(seeds, mutated);
       case Finder.Scene scene -> play(scene, mutated);
     };
   }
 
-  private static Tried fuzz(Finder.Seeds seeds, Specimen mutated) {
+  private static Tried fuzz(Finder.Seeds seeds, SimulatorBuild mutated) {
     for (int run = 1; run <= seeds.count(); run++) {
       long seed = seeds.first() + run - 1;
       String failure = mutated.seed(seed, seeds);
@@ -86,7 +86,7 @@ public final class MutantRunner {
   }
 
   /** A scene that fails without the mutant too proves nothing. */
-  private Tried play(Finder.Scene scene, Specimen mutated) {
+  private Tried play(Finder.Scene scene, SimulatorBuild mutated) {
     String sane = healthyScenes.computeIfAbsent(scene.name(), name -> healthy.scene(scene));
     if (!sane.isEmpty()) {
       return Tried.unfit(scene + " fails without the mutant: " + sane);

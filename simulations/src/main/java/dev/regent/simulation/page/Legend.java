@@ -1,6 +1,6 @@
 package dev.regent.simulation.page;
 
-import dev.regent.simulation.scenario.NodeSight;
+import dev.regent.simulation.scenario.NodeSnapshot;
 import dev.regent.simulation.scenario.Recording;
 import java.util.List;
 import java.util.Locale;
@@ -14,13 +14,13 @@ final class Legend {
 
   static String of(List<Panel> panels) {
     List<Recording> runs = panels.stream().map(Panel::recording).toList();
-    SortedSet<NodeSight.Part> parts =
+    SortedSet<NodeSnapshot.Part> parts =
         runs.stream()
             .flatMap(run -> run.changes().stream())
             .map(change -> change.look().part())
             .collect(Collectors.toCollection(TreeSet::new));
     StringBuilder html = new StringBuilder("<ul class=\"legend\">\n");
-    for (NodeSight.Part part : parts.reversed()) {
+    for (NodeSnapshot.Part part : parts.reversed()) {
       item(html, "part " + part.name().toLowerCase(Locale.ROOT), meaning(part));
     }
     if (runs.stream().anyMatch(run -> !run.leases().isEmpty())) {
@@ -31,7 +31,7 @@ final class Legend {
     item(html, "fault", "a fault is active");
     item(html, "acks", "writes acknowledged");
     item(html, "errors", "writes not acknowledged");
-    if (runs.stream().anyMatch(run -> !Worst.bothWritable(run).isEmpty())) {
+    if (runs.stream().anyMatch(run -> !Headline.bothWritable(run).isEmpty())) {
       item(html, "dual", "two nodes writable");
     }
     return html.append("</ul>\n").toString();
@@ -41,7 +41,7 @@ final class Legend {
     html.append("<li><i class=\"%s\"></i>%s</li>\n".formatted(key, meaning));
   }
 
-  private static String meaning(NodeSight.Part part) {
+  private static String meaning(NodeSnapshot.Part part) {
     return switch (part) {
       case OFF -> "off";
       case WITNESS -> "witness: votes, has no database";

@@ -88,7 +88,7 @@ public final class Page {
   private void figures(Panel panel) {
     Recording recording = panel.recording();
     Span outage = recording.longestSilence();
-    long both = Worst.bothWritableFor(recording);
+    long both = Headline.bothWritableFor(recording);
     html.append(
         "<tr><th scope=\"row\">%s</th>%s%s%s%s%s</tr>\n"
             .formatted(

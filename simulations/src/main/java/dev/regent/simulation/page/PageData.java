@@ -20,7 +20,7 @@ final class PageData {
   static String of(List<Panel> panels, Scale scale) {
     ObjectNode root = JSON.createObjectNode();
     root.put("end", millis(scale.end()));
-    Recording.Span worst = Worst.moment(panels.stream().map(Panel::recording).toList());
+    Recording.Span worst = Headline.moment(panels.stream().map(Panel::recording).toList());
     root.putArray("worst").add(millis(worst.from())).add(millis(worst.to()));
     ArrayNode array = root.putArray("panels");
     for (Panel panel : panels) {

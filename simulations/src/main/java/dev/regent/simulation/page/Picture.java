@@ -1,6 +1,6 @@
 package dev.regent.simulation.page;
 
-import dev.regent.simulation.scenario.NodeSight;
+import dev.regent.simulation.scenario.NodeSnapshot;
 import dev.regent.simulation.scenario.Recording;
 import dev.regent.simulation.scenario.Recording.Kind;
 import dev.regent.simulation.scenario.Recording.Mark;
@@ -101,7 +101,7 @@ final class Picture {
     troubles.stream()
         .filter(it -> it.lasts() && it.nodes().contains(node))
         .forEach(it -> html.append(shade("struck", new Span(it.from(), it.to()))));
-    for (Span span : Worst.bothWritable(recording, node)) {
+    for (Span span : Headline.bothWritable(recording, node)) {
       html.append(shade("dual", span));
     }
     segments(node);
@@ -113,14 +113,14 @@ final class Picture {
 
   /** A database's part goes on while the address or the lead moves. */
   private void segments(String node) {
-    for (NodeSight.Part part : NodeSight.Part.values()) {
+    for (NodeSnapshot.Part part : NodeSnapshot.Part.values()) {
       recording
           .spans(moment -> moment.of(node).part() == part)
           .forEach(span -> segment(part, span));
     }
   }
 
-  private void segment(NodeSight.Part look, Span span) {
+  private void segment(NodeSnapshot.Part look, Span span) {
     if (span.length() <= 0) {
       return;
     }
@@ -174,14 +174,14 @@ final class Picture {
     row("writes", "writes");
     html.append(Density.of(recording, scale));
     Span worst = recording.longestSilence();
-    if (Worst.isNoticed(worst)) {
+    if (Headline.isNoticed(worst)) {
       String side = side(worst);
       html.append(
           "<b class=\"worst %s\" style=\"%s\"><span>no write for %s</span></b>"
               .formatted(side, scale.span(worst.from(), worst.to()), text(worst.length())));
     }
     end();
-    for (Span span : Worst.bothWritable(recording)) {
+    for (Span span : Headline.bothWritable(recording)) {
       html.append(
           "<p class=\"sr\">two nodes writable from %s to %s s</p>\n"
               .formatted(Scale.seconds(span.from()), Scale.seconds(span.to())));

@@ -8,7 +8,7 @@ import dev.regent.protocol.Revision;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.simulation.checks.OneLine;
-import dev.regent.simulation.scenario.NodeSight;
+import dev.regent.simulation.scenario.NodeSnapshot;
 import dev.regent.simulation.scenario.Recording;
 import dev.regent.simulation.scenario.Recording.Ack;
 import dev.regent.simulation.scenario.Recording.Change;
@@ -33,7 +33,7 @@ final class Recorder implements Inspector {
   private final Cluster cluster;
   private final World world;
   private final OneLine ledger;
-  private final SortedMap<NodeId, NodeSight> looks = new TreeMap<>();
+  private final SortedMap<NodeId, NodeSnapshot> looks = new TreeMap<>();
   private final List<Change> changes = new ArrayList<>();
   private final List<Mark> marks = new ArrayList<>();
   private final SortedMap<NodeId, Armed> armed = new TreeMap<>();
@@ -66,8 +66,8 @@ final class Recorder implements Inspector {
     }
     leader = world.leader().map(Node::id);
     for (Node node : world.nodes()) {
-      NodeSight look = look(node);
-      NodeSight before = looks.put(node.id(), look);
+      NodeSnapshot look = look(node);
+      NodeSnapshot before = looks.put(node.id(), look);
       if (!look.equals(before)) {
         changes.add(new Change(now(), node.id().name(), look));
       }
@@ -92,31 +92,32 @@ final class Recorder implements Inspector {
     return node.clock().virtualAt(right.deadline().plus(budget)) - start;
   }
 
-  private NodeSight look(Node node) {
-    return new NodeSight(part(node), node.hasVip(), leader.filter(node.id()::equals).isPresent());
+  private NodeSnapshot look(Node node) {
+    return new NodeSnapshot(
+        part(node), node.hasVip(), leader.filter(node.id()::equals).isPresent());
   }
 
-  private static NodeSight.Part part(Node node) {
+  private static NodeSnapshot.Part part(Node node) {
     if (!node.isPowered()) {
-      return NodeSight.Part.OFF;
+      return NodeSnapshot.Part.OFF;
     }
     if (node.isFrozen()) {
-      return NodeSight.Part.FROZEN;
+      return NodeSnapshot.Part.FROZEN;
     }
-    return node.postgres().map(Recorder::part).orElse(NodeSight.Part.WITNESS);
+    return node.postgres().map(Recorder::part).orElse(NodeSnapshot.Part.WITNESS);
   }
 
-  private static NodeSight.Part part(Postgres server) {
+  private static NodeSnapshot.Part part(Postgres server) {
     if (server.isOpenPrimary()) {
-      return NodeSight.Part.PRIMARY;
+      return NodeSnapshot.Part.PRIMARY;
     }
     if (server.life().isEmpty()) {
-      return server.isWritable() ? NodeSight.Part.CLOSED : NodeSight.Part.DOWN;
+      return server.isWritable() ? NodeSnapshot.Part.CLOSED : NodeSnapshot.Part.DOWN;
     }
     if (server.life().get().isFrozen()) {
-      return NodeSight.Part.FROZEN;
+      return NodeSnapshot.Part.FROZEN;
     }
-    return server.isInRecovery() ? NodeSight.Part.STANDBY : NodeSight.Part.CLOSED;
+    return server.isInRecovery() ? NodeSnapshot.Part.STANDBY : NodeSnapshot.Part.CLOSED;
   }
 
   @Override

@@ -1,7 +1,7 @@
 package dev.regent.simulation.play;
 
 import dev.regent.simulation.scenario.Judge;
-import dev.regent.simulation.scenario.NodeSight;
+import dev.regent.simulation.scenario.NodeSnapshot;
 import dev.regent.simulation.scenario.Recording;
 import dev.regent.simulation.scenario.Recording.Ack;
 import dev.regent.simulation.scenario.Recording.Change;
@@ -21,7 +21,7 @@ public final class TimelineText {
 
   private final Recording recording;
   private final StringBuilder text = new StringBuilder();
-  private final SortedMap<String, NodeSight> looks = new TreeMap<>();
+  private final SortedMap<String, NodeSnapshot> looks = new TreeMap<>();
   private final List<Long> unanswered;
   private int acknowledged;
   private int failed;
@@ -104,7 +104,7 @@ public final class TimelineText {
     text.append("+%d%s%n".formatted(writesUntil(at), errors));
   }
 
-  private static String cell(NodeSight look) {
+  private static String cell(NodeSnapshot look) {
     return look.part().text() + (look.vip() ? " vip" : "") + (look.leads() ? " *" : "");
   }
 

@@ -85,11 +85,11 @@ public final class Judge {
   }
 
   private static Condition isPrimary(String node) {
-    return moment -> moment.of(node).part() == NodeSight.Part.PRIMARY;
+    return moment -> moment.of(node).part() == NodeSnapshot.Part.PRIMARY;
   }
 
   private static Condition isStandby(String node) {
-    return moment -> moment.of(node).part() == NodeSight.Part.STANDBY;
+    return moment -> moment.of(node).part() == NodeSnapshot.Part.STANDBY;
   }
 
   private static Condition hasVip(String node) {
@@ -97,11 +97,11 @@ public final class Judge {
   }
 
   private boolean areTwoPrimaries(Recording.Moment moment) {
-    return count(moment, NodeSight.Part.PRIMARY) > 1;
+    return count(moment, NodeSnapshot.Part.PRIMARY) > 1;
   }
 
   private boolean isNobodyPrimary(Recording.Moment moment) {
-    return count(moment, NodeSight.Part.PRIMARY) == 0;
+    return count(moment, NodeSnapshot.Part.PRIMARY) == 0;
   }
 
   private boolean isVipNowhere(Recording.Moment moment) {
@@ -112,9 +112,9 @@ public final class Judge {
     return recording.nodes().stream()
         .map(node -> moment.of(node).part())
         .allMatch(part ->
-            part == NodeSight.Part.EMPTY
-                || part == NodeSight.Part.WITNESS
-                || part == NodeSight.Part.OFF);
+            part == NodeSnapshot.Part.EMPTY
+                || part == NodeSnapshot.Part.WITNESS
+                || part == NodeSnapshot.Part.OFF);
   }
 
   private boolean areTwoVips(Recording.Moment moment) {
@@ -124,13 +124,13 @@ public final class Judge {
   private boolean isVipReadOnly(Recording.Moment moment) {
     return recording.nodes().stream()
             .map(moment::of)
-            .anyMatch(look -> look.vip() && look.part() == NodeSight.Part.STANDBY)
+            .anyMatch(look -> look.vip() && look.part() == NodeSnapshot.Part.STANDBY)
         && recording.nodes().stream()
             .map(moment::of)
-            .noneMatch(look -> look.vip() && look.part() == NodeSight.Part.PRIMARY);
+            .noneMatch(look -> look.vip() && look.part() == NodeSnapshot.Part.PRIMARY);
   }
 
-  private long count(Recording.Moment moment, NodeSight.Part part) {
+  private long count(Recording.Moment moment, NodeSnapshot.Part part) {
     return recording.nodes().stream().filter(node -> moment.of(node).part() == part).count();
   }
 
@@ -148,12 +148,13 @@ public final class Judge {
 
   /** Whoever only wakes up as the primary that it was is not promoted. */
   private int promotions() {
-    SortedMap<String, NodeSight.Part> before = new TreeMap<>();
+    SortedMap<String, NodeSnapshot.Part> before = new TreeMap<>();
     int promotions = 0;
     for (Recording.Change change : recording.changes()) {
-      NodeSight.Part part = change.look().part();
-      NodeSight.Part was = part == NodeSight.Part.FROZEN ? part : before.put(change.node(), part);
-      boolean begins = part == NodeSight.Part.PRIMARY && was != NodeSight.Part.PRIMARY;
+      NodeSnapshot.Part part = change.look().part();
+      NodeSnapshot.Part was =
+          part == NodeSnapshot.Part.FROZEN ? part : before.put(change.node(), part);
+      boolean begins = part == NodeSnapshot.Part.PRIMARY && was != NodeSnapshot.Part.PRIMARY;
       promotions += begins && change.at() > 0 ? 1 : 0;
     }
     return promotions;

@@ -46,7 +46,7 @@ public record Recording(
   }
 
   /** From now on a node looks so. */
-  public record Change(long at, String node, NodeSight look) {}
+  public record Change(long at, String node, NodeSnapshot look) {}
 
   /**
    * From now on a node's lease lasts until then, unless it is renewed.
@@ -84,8 +84,8 @@ public record Recording(
   }
 
   /** How a node looked at a time. */
-  public NodeSight look(String node, long at) {
-    NodeSight look = new NodeSight(NodeSight.Part.OFF, false, false);
+  public NodeSnapshot look(String node, long at) {
+    NodeSnapshot look = new NodeSnapshot(NodeSnapshot.Part.OFF, false, false);
     for (Change change : changes) {
       if (change.at() <= at && change.node().equals(node)) {
         look = change.look();
@@ -108,7 +108,7 @@ public record Recording(
 
   /** All looks at once, between two changes. */
   public interface Moment {
-    NodeSight of(String node);
+    NodeSnapshot of(String node);
   }
 
   /** Whether something is so while the nodes look like this. */
@@ -120,8 +120,8 @@ public record Recording(
   /** The stretches of time in which a condition held, in order. */
   public List<Span> spans(Condition condition) {
     List<Span> spans = new ArrayList<>();
-    SortedMap<String, NodeSight> looks = new TreeMap<>();
-    nodes.forEach(node -> looks.put(node, new NodeSight(NodeSight.Part.OFF, false, false)));
+    SortedMap<String, NodeSnapshot> looks = new TreeMap<>();
+    nodes.forEach(node -> looks.put(node, new NodeSnapshot(NodeSnapshot.Part.OFF, false, false)));
     long since = -1;
     int next = 0;
     while (next < changes.size()) {

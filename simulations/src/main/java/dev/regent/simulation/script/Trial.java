@@ -20,7 +20,7 @@ public final class Trial {
   private final World world;
   private final WorldChecks checks;
   private final Chaos chaos;
-  private Optional<Ambush> ambush = Optional.empty();
+  private Optional<StepFaults> ambush = Optional.empty();
 
   private Trial(WorldSettings settings, List<FaultKind> kinds) {
     this.world = new World(settings);
@@ -68,8 +68,8 @@ public final class Trial {
 
   private static Outcome guided(WorldSettings settings, long trouble) {
     Trial trial = new Trial(settings, List.of());
-    Ambush ambush =
-        new Ambush(trial.world, new SplitMix(settings.seed() ^ 0x2545F491L), trial.chaos);
+    StepFaults ambush =
+        new StepFaults(trial.world, new SplitMix(settings.seed() ^ 0x2545F491L), trial.chaos);
     trial.world.watch(ambush);
     trial.ambush = Optional.of(ambush);
     return trial.run(trouble, false);
@@ -127,6 +127,6 @@ public final class Trial {
         world.now(),
         converged,
         world.acknowledged(),
-        ambush.map(Ambush::reached).orElseGet(Collections::emptySortedSet));
+        ambush.map(StepFaults::reached).orElseGet(Collections::emptySortedSet));
   }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.simulation.bench.contender.ComparedSystem;
-import dev.regent.simulation.bench.report.Strike;
+import dev.regent.simulation.bench.report.FaultUnderLoad;
 import dev.regent.simulation.command.CommandWords;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -17,7 +17,9 @@ class BenchPlanTest {
     assertThat(plan.entries().stream().map(ComparedSystem::label))
         .containsExactly(
             "regent default sync", "patroni default sync", "pg_auto_failover default sync");
-    assertThat(plan.strikes()).hasSize(9).startsWith(new Strike("postmaster-killed", "none"));
+    assertThat(plan.strikes())
+        .hasSize(9)
+        .startsWith(new FaultUnderLoad("postmaster-killed", "none"));
   }
 
   @Test
@@ -39,7 +41,7 @@ class BenchPlanTest {
   @Test
   void faultsComeInTheirOwnOrder() throws CommandWords.Wrong {
     assertThat(plan("--only", "switchover,postmaster-killed").strikes())
-        .extracting(Strike::fault)
+        .extracting(FaultUnderLoad::fault)
         .containsExactly("postmaster-killed", "switchover");
   }
 
@@ -47,10 +49,10 @@ class BenchPlanTest {
   void eachFaultUnderEachLoad() throws CommandWords.Wrong {
     assertThat(plan("--only", "switchover,node-killed", "--load", "none,bulk").strikes())
         .containsExactly(
-            new Strike("switchover", "none"),
-            new Strike("node-killed", "none"),
-            new Strike("switchover", "bulk"),
-            new Strike("node-killed", "bulk"));
+            new FaultUnderLoad("switchover", "none"),
+            new FaultUnderLoad("node-killed", "none"),
+            new FaultUnderLoad("switchover", "bulk"),
+            new FaultUnderLoad("node-killed", "bulk"));
     assertThatThrownBy(() -> plan("--load", "heavy"))
         .hasMessage("--load takes [none, clients, bulk, checkpoint, replay], got: heavy");
   }
@@ -79,7 +81,7 @@ class BenchPlanTest {
   void thePageRepeatsOnlyShortFaults() throws CommandWords.Wrong {
     List<String> words = List.of("--runs", "2", "--only", "cable-pulled,switchover");
     assertThat(PageSession.strikes(CommandWords.of(BenchSyntax.PAGE, words)))
-        .extracting(Strike::fault)
+        .extracting(FaultUnderLoad::fault)
         .containsExactly("switchover", "switchover", "cable-pulled");
   }
 

@@ -100,6 +100,6 @@ class DumpReaderTest {
             .map(name -> name.toLowerCase(Locale.ROOT))
             .toList();
 
-    assertThat(Happening.texts()).containsExactlyInAnyOrderElementsOf(events);
+    assertThat(TransitionKind.texts()).containsExactlyInAnyOrderElementsOf(events);
   }
 }

@@ -18,7 +18,7 @@ import dev.regent.simulation.harness.postgres.PostgresBinaries;
 import dev.regent.simulation.lab.probes.NodeTimelines;
 import dev.regent.simulation.lab.probes.VipProbe;
 import dev.regent.simulation.lab.scenario.LedgerDecisions;
-import dev.regent.simulation.scenario.NodeSight;
+import dev.regent.simulation.scenario.NodeSnapshot;
 import dev.regent.simulation.scenario.Recording;
 import dev.regent.simulation.scenario.Recording.Change;
 import dev.regent.simulation.scenario.Recording.Mark;
@@ -31,8 +31,9 @@ import org.junit.jupiter.api.Test;
 
 /** What is read from files and threads, and what it means. */
 class LabFilesTest {
-  private static final NodeSight PRIMARY = new NodeSight(NodeSight.Part.PRIMARY, true, false);
-  private static final NodeSight DOWN = new NodeSight(NodeSight.Part.DOWN, false, false);
+  private static final NodeSnapshot PRIMARY =
+      new NodeSnapshot(NodeSnapshot.Part.PRIMARY, true, false);
+  private static final NodeSnapshot DOWN = new NodeSnapshot(NodeSnapshot.Part.DOWN, false, false);
 
   @Test
   void aStateIsReadAsItWasWritten() {

@@ -35,8 +35,9 @@ class MutantsTest {
   void everyMutantFitsItsSourceExactlyOnce() {
     assertThat(MutantList.all())
         .hasSizeGreaterThanOrEqualTo(60)
-        .allSatisfy(
-            mutant -> assertThat(Plant.in(mutant, ROOT)).isInstanceOf(Plant.Planted.Source.class));
+        .allSatisfy(mutant ->
+            assertThat(SourcePatch.in(mutant, ROOT))
+                .isInstanceOf(SourcePatch.Planted.Source.class));
   }
 
   @Test

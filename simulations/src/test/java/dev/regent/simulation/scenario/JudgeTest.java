@@ -2,7 +2,7 @@ package dev.regent.simulation.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.simulation.scenario.NodeSight.Part;
+import dev.regent.simulation.scenario.NodeSnapshot.Part;
 import dev.regent.simulation.scenario.Recording.Ack;
 import dev.regent.simulation.scenario.Recording.Change;
 import dev.regent.simulation.world.base.Nanos;
@@ -40,7 +40,7 @@ class JudgeTest {
           Optional.empty());
 
   private static Change change(long millis, String node, Part part, boolean vip) {
-    return new Change(millis * Nanos.MILLI, node, new NodeSight(part, vip, false));
+    return new Change(millis * Nanos.MILLI, node, new NodeSnapshot(part, vip, false));
   }
 
   private static Ack ack(long millis) {

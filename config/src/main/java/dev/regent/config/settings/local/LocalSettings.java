@@ -36,7 +36,7 @@ public record LocalSettings(
     List<String> httpNames,
     Optional<String> httpsCertificate,
     Hooks hooks,
-    List<OtherCell> otherCells) {
+    List<OtherCluster> otherCells) {
   public LocalSettings {
     postgres =
         postgres.stream().sorted(Comparator.comparing(one -> one.database().name())).toList();

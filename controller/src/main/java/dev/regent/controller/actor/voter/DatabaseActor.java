@@ -51,7 +51,7 @@ public final class DatabaseActor
   private final ActorContext<DatabaseCommand> context;
   private final DatabaseSetup setup;
   private final DatabasePorts ports;
-  private final Alarm alarm;
+  private final VoterTimer alarm;
   private final VoterEffectRunner runner;
   private VoterShell shell;
 
@@ -84,7 +84,7 @@ public final class DatabaseActor
     this.context = context;
     this.setup = setup;
     this.ports = ports;
-    this.alarm = new Alarm(timers, setup.clock());
+    this.alarm = new VoterTimer(timers, setup.clock());
     this.runner = new VoterEffectRunner(context, setup, ports);
     this.shell = new VoterShell(setup, emptyState());
   }

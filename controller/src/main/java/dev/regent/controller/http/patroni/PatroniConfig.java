@@ -3,7 +3,7 @@ package dev.regent.controller.http.patroni;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.regent.config.patroni.PatroniValues;
 import dev.regent.config.patroni.PatroniValues.SynchronousMode;
-import dev.regent.controller.http.patroni.PatroniOrders.Parsed;
+import dev.regent.controller.http.patroni.PatroniRequests.Parsed;
 import dev.regent.controller.http.view.text.Words;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.ProtectionMode;

@@ -69,7 +69,7 @@ final class GuardCommandRules {
   }
 
   private static GuardStep start(GuardState state, Asker asker, Launch launch) {
-    Work work = state.work();
+    RunningOperations work = state.work();
     if (work.starting() || work.promoting() || work.kills() > 0) {
       return refused(state, asker, "a start, a promotion or a kill is in progress");
     }

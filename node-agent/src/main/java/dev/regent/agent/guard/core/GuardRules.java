@@ -70,7 +70,7 @@ public final class GuardRules {
     if (!state.rights().isExpired(now)) {
       return GuardStep.to(state);
     }
-    Work work = state.work();
+    RunningOperations work = state.work();
     return GuardStep.to(
         state
             .withRights(state.rights().disarm(true))

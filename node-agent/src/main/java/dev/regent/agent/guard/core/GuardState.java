@@ -21,9 +21,9 @@ public record GuardState(
     Session session,
     Optional<Long> daemon,
     Revision obeyed,
-    Rights rights,
+    KnownTokens rights,
     ServerProcess server,
-    Work work,
+    RunningOperations work,
     boolean paused,
     VipState vip,
     Watchdog watchdog) {
@@ -42,9 +42,9 @@ public record GuardState(
         session,
         Optional.empty(),
         Revision.NONE,
-        Rights.NONE,
+        KnownTokens.NONE,
         new ServerProcess.None(),
-        Work.IDLE,
+        RunningOperations.IDLE,
         paused,
         vip,
         watchdog);
@@ -83,7 +83,7 @@ public record GuardState(
     return withRights(rights.arm(offered)).withWatchdog(watchdog.withHarmless(false));
   }
 
-  GuardState withRights(Rights changed) {
+  GuardState withRights(KnownTokens changed) {
     return new GuardState(
         session, daemon, obeyed, changed, server, work.nextEpoch(), paused, vip, watchdog);
   }
@@ -93,7 +93,7 @@ public record GuardState(
         session, daemon, obeyed, rights, changed, work.nextEpoch(), paused, vip, watchdog);
   }
 
-  GuardState withWork(Work changed) {
+  GuardState withWork(RunningOperations changed) {
     return new GuardState(session, daemon, obeyed, rights, server, changed, paused, vip, watchdog);
   }
 

@@ -39,7 +39,7 @@ final class OutcomeRules {
   }
 
   static GuardStep killed(GuardState state, GuardInput.Killed it, MonotonicTime now) {
-    Work work = state.work();
+    RunningOperations work = state.work();
     GuardState idle = state.withWork(work.withKills(Math.max(0, work.kills() - 1)).scanFrom(now));
     boolean proven = it.proof() && it.left().isEmpty();
     GuardStep step = proven ? WatchRules.settle(gone(idle)) : GuardStep.to(idle);

@@ -12,7 +12,7 @@ final class WatchRules {
   private WatchRules() {}
 
   static GuardStep tick(GuardState state, MonotonicTime now) {
-    Work work = state.work();
+    RunningOperations work = state.work();
     boolean due = !work.scanning() && work.kills() == 0 && now.isAtLeast(work.nextScan());
     if (!state.isWatching() || !due) {
       return GuardStep.to(state);
@@ -24,7 +24,7 @@ final class WatchRules {
 
   // Acts on a scan, unless a start, a promotion or an arming has made its result obsolete.
   static GuardStep scanned(GuardState state, GuardInput.Scanned it) {
-    Work work = state.work();
+    RunningOperations work = state.work();
     boolean valid = it.epoch() == work.epoch() && work.kills() == 0 && !work.starting();
     GuardState rested = state.withWork(work.withScan(false, work.nextScan()));
     if (!valid || !state.isWatching()) {

@@ -15,8 +15,8 @@ import java.util.Optional;
  * @param nextTry the earliest time for the next feed or retry
  */
 public record Watchdog(
-    Optional<WatchdogTerms> terms,
-    WatchdogStand stand,
+    Optional<WatchdogPolicy> terms,
+    WatchdogState stand,
     boolean harmless,
     boolean busy,
     MonotonicTime nextTry) {
@@ -25,17 +25,17 @@ public record Watchdog(
 
   public Watchdog {
     Invariants.require(
-        terms.isPresent() || (stand.equals(new WatchdogStand.Resting()) && !busy),
+        terms.isPresent() || (stand.equals(new WatchdogState.Resting()) && !busy),
         "a watchdog that is not configured is left alone (H4)");
   }
 
   /** Returns a configured watchdog. Its device stays closed until a token is armed. */
-  public static Watchdog of(WatchdogTerms terms) {
+  public static Watchdog of(WatchdogPolicy terms) {
     return resting(Optional.of(terms));
   }
 
-  private static Watchdog resting(Optional<WatchdogTerms> terms) {
-    return new Watchdog(terms, new WatchdogStand.Resting(), true, false, MonotonicTime.ZERO);
+  private static Watchdog resting(Optional<WatchdogPolicy> terms) {
+    return new Watchdog(terms, new WatchdogState.Resting(), true, false, MonotonicTime.ZERO);
   }
 
   /** Returns the last moment at which a feed still resets the machine by the end of the lease. */
@@ -66,7 +66,7 @@ public record Watchdog(
     return new Watchdog(terms, stand, harmless, true, next);
   }
 
-  Watchdog end(WatchdogStand now, MonotonicTime next) {
+  Watchdog end(WatchdogState now, MonotonicTime next) {
     return new Watchdog(terms, now, harmless, false, next);
   }
 }

@@ -45,15 +45,15 @@ final class WatchdogRules {
    */
   static Optional<String> objection(GuardState state, MonotonicTime now) {
     Watchdog watchdog = state.watchdog();
-    if (watchdog.terms().filter(WatchdogTerms::required).isEmpty()) {
+    if (watchdog.terms().filter(WatchdogPolicy::required).isEmpty()) {
       return Optional.empty();
     }
     Optional<String> gap =
         switch (watchdog.stand()) {
-          case WatchdogStand.Resting() -> Optional.of("it is not fed yet");
-          case WatchdogStand.Unavailable(String reason, Optional<MonotonicTime> expiry) ->
+          case WatchdogState.Resting() -> Optional.of("it is not fed yet");
+          case WatchdogState.Unavailable(String reason, Optional<MonotonicTime> expiry) ->
               Optional.of(reason);
-          case WatchdogStand.Fed(Token token, MonotonicTime expiry) ->
+          case WatchdogState.Fed(Token token, MonotonicTime expiry) ->
               isArmed(state, token) && now.isBefore(expiry)
                   ? Optional.empty()
                   : Optional.of("it is not fed yet under the armed token");
@@ -77,7 +77,7 @@ final class WatchdogRules {
     if (mayFeed(state, now)) {
       return isFeedDue(state, now) ? step.then(feed(state, armed.get(), now)) : step;
     }
-    return watchdog.stand().equals(new WatchdogStand.Resting())
+    return watchdog.stand().equals(new WatchdogState.Resting())
         ? step.then(tooShort(state, armed.get(), now))
         : step;
   }
@@ -92,17 +92,17 @@ final class WatchdogRules {
   }
 
   private static Watchdog after(
-      Watchdog watchdog, WatchdogTerms terms, GuardInput.WatchdogEnd end, MonotonicTime now) {
+      Watchdog watchdog, WatchdogPolicy terms, GuardInput.WatchdogEnd end, MonotonicTime now) {
     return switch (end) {
       case GuardInput.WatchdogFed(Token token, MonotonicTime at) ->
-          watchdog.end(new WatchdogStand.Fed(token, at.plus(terms.timeout())), watchdog.nextTry());
+          watchdog.end(new WatchdogState.Fed(token, at.plus(terms.timeout())), watchdog.nextTry());
       case GuardInput.WatchdogRested() ->
-          watchdog.end(new WatchdogStand.Resting(), MonotonicTime.ZERO);
+          watchdog.end(new WatchdogState.Resting(), MonotonicTime.ZERO);
       case GuardInput.WatchdogSkipped() -> watchdog.end(watchdog.stand(), watchdog.nextTry());
       case GuardInput.WatchdogFailed(String reason) -> {
         Optional<MonotonicTime> expiry = watchdog.stand().resetsAt();
         yield watchdog.end(
-            new WatchdogStand.Unavailable(reason, expiry),
+            new WatchdogState.Unavailable(reason, expiry),
             now.plus(expiry.isPresent() ? FEED_INTERVAL : RETRY_INTERVAL));
       }
     };
@@ -139,7 +139,7 @@ final class WatchdogRules {
   private static boolean isFeedDue(GuardState state, MonotonicTime now) {
     Watchdog watchdog = state.watchdog();
     boolean another =
-        watchdog.stand() instanceof WatchdogStand.Fed fed && !isArmed(state, fed.token());
+        watchdog.stand() instanceof WatchdogState.Fed fed && !isArmed(state, fed.token());
     return another || watchdog.isDue(now);
   }
 
@@ -163,7 +163,7 @@ final class WatchdogRules {
 
   private static GuardStep tooShort(GuardState state, Armed armed, MonotonicTime now) {
     Watchdog watchdog = state.watchdog();
-    WatchdogTerms terms = watchdog.terms().orElseThrow();
+    WatchdogPolicy terms = watchdog.terms().orElseThrow();
     String reason =
         "a timeout of %d ms does not fit into the %d ms that are left of the lease"
             .formatted(
@@ -172,11 +172,11 @@ final class WatchdogRules {
     return GuardStep.to(
         state.withWatchdog(
             watchdog.end(
-                new WatchdogStand.Unavailable(reason, Optional.empty()), watchdog.nextTry())));
+                new WatchdogState.Unavailable(reason, Optional.empty()), watchdog.nextTry())));
   }
 
   private static boolean isFed(Watchdog watchdog) {
-    return watchdog.stand() instanceof WatchdogStand.Fed;
+    return watchdog.stand() instanceof WatchdogState.Fed;
   }
 
   private static boolean isArmed(GuardState state, Token token) {

@@ -5,7 +5,7 @@ import dev.regent.agent.guard.GuardSettings;
 import dev.regent.agent.guard.core.GuardState;
 import dev.regent.agent.guard.core.VipState;
 import dev.regent.agent.guard.core.Watchdog;
-import dev.regent.agent.guard.core.WatchdogTerms;
+import dev.regent.agent.guard.core.WatchdogPolicy;
 import dev.regent.agent.guard.wire.GuardArguments;
 import dev.regent.agent.os.LockFile;
 import dev.regent.agent.process.Failure;
@@ -57,7 +57,7 @@ public final class GuardMain {
             settings.vip().isPresent() ? VipState.UNWANTED : VipState.ABSENT,
             watchdog(settings));
     GuardLoop loop = new GuardLoop(begin, machine.clock(), log);
-    LastAct last = new LastAct(files, loop, machine);
+    ExitFence last = new ExitFence(files, loop, machine);
     Thread.setDefaultUncaughtExceptionHandler((thread, cause) -> last.breakDown(cause));
     last.atShutdown();
     GuardEffectRunner runner = new GuardEffectRunner(files, loop, machine, log);
@@ -86,7 +86,7 @@ public final class GuardMain {
   private static Watchdog watchdog(GuardSettings settings) {
     return settings
         .watchdog()
-        .map(it -> new WatchdogTerms(it.required(), it.timeout(), it.guardBudget()))
+        .map(it -> new WatchdogPolicy(it.required(), it.timeout(), it.guardBudget()))
         .map(Watchdog::of)
         .orElse(Watchdog.NONE);
   }

@@ -3,7 +3,7 @@ package dev.regent.agent.postgres.process;
 import dev.regent.agent.os.Account;
 import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.agent.process.ProcessStat;
-import dev.regent.agent.process.ProcessWork;
+import dev.regent.agent.process.ProcessUsage;
 import dev.regent.agent.process.Processes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -124,13 +124,13 @@ public record DataProcesses(Layout layout) {
   }
 
   /**
-   * What the process that recovers has done since it began ({@link ProcessWork}): also while the
+   * What the process that recovers has done since it began ({@link ProcessUsage}): also while the
    * server does not answer yet, and in the middle of a record. Empty when there is none.
    */
   public Optional<Long> recoveryWork() {
     return left().stream()
         .filter(pid -> ProcessStat.commandLine(pid).filter(DataProcesses::recovers).isPresent())
-        .map(ProcessWork::of)
+        .map(ProcessUsage::of)
         .max(Long::compare);
   }
 

@@ -39,7 +39,7 @@ public final class SlotFailover {
   private static final Duration GRACE = Duration.ofSeconds(60);
 
   private final ServerContext server;
-  private final AnchorPace pace;
+  private final AnchorSchedule pace;
   private final SubscribersAhead ahead;
   private final IdleSlots idle;
   private final HeldSession toOwn;
@@ -63,7 +63,7 @@ public final class SlotFailover {
 
   SlotFailover(ServerContext server) {
     this.server = server;
-    this.pace = new AnchorPace(server);
+    this.pace = new AnchorSchedule(server);
     this.ahead = new SubscribersAhead(server);
     this.idle = new IdleSlots(server.waits(), server.warnings());
     this.toOwn = new HeldSession(server.sessions());

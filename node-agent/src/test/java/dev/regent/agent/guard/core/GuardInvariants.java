@@ -110,7 +110,7 @@ final class GuardInvariants {
     for (GuardEffect effect : step.effects()) {
       if (effect instanceof GuardEffect.FeedWatchdog(Token token)) {
         Armed armed = step.next().rights().armed().orElseThrow();
-        WatchdogTerms terms = step.next().watchdog().terms().orElseThrow();
+        WatchdogPolicy terms = step.next().watchdog().terms().orElseThrow();
         assertThat(token).as("%s", this).isEqualTo(armed.token());
         assertThat(step.next().paused()).as("%s", this).isFalse();
         assertThat(now.plus(terms.timeout()))
@@ -151,11 +151,11 @@ final class GuardInvariants {
 
   // H4: required.
   private void promotesOnlyUnderARequiredWatchdog() {
-    boolean required = before.watchdog().terms().filter(WatchdogTerms::required).isPresent();
+    boolean required = before.watchdog().terms().filter(WatchdogPolicy::required).isPresent();
     if (required && step.effects().stream().anyMatch(GuardEffect.SignalPromote.class::isInstance)) {
       Token armed = before.rights().armed().orElseThrow().token();
-      assertThat(before.watchdog().stand()).as("%s", this).isInstanceOf(WatchdogStand.Fed.class);
-      WatchdogStand.Fed fed = (WatchdogStand.Fed) before.watchdog().stand();
+      assertThat(before.watchdog().stand()).as("%s", this).isInstanceOf(WatchdogState.Fed.class);
+      WatchdogState.Fed fed = (WatchdogState.Fed) before.watchdog().stand();
       assertThat(fed.token()).as("%s", this).isEqualTo(armed);
       assertThat(now).as("%s", this).isLessThan(fed.expiry());
     }

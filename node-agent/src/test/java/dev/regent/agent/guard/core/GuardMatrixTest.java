@@ -35,9 +35,9 @@ class GuardMatrixTest {
 
   private static List<GuardState> states() {
     List<GuardState> states = new ArrayList<>();
-    for (Rights rights : rights()) {
+    for (KnownTokens rights : rights()) {
       for (ServerProcess server : servers()) {
-        for (Work work : works()) {
+        for (RunningOperations work : works()) {
           addVariants(states, rights, server, work);
           addWatched(states, rights, server, work);
         }
@@ -47,7 +47,7 @@ class GuardMatrixTest {
   }
 
   private static void addVariants(
-      List<GuardState> states, Rights rights, ServerProcess server, Work work) {
+      List<GuardState> states, KnownTokens rights, ServerProcess server, RunningOperations work) {
     for (VipState vip : VipState.values()) {
       for (Optional<Long> daemon : List.of(Optional.<Long>empty(), Optional.of(1L))) {
         states.add(state(rights, server, work).withVip(vip).withDaemon(daemon));
@@ -61,7 +61,7 @@ class GuardMatrixTest {
 
   // Where the VIP stands and who is served has nothing to do with it.
   private static void addWatched(
-      List<GuardState> states, Rights rights, ServerProcess server, Work work) {
+      List<GuardState> states, KnownTokens rights, ServerProcess server, RunningOperations work) {
     for (Watchdog watchdog : watchdogs()) {
       GuardState plain = state(rights, server, work).withDaemon(Optional.of(1L));
       states.add(plain.withWatchdog(watchdog));
@@ -72,19 +72,19 @@ class GuardMatrixTest {
   }
 
   private static List<Watchdog> watchdogs() {
-    List<WatchdogStand> stands =
+    List<WatchdogState> stands =
         List.of(
-            new WatchdogStand.Resting(),
-            new WatchdogStand.Fed(token(5), second(101)),
-            new WatchdogStand.Fed(token(5), second(100)),
-            new WatchdogStand.Fed(token(4), second(102)),
-            new WatchdogStand.Unavailable("no", Optional.empty()),
-            new WatchdogStand.Unavailable("no", Optional.of(second(101))));
+            new WatchdogState.Resting(),
+            new WatchdogState.Fed(token(5), second(101)),
+            new WatchdogState.Fed(token(5), second(100)),
+            new WatchdogState.Fed(token(4), second(102)),
+            new WatchdogState.Unavailable("no", Optional.empty()),
+            new WatchdogState.Unavailable("no", Optional.of(second(101))));
     List<Watchdog> watchdogs = new ArrayList<>();
     for (boolean required : List.of(true, false)) {
       Watchdog plain =
-          Watchdog.of(new WatchdogTerms(required, Duration.ofSeconds(2), Duration.ofMillis(300)));
-      for (WatchdogStand stand : stands) {
+          Watchdog.of(new WatchdogPolicy(required, Duration.ofSeconds(2), Duration.ofMillis(300)));
+      for (WatchdogState stand : stands) {
         watchdogs.add(plain.withHarmless(false).end(stand, second(99)));
         watchdogs.add(plain.end(stand, second(99)));
         watchdogs.add(plain.withHarmless(false).end(stand, second(101)));
@@ -94,7 +94,8 @@ class GuardMatrixTest {
     return watchdogs;
   }
 
-  private static GuardState state(Rights rights, ServerProcess server, Work work) {
+  private static GuardState state(
+      KnownTokens rights, ServerProcess server, RunningOperations work) {
     return new GuardState(
         new Session(new NodeId("a"), 1, 1),
         Optional.empty(),
@@ -107,11 +108,11 @@ class GuardMatrixTest {
         Watchdog.NONE);
   }
 
-  private static List<Rights> rights() {
-    Rights live = Rights.NONE.arm(new Armed(token(5), second(110)));
-    Rights expired = Rights.NONE.arm(new Armed(token(5), second(100)));
+  private static List<KnownTokens> rights() {
+    KnownTokens live = KnownTokens.NONE.arm(new Armed(token(5), second(110)));
+    KnownTokens expired = KnownTokens.NONE.arm(new Armed(token(5), second(100)));
     return List.of(
-        Rights.NONE,
+        KnownTokens.NONE,
         live,
         live.markDead(token(5)),
         expired,
@@ -127,8 +128,8 @@ class GuardMatrixTest {
         new ServerProcess.Promoted(POSTMASTER));
   }
 
-  private static List<Work> works() {
-    Work idle = Work.IDLE;
+  private static List<RunningOperations> works() {
+    RunningOperations idle = RunningOperations.IDLE;
     return List.of(
         idle,
         idle.withStarting(true),

@@ -40,6 +40,6 @@ class H4PropertyTest {
     return new WatchedMachine.Clockwork(
         lease.holderValidity(),
         lease.renewInterval(),
-        new WatchdogTerms(false, WatchdogSettings.timeoutFor(lease.ttl()), lease.guardBudget()));
+        new WatchdogPolicy(false, WatchdogSettings.timeoutFor(lease.ttl()), lease.guardBudget()));
   }
 }

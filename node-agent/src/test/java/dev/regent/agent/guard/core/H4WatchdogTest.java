@@ -35,7 +35,7 @@ class H4WatchdogTest {
     GuardPlay guard = GuardPlay.begin(false, AUTOMATIC).ask(arm(1, 10)).done().fed();
 
     assertThat(guard.state().watchdog().stand())
-        .isEqualTo(new WatchdogStand.Fed(token(1), second(2)));
+        .isEqualTo(new WatchdogState.Fed(token(1), second(2)));
     guard.atMillis(199).tick().leavesTheWatchdog();
     assertThat(guard.state().wakeAt()).contains(second(0).plus(Duration.ofMillis(200)));
     guard.atMillis(200).tick().fed();
@@ -82,7 +82,7 @@ class H4WatchdogTest {
     guard.input(new GuardInput.Killed(Optional.empty(), true, List.of(POSTMASTER)));
     guard.leavesTheWatchdog();
     guard.killed().rested();
-    assertThat(guard.state().watchdog().stand()).isEqualTo(new WatchdogStand.Resting());
+    assertThat(guard.state().watchdog().stand()).isEqualTo(new WatchdogState.Resting());
   }
 
   @Test
@@ -238,26 +238,26 @@ class H4WatchdogTest {
   @Test
   @DisplayName("H4: terms that cannot be kept, and one that acts without terms, are refused")
   void hasTermsThatCanBeKept() {
-    assertThatThrownBy(() -> new WatchdogTerms(true, Duration.ZERO, millis(300)))
+    assertThatThrownBy(() -> new WatchdogPolicy(true, Duration.ZERO, millis(300)))
         .hasMessageContaining("timeout");
-    assertThatThrownBy(() -> new WatchdogTerms(true, millis(1), millis(-1)))
+    assertThatThrownBy(() -> new WatchdogPolicy(true, millis(1), millis(-1)))
         .hasMessageContaining("deadline");
-    WatchdogTerms tightest = new WatchdogTerms(true, millis(1), Duration.ZERO);
+    WatchdogPolicy tightest = new WatchdogPolicy(true, millis(1), Duration.ZERO);
     assertThat(Watchdog.of(tightest).terms()).contains(tightest);
     assertThatThrownBy(() -> Watchdog.NONE.begin(second(1))).hasMessageContaining("H4");
     assertThatThrownBy(
-            () -> Watchdog.NONE.end(new WatchdogStand.Fed(token(1), second(1)), second(1)))
+            () -> Watchdog.NONE.end(new WatchdogState.Fed(token(1), second(1)), second(1)))
         .hasMessageContaining("H4");
   }
 
   @Test
   @DisplayName("H4: the log says the same of one feed and the next")
   void isLoggedByWhatChanges() {
-    assertThat(new WatchdogStand.Resting().text()).isEqualTo("resting");
-    assertThat(new WatchdogStand.Fed(token(1), second(1)).text())
-        .isEqualTo(new WatchdogStand.Fed(token(1), second(2)).text())
+    assertThat(new WatchdogState.Resting().text()).isEqualTo("resting");
+    assertThat(new WatchdogState.Fed(token(1), second(1)).text())
+        .isEqualTo(new WatchdogState.Fed(token(1), second(2)).text())
         .isEqualTo("fed token=" + token(1));
-    assertThat(new WatchdogStand.Unavailable("no device", Optional.empty()).text())
+    assertThat(new WatchdogState.Unavailable("no device", Optional.empty()).text())
         .isEqualTo("unavailable reason=no device");
   }
 
@@ -266,7 +266,7 @@ class H4WatchdogTest {
   }
 
   private static Watchdog watchdog(boolean required) {
-    return Watchdog.of(new WatchdogTerms(required, Duration.ofSeconds(2), millis(300)));
+    return Watchdog.of(new WatchdogPolicy(required, Duration.ofSeconds(2), millis(300)));
   }
 
   private static Duration millis(long millis) {

@@ -20,7 +20,7 @@ import java.util.Random;
  */
 final class WatchedMachine {
   /** A lease's clockwork. */
-  record Clockwork(Duration validity, Duration renew, WatchdogTerms terms) {}
+  record Clockwork(Duration validity, Duration renew, WatchdogPolicy terms) {}
 
   private static final Asker DAEMON = new Asker(1, 1);
 

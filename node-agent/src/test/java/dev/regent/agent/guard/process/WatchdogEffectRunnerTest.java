@@ -7,7 +7,7 @@ import dev.regent.agent.guard.core.GuardEffect;
 import dev.regent.agent.guard.core.GuardState;
 import dev.regent.agent.guard.core.VipState;
 import dev.regent.agent.guard.core.Watchdog;
-import dev.regent.agent.guard.core.WatchdogTerms;
+import dev.regent.agent.guard.core.WatchdogPolicy;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Session;
 import java.io.IOException;
@@ -25,7 +25,7 @@ class WatchdogEffectRunnerTest {
   @DisplayName("H4: a feed that waited until nothing was armed any more is dropped")
   void asksAgainBeforeItFeeds() throws IOException {
     BootClock clock = BootClock.open();
-    WatchdogTerms terms = new WatchdogTerms(false, Duration.ofSeconds(2), Duration.ofMillis(300));
+    WatchdogPolicy terms = new WatchdogPolicy(false, Duration.ofSeconds(2), Duration.ofMillis(300));
     GuardState unarmed =
         GuardState.begin(
             new Session(new NodeId("a"), 1, 1), false, VipState.ABSENT, Watchdog.of(terms));

@@ -91,9 +91,9 @@ class SlotFailoverTest {
     UserSlot slow = new UserSlot("cdc", "pgoutput", Lsn.parse("0/30"), "shop");
     UserSlot quick = new UserSlot("sub", "pgoutput", Lsn.parse("0/70"), "shop");
     UserSlot physical = new UserSlot("archive", "", Lsn.parse("0/10"), "");
-    assertThat(AnchorPace.target(Lsn.parse("0/50"), List.of(physical, slow, quick)))
+    assertThat(AnchorSchedule.target(Lsn.parse("0/50"), List.of(physical, slow, quick)))
         .isEqualTo(slow.position());
-    assertThat(AnchorPace.target(Lsn.parse("0/50"), List.of(physical, quick)))
+    assertThat(AnchorSchedule.target(Lsn.parse("0/50"), List.of(physical, quick)))
         .isEqualTo(Lsn.parse("0/50"));
   }
 

@@ -3,7 +3,7 @@ package dev.regent.simulation.bench.cost;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.bench.contender.Contender;
-import dev.regent.simulation.bench.run.Situation;
+import dev.regent.simulation.bench.run.RolesBeforeFault;
 import dev.regent.simulation.harness.hosts.LabHosts;
 import dev.regent.simulation.harness.os.Await;
 import dev.regent.simulation.harness.os.DrillFailed;
@@ -114,7 +114,7 @@ public final class CellMeasurement {
     }
   }
 
-  private record Snapshot(Census census, WireCounters wire) {}
+  private record Snapshot(UsageSample census, WireCounters wire) {}
 
   private SortedMap<NodeId, Snapshot> snapshots() {
     SortedMap<NodeId, Snapshot> snapshots = new TreeMap<>();
@@ -124,8 +124,8 @@ public final class CellMeasurement {
     return snapshots;
   }
 
-  private Census census(NodeId node) {
-    return Census.of(stage.processes(node));
+  private UsageSample census(NodeId node) {
+    return UsageSample.of(stage.processes(node));
   }
 
   private static SortedMap<String, CellCost.HostCost> costs(
@@ -204,6 +204,6 @@ public final class CellMeasurement {
   }
 
   private Optional<Server> primary() {
-    return Situation.primaries(contender).stream().findFirst();
+    return RolesBeforeFault.primaries(contender).stream().findFirst();
   }
 }

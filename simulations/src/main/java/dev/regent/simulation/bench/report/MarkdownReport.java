@@ -94,7 +94,7 @@ public final class MarkdownReport {
     StringBuilder text = new StringBuilder("| fault | load |");
     report.contenders().forEach(contender -> text.append(" %s |".formatted(contender)));
     text.append("\n|---|---|").append("---|".repeat(report.contenders().size())).append('\n');
-    for (Strike strike : report.strikes()) {
+    for (FaultUnderLoad strike : report.strikes()) {
       text.append("| `%s` | %s |".formatted(strike.fault(), strike.load()));
       for (String contender : report.contenders()) {
         text.append(" %s |".formatted(outage(contender, strike)));
@@ -104,7 +104,7 @@ public final class MarkdownReport {
     return text.toString();
   }
 
-  private List<RunOutcome> outcomes(String contender, Strike strike) {
+  private List<RunOutcome> outcomes(String contender, FaultUnderLoad strike) {
     return report.of(contender, strike).toList();
   }
 
@@ -112,7 +112,7 @@ public final class MarkdownReport {
     return outcomes.stream().flatMap(outcome -> outcome.measured().stream()).toList();
   }
 
-  private String outage(String contender, Strike strike) {
+  private String outage(String contender, FaultUnderLoad strike) {
     List<RunOutcome> outcomes = outcomes(contender, strike);
     List<RunOutcome.Measured> measured = measured(outcomes);
     if (outcomes.isEmpty()) {
@@ -133,7 +133,7 @@ public final class MarkdownReport {
     return Spread.of(measured(outcomes).stream().map(RunOutcome.Measured::outageMs).toList());
   }
 
-  private String ratio(Spread peer, String contender, Strike strike) {
+  private String ratio(Spread peer, String contender, FaultUnderLoad strike) {
     String regent = RunOutcome.REGENT + contender.substring(contender.indexOf(' '));
     return outages(outcomes(regent, strike))
         .filter(own -> own.median() > 0 && !contender.equals(regent))
@@ -159,7 +159,7 @@ public final class MarkdownReport {
             | redundant after | primary moved | disturbed |
             |---|---|---|---|---|---|---|---|---|---|
             """);
-    for (Strike strike : report.strikes()) {
+    for (FaultUnderLoad strike : report.strikes()) {
       for (String contender : report.contenders()) {
         List<RunOutcome> outcomes = outcomes(contender, strike);
         if (!outcomes.isEmpty()) {
@@ -170,7 +170,7 @@ public final class MarkdownReport {
     return text.toString();
   }
 
-  private static String detail(Strike strike, String contender, List<RunOutcome> outcomes) {
+  private static String detail(FaultUnderLoad strike, String contender, List<RunOutcome> outcomes) {
     List<RunOutcome.Measured> measured = measured(outcomes);
     List<Long> redundant =
         measured.stream().flatMap(one -> one.redundantAfterMs().stream()).toList();

@@ -140,13 +140,13 @@ public record Report(
   }
 
   /** Whether this run of a fault was measured. */
-  public boolean has(String contender, Strike strike, int run) {
+  public boolean has(String contender, FaultUnderLoad strike, int run) {
     return of(contender, strike)
         .anyMatch(outcome -> outcome.run() == run && outcome.measured().isPresent());
   }
 
   /** The faults that were tried, and under which load, in the order in which they first came. */
-  List<Strike> strikes() {
+  List<FaultUnderLoad> strikes() {
     return outcomes.stream().map(RunOutcome::strike).distinct().toList();
   }
 
@@ -155,7 +155,7 @@ public record Report(
     return outcomes.stream().map(RunOutcome::contender).distinct().toList();
   }
 
-  Stream<RunOutcome> of(String contender, Strike strike) {
+  Stream<RunOutcome> of(String contender, FaultUnderLoad strike) {
     return outcomes.stream()
         .filter(outcome -> outcome.contender().equals(contender))
         .filter(outcome -> outcome.strike().equals(strike));

@@ -83,7 +83,7 @@ public final class ReportPicture {
             number(x(floor.median())), TOP - 8, y + 10, y + 24, Spread.seconds(floor.median()));
   }
 
-  private void strike(Strike strike) {
+  private void strike(FaultUnderLoad strike) {
     y += HEADING;
     body.append(
         "<text x=\"20\" y=\"%d\" font-weight=\"bold\">%s</text>%n"

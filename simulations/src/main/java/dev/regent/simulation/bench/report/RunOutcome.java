@@ -66,8 +66,8 @@ public record RunOutcome(
   }
 
   /** What was done. */
-  Strike strike() {
-    return new Strike(fault, load.orElse(NO_LOAD));
+  FaultUnderLoad strike() {
+    return new FaultUnderLoad(fault, load.orElse(NO_LOAD));
   }
 
   /** The system with its settings, which lines of a table are for. */

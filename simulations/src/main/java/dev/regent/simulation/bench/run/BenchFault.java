@@ -13,7 +13,7 @@ record BenchFault(String name, Duration lasts, Preparation preparation) {
 
   /** Makes everything ready, without hurting anybody yet. */
   interface Preparation {
-    Ready of(Situation situation) throws SQLException;
+    Ready of(RolesBeforeFault situation) throws SQLException;
   }
 
   /** A fault that can strike now. */
@@ -27,14 +27,14 @@ record BenchFault(String name, Duration lasts, Preparation preparation) {
 
   /** One of the two. */
   interface Act {
-    void on(Situation situation) throws SQLException;
+    void on(RolesBeforeFault situation) throws SQLException;
   }
 
   static BenchFault of(String name, Duration lasts, Act strike, Act heal) {
     return new BenchFault(name, lasts, situation -> ready(situation, strike, heal));
   }
 
-  static Ready ready(Situation situation, Act strike, Act heal) {
+  static Ready ready(RolesBeforeFault situation, Act strike, Act heal) {
     return new Ready() {
       @Override
       public void strike() throws SQLException {

@@ -63,40 +63,40 @@ public final class BenchFaults {
     return ALL.stream().filter(trouble -> trouble.name().equals(name)).findFirst().orElseThrow();
   }
 
-  private static void killPostmaster(Situation at) {
+  private static void killPostmaster(RolesBeforeFault at) {
     Signals.killPostmaster(at.primary());
   }
 
-  private static void switchOver(Situation at) {
+  private static void switchOver(RolesBeforeFault at) {
     at.contender().switchover(at.primaryNode(), at.standbyNode());
     Await.until(
         SWITCHOVER_LIMIT,
         "%s is primary after the switchover".formatted(at.standbyNode()),
-        () -> Situation.primaries(at.contender()).contains(at.standby()));
+        () -> RolesBeforeFault.primaries(at.contender()).contains(at.standby()));
   }
 
-  private static void killNode(Situation at) {
+  private static void killNode(RolesBeforeFault at) {
     kill(at, at.primaryNode());
   }
 
-  private static void bootNode(Situation at) {
+  private static void bootNode(RolesBeforeFault at) {
     at.contender().release(at.primaryNode());
   }
 
-  private static void killWitness(Situation at) {
+  private static void killWitness(RolesBeforeFault at) {
     kill(at, at.stage().witness());
   }
 
-  private static void bootWitness(Situation at) {
+  private static void bootWitness(RolesBeforeFault at) {
     at.contender().release(at.stage().witness());
   }
 
-  private static void kill(Situation at, NodeId node) {
+  private static void kill(RolesBeforeFault at, NodeId node) {
     at.contender().hold(node);
     at.stage().killAll(node);
   }
 
-  private static void freezeDaemon(Situation at) {
+  private static void freezeDaemon(RolesBeforeFault at) {
     List<Long> daemon = at.contender().daemon(at.primaryNode());
     if (daemon.isEmpty()) {
       throw new DrillFailed("no daemon runs on " + at.primaryNode());
@@ -104,11 +104,11 @@ public final class BenchFaults {
     daemon.forEach(Signals::freeze);
   }
 
-  private static void thawDaemon(Situation at) {
+  private static void thawDaemon(RolesBeforeFault at) {
     at.contender().daemon(at.primaryNode()).forEach(Signals::thaw);
   }
 
-  private static BenchFault.Ready holdReplay(Situation at) throws SQLException {
+  private static BenchFault.Ready holdReplay(RolesBeforeFault at) throws SQLException {
     Sql reader = open(at, false);
     try (Sql sql = open(at, true);
         Sql standby =
@@ -121,7 +121,7 @@ public final class BenchFaults {
     return BenchFault.ready(at, BenchFaults::killPostmaster, healed -> reader.close());
   }
 
-  private static Sql open(Situation at, boolean primary) throws SQLException {
+  private static Sql open(RolesBeforeFault at, boolean primary) throws SQLException {
     return Sql.open(
         (primary ? at.primary() : at.standby()).endpoint(),
         at.contender().client(),

@@ -41,12 +41,12 @@ final class BenchRound {
 
   private static final int NOT_CHECKED = -1;
 
-  private final Situation situation;
+  private final RolesBeforeFault situation;
   private final BenchFault trouble;
   private final Load load;
   private final List<String> problems = new ArrayList<>();
 
-  private BenchRound(Situation situation, Plan plan) {
+  private BenchRound(RolesBeforeFault situation, Plan plan) {
     this.situation = situation;
     this.trouble = plan.trouble();
     this.load = plan.load();
@@ -69,8 +69,8 @@ final class BenchRound {
    */
   static Result run(LabHosts stage, Contender contender, Plan plan) {
     awaitCalm(contender);
-    Quiet.await();
-    return new BenchRound(Situation.of(stage, contender), plan).run(plan.number());
+    IdleCheck.await();
+    return new BenchRound(RolesBeforeFault.of(stage, contender), plan).run(plan.number());
   }
 
   private static void awaitCalm(Contender contender) {
@@ -186,7 +186,7 @@ final class BenchRound {
   private Result result(
       Probes probes, Span span, Optional<MonotonicTime> redundant, Duration standstill) {
     List<Commit> all = probes.acknowledged();
-    List<Server> primaries = Situation.primaries(situation.contender());
+    List<Server> primaries = RolesBeforeFault.primaries(situation.contender());
     if (primaries.size() != 1) {
       problems.add("%d servers are primaries at the end".formatted(primaries.size()));
     }

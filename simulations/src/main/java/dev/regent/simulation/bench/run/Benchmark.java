@@ -2,8 +2,8 @@ package dev.regent.simulation.bench.run;
 
 import dev.regent.simulation.bench.contender.ComparedSystem;
 import dev.regent.simulation.bench.contender.Contender;
+import dev.regent.simulation.bench.report.FaultUnderLoad;
 import dev.regent.simulation.bench.report.RunOutcome;
-import dev.regent.simulation.bench.report.Strike;
 import dev.regent.simulation.harness.hosts.Disks;
 import dev.regent.simulation.harness.hosts.LabHosts;
 import dev.regent.simulation.harness.hosts.LabSetup;
@@ -43,7 +43,7 @@ public final class Benchmark {
 
   /** Whether one run of a fault is still to be measured. */
   public interface Wanted {
-    boolean is(ComparedSystem entry, Strike strike, int run);
+    boolean is(ComparedSystem entry, FaultUnderLoad strike, int run);
   }
 
   /** Is called when a system has started, before its first fault. */
@@ -52,9 +52,10 @@ public final class Benchmark {
   }
 
   /** Every outcome is told as it comes. */
-  public void run(List<ComparedSystem> entries, List<Strike> strikes, int runs) throws IOException {
-    List<Strike> plain = strikes.stream().filter(it -> !needsDisks(it)).toList();
-    List<Strike> onDisks = strikes.stream().filter(Benchmark::needsDisks).toList();
+  public void run(List<ComparedSystem> entries, List<FaultUnderLoad> strikes, int runs)
+      throws IOException {
+    List<FaultUnderLoad> plain = strikes.stream().filter(it -> !needsDisks(it)).toList();
+    List<FaultUnderLoad> onDisks = strikes.stream().filter(Benchmark::needsDisks).toList();
     for (int run = 1; run <= runs; run++) {
       for (ComparedSystem entry : entries) {
         run(entry, plain, run);
@@ -63,15 +64,15 @@ public final class Benchmark {
     }
   }
 
-  private static boolean needsDisks(Strike strike) {
+  private static boolean needsDisks(FaultUnderLoad strike) {
     return BenchFaults.stallsDisks(strike.fault());
   }
 
-  private void run(ComparedSystem entry, List<Strike> all, int run) throws IOException {
-    List<Strike> strikes = all.stream().filter(it -> wanted.is(entry, it, run)).toList();
-    List<Strike> left = strikes;
+  private void run(ComparedSystem entry, List<FaultUnderLoad> all, int run) throws IOException {
+    List<FaultUnderLoad> strikes = all.stream().filter(it -> wanted.is(entry, it, run)).toList();
+    List<FaultUnderLoad> left = strikes;
     for (int start = 0; !left.isEmpty() && start < strikes.size() * STARTS_MAX_PER_FAULT; start++) {
-      List<Strike> next = left;
+      List<FaultUnderLoad> next = left;
       site.say().accept("run %d: %s".formatted(run, entry.label()));
       left = LabHosts.with(site, stage -> onStage(stage, entry, next, run));
     }
@@ -81,8 +82,8 @@ public final class Benchmark {
   private record Turn(LabHosts stage, ComparedSystem entry, Contender contender, int run) {}
 
   /** Gives those that are left when the system is no longer good for them. */
-  private List<Strike> onStage(
-      LabHosts stage, ComparedSystem entry, List<Strike> strikes, int run) {
+  private List<FaultUnderLoad> onStage(
+      LabHosts stage, ComparedSystem entry, List<FaultUnderLoad> strikes, int run) {
     Turn turn = new Turn(stage, entry, entry.on(stage), run);
     stage.endFirst(turn.contender()::close);
     try {
@@ -103,7 +104,7 @@ public final class Benchmark {
     return List.of();
   }
 
-  private boolean isWellAfter(Turn turn, Strike strike, int number) {
+  private boolean isWellAfter(Turn turn, FaultUnderLoad strike, int number) {
     try {
       Load load = Loads.named(strike.load()).orElseThrow();
       BenchFault trouble = BenchFaults.named(strike.fault());
@@ -121,18 +122,21 @@ public final class Benchmark {
     }
   }
 
-  private void failed(Turn turn, Strike strike, String problem) {
+  private void failed(Turn turn, FaultUnderLoad strike, String problem) {
     keepLogs(turn, strike);
     hears.accept(outcome(turn, strike, Optional.empty(), List.of(problem)));
   }
 
-  private void keepLogs(Turn turn, Strike strike) {
+  private void keepLogs(Turn turn, FaultUnderLoad strike) {
     String name = "%s %s %d".formatted(turn.entry().label(), strike, turn.run()).replace(' ', '-');
     site.say().accept("logs: " + site.keepLogs(turn.stage().place().root(), name));
   }
 
   private static RunOutcome outcome(
-      Turn turn, Strike strike, Optional<RunOutcome.Measured> measured, List<String> problems) {
+      Turn turn,
+      FaultUnderLoad strike,
+      Optional<RunOutcome.Measured> measured,
+      List<String> problems) {
     return new RunOutcome(
         turn.entry().product().id(),
         turn.entry().level().id(),

@@ -24,7 +24,7 @@ final class PairRedundancy implements RedundancyWatch.Check {
 
   @Override
   public boolean holds() {
-    List<Server> primaries = Situation.primaries(contender);
+    List<Server> primaries = RolesBeforeFault.primaries(contender);
     missing =
         primaries.size() == 1
             ? missing(primaries.getFirst())

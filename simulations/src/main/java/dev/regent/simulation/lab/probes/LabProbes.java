@@ -15,7 +15,7 @@ import dev.regent.simulation.harness.os.StallDetector;
 import dev.regent.simulation.harness.postgres.Server;
 import dev.regent.simulation.harness.probes.Commit;
 import dev.regent.simulation.harness.probes.Writer;
-import dev.regent.simulation.scenario.NodeSight;
+import dev.regent.simulation.scenario.NodeSnapshot;
 import dev.regent.simulation.scenario.Recording.Change;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -94,11 +94,11 @@ public final class LabProbes implements AutoCloseable {
 
   private void show(List<NodeId> witnesses, HostCommands commands) {
     for (NodeId node : witnesses) {
-      NodeSight.Part part =
+      NodeSnapshot.Part part =
           commands.isOff(node)
-              ? NodeSight.Part.OFF
-              : commands.isFrozen(node) ? NodeSight.Part.FROZEN : NodeSight.Part.WITNESS;
-      lanes.show(ProbeClock.now(), node.name(), new NodeSight(part, false, false));
+              ? NodeSnapshot.Part.OFF
+              : commands.isFrozen(node) ? NodeSnapshot.Part.FROZEN : NodeSnapshot.Part.WITNESS;
+      lanes.show(ProbeClock.now(), node.name(), new NodeSnapshot(part, false, false));
     }
   }
 

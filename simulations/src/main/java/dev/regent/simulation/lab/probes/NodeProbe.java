@@ -8,7 +8,7 @@ import dev.regent.simulation.harness.os.ProbeClock;
 import dev.regent.simulation.harness.postgres.Login;
 import dev.regent.simulation.harness.postgres.Server;
 import dev.regent.simulation.harness.postgres.Sql;
-import dev.regent.simulation.scenario.NodeSight;
+import dev.regent.simulation.scenario.NodeSnapshot;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
@@ -35,7 +35,7 @@ final class NodeProbe implements Runnable {
   private final HostCommands commands;
   private final NodeTimelines lanes;
   private Optional<Sql> session = Optional.empty();
-  private NodeSight.Part before = NodeSight.Part.DOWN;
+  private NodeSnapshot.Part before = NodeSnapshot.Part.DOWN;
   private MonotonicTime answered = ProbeClock.now();
 
   NodeProbe(Server server, Login login, HostCommands commands, NodeTimelines lanes) {
@@ -48,20 +48,20 @@ final class NodeProbe implements Runnable {
   @Override
   public void run() {
     NodeId node = server.node();
-    NodeSight.Part part = part();
+    NodeSnapshot.Part part = part();
     MonotonicTime now = ProbeClock.now();
-    boolean ceased = before == NodeSight.Part.PRIMARY && part != NodeSight.Part.PRIMARY;
+    boolean ceased = before == NodeSnapshot.Part.PRIMARY && part != NodeSnapshot.Part.PRIMARY;
     boolean reachable = !commands.isOff(node) && !commands.isFrozen(node);
     lanes.show(
-        ceased ? answered : now, node.name(), new NodeSight(part, reachable && hasVip(), false));
+        ceased ? answered : now, node.name(), new NodeSnapshot(part, reachable && hasVip(), false));
     before = part;
     answered = now;
   }
 
-  private NodeSight.Part part() {
+  private NodeSnapshot.Part part() {
     if (commands.isOff(server.node())) {
       drop();
-      return NodeSight.Part.OFF;
+      return NodeSnapshot.Part.OFF;
     }
     try {
       if (session.isEmpty()) {
@@ -69,23 +69,23 @@ final class NodeProbe implements Runnable {
       }
       String seen = session.get().value(LOOK);
       return seen.equals(WRITABLE)
-          ? NodeSight.Part.PRIMARY
-          : seen.equals(STANDBY) ? NodeSight.Part.STANDBY : NodeSight.Part.CLOSED;
+          ? NodeSnapshot.Part.PRIMARY
+          : seen.equals(STANDBY) ? NodeSnapshot.Part.STANDBY : NodeSnapshot.Part.CLOSED;
     } catch (SQLException failed) {
       drop();
       return part(failed);
     }
   }
 
-  private static NodeSight.Part part(SQLException failure) {
+  private static NodeSnapshot.Part part(SQLException failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof SocketTimeoutException) {
-        return NodeSight.Part.FROZEN;
+        return NodeSnapshot.Part.FROZEN;
       }
     }
     String state = Optional.ofNullable(failure.getSQLState()).orElse("");
     boolean refused = state.startsWith("28") || state.startsWith("53");
-    return refused ? NodeSight.Part.CLOSED : NodeSight.Part.DOWN;
+    return refused ? NodeSnapshot.Part.CLOSED : NodeSnapshot.Part.DOWN;
   }
 
   private static boolean hasVip() {

@@ -1,7 +1,7 @@
 package dev.regent.simulation.lab.probes;
 
 import dev.regent.protocol.MonotonicTime;
-import dev.regent.simulation.scenario.NodeSight;
+import dev.regent.simulation.scenario.NodeSnapshot;
 import dev.regent.simulation.scenario.Recording.Change;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -13,12 +13,12 @@ import java.util.TreeMap;
 /** How nodes look from outside, as probes report it. Safe for many threads. */
 public final class NodeTimelines {
   private final List<Seen> seen = new ArrayList<>();
-  private final SortedMap<String, NodeSight> last = new TreeMap<>();
+  private final SortedMap<String, NodeSnapshot> last = new TreeMap<>();
 
-  private record Seen(MonotonicTime at, String node, NodeSight look) {}
+  private record Seen(MonotonicTime at, String node, NodeSnapshot look) {}
 
   /** From that time on the node looks so; a node's times do not go back. */
-  public synchronized void show(MonotonicTime at, String node, NodeSight look) {
+  public synchronized void show(MonotonicTime at, String node, NodeSnapshot look) {
     if (!look.equals(last.put(node, look))) {
       seen.add(new Seen(at, node, look));
     }
@@ -34,7 +34,7 @@ public final class NodeTimelines {
 
   /** Every change in order of time, in nanoseconds from a start; what was before counts at 0. */
   public synchronized List<Change> since(MonotonicTime start) {
-    SortedMap<String, NodeSight> first = new TreeMap<>();
+    SortedMap<String, NodeSnapshot> first = new TreeMap<>();
     List<Change> changes = new ArrayList<>();
     for (Seen each : seen) {
       if (each.at().isBefore(start)) {

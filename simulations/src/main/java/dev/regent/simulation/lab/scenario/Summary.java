@@ -1,6 +1,6 @@
 package dev.regent.simulation.lab.scenario;
 
-import dev.regent.simulation.scenario.NodeSight;
+import dev.regent.simulation.scenario.NodeSnapshot;
 import dev.regent.simulation.scenario.Recording;
 import dev.regent.simulation.scenario.Recording.Span;
 import java.time.Duration;
@@ -40,7 +40,7 @@ public record Summary(long outageMs, long twoWritableMs, int lost, String vip) {
         recording
             .spans(moment ->
                 recording.nodes().stream()
-                        .filter(node -> moment.of(node).part() == NodeSight.Part.PRIMARY)
+                        .filter(node -> moment.of(node).part() == NodeSnapshot.Part.PRIMARY)
                         .count()
                     > 1)
             .stream()

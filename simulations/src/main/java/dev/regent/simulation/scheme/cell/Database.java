@@ -1,6 +1,6 @@
 package dev.regent.simulation.scheme.cell;
 
-import dev.regent.simulation.scenario.NodeSight;
+import dev.regent.simulation.scenario.NodeSnapshot;
 import dev.regent.simulation.world.base.Life;
 import java.util.function.Consumer;
 
@@ -256,15 +256,15 @@ public final class Database {
     return isPrimary() && (!cell.isSynchronous() || cell.streaming().hasStandby(host));
   }
 
-  NodeSight.Part part() {
+  NodeSnapshot.Part part() {
     return switch (state) {
-      case STOPPED, STARTING, ORPHANED -> NodeSight.Part.DOWN;
-      case EMPTY -> NodeSight.Part.EMPTY;
-      case HUNG -> NodeSight.Part.FROZEN;
+      case STOPPED, STARTING, ORPHANED -> NodeSnapshot.Part.DOWN;
+      case EMPTY -> NodeSnapshot.Part.EMPTY;
+      case HUNG -> NodeSnapshot.Part.FROZEN;
       case RUNNING ->
           recovery
-              ? NodeSight.Part.STANDBY
-              : commits() ? NodeSight.Part.PRIMARY : NodeSight.Part.CLOSED;
+              ? NodeSnapshot.Part.STANDBY
+              : commits() ? NodeSnapshot.Part.PRIMARY : NodeSnapshot.Part.CLOSED;
     };
   }
 

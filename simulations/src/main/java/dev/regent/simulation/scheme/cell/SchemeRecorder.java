@@ -1,6 +1,6 @@
 package dev.regent.simulation.scheme.cell;
 
-import dev.regent.simulation.scenario.NodeSight;
+import dev.regent.simulation.scenario.NodeSnapshot;
 import dev.regent.simulation.scenario.Recording;
 import dev.regent.simulation.scenario.Recording.Change;
 import java.util.ArrayList;
@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 public final class SchemeRecorder {
   private final Cell cell;
   private final Predicate<SchemeHost> leads;
-  private final SortedMap<String, NodeSight> last = new TreeMap<>();
+  private final SortedMap<String, NodeSnapshot> last = new TreeMap<>();
   private final List<Change> changes = new ArrayList<>();
 
   /**
@@ -54,21 +54,22 @@ public final class SchemeRecorder {
 
   private void look() {
     for (SchemeHost host : cell.hosts()) {
-      NodeSight look = new NodeSight(part(host), host.hasVip(), host.isOn() && leads.test(host));
+      NodeSnapshot look =
+          new NodeSnapshot(part(host), host.hasVip(), host.isOn() && leads.test(host));
       if (!look.equals(last.put(host.toString(), look))) {
         changes.add(new Change(cell.now(), host.toString(), look));
       }
     }
   }
 
-  private static NodeSight.Part part(SchemeHost host) {
+  private static NodeSnapshot.Part part(SchemeHost host) {
     if (!host.isOn()) {
-      return NodeSight.Part.OFF;
+      return NodeSnapshot.Part.OFF;
     }
     if (host.isFrozen()) {
-      return NodeSight.Part.FROZEN;
+      return NodeSnapshot.Part.FROZEN;
     }
-    return host.hasData() ? host.database().part() : NodeSight.Part.WITNESS;
+    return host.hasData() ? host.database().part() : NodeSnapshot.Part.WITNESS;
   }
 
   /** Whose line counts at the end: a primary's if there is one, and the last that was promoted. */

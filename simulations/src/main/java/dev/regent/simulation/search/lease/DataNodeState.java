@@ -2,7 +2,7 @@ package dev.regent.simulation.search.lease;
 
 import dev.regent.agent.guard.core.Armed;
 import dev.regent.agent.guard.core.GuardState;
-import dev.regent.agent.guard.core.Work;
+import dev.regent.agent.guard.core.RunningOperations;
 import dev.regent.agent.holder.AgentState;
 import dev.regent.agent.holder.Facts;
 import dev.regent.agent.holder.Lease;
@@ -116,14 +116,15 @@ record DataNodeState(AgentState agent, GuardState guard, Server server) {
   }
 
   private static GuardState guard(GuardState state) {
-    Work work = state.work();
+    RunningOperations work = state.work();
     return new GuardState(
         state.session(),
         state.daemon(),
         state.obeyed(),
         state.rights(),
         state.server(),
-        new Work(work.starting(), work.promoting(), work.kills(), false, MonotonicTime.ZERO, 0),
+        new RunningOperations(
+            work.starting(), work.promoting(), work.kills(), false, MonotonicTime.ZERO, 0),
         state.paused(),
         state.vip(),
         state.watchdog());

@@ -24,7 +24,7 @@ import dev.regent.simulation.world.base.Sim;
 import dev.regent.simulation.world.base.SimTimer;
 import dev.regent.simulation.world.postgres.EngineModel;
 import dev.regent.simulation.world.postgres.JobRun;
-import dev.regent.simulation.world.postgres.ServerLooks;
+import dev.regent.simulation.world.postgres.ServerObservations;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -41,7 +41,7 @@ final class CoreAgent implements AgentHost {
   private final Life life;
   private final GuardHost guard;
   private final EngineModel engine;
-  private final ServerLooks looks;
+  private final ServerObservations looks;
   private final Surroundings around;
   private final SortedMap<Long, JobRun> jobs = new TreeMap<>();
   private final SimTimer alarm;
@@ -59,7 +59,7 @@ final class CoreAgent implements AgentHost {
     this.life = parts.life();
     this.guard = around.guard();
     this.around = around;
-    this.looks = new ServerLooks(around.postgres());
+    this.looks = new ServerObservations(around.postgres());
     this.engine = new EngineModel(sim, around.postgres(), this::ask);
     this.alarm = new SimTimer(sim.agenda(), life, () -> input(new AgentInput.Wake()));
     this.connection =

@@ -33,7 +33,7 @@ public final class GuardHost {
   private final Postgres postgres;
   private final SimTimer alarm;
   private final SortedMap<Long, Consumer<Answer>> askers = new TreeMap<>();
-  private final VipHands vip;
+  private final SimVip vip;
   private final long bornAt;
   private Optional<Instruction> kept = Optional.empty();
   private Runnable gone = () -> {};
@@ -54,7 +54,7 @@ public final class GuardHost {
     this.life = parts.life();
     this.postgres = postgres;
     this.alarm = new SimTimer(sim.agenda(), life, () -> input(new GuardInput.Tick()));
-    this.vip = new VipHands(parts, this, segment);
+    this.vip = new SimVip(parts, this, segment);
     this.bornAt = sim.now();
     Session session = new Session(postgres.node(), disk.nextSession(), sim.random().next() >>> 1);
     this.pids = session.start() * 1_000_000L;

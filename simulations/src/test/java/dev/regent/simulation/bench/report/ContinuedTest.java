@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ContinuedTest {
-  private static final Strike FROZEN = new Strike("daemon-frozen", "none");
+  private static final FaultUnderLoad FROZEN = new FaultUnderLoad("daemon-frozen", "none");
 
   @TempDir Path directory;
 
@@ -29,7 +29,8 @@ class ContinuedTest {
     assertThat(after.has("patroni default sync", FROZEN, 1)).isTrue();
     // It could not begin.
     assertThat(after.has("patroni default sync", FROZEN, 2)).isFalse();
-    assertThat(after.has("regent default sync", new Strike("switchover", "none"), 2)).isFalse();
+    assertThat(after.has("regent default sync", new FaultUnderLoad("switchover", "none"), 2))
+        .isFalse();
   }
 
   @Test

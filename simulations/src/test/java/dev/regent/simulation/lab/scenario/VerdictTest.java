@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.simulation.lab.scenario.LabOutcome.Verdict;
 import dev.regent.simulation.scenario.BadScenario;
 import dev.regent.simulation.scenario.Judge;
-import dev.regent.simulation.scenario.NodeSight;
+import dev.regent.simulation.scenario.NodeSnapshot;
 import dev.regent.simulation.scenario.Recording;
 import dev.regent.simulation.scenario.Recording.Ack;
 import dev.regent.simulation.scenario.Recording.Change;
@@ -70,8 +70,8 @@ class VerdictTest {
             "test.conf",
             "title = t, source = s, steps = [\n\"0s kill daemon a\"\n], expect = [\n\"%s\"\n]"
                 .formatted(expected));
-    NodeSight primary = new NodeSight(NodeSight.Part.PRIMARY, false, false);
-    NodeSight standby = new NodeSight(NodeSight.Part.STANDBY, false, false);
+    NodeSnapshot primary = new NodeSnapshot(NodeSnapshot.Part.PRIMARY, false, false);
+    NodeSnapshot standby = new NodeSnapshot(NodeSnapshot.Part.STANDBY, false, false);
     Recording recording =
         new Recording(
             List.of("a", "b"),
@@ -79,7 +79,7 @@ class VerdictTest {
             List.of(
                 new Change(0, "a", primary),
                 new Change(0, "b", standby),
-                new Change(SECOND, "b", new NodeSight(NodeSight.Part.PRIMARY, true, false))),
+                new Change(SECOND, "b", new NodeSnapshot(NodeSnapshot.Part.PRIMARY, true, false))),
             List.of(),
             List.of(),
             List.of(new Ack(0, "a"), new Ack(SECOND, "b"), new Ack(2 * SECOND, "b")),

@@ -7,7 +7,7 @@ import dev.regent.agent.cli.syntax.Arguments;
 import dev.regent.agent.cli.syntax.Option;
 import dev.regent.agent.cli.syntax.Syntax;
 import dev.regent.agent.cli.terminal.Table;
-import dev.regent.agent.importer.KeyFate;
+import dev.regent.agent.importer.KeyMapping;
 import dev.regent.agent.importer.PatroniImport;
 import dev.regent.agent.importer.Unreadable;
 import dev.regent.config.load.TextFile;
@@ -58,7 +58,7 @@ public final class ImportCommand extends ParsedCommand {
       Path directory = terminal.directory().resolve(arguments.value(OUT.name()).orElseThrow());
       List<Path> written = found.write(directory);
       Table table = Table.withoutHeader();
-      for (KeyFate fate : found.fates()) {
+      for (KeyMapping fate : found.fates()) {
         table.row(fate.kind().name().toLowerCase(Locale.ROOT), fate.path(), fate.text());
       }
       terminal.out().print(table.text(false));

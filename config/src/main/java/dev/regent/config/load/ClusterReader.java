@@ -1,0 +1,110 @@
+package dev.regent.config.load;
+
+import dev.regent.config.settings.AccessToken;
+import dev.regent.config.settings.CellRules;
+import dev.regent.config.settings.CellSecurity;
+import dev.regent.config.settings.CellSettings;
+import dev.regent.config.settings.DatabaseSettings;
+import dev.regent.config.settings.NodeSettings;
+import dev.regent.config.settings.PostgresTls;
+import dev.regent.config.settings.local.LocalRules;
+import dev.regent.protocol.KeyDigest;
+import dev.regent.protocol.NodeId;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+
+/** Reads {@code regent.cell}, the part that is the same on all nodes. */
+final class ClusterReader {
+  private final Defaults defaults;
+  private final Findings findings;
+
+  ClusterReader(Defaults defaults, Findings findings) {
+    this.defaults = defaults;
+    this.findings = findings;
+  }
+
+  /** A cell of which it is not known yet whether its relations hold. */
+  record Draft(
+      String name,
+      List<NodeSettings> nodes,
+      CellRules.Clockwork clockwork,
+      List<DatabaseSettings> databases,
+      Optional<CellSecurity> security) {
+
+    /** Only when nothing was found. */
+    CellSettings settings() {
+      return new CellSettings(
+          name, nodes, clockwork.lease(), clockwork.election(), databases, security);
+    }
+
+    LocalRules.Cell forLocalRules() {
+      return new LocalRules.Cell(nodes, databases);
+    }
+  }
+
+  /** Reports what is wrong within the cell. */
+  Draft read(Section cell, Forms.ProfileName profile) {
+    List<NodeSettings> nodes =
+        cell.elements("nodes", defaults.element(Schema.NODE, "node")).stream()
+            .map(ClusterReader::node)
+            .toList();
+    DatabaseReader databaseReader = new DatabaseReader(defaults, profile, nodes);
+    List<DatabaseSettings> databases =
+        cell.elements("databases", defaults.element(Schema.DATABASE, "database")).stream()
+            .map(databaseReader::read)
+            .toList();
+    Draft draft =
+        new Draft(
+            cell.value("name", Forms.CELL_NAME),
+            nodes,
+            new TimingsReader(defaults, profile, findings).read(cell),
+            databases,
+            cell.has("security") ? Optional.of(security(cell)) : Optional.empty());
+    findings.refuseAll(CellRules.violations(nodes, databases, draft.clockwork, draft.security));
+    return draft;
+  }
+
+  /** Also a section in which nothing is written: a cell is not open by an oversight. */
+  private CellSecurity security(Section cell) {
+    Section section = cell.section("security", Defaults.none(Schema.SECURITY));
+    TreeMap<NodeId, KeyDigest> keys = new TreeMap<>();
+    named(section, "keys", Forms.KEY, keys::put);
+    TreeMap<String, AccessToken> tokens = new TreeMap<>();
+    named(section, "tokens", Forms.TOKEN, (name, token) -> tokens.put(name.name(), token));
+    TreeMap<String, AccessToken> clients = new TreeMap<>();
+    named(section, "clients", Forms.TOKEN, (name, client) -> clients.put(name.name(), client));
+    return new CellSecurity(
+        keys,
+        tokens,
+        clients,
+        section.optional("postgres-tls", Forms.POSTGRES_TLS).orElse(PostgresTls.OFF));
+  }
+
+  /** People's names have the form of nodes' names. */
+  private <T> void named(Section section, String key, Form<T> form, BiConsumer<NodeId, T> taker) {
+    section
+        .free(key, form)
+        .forEach((name, value) ->
+            Forms.NODE
+                .parse(name)
+                .ifPresentOrElse(
+                    good -> taker.accept(good, value),
+                    () ->
+                        findings.refuse(
+                            "regent.cell.security.%s.%s".formatted(key, name),
+                            "not a name",
+                            Forms.NODE.allowed())));
+  }
+
+  private static NodeSettings node(Section node) {
+    return new NodeSettings(
+        node.value("name", Forms.NODE),
+        node.value("role", Forms.ROLE),
+        node.value("host", Forms.HOST),
+        node.value("cluster-port", Forms.PORT),
+        node.value("http-port", Forms.PORT),
+        node.value("https-port", Forms.PORT));
+  }
+}

@@ -1,0 +1,108 @@
+package dev.regent.controller.http.view;
+
+import dev.regent.config.settings.local.OtherCluster;
+import dev.regent.protocol.Endpoint;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The body of {@code GET /api/v1/cells}. It is read from metrics, which a secured cell tells too.
+ */
+public record ClustersView(List<Row> cells) {
+  private static final Pattern FLAG =
+      Pattern.compile(
+          "(?m)^regent_(quorum|primary|redundant|paused|standby_site)"
+              + "\\{database=\"([^\"]+)\",node=\"([^\"]+)\"} ([01])$");
+
+  /**
+   * A database of a cell, or a cell of which nothing is known.
+   *
+   * @param state no-answer, no-majority, no-primary, paused, not-redundant or redundant
+   * @param primary the node that says of itself that it takes writes
+   * @param page of a node that answered
+   * @param silent addresses that did not
+   */
+  public record Row(
+      String cell,
+      Optional<String> database,
+      String state,
+      Optional<String> primary,
+      Optional<String> page,
+      List<String> silent) {}
+
+  private record Flag(String name, String database, String node, boolean isSet, Endpoint from) {}
+
+  /** The rows of a cell, by what those of its nodes said that answered. */
+  public static List<Row> rows(OtherCluster cell, Map<Endpoint, String> metrics) {
+    List<Flag> flags =
+        cell.nodes().stream()
+            .flatMap(node ->
+                FLAG.matcher(metrics.getOrDefault(node, ""))
+                    .results()
+                    .map(found ->
+                        new Flag(
+                            found.group(1),
+                            found.group(2),
+                            found.group(3),
+                            found.group(4).equals("1"),
+                            node)))
+            .toList();
+    List<String> silent =
+        cell.nodes().stream()
+            .filter(node -> flags.stream().noneMatch(flag -> flag.from().equals(node)))
+            .map(Endpoint::toString)
+            .toList();
+    if (flags.isEmpty()) {
+      return List.of(
+          new Row(
+              cell.name(),
+              Optional.empty(),
+              "no-answer",
+              Optional.empty(),
+              Optional.empty(),
+              silent));
+    }
+    return flags.stream()
+        .collect(Collectors.groupingBy(Flag::database, TreeMap::new, Collectors.toList()))
+        .values()
+        .stream()
+        .map(some -> row(cell, some, silent))
+        .toList();
+  }
+
+  private static Row row(OtherCluster cell, List<Flag> flags, List<String> silent) {
+    List<String> majority = set(flags, "quorum").map(Flag::node).toList();
+    List<Flag> current = flags.stream().filter(flag -> majority.contains(flag.node())).toList();
+    Flag best = current.isEmpty() ? flags.getFirst() : current.getFirst();
+    Optional<String> primary = set(flags, "primary").map(Flag::node).findFirst();
+    return new Row(
+        cell.name(),
+        Optional.of(best.database()),
+        state(current, primary.isPresent()),
+        primary,
+        Optional.of("http://%s/ui/".formatted(best.from())),
+        silent);
+  }
+
+  private static String state(List<Flag> current, boolean serves) {
+    if (current.isEmpty()) {
+      return "no-majority";
+    }
+    if (!serves && set(current, "standby_site").findAny().isEmpty()) {
+      return "no-primary";
+    }
+    if (set(current, "paused").findAny().isPresent()) {
+      return "paused";
+    }
+    return set(current, "redundant").findAny().isPresent() ? "redundant" : "not-redundant";
+  }
+
+  private static Stream<Flag> set(List<Flag> flags, String name) {
+    return flags.stream().filter(flag -> flag.isSet() && flag.name().equals(name));
+  }
+}

@@ -1,0 +1,59 @@
+package dev.regent.controller.tls;
+
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.Signature;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+
+/** A key with the certificates that it is shown with, its own first. */
+record KeyWithChain(PrivateKey secret, List<X509Certificate> chain) {
+  static KeyWithChain of(MemberKey key) {
+    return new KeyWithChain(key.secret(), List.of(key.certificate()));
+  }
+
+  /** The chain in that text, with the node's key if it is for that, or else the one in the text. */
+  static KeyWithChain parse(String text, MemberKey node) throws IOException {
+    List<X509Certificate> chain = Pem.certificates(text);
+    PublicKey key = chain.getFirst().getPublicKey();
+    if (MemberKey.digest(key).equals(node.digest())) {
+      return new KeyWithChain(node.secret(), chain);
+    }
+    PrivateKey secret = Pem.secret(text, key.getAlgorithm());
+    try {
+      Signature proof =
+          Signature.getInstance(
+              key.getAlgorithm().equals("EC") ? "SHA256withECDSA" : "SHA256withRSA");
+      proof.initSign(secret);
+      byte[] signed = proof.sign();
+      proof.initVerify(key);
+      if (!proof.verify(signed)) {
+        throw new IOException("the key is not that of the first certificate");
+      }
+      return new KeyWithChain(secret, chain);
+    } catch (GeneralSecurityException unfit) {
+      throw new IOException("the key is no RSA or elliptic one of the first certificate", unfit);
+    }
+  }
+
+  /** Whether all of the chain is valid from {@code now} for that long. */
+  boolean lasts(Instant now, Duration time) {
+    return !now.isBefore(chain.getFirst().getNotBefore().toInstant())
+        && now.plus(time).isBefore(end());
+  }
+
+  Instant end() {
+    return Collections.min(chain.stream().map(one -> one.getNotAfter().toInstant()).toList());
+  }
+
+  /** Without the secret. */
+  @Override
+  public String toString() {
+    return "ShownKey[" + chain.getFirst().getSubjectX500Principal() + "]";
+  }
+}

@@ -1,0 +1,85 @@
+package dev.regent.agent.guard.process;
+
+import dev.regent.agent.guard.GuardFiles;
+import dev.regent.agent.process.Failure;
+import dev.regent.agent.process.Killer;
+import dev.regent.agent.process.Libc;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * What a guard does when it ends though nobody killed it: it kills what it protects, since nobody
+ * would at the deadline, unless paused.
+ *
+ * <p>H4: the kernel watchdog rests only if nothing is left. Otherwise the kernel ends the rest.
+ */
+final class ExitFence {
+  private static final int BROKEN = 70;
+  private static final Duration BOUND = Duration.ofSeconds(3);
+  private static final Duration FAST_SHUTDOWN = Duration.ofSeconds(80);
+  private static final Duration POLL = Duration.ofMillis(10);
+
+  private final GuardFiles files;
+  private final GuardLoop loop;
+  private final Machine machine;
+
+  ExitFence(GuardFiles files, GuardLoop loop, Machine machine) {
+    this.files = files;
+    this.loop = loop;
+    this.machine = machine;
+  }
+
+  /** For a bug in the guard itself; does not return. */
+  void breakDown(Throwable cause) {
+    try {
+      cause.printStackTrace();
+      kill();
+    } finally {
+      Runtime.getRuntime().halt(BROKEN);
+    }
+  }
+
+  /**
+   * A machine that shuts down sends SIGTERM. The guard then stops the server that it started, which
+   * would otherwise get SIGQUIT when the guard exits. It also disarms the watchdog, which would
+   * reset the machine while that still writes to its disks.
+   */
+  void atShutdown() {
+    Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "last-act"));
+  }
+
+  /** The guard's loop keeps running meanwhile, and still kills at the deadline (H3). */
+  private void stop() {
+    List<ProcessHandle> servers = ProcessHandle.current().children().toList();
+    servers.forEach(server -> files.settings().account().signal(server.pid(), Libc.SIGINT));
+    long begun = System.nanoTime();
+    while (servers.stream().anyMatch(ProcessHandle::isAlive)
+        && System.nanoTime() - begun < FAST_SHUTDOWN.toNanos()) {
+      LockSupport.parkNanos(POLL.toNanos());
+    }
+    if (machine.watchdog().isPresent()) {
+      kill();
+    }
+  }
+
+  private void kill() {
+    boolean harmless =
+        loop.state().paused()
+            || files
+                .settings()
+                .account()
+                .killAll(files.settings().dataDirectory(), Killer.Manner.AT_ONCE, BOUND)
+                .isGone();
+    if (harmless && machine.watchdog().isPresent()) {
+      try {
+        machine.watchdog().get().end();
+      } catch (IOException problem) {
+        System.err.println(
+            Instant.now() + " guard: cannot disarm the watchdog: " + Failure.describe(problem));
+      }
+    }
+  }
+}

@@ -1,0 +1,132 @@
+package dev.regent.agent.holder;
+
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.message.Desired;
+import dev.regent.protocol.message.Instruction;
+import dev.regent.protocol.message.Message;
+import java.util.Optional;
+
+/**
+ * Decides which Instructions to obey: those for this session that are not older than the last one
+ * obeyed (L5).
+ */
+final class InstructionFilter {
+  private InstructionFilter() {}
+
+  /** M18: an Instruction that cannot be restored is treated as lost; the leader then sends all. */
+  static void received(AgentTurn turn, NodeId from, Instruction instruction) {
+    instruction
+        .restored(turn.order().flatMap(Instruction::serverSettings))
+        .ifPresent(whole -> instructed(turn, from, whole));
+  }
+
+  private static void instructed(AgentTurn turn, NodeId from, Instruction instruction) {
+    if (!instruction.receiver().equals(turn.session())
+        || turn.obeyed().isAbove(instruction.revision())) {
+      return;
+    }
+    turn.become(new AgentState.Contact(Optional.of(from), instruction.term(), turn.now()));
+    boolean known =
+        turn.order().filter(order -> order.revision().equals(instruction.revision())).isPresent();
+    if (!known) {
+      obey(turn, instruction);
+    }
+  }
+
+  /**
+   * Stores the Instruction with the session before its first effect, and applies any pause (H6).
+   */
+  private static void obey(AgentTurn turn, Instruction instruction) {
+    boolean changes =
+        !turn.order().map(Instruction::desired).equals(Optional.of(instruction.desired()));
+    turn.effect(new AgentEffect.Obey(instruction));
+    turn.obeying(instruction);
+    pauseAsTold(turn, instruction.desired());
+    if (changes) {
+      turn.note(AgentLog.describe(instruction.desired()) + " revision=" + instruction.revision());
+      startOver(turn, instruction.desired());
+    } else {
+      // A new leader considers only failures that are reported at its own revision.
+      turn.become(turn.facts().withProblemAt(instruction.revision()));
+    }
+    turn.reportSoon();
+  }
+
+  /**
+   * Starts or ends the guard's pause (H6). A resume ends the pause only by arming the guard,
+   * because a guard that is neither paused nor armed would kill the server that should keep
+   * running. For the same reason, Observe does not end the pause of a node that is being adopted.
+   */
+  private static void pauseAsTold(AgentTurn turn, Desired desired) {
+    if (desired instanceof Desired.Resume || desired instanceof Desired.Observe) {
+      return;
+    }
+    boolean pause = desired instanceof Desired.Pause;
+    if (pause != turn.paused()) {
+      turn.pausing(pause);
+      turn.effect(new AgentEffect.Pause(pause));
+    }
+  }
+
+  /**
+   * Resets the state for a new desired state. Earlier failures no longer apply, and a promise of S2
+   * may end.
+   */
+  private static void startOver(AgentTurn turn, Desired desired) {
+    turn.become(turn.work().afresh(turn.now()));
+    turn.become(turn.facts().withProblem(Optional.empty()));
+    switch (desired) {
+      case Desired.Lead lead -> turn.become(turn.facts().withoutCut().awaitingWritable(turn.now()));
+      case Desired.Follow follow -> turn.become(turn.facts().withoutCut());
+      case Desired.HandOff handOff -> turn.become(turn.facts().awaitingWritable(turn.now()));
+      case Desired.Serve serve -> turn.become(turn.facts().awaitingWritable(turn.now()));
+      case Desired.Observe observe -> {}
+      case Desired.Bootstrap bootstrap -> {}
+      case Desired.Yield yield -> {}
+      case Desired.Stand stand -> {}
+      case Desired.Pause pause -> {}
+      case Desired.Resume resume -> {}
+      case Desired.Retire retire -> {}
+      case Desired.Rest rest -> {}
+    }
+  }
+
+  /**
+   * Handles a report request, which must name the revision that this session obeys (S2). A
+   * following standby that is asked is the target of a switchover, and probes its server so that it
+   * can report that the upstream has stopped (R3).
+   */
+  static void asked(AgentTurn turn, Message.ReportRequest request) {
+    boolean ours =
+        request.receiver().equals(turn.session()) && request.revision().equals(turn.obeyed());
+    if (ours && turn.desired().filter(InstructionFilter::standsBetween).isPresent()) {
+      askedBetween(turn, request);
+    } else if (ours && turn.desired().filter(Desired.Follow.class::isInstance).isPresent()) {
+      turn.effect(new AgentEffect.Look());
+    }
+  }
+
+  private static void askedBetween(AgentTurn turn, Message.ReportRequest request) {
+    boolean answered =
+        turn.facts()
+            .cut()
+            .filter(cut ->
+                cut.request() == request.request() && cut.revision().equals(request.revision()))
+            .isPresent();
+    if (answered) {
+      turn.reportSoon();
+    } else if (!isWaiting(turn, request)) {
+      turn.asked(Optional.of(new AgentState.Asked(request, turn.now())));
+      turn.effect(new AgentEffect.Look());
+    }
+  }
+
+  /** Returns whether this request repeats a pending one, which keeps its first time of arrival. */
+  private static boolean isWaiting(AgentTurn turn, Message.ReportRequest request) {
+    return turn.request().filter(asked -> asked.request().equals(request)).isPresent();
+  }
+
+  private static boolean standsBetween(Desired desired) {
+    return desired instanceof Desired.Stand || desired instanceof Desired.Yield;
+  }
+}

@@ -1,0 +1,120 @@
+package dev.regent.agent.setup;
+
+import com.typesafe.config.ConfigUtil;
+import dev.regent.config.load.ConfigLoader;
+import dev.regent.config.load.LoadResult;
+import dev.regent.config.settings.CellSettings;
+import dev.regent.config.settings.NodeRole;
+import dev.regent.protocol.DatabaseName;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The file that all nodes of a cluster share.
+ *
+ * @param place where it lies, beside the node's own
+ */
+record ClusterFile(Path place, String text) {
+  private static final String LIST = "\\s*=\\s*\\[";
+  private static final Pattern NODES = Pattern.compile("\\bnodes" + LIST);
+  private static final Pattern KEYS = Pattern.compile("\\bkeys\\s*(=\\s*)?\\{");
+  private static final Pattern DATA_NODES = Pattern.compile("\\bdata-nodes" + LIST);
+  private static final Pattern VOTERS = Pattern.compile("\\bvoters" + LIST);
+
+  /** Reads that of the node whose own file is given. */
+  static ClusterFile beside(Path node) throws IOException {
+    Path place = SharedFileName.beside(node).in(node);
+    return new ClusterFile(place, Files.readString(place));
+  }
+
+  /**
+   * The same with one more machine; all else stays as somebody wrote it.
+   *
+   * @param node the node's own file, which includes this one
+   * @throws SetupRefused with what to write by hand, where that cannot be done
+   */
+  ClusterFile with(ClusterMachine machine, DatabaseName database, Path node)
+      throws SetupRefused, IOException {
+    String name = ConfigUtil.quoteString(machine.name().name());
+    String asNode =
+        "{ name = %s, role = %s, host = %s }"
+            .formatted(
+                name,
+                machine.role().name().toLowerCase(Locale.ROOT),
+                ConfigUtil.quoteString(machine.host()));
+    String key = "%s = \"%s\"".formatted(name, machine.key().hex());
+    boolean isWitness = machine.role() == NodeRole.WITNESS;
+    Optional<ClusterFile> grown =
+        insert(0, NODES, "\n    " + asNode)
+            .flatMap(file -> file.insert(0, KEYS, "\n    " + key))
+            .flatMap(file ->
+                file.insert(
+                    file.start(database),
+                    isWitness ? VOTERS : DATA_NODES,
+                    isWitness ? name + ", " : "\n        { node = %s }".formatted(name)));
+    if (grown.isPresent() && grown.get().has(machine, database, node)) {
+      return grown.get();
+    }
+    throw new SetupRefused(
+        "%s is not written as regent setup writes it. Add by hand %s to nodes, %s to security.keys"
+                .formatted(place, asNode, key)
+            + " and %s to the %s of %s; then copy it, and follow docs/operations.md"
+                .formatted(name, isWitness ? "voters" : "data-nodes", database));
+  }
+
+  private Optional<ClusterFile> insert(int from, Pattern opening, String more) {
+    Matcher found = opening.matcher(text);
+    return found.find(from)
+        ? Optional.of(
+            new ClusterFile(
+                place, text.substring(0, found.end()) + more + text.substring(found.end())))
+        : Optional.empty();
+  }
+
+  private int start(DatabaseName database) {
+    Matcher name = Pattern.compile("name\\s*=\\s*\"?" + database.name() + "\\b").matcher(text);
+    return name.find() ? name.start() : 0;
+  }
+
+  /** Whether it says what it is to say, and no less than before. */
+  private boolean has(ClusterMachine machine, DatabaseName database, Path node) throws IOException {
+    return load(Files.readString(node), SharedFileName.beside(node), text)
+            instanceof LoadResult.Loaded(CellSettings cell, var _, var _)
+        && ConfigLoader.load(node) instanceof LoadResult.Loaded(CellSettings before, var _, var _)
+        && cell.nodes().containsAll(before.nodes())
+        && cell.node(machine.name()).isPresent()
+        && cell.security().flatMap(it -> it.key(machine.name())).isPresent()
+        && cell.database(database).filter(it -> it.nodes().contains(machine.name())).isPresent();
+  }
+
+  /** What a node would read if these were its own file and the shared one. */
+  static LoadResult load(String node, SharedFileName name, String cell) throws IOException {
+    Path aside = Files.createTempDirectory("regent-cell");
+    Path own = aside.resolve("node.conf");
+    Path shared = name.in(own);
+    try {
+      Files.writeString(own, node);
+      Files.writeString(shared, cell);
+      return ConfigLoader.load(own);
+    } finally {
+      Files.deleteIfExists(own);
+      Files.deleteIfExists(shared);
+      Files.delete(aside);
+    }
+  }
+
+  /** Puts it in its place, whole. */
+  void write() throws IOException {
+    Path draft = place.resolveSibling("." + place.getFileName() + ".new");
+    Files.writeString(draft, text);
+    Files.setPosixFilePermissions(draft, Files.getPosixFilePermissions(place));
+    Files.setOwner(draft, Files.getOwner(place));
+    Files.move(draft, place, StandardCopyOption.ATOMIC_MOVE);
+  }
+}

@@ -1,0 +1,149 @@
+package dev.regent.agent.setup;
+
+import dev.regent.controller.tls.MemberTls;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.SSLSocket;
+
+/**
+ * The other end of a {@link JoinServer}.
+ *
+ * <p><b>Guarantees.</b> It tells its token only to the machine that made it. What it wrote is taken
+ * back unless all machines are ready.
+ */
+record JoinClient(Part part, Consumer<String> say) {
+  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration SHORT_PATIENCE = Duration.ofSeconds(2);
+
+  /** What this machine does. */
+  interface Part {
+    ClusterMachine describe(InetAddress own) throws SetupRefused, IOException;
+
+    /** Writes its files; gives what is in the way, or {@link JoinConnection#READY}. */
+    String prepare(Offer offer);
+
+    void undo() throws IOException;
+  }
+
+  /** Returns when all are ready. */
+  void run(String first, JoinToken token, Optional<InetAddress> from)
+      throws SetupRefused, IOException {
+    try (Socket plain = reach(first, from);
+        SSLSocket socket =
+            (SSLSocket)
+                MemberTls.visiting(token.issuer())
+                    .createSocket(plain, first, plain.getPort(), true)) {
+      greetSafely(socket, first);
+      DataInputStream in = new DataInputStream(socket.getInputStream());
+      DataOutputStream out =
+          new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
+      out.writeUTF(JoinConnection.GREETING);
+      out.writeUTF(token.secret());
+      part.describe(plain.getLocalAddress()).write(out);
+      out.flush();
+      String objection = answer(in, first);
+      if (!objection.equals(JoinConnection.READY)) {
+        throw new SetupRefused(objection);
+      }
+      say.accept("waiting for the other machines to join");
+      follow(in, out);
+    }
+  }
+
+  private static String answer(DataInputStream in, String first) throws SetupRefused, IOException {
+    try {
+      return in.readUTF();
+    } catch (EOFException hungUp) {
+      throw new SetupRefused(first + " hung up before it answered; try again", hungUp);
+    }
+  }
+
+  /** A cell that runs has its own port for this, which is closed while there is none. */
+  private static Socket reach(String first, Optional<InetAddress> from) throws SetupRefused {
+    try {
+      return reach(first, from, InvitingMachine.PORT, SHORT_PATIENCE);
+    } catch (IOException noSuchCell) {
+      try {
+        return reach(first, from, FirstMachine.PORT, PATIENCE);
+      } catch (IOException silent) {
+        throw new SetupRefused(
+            "%s cannot be reached at port %d: %s. Check that regent setup is running there,"
+                    .formatted(first, FirstMachine.PORT, silent.getMessage())
+                + " and that no firewall blocks the port. Invite and security enable use port %d."
+                    .formatted(InvitingMachine.PORT),
+            silent);
+      }
+    }
+  }
+
+  private static Socket reach(String first, Optional<InetAddress> from, int port, Duration patience)
+      throws IOException {
+    Socket socket = new Socket();
+    try {
+      if (from.isPresent()) {
+        socket.bind(new InetSocketAddress(from.get(), 0));
+      }
+      socket.connect(new InetSocketAddress(first, port), (int) patience.toMillis());
+      socket.setKeepAlive(true);
+      return socket;
+    } catch (IOException silent) {
+      socket.close();
+      throw silent;
+    }
+  }
+
+  private static void greetSafely(SSLSocket socket, String first) throws SetupRefused, IOException {
+    try {
+      socket.startHandshake();
+    } catch (SSLHandshakeException another) {
+      throw new SetupRefused(
+          ("%s is not the machine that made this token, or the token"
+                      + " is incomplete; nothing was sent to it")
+                  .formatted(first)
+              + " to it",
+          another);
+    }
+  }
+
+  private void follow(DataInputStream in, DataOutputStream out) throws SetupRefused, IOException {
+    boolean written = false;
+    try {
+      while (true) {
+        switch (JoinConnection.Told.valueOf(in.readUTF())) {
+          case PING -> answer(out, JoinConnection.READY);
+          case PREPARE -> {
+            String problem = part.prepare(Offer.read(in));
+            written = problem.equals(JoinConnection.READY);
+            answer(out, problem);
+          }
+          case START -> {
+            return;
+          }
+          case END -> throw new SetupRefused(in.readUTF());
+        }
+      }
+    } catch (SetupRefused | IOException failed) {
+      if (written) {
+        part.undo();
+      }
+      throw failed instanceof SetupRefused refused
+          ? refused
+          : new SetupRefused("the first machine disconnected; start again there", failed);
+    }
+  }
+
+  private static void answer(DataOutputStream out, String text) throws IOException {
+    out.writeUTF(text);
+    out.flush();
+  }
+}

@@ -1,0 +1,107 @@
+package dev.regent.agent.setup;
+
+import dev.regent.agent.daemon.NodeKey;
+import dev.regent.config.load.ConfigLoader;
+import dev.regent.config.load.LoadResult;
+import dev.regent.config.load.TextFile;
+import dev.regent.config.settings.NodeSettings;
+import dev.regent.controller.tls.Authority;
+import dev.regent.controller.tls.KeyMaker;
+import dev.regent.controller.tls.MemberKey;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+
+/**
+ * A node of an open cell, whose files are to be those of a secured one. Its daemon reads them at
+ * its next start.
+ */
+final class UnsecuredNode implements JoinClient.Part {
+  private final Path node;
+  private final LoadResult.Loaded settings;
+  private final SharedFileName name;
+  private final Path file;
+  private final Path before;
+  private boolean hasWrittenAuthority;
+
+  UnsecuredNode(Path node, LoadResult.Loaded settings) throws SetupRefused {
+    if (settings.cell().security().isPresent()) {
+      throw new SetupRefused("this machine is already secured; see regent doctor");
+    }
+    this.node = node;
+    this.settings = settings;
+    try {
+      this.name = SharedFileName.beside(node);
+    } catch (IOException failed) {
+      throw new SetupRefused("%s cannot be read: %s".formatted(node, TextFile.reason(failed)));
+    }
+    this.file = Files.exists(name.in(node)) ? name.in(node) : node;
+    this.before = file.resolveSibling(file.getFileName() + ".open");
+  }
+
+  NodeSettings self() {
+    return settings.cell().node(settings.local().self()).orElseThrow();
+  }
+
+  Path secrets() {
+    return Path.of(settings.local().secrets().directory());
+  }
+
+  MemberKey key() throws IOException {
+    KeyMaker.make(NodeKey.file(settings.local()), self().id());
+    return MemberKey.read(NodeKey.file(settings.local()));
+  }
+
+  @Override
+  public ClusterMachine describe(InetAddress own) throws IOException {
+    return new ClusterMachine(self().role(), self().id(), self().host(), "", 0, key().digest());
+  }
+
+  @Override
+  public String prepare(Offer offer) {
+    try {
+      Files.copy(
+          file, before, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.COPY_ATTRIBUTES);
+      try {
+        write(offer);
+        return JoinConnection.READY;
+      } catch (IOException failed) {
+        undo();
+        throw failed;
+      }
+    } catch (IOException failed) {
+      return "%s is not changed: %s".formatted(file, failed.getMessage());
+    }
+  }
+
+  private void write(Offer offer) throws IOException {
+    if (offer.authority().isPresent()) {
+      Authority authority = offer.authority().get();
+      if (!Files.exists(secrets().resolve(Authority.FILE))) {
+        authority.write(Files.createDirectories(secrets()));
+        hasWrittenAuthority = true;
+      } else if (!Authority.read(secrets()).key().digest().equals(authority.key().digest())) {
+        throw new IOException(
+            "%s has another %s; move it away".formatted(secrets(), Authority.FILE));
+      }
+    }
+    String section = file.equals(node) ? offer.cell() : name.fromOffered(offer.cell());
+    new ClusterFile(file, Files.readString(file) + section).write();
+    switch (ConfigLoader.load(node)) {
+      case LoadResult.Invalid invalid -> throw new IOException(invalid.message());
+      case LoadResult.Loaded loaded when loaded.cell().security().isEmpty() ->
+          throw new IOException(node + " does not include it");
+      case LoadResult.Loaded _ -> {}
+    }
+  }
+
+  @Override
+  public void undo() throws IOException {
+    Files.move(before, file, StandardCopyOption.ATOMIC_MOVE);
+    if (hasWrittenAuthority) {
+      Files.delete(secrets().resolve(Authority.FILE));
+    }
+  }
+}

@@ -1,0 +1,73 @@
+package dev.regent.simulation.bench.cost;
+
+import dev.regent.simulation.harness.os.ProcessUse;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * What runs on a host, and what it has used, at one moment.
+ *
+ * @param parts those that have a process, with all their processes
+ */
+record UsageSample(SortedMap<Component, List<Member>> parts) {
+  UsageSample {
+    parts = new TreeMap<>(parts);
+  }
+
+  /** One process. */
+  record Member(long process, ProcessUse use) {}
+
+  /** Of these processes; one that has ended meanwhile is not in it. */
+  static UsageSample of(List<Long> processes) {
+    SortedMap<Component, List<Member>> parts = new TreeMap<>();
+    for (long process : processes) {
+      Component.of(process).ifPresent(part -> add(parts, part, process));
+    }
+    return new UsageSample(parts);
+  }
+
+  private static void add(SortedMap<Component, List<Member>> parts, Component part, long process) {
+    try {
+      ProcessUse use = ProcessUse.of(process);
+      parts.computeIfAbsent(part, _ -> new ArrayList<>()).add(new Member(process, use));
+    } catch (IOException gone) {
+      // Its parent has its ticks now.
+    }
+  }
+
+  private List<Member> members(Component part) {
+    return parts.getOrDefault(part, List.of());
+  }
+
+  List<Long> processes(Component part) {
+    return members(part).stream().map(Member::process).toList();
+  }
+
+  private long cpuMillis(Component part) {
+    return members(part).stream().mapToLong(member -> member.use().cpuTicks()).sum()
+        * ProcessUse.TICK_MILLIS;
+  }
+
+  /** Processor time of everything but PostgreSQL. */
+  long controlCpuMillis() {
+    return parts.keySet().stream().filter(Component::isControl).mapToLong(this::cpuMillis).sum();
+  }
+
+  /** What each part has now, and used since an earlier moment. */
+  SortedMap<String, CellCost.PartCost> since(UsageSample before) {
+    SortedMap<String, CellCost.PartCost> costs = new TreeMap<>();
+    for (Component part : parts.keySet()) {
+      costs.put(
+          part.id(),
+          new CellCost.PartCost(
+              members(part).size(),
+              members(part).stream().mapToLong(it -> it.use().residentKilobytes()).sum(),
+              members(part).stream().mapToLong(it -> it.use().proportionalKilobytes()).sum(),
+              Math.max(0, cpuMillis(part) - before.cpuMillis(part))));
+    }
+    return costs;
+  }
+}

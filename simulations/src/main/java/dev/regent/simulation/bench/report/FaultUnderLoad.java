@@ -1,0 +1,10 @@
+package dev.regent.simulation.bench.report;
+
+/** A fault, and the load under which it strikes, by their names on the command line. */
+public record FaultUnderLoad(String fault, String load) {
+  /** As in running text. */
+  @Override
+  public String toString() {
+    return load.equals(RunOutcome.NO_LOAD) ? fault : "%s under load %s".formatted(fault, load);
+  }
+}

@@ -1,0 +1,57 @@
+package dev.regent.simulation.incident;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/** The transitions that a history of this version can hold; the names are those of the API. */
+enum TransitionKind {
+  GENESIS,
+  LEADER_ELECTED,
+  BOOTSTRAP_STARTED,
+  PRIMARY_GRANTED,
+  RESTART_PLANNED,
+  PROMOTED,
+  PRIMARY_REVOKED,
+  PRIMARY_FENCED,
+  SWITCHOVER_STARTED,
+  SWITCHOVER_ABORTED,
+  SYNC_PLANNED,
+  SYNC_SET_CHANGED,
+  VOTER_REPLACED,
+  PAUSED,
+  RESUME_REQUESTED,
+  RESUMED,
+  MODE_ORDERED,
+  MODE_RELAXED,
+  MEMBERS_RECORDED,
+  NODE_ADDED,
+  VOTE_ORDERED,
+  NODE_LEAVING,
+  NODE_REMOVED,
+  VOTER_ADDED,
+  VOTERS_SETTLED,
+  VOTER_REMOVED,
+  NODE_TAGGED,
+  TASK_ORDERED,
+  TASK_ENDED,
+  PARAMETERS_CHANGED,
+  ACCESS_RULES_CHANGED,
+  COMMAND_SCHEDULED,
+  SITE_CHANGED,
+  SCHEDULE_ENDED,
+  HOOK_RAN;
+
+  String text() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  static Optional<TransitionKind> named(String text) {
+    return Arrays.stream(values()).filter(each -> each.text().equals(text)).findFirst();
+  }
+
+  static List<String> texts() {
+    return Arrays.stream(values()).map(TransitionKind::text).toList();
+  }
+}
