@@ -1,5 +1,6 @@
 <!-- What text and JSON have in common: "stdout" is theirs. -->
 <included>
+  <turboFilter class="dev.regent.agent.log.AkkaLogFilter"/>
   <!-- A log that nobody takes, on a full or hung disk, must not hold up a lease: lines are dropped then. -->
   <appender name="queue" class="ch.qos.logback.classic.AsyncAppender">
     <queueSize>4096</queueSize>
