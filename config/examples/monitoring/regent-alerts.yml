@@ -116,3 +116,25 @@ groups:
           summary: "{{ $labels.member }}, {{ $labels.database }}: {{ $labels.code }}"
           description: "Nothing has failed yet. `regent explain {{ $labels.code }}` explains the warning and how to fix it."
           runbook: docs/monitoring.md#regentwarning
+
+      - alert: RegentBackupOld
+        expr: >-
+          time() - max by (database) (regent_backup_last_success_timestamp_seconds)
+          > 1.5 * max by (database) (regent_backup_interval_seconds)
+        for: 1h
+        labels:
+          severity: ticket
+        annotations:
+          summary: "{{ $labels.database }} has no recent backup"
+          description: "The scheduled backups fail or do not finish. `regent status` and `regent backup list` show why."
+          runbook: docs/monitoring.md#regentbackupold
+
+      - alert: RegentArchiveGap
+        expr: max by (database) (regent_backup_archive_gaps) > 0
+        for: 10m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "The WAL archive of {{ $labels.database }} has a gap"
+          description: "The time between the missing segment and the next backup cannot be restored. `regent backup list` names the segment."
+          runbook: docs/monitoring.md#regentarchivegap

@@ -102,3 +102,39 @@ tests:
               summary: "No Regent node is responding"
               description: "All daemons are down, or Prometheus cannot reach them. The other alerts have no data and cannot fire."
               runbook: docs/monitoring.md#regentclusterdown
+
+  - name: the backups stop
+    interval: 1m
+    input_series:
+      - series: 'regent_backup_last_success_timestamp_seconds{database="orders",node="a"}'
+        values: 60x400
+      - series: 'regent_backup_interval_seconds{database="orders",node="a"}'
+        values: 7200x400
+    alert_rule_test:
+      - alertname: RegentBackupOld
+        eval_time: 239m
+      - alertname: RegentBackupOld
+        eval_time: 245m
+        exp_alerts:
+          - exp_labels: {severity: ticket, database: orders}
+            exp_annotations:
+              summary: "orders has no recent backup"
+              description: "The scheduled backups fail or do not finish. `regent status` and `regent backup list` show why."
+              runbook: docs/monitoring.md#regentbackupold
+
+  - name: a gap that closes, and one that stays
+    interval: 1m
+    input_series:
+      - series: 'regent_backup_archive_gaps{database="orders",node="a"}'
+        values: 0x4 1x2 0x9 1x30
+    alert_rule_test:
+      - alertname: RegentArchiveGap
+        eval_time: 20m
+      - alertname: RegentArchiveGap
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {severity: ticket, database: orders}
+            exp_annotations:
+              summary: "The WAL archive of orders has a gap"
+              description: "The time between the missing segment and the next backup cannot be restored. `regent backup list` names the segment."
+              runbook: docs/monitoring.md#regentarchivegap

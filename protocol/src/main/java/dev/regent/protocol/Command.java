@@ -2,6 +2,10 @@ package dev.regent.protocol;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import dev.regent.protocol.backup.BackupPlan;
+import dev.regent.protocol.backup.BackupResult;
+import dev.regent.protocol.backup.BackupSummary;
+import dev.regent.protocol.backup.BackupType;
 import dev.regent.protocol.text.Limit;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,6 +37,10 @@ import java.util.SortedMap;
   @JsonSubTypes.Type(value = Command.RecordFence.class, name = "record-fence"),
   @JsonSubTypes.Type(value = Command.Signed.class, name = "signed"),
   @JsonSubTypes.Type(value = Command.RecordSite.class, name = "record-site"),
+  @JsonSubTypes.Type(value = Command.ConfigureBackups.class, name = "configure-backups"),
+  @JsonSubTypes.Type(value = Command.StartBackup.class, name = "start-backup"),
+  @JsonSubTypes.Type(value = Command.RecordBackup.class, name = "record-backup"),
+  @JsonSubTypes.Type(value = Command.RecordRepository.class, name = "record-repository"),
   @JsonSubTypes.Type(value = Command.Once.class, name = "once"),
   @JsonSubTypes.Type(value = Command.Try.class, name = "try")
 })
@@ -49,6 +57,7 @@ public sealed interface Command {
       case SetNode _, RunTask _, OfSettings _ -> Format.SETTINGS;
       case Schedule later -> Math.max(Format.SCHEDULE, later.command().format());
       case Cancel _, RecordHook _, Signed _, RecordSite _ -> Format.SCHEDULE;
+      case OfBackups _ -> Format.BACKUPS;
       case Once once -> once.command().format();
       case Try tried -> Math.max(Format.SETTINGS, tried.command().format());
       case AddNode _, RemoveNode _, SetVote _ -> Format.MEMBERS;
@@ -203,6 +212,26 @@ public sealed interface Command {
 
   /** A daemon whose file names a second site tells what it heard from there, if anything. */
   record RecordSite(Optional<SiteReport> report, String by) implements Command {}
+
+  /** Concerns the backups. */
+  sealed interface OfBackups extends Command {}
+
+  /** Sets the repository and the schedule. */
+  record ConfigureBackups(BackupPlan plan, String by) implements OfBackups {}
+
+  /** Orders a backup from the primary. */
+  record StartBackup(BackupType type, String by) implements OfBackups {}
+
+  /** The primary's daemon reports the end of a backup. */
+  record RecordBackup(BackupResult result) implements OfBackups {
+    @Override
+    public String by() {
+      return result.node().name();
+    }
+  }
+
+  /** The primary's daemon reports what is in the repository of the plan {@code id}. */
+  record RecordRepository(String id, BackupSummary summary, String by) implements OfBackups {}
 
   /** Is not carried out again while the ledger has a receipt of its key. */
   record Once(Command command, IdempotencyKey key) implements Command {

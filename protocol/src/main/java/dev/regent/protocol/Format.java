@@ -27,8 +27,11 @@ public final class Format {
   /** Settings and pg_hba.conf rules of more than 8,192 characters, and their abridged form. */
   public static final int LARGE_SETTINGS = 7;
 
+  /** Backups and restores. */
+  public static final int BACKUPS = 8;
+
   /** The newest that this release reads. */
-  public static final int NEWEST = LARGE_SETTINGS;
+  public static final int NEWEST = BACKUPS;
 
   private Format() {}
 }

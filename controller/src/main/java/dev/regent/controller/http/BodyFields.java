@@ -118,6 +118,22 @@ final class BodyFields {
         .map(word -> ProtectionMode.valueOf(word.toUpperCase(Locale.ROOT)));
   }
 
+  /** One of an enum's constants, written as in responses. */
+  <E extends Enum<E>> Optional<E> word(String name, Class<E> type) {
+    List<E> all = List.of(type.getEnumConstants());
+    return parsed(
+        name,
+        text -> all.stream().filter(one -> Words.of(one).equals(text)).findFirst(),
+        "one of " + Words.list(all.stream().map(Words::of).toList()));
+  }
+
+  String required(String name, Pattern allowed, String expected) {
+    if (field(name).isEmpty()) {
+      problems.add("field %s is missing: %s".formatted(name, expected));
+    }
+    return text(name, allowed, expected).orElse("");
+  }
+
   Optional<Integer> number(String name) {
     Optional<JsonNode> value = field(name);
     Optional<JsonNode> whole =

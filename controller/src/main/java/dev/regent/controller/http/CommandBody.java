@@ -40,6 +40,8 @@ final class CommandBody {
     RELOAD("reload"),
     SETTINGS("settings"),
     ACCESS_RULES("access-rules"),
+    BACKUP("backup"),
+    BACKUP_SETUP("backup-setup"),
     CANCEL("cancel");
 
     private final String path;
@@ -83,6 +85,8 @@ final class CommandBody {
       case RESUME -> new Command.Resume(fields.by());
       case CONFIRM_FENCED -> new Command.ConfirmFenced(fields.node("node"), fields.by());
       case CONFIRM_VOTER_GONE -> new Command.ConfirmVoterGone(fields.node("node"), fields.by());
+      case BACKUP -> BackupBodies.start(fields);
+      case BACKUP_SETUP -> BackupBodies.setup(fields);
       case SET_NODE,
           RESTART,
           REINIT,
@@ -126,7 +130,15 @@ final class CommandBody {
       case REMOVE_NODE -> new Command.RemoveNode(fields.node("node"), fields.by());
       case GIVE_VOTE -> new Command.SetVote(fields.node("node"), true, fields.by());
       case TAKE_VOTE -> new Command.SetVote(fields.node("node"), false, fields.by());
-      case SWITCHOVER, FAILOVER, PAUSE, RESUME, CONFIRM_FENCED, CONFIRM_VOTER_GONE, CANCEL ->
+      case SWITCHOVER,
+          FAILOVER,
+          PAUSE,
+          RESUME,
+          CONFIRM_FENCED,
+          CONFIRM_VOTER_GONE,
+          BACKUP,
+          BACKUP_SETUP,
+          CANCEL ->
           throw new IllegalArgumentException(verb + " changes no node");
     };
   }

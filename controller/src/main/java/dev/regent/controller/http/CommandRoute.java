@@ -73,7 +73,7 @@ final class CommandRoute {
     return Reply.accepted(status, Map.of("status", status));
   }
 
-  private CompletionStage<HttpResponse> posted(
+  CompletionStage<HttpResponse> posted(
       HttpRequest request,
       CommandGate.Limit limit,
       Function<byte[], CompletionStage<HttpResponse>> command) {

@@ -2,6 +2,7 @@ package dev.regent.controller.http;
 
 import dev.regent.controller.actor.metrics.Milestones;
 import dev.regent.controller.actor.metrics.VoterMetrics;
+import dev.regent.controller.http.backup.BackupAccess;
 import dev.regent.controller.http.patroni.Local;
 import dev.regent.controller.journal.History;
 import dev.regent.controller.role.view.Observations;
@@ -42,6 +43,11 @@ public interface DatabaseAccess {
 
   /** Facts about the local PostgreSQL server; empty on a witness, and while they are unknown. */
   Optional<ServerInfo> serverInfo(DatabaseName database);
+
+  /** This node's part in the backups; empty on a witness. */
+  default Optional<BackupAccess> backups(DatabaseName database) {
+    return Optional.empty();
+  }
 
   /**
    * Gives a command to this node's voter, which brings it to the leader; refused at once while

@@ -39,6 +39,7 @@ final class DatabaseRoutes {
   private final DatabaseAccess access;
   private final HttpOptions options;
   private final CommandRoute commands;
+  private final BackupRoutes backups;
   private final HistoryService history;
   private final Map<DatabaseName, SettingsBody> settings = new ConcurrentHashMap<>();
 
@@ -48,6 +49,7 @@ final class DatabaseRoutes {
     this.access = access;
     this.options = options;
     this.commands = new CommandRoute(access, options, gate);
+    this.backups = new BackupRoutes(access, options, commands);
   }
 
   /** Answers {@code segments}, the path below the base: nothing, NAME, or NAME and an action. */
@@ -83,6 +85,12 @@ final class DatabaseRoutes {
     }
     if (action.equals(EVENTS)) {
       return reading(request, () -> events(request, database));
+    }
+    if (action.equals(BackupRoutes.LIST)) {
+      return reading(request, () -> backups.list(request, database));
+    }
+    if (action.equals(BackupRoutes.CHECK)) {
+      return backups.check(request, database);
     }
     if (action.equals("stop-postgres")) {
       return commands.stopPostgres(request, database);

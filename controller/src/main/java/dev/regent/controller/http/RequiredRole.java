@@ -16,7 +16,7 @@ import java.util.Optional;
  * <ol>
  *   <li>Health paths and metrics ask for nothing, since load balancers and monitoring have no key.
  *       Nor do the files of the live page, which say nothing of the cell.
- *   <li>Settings and access rules may hold commands and passwords: {@link AccessRole#ADMIN}.
+ *   <li>Settings, access rules and backup repositories may hold secrets: {@link AccessRole#ADMIN}.
  *   <li>A command: {@link AccessRole#OPERATOR} before its body is looked at, and then what is said
  *       here of that command.
  *   <li>Everything else, also what nobody thought of: {@link AccessRole#READER}.
@@ -37,7 +37,8 @@ final class RequiredRole {
 
   static Optional<AccessRole> by(HttpRequest request) {
     if (!READING.contains(request.method().name())) {
-      return Optional.of(AccessRole.OPERATOR);
+      boolean isRepository = segments(request).contains(BackupRoutes.CHECK);
+      return Optional.of(isRepository ? AccessRole.ADMIN : AccessRole.OPERATOR);
     }
     List<String> segments = segments(request);
     String path = String.join("/", segments);
@@ -72,12 +73,16 @@ final class RequiredRole {
           Command.Pause _,
           Command.Resume _,
           Command.SetNode _,
+          Command.StartBackup _,
           Command.RunTask _ ->
           AccessRole.OPERATOR;
       case Command.ConfirmFenced _,
           Command.ConfirmVoterGone _,
           Command.RecordFence _,
           Command.RecordHook _,
+          Command.ConfigureBackups _,
+          Command.RecordBackup _,
+          Command.RecordRepository _,
           Command.SetMode _,
           Command.AddNode _,
           Command.RemoveNode _,

@@ -44,6 +44,7 @@ final class EventLog {
           LedgerEvent.OfSettings _,
           LedgerEvent.OfSchedule _,
           LedgerEvent.SiteChanged _,
+          LedgerEvent.OfBackups _,
           LedgerEvent.HookRan _ ->
           "";
     };

@@ -121,6 +121,7 @@ final class Leader {
           LedgerEvent.OfSettings _,
           LedgerEvent.OfSchedule _,
           LedgerEvent.SiteChanged _,
+          LedgerEvent.OfBackups _,
           LedgerEvent.HookRan _ ->
           Optional.empty();
     };

@@ -2,6 +2,10 @@ package dev.regent.controller.http;
 
 import dev.regent.controller.actor.metrics.Milestones;
 import dev.regent.controller.actor.metrics.VoterMetrics;
+import dev.regent.controller.http.backup.BackupAccess;
+import dev.regent.controller.http.backup.BackupListView;
+import dev.regent.controller.http.backup.BackupsView;
+import dev.regent.controller.http.backup.RepositoryCheck;
 import dev.regent.controller.journal.History;
 import dev.regent.controller.role.view.Observations;
 import dev.regent.controller.voter.VoterState;
@@ -54,6 +58,32 @@ final class FakeAccess implements DatabaseAccess {
   @Override
   public Optional<VoterState> view(DatabaseName database) {
     return view;
+  }
+
+  @Override
+  public Optional<BackupAccess> backups(DatabaseName database) {
+    return Optional.of(
+        new BackupAccess() {
+          @Override
+          public BackupListView list(boolean refresh) {
+            String at = Samples.AT.toString();
+            return new BackupListView(
+                "a",
+                refresh,
+                Optional.of(at),
+                Optional.empty(),
+                Optional.of(new BackupListView.Progress(40, Optional.empty())),
+                Optional.of(at),
+                List.of(new BackupListView.Item("F", "full", at, at, 2, 100, 10, true)),
+                List.of(new BackupsView.Period(at, at, Optional.empty())));
+          }
+
+          @Override
+          public CompletionStage<RepositoryCheck.Outcome> check(RepositoryCheck request) {
+            return CompletableFuture.completedFuture(
+                new RepositoryCheck.Passed(0, Optional.empty(), "off", 0));
+          }
+        });
   }
 
   @Override

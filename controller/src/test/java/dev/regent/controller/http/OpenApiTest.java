@@ -11,6 +11,12 @@ import com.networknt.schema.SpecVersion;
 import dev.regent.controller.actor.metrics.Milestones;
 import dev.regent.controller.http.RunningServer.Answer;
 import dev.regent.protocol.Milestone;
+import dev.regent.protocol.backup.BackupPlan;
+import dev.regent.protocol.backup.BackupResult;
+import dev.regent.protocol.backup.BackupSchedule;
+import dev.regent.protocol.backup.BackupSummary;
+import dev.regent.protocol.backup.BackupType;
+import dev.regent.protocol.backup.RestorablePeriod;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.message.CommandResult;
 import java.io.IOException;
@@ -21,6 +27,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -153,6 +160,28 @@ class OpenApiTest {
                 .results()
                 .flatMap(found -> Arrays.stream(found.group(1).split(", ")))
                 .collect(Collectors.toCollection(TreeSet::new)));
+  }
+
+  @Test
+  void theStatusOfBackupsAnswersAsDescribed() {
+    BackupPlan plan = new BackupPlan("id", "/mnt", "orders", BackupSchedule.standard(Samples.AT));
+    var period = new RestorablePeriod(Samples.AT, Samples.AT, Optional.of("segment"));
+    var finished = new BackupSummary.Finished(BackupType.FULL, Samples.AT);
+    try (RunningServer other = new RunningServer()) {
+      other.access.become(
+          Samples.after(
+              new LedgerEvent.BackupsConfigured(plan, "ann"),
+              new LedgerEvent.BackupEnded(
+                  new BackupResult(Samples.REVISION, Samples.A, Samples.AT, false, "no room")),
+              new LedgerEvent.RepositoryRead(
+                  new BackupSummary(1, List.of(finished), Optional.empty(), List.of(period)), "a"),
+              new LedgerEvent.BackupOrdered(BackupType.FULL, "ann")));
+
+      JsonNode status = other.get("/api/v1/databases/orders").json();
+
+      assertThat(status.at("/backups/last/error").asText()).isEqualTo("no room");
+      assertThat(problems(schema("Status"), status)).isEmpty();
+    }
   }
 
   @Test

@@ -107,6 +107,7 @@ final class Samples {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -167,6 +168,7 @@ final class Samples {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     return voter(A, following(Optional.of(W), 100), then, observations);
   }
@@ -186,6 +188,7 @@ final class Samples {
             now.lastPromoted(),
             now.highestTimeline(),
             now.ttl(),
+            Optional.empty(),
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
@@ -235,10 +238,14 @@ final class Samples {
         new LedgerEvent.ParametersChanged(new TreeMap<>(Map.of(name, value)), List.of(), "ann"));
   }
 
-  /** a, after {@code event} became the entry {@link #REVISION}. */
-  static VoterState after(LedgerEvent event) {
-    DatabaseState state = StateChange.apply(state(PRIMARY_ON_A), REVISION, event);
-    return voter(A, following(Optional.of(W), 100), entry(REVISION, event, state), healthyBoard());
+  /** a, after these events, the last of which became the entry {@link #REVISION}. */
+  static VoterState after(LedgerEvent... events) {
+    DatabaseState state = state(PRIMARY_ON_A);
+    for (LedgerEvent event : events) {
+      state = StateChange.apply(state, REVISION, event);
+    }
+    Entry last = entry(REVISION, events[events.length - 1], state);
+    return voter(A, following(Optional.of(W), 100), last, healthyBoard());
   }
 
   /** a, when it has accepted that. */

@@ -71,14 +71,11 @@ class SecuredDoorsTest {
   private static final List<String> ADMINS =
       List.of(DATABASE + "/settings", DATABASE + "/access-rules", DATABASE + "//settings");
 
-  private static final List<String> ADMINS_FOR_A_NODE =
+  private static final List<String> ADMINS_VERBS =
       List.of(
-          "confirm-fenced",
-          "confirm-voter-gone",
-          "add-node",
-          "remove-node",
-          "give-vote",
-          "take-vote");
+          ("confirm-fenced confirm-voter-gone add-node remove-node give-vote take-vote"
+                  + " backup-repository")
+              .split(" "));
 
   private static final Map<String, AccessToken> TOKENS =
       Map.of(
@@ -323,7 +320,7 @@ class SecuredDoorsTest {
     Asker otto = nobody().with("o");
     assertThat(otto.order("failover", "{\"acceptDataLoss\":true}")).isEqualTo(403);
     assertThat(otto.order("failover", "{\"acceptDataLoss\":true,\"dryRun\":true}")).isEqualTo(403);
-    for (String verb : ADMINS_FOR_A_NODE) {
+    for (String verb : ADMINS_VERBS) {
       assertThat(otto.order(verb, "{\"node\":\"a\"}")).as(verb).isEqualTo(403);
     }
     assertThat(otto.order("settings", "{\"reset\":[\"jit\"]}")).isEqualTo(403);

@@ -309,7 +309,8 @@ final class ViewBuilder {
         members,
         Optional.empty(),
         Optional.empty(),
-        site);
+        site,
+        Optional.empty());
   }
 
   RoleView build() {

@@ -2,6 +2,7 @@ package dev.regent.agent.cli;
 
 import dev.regent.agent.cli.command.Confirmation;
 import dev.regent.agent.cli.command.Prompt;
+import dev.regent.agent.cli.command.backup.BackupCommands;
 import dev.regent.agent.cli.command.change.ChangeCommand;
 import dev.regent.agent.cli.command.change.ChangeCommands;
 import dev.regent.agent.cli.command.change.ChangeDefinition;
@@ -101,6 +102,7 @@ public final class SubCommands {
             change(ChangeCommands.REMOVE_NODE),
             change(ChangeCommands.GIVE_VOTE),
             change(ChangeCommands.TAKE_VOTE)),
+        Section.of("Back up and restore", BackupCommands.group(Confirmation.ofProcess())),
         Section.of(
             "Recover from failures",
             change(ChangeCommands.FAILOVER),

@@ -7,6 +7,7 @@ import dev.regent.agent.actor.AgentCommand;
 import dev.regent.agent.actor.AgentPorts;
 import dev.regent.agent.actor.OwnVoter;
 import dev.regent.agent.actor.Workers;
+import dev.regent.agent.backup.BackupService;
 import dev.regent.agent.clock.BootClock;
 import dev.regent.agent.engine.ManagedEngine;
 import dev.regent.agent.guard.Guard;
@@ -68,6 +69,7 @@ final class DataNode implements AutoCloseable {
   private final GuardSettings guardSettings;
   private final GuardClient guard;
   private final ManagedEngine engine;
+  private final Optional<BackupService> backups;
   private final AtomicReference<Observations.@Nullable Heard<NodeReport>> latest =
       new AtomicReference<>();
   private final CountDownLatch leased = new CountDownLatch(1);
@@ -81,6 +83,8 @@ final class DataNode implements AutoCloseable {
     this.lock = lock;
     this.guard = guard;
     this.engine = engine;
+    Path state = guardSettings.stateDirectory();
+    this.backups = postgres().map(it -> new BackupService(it.server(), state));
   }
 
   /** Takes over or starts the guard, and takes over whatever PostgreSQL runs under it. */
@@ -151,13 +155,25 @@ final class DataNode implements AutoCloseable {
             wiring.lost(),
             wiring.hooks().gate(),
             cell.view(database.name()).measures());
+    startServices(cell, wiring);
+    guard.onLost(() -> wiring.lost().accept("the guard is gone or serves a newer daemon"));
+    return startActor(cell, ports);
+  }
+
+  private void startServices(CellSystem cell, AgentWiring wiring) {
     database.vip().ifPresent(vip -> watch(vip, wiring.clock()));
     database.vip().ifPresent(vip -> serveReaders(vip, cell, wiring));
     postgres()
         .flatMap(it -> database.site().map(new SiteWatch(database, cell, it, wiring)::start))
         .ifPresent(housekeeping::addAll);
-    guard.onLost(() -> wiring.lost().accept("the guard is gone or serves a newer daemon"));
-    return startActor(cell, ports);
+    BackupLink link =
+        new BackupLink(cell, database.name(), () -> report().map(Observations.Heard::what));
+    backups.ifPresent(service -> service.start(link));
+  }
+
+  /** Empty for an engine that pgBackRest cannot back up. */
+  Optional<BackupService> backups() {
+    return backups;
   }
 
   /** For what no other engine has: PgBouncers, a second site, settings in the ledger. */
@@ -297,6 +313,7 @@ final class DataNode implements AutoCloseable {
   @Override
   public void close() throws IOException {
     housekeeping.forEach(Thread::interrupt);
+    backups.ifPresent(BackupService::close);
     engine.close();
     guard.close();
     lock.close();

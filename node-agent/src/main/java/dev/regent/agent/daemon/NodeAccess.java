@@ -10,6 +10,7 @@ import dev.regent.controller.actor.metrics.Milestones;
 import dev.regent.controller.actor.metrics.VoterMetrics;
 import dev.regent.controller.actor.voter.VoterView;
 import dev.regent.controller.http.DatabaseAccess;
+import dev.regent.controller.http.backup.BackupAccess;
 import dev.regent.controller.journal.History;
 import dev.regent.controller.role.view.Observations;
 import dev.regent.controller.voter.VoterState;
@@ -88,6 +89,11 @@ final class NodeAccess implements DatabaseAccess {
   @Override
   public Optional<ServerInfo> serverInfo(DatabaseName database) {
     return dataNode(database).flatMap(DataNode::serverInfo);
+  }
+
+  @Override
+  public Optional<BackupAccess> backups(DatabaseName database) {
+    return dataNode(database).flatMap(DataNode::backups).map(BackupAccess.class::cast);
   }
 
   private Optional<DataNode> dataNode(DatabaseName database) {

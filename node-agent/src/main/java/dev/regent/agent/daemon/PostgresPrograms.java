@@ -63,6 +63,13 @@ public final class PostgresPrograms {
     return Commands.output(command, VERSION_LIMIT).strip();
   }
 
+  /** What {@code pgbackrest version} prints as PostgreSQL's user. */
+  public static String pgBackRestVersion(String osUser) throws IOException {
+    List<String> command = new ArrayList<>(accountOrNobody(osUser).detachedPrefix());
+    command.addAll(List.of("pgbackrest", "version"));
+    return Commands.output(command, VERSION_LIMIT).strip();
+  }
+
   private static Account accountOrNobody(String osUser) {
     try {
       return Account.named(osUser);

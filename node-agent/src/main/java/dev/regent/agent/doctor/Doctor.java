@@ -89,6 +89,7 @@ public final class Doctor {
             .flatMap(one -> new LocalServer(settings, one, postgres).container())
             .map(ServerChecks::container)
             .orElseGet(() -> ServerChecks.programs(postgres)));
+    BackupChecks.program(settings.local(), postgres).ifPresent(findings::add);
     findings.add(ServerChecks.passwords(settings.local()));
     database
         .flatMap(one -> ServerChecks.exposure(new LocalServer(settings, one, postgres)))

@@ -171,6 +171,11 @@ public final class PostgresEngine implements ManagedEngine {
     return observer.serverInfo();
   }
 
+  /** For work beside the agent's jobs, such as backups. */
+  public ServerContext server() {
+    return server;
+  }
+
   /** A new one, for its caller to close. */
   public SiteChannel siteLine() {
     return new SiteChannel(server.sessions());

@@ -43,6 +43,7 @@ class PrivilegeArchitectureTest {
           "DirectoryLock",
           "DiskCheck",
           "OrderFile",
+          "RepositoryStore",
           "RootSocket",
           "SecretStore",
           "GuardFiles",

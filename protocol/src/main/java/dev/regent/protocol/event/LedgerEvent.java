@@ -22,6 +22,10 @@ import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.Voter;
 import dev.regent.protocol.WalPosition;
+import dev.regent.protocol.backup.BackupPlan;
+import dev.regent.protocol.backup.BackupResult;
+import dev.regent.protocol.backup.BackupSummary;
+import dev.regent.protocol.backup.BackupType;
 import dev.regent.protocol.text.Limit;
 import java.time.Duration;
 import java.time.Instant;
@@ -67,6 +71,10 @@ import java.util.SortedMap;
   @JsonSubTypes.Type(value = LedgerEvent.ScheduleEnded.class, name = "schedule-ended"),
   @JsonSubTypes.Type(value = LedgerEvent.SettingsSigned.class, name = "settings-signed"),
   @JsonSubTypes.Type(value = LedgerEvent.SiteChanged.class, name = "site-changed"),
+  @JsonSubTypes.Type(value = LedgerEvent.BackupsConfigured.class, name = "backups-configured"),
+  @JsonSubTypes.Type(value = LedgerEvent.BackupOrdered.class, name = "backup-ordered"),
+  @JsonSubTypes.Type(value = LedgerEvent.BackupEnded.class, name = "backup-ended"),
+  @JsonSubTypes.Type(value = LedgerEvent.RepositoryRead.class, name = "repository-read"),
   @JsonSubTypes.Type(value = LedgerEvent.HookRan.class, name = "hook-ran")
 })
 public sealed interface LedgerEvent {
@@ -250,6 +258,21 @@ public sealed interface LedgerEvent {
       @Limit(bytes = Limit.MESSAGE_BYTES) String why,
       Optional<Revision> given)
       implements OfSchedule {}
+
+  /** The state of the backups changes, and nothing else. */
+  sealed interface OfBackups extends LedgerEvent {}
+
+  /** An administrator set the repository and the schedule. */
+  record BackupsConfigured(BackupPlan plan, String by) implements OfBackups {}
+
+  /** An operator or the schedule ordered a backup. */
+  record BackupOrdered(BackupType type, String by) implements OfBackups {}
+
+  /** The ordered backup succeeded or failed. */
+  record BackupEnded(BackupResult result) implements OfBackups {}
+
+  /** The primary found that the repository's backups or gaps have changed. */
+  record RepositoryRead(BackupSummary summary, String by) implements OfBackups {}
 
   /** A program of the operator's ended; for people, decides nothing. */
   record HookRan(HookResult result) implements LedgerEvent {}

@@ -6,6 +6,7 @@ package dev.regent.protocol.report;
  */
 public enum WarningCode {
   ARCHIVING("archiving"),
+  BACKUP("backup"),
   CANNOT_SERVE("cannot-serve"),
   CERTIFICATE("certificate"),
   CONFIGURATION("configuration"),

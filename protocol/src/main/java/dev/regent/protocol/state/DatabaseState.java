@@ -13,6 +13,7 @@ import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.backup.Backups;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -40,6 +41,7 @@ import java.util.function.Consumer;
  * @param schedule commands for later, the next first; absent until an event needs {@link
  *     Format#SCHEDULE}
  * @param site absent without a second site
+ * @param backups absent until backups are set up
  */
 public record DatabaseState(
     FormationId formation,
@@ -56,7 +58,8 @@ public record DatabaseState(
     Optional<List<Member>> members,
     Optional<ServerSettings> serverSettings,
     Optional<List<Scheduled>> schedule,
-    Optional<SiteState> site) {
+    Optional<SiteState> site,
+    Optional<Backups> backups) {
 
   /** The rule that the primary's PostgreSQL is to run at this revision. */
   public SyncRule syncRule() {
@@ -143,6 +146,9 @@ public record DatabaseState(
 
   /** The format that whoever is to read this state must know (M17). */
   public int format() {
+    if (backups.isPresent()) {
+      return Format.BACKUPS;
+    }
     if (serverSettings.filter(ServerSettings::isLarge).isPresent()) {
       return Format.LARGE_SETTINGS;
     }
@@ -223,6 +229,10 @@ public record DatabaseState(
     return changed(draft -> draft.site = Optional.of(next));
   }
 
+  DatabaseState with(Backups next) {
+    return changed(draft -> draft.backups = Optional.of(next));
+  }
+
   DatabaseState neverPromoted() {
     return changed(draft -> draft.lastPromoted = Optional.empty());
   }
@@ -254,6 +264,7 @@ public record DatabaseState(
     private Optional<ServerSettings> serverSettings;
     private Optional<List<Scheduled>> schedule;
     private Optional<SiteState> site;
+    private Optional<Backups> backups;
 
     Draft(DatabaseState state) {
       formation = state.formation;
@@ -271,6 +282,7 @@ public record DatabaseState(
       serverSettings = state.serverSettings;
       schedule = state.schedule;
       site = state.site;
+      backups = state.backups;
     }
 
     DatabaseState state() {
@@ -289,7 +301,8 @@ public record DatabaseState(
           members,
           serverSettings,
           schedule,
-          site);
+          site,
+          backups);
     }
   }
 }

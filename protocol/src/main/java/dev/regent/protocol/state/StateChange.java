@@ -45,6 +45,7 @@ public final class StateChange {
       case LedgerEvent.OfMembers change -> members(state, revision, change);
       case LedgerEvent.SiteChanged changed -> SiteChange.changed(state, changed);
       case LedgerEvent.OfSchedule change -> ScheduleChange.changed(state, revision, change);
+      case LedgerEvent.OfBackups change -> BackupChange.changed(state, revision, change);
       // The state names the format, and an older release cannot read this event.
       case LedgerEvent.HookRan _ -> state.withSchedule(state.scheduled());
       case LedgerEvent.OfSettings change -> SettingsChange.changed(state, revision, change);

@@ -1,5 +1,6 @@
 package dev.regent.simulation.checks;
 
+import dev.regent.config.settings.check.Violation;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.Session;
@@ -87,6 +88,7 @@ public final class OnlyAsAuthorised implements WorldProbe {
                       LedgerEvent.OfSettings _,
                       LedgerEvent.OfSchedule _,
                       LedgerEvent.SiteChanged _,
+                      LedgerEvent.OfBackups _,
                       LedgerEvent.HookRan _ ->
                       false;
                 })

@@ -27,7 +27,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Chromium without a window, led by its own protocol for tools. */
-final class Browser implements AutoCloseable {
+public final class Browser implements AutoCloseable {
   private static final Path PROGRAM = Path.of("/usr/bin/chromium");
   private static final Pattern LISTENS = Pattern.compile("ws://([^/]+)/");
   private static final Duration LIMIT = Duration.ofMinutes(1);
@@ -76,12 +76,12 @@ final class Browser implements AutoCloseable {
     }
   }
 
-  static boolean isHere() {
+  public static boolean isHere() {
     return Files.isExecutable(PROGRAM);
   }
 
   /** Opens a page; {@code directory} is for what the browser keeps. */
-  static Browser open(Path directory, URI page) throws Exception {
+  public static Browser open(Path directory, URI page) throws Exception {
     Process process =
         new ProcessBuilder(
                 PROGRAM.toString(),
@@ -149,7 +149,7 @@ final class Browser implements AutoCloseable {
   }
 
   /** The value of an expression on the page, as text. */
-  String value(String expression) throws Exception {
+  public String value(String expression) throws Exception {
     return ask("Runtime.evaluate", Map.of("expression", expression, "returnByValue", true))
         .path("result")
         .path("value")
@@ -157,7 +157,7 @@ final class Browser implements AutoCloseable {
   }
 
   /** Waits until the page shows that text there. */
-  void await(String selector, String text) {
+  public void await(String selector, String text) {
     String expression = "document.querySelector('%s')?.innerText".formatted(selector);
     Await.until(
         LIMIT,

@@ -1,6 +1,7 @@
 package dev.regent.controller.http.metrics;
 
 import dev.regent.controller.actor.metrics.VoterMetrics;
+import dev.regent.controller.http.backup.BackupsView;
 import dev.regent.controller.http.patroni.Local;
 import dev.regent.controller.http.view.StatusView;
 import dev.regent.controller.http.view.StatusView.NodeView;
@@ -169,6 +170,9 @@ public final class Metrics {
     samples.forEach(
         one -> measured.put(one.labels(), measures.apply(new DatabaseName(one.status().name()))));
     MeasuredMetrics.write(metrics.text, measured);
+    Map<String, BackupsView> backups = new TreeMap<>();
+    samples.forEach(one -> one.status().backups().ifPresent(it -> backups.put(one.labels(), it)));
+    BackupMetrics.write(metrics.text, backups);
     PatroniMetrics.write(metrics.text, nodes);
     return metrics.text.toString();
   }

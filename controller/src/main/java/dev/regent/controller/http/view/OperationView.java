@@ -6,6 +6,7 @@ import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.SiteReport;
 import dev.regent.protocol.SiteState;
+import dev.regent.protocol.backup.Backups;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.ScheduleEnd;
 import dev.regent.protocol.journal.Entry;
@@ -100,6 +101,7 @@ public record OperationView(String operation, String state, List<HistoryView.Ent
       case LedgerEvent.ModeOrdered order ->
           state(now.wantedMode() == order.mode(), now.mode() == order.mode());
       case LedgerEvent.OfMembers change -> ofMembers(change, begun.revision(), now);
+      case LedgerEvent.OfBackups _ -> ofBackups(begun, now);
       case LedgerEvent.Paused _,
           LedgerEvent.VoterReplaced _,
           LedgerEvent.OfSettings _,
@@ -118,6 +120,18 @@ public record OperationView(String operation, String state, List<HistoryView.Ent
           LedgerEvent.ModeRelaxed _ ->
           State.DONE;
     };
+  }
+
+  /** An entry that ordered a backup has ended when that backup has. */
+  private static State ofBackups(Entry begun, DatabaseState now) {
+    Optional<Backups> backups = now.backups();
+    Revision order = begun.revision();
+    boolean failed =
+        backups
+            .flatMap(Backups::last)
+            .filter(last -> last.order().equals(order) && !last.succeeded())
+            .isPresent();
+    return state(!failed, backups.filter(known -> known.isOrdered(order)).isEmpty());
   }
 
   private static State ofMembers(LedgerEvent.OfMembers change, Revision begun, DatabaseState now) {

@@ -1,5 +1,6 @@
 package dev.regent.controller.http.view;
 
+import dev.regent.controller.http.backup.BackupsView;
 import java.util.List;
 import java.util.Optional;
 
@@ -15,6 +16,7 @@ import java.util.Optional;
  * @param timeline of the last promotion
  * @param mayLackWrites standbys that a failover promotes only if somebody accepts the loss
  * @param upstream the other site's primary, while this site follows it
+ * @param backups null until backups are set up
  * @param readersVip the address for readers; {@code readersAt}: the node that is to have it
  */
 public record StatusView(
@@ -49,7 +51,8 @@ public record StatusView(
     Optional<String> readersVip,
     Optional<String> readersAt,
     List<ScheduledView> scheduled,
-    Optional<String> upstream) {
+    Optional<String> upstream,
+    Optional<BackupsView> backups) {
 
   /** A command that waits for its time; {@code node} is whom it names. */
   public record ScheduledView(

@@ -1,6 +1,7 @@
 package dev.regent.controller.http.view;
 
 import dev.regent.config.settings.VipSettings;
+import dev.regent.controller.http.backup.BackupsView;
 import dev.regent.controller.http.view.StatusView.NodeView;
 import dev.regent.controller.http.view.StatusView.PlannedSync;
 import dev.regent.controller.http.view.StatusView.SyncView;
@@ -14,6 +15,7 @@ import dev.regent.protocol.SiteState;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.message.VoterHealth;
+import dev.regent.protocol.report.WarningCode;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;
 import dev.regent.protocol.state.SyncPlan;
@@ -35,8 +37,7 @@ public final class StatusViews {
     PhaseView phase = phase(state);
     Optional<Reason> waiting = Holding.of(voter, now).filter(reason -> reason != Reason.STEADY);
     List<NodeView> nodes = NodeViews.of(voter, now);
-    List<VoterHealth> voters = VoterHealthReport.of(voter, now);
-    List<String> missing = Redundancy.missing(voter, nodes, voters);
+    List<String> missing = Redundancy.missing(voter, nodes, VoterHealthReport.of(voter, now));
     return new StatusView(
         voter.setup().database().name().name(),
         voter.setup().self().name(),
@@ -64,12 +65,25 @@ public final class StatusViews {
         sync(voter, state),
         nodes,
         VoterViews.of(voter, now),
-        problems(voter, nodes, Loss.survivors(voter, now), voters),
+        problems(voter, nodes, now),
         names(Loss.survivors(voter, now)),
         readersVip(voter),
         readersVip(voter).flatMap(_ -> ReadersSeat.of(quorum, nodes)),
         voter.replica().accepted().map(ScheduleTexts::waiting).orElse(List.of()),
-        upstream(state));
+        upstream(state),
+        backups(state, nodes));
+  }
+
+  private static Optional<BackupsView> backups(
+      Optional<DatabaseState> state, List<NodeView> nodes) {
+    List<String> failing = List.of(WarningCode.ARCHIVING.toString(), WarningCode.BACKUP.toString());
+    boolean archiving =
+        nodes.stream()
+            .filter(node -> node.reportFresh() && node.writable())
+            .anyMatch(node ->
+                node.warnings().stream()
+                    .noneMatch(warning -> failing.contains(warning.code())));
+    return state.flatMap(DatabaseState::backups).map(known -> BackupsView.of(known, archiving));
   }
 
   static Optional<String> upstream(Optional<DatabaseState> state) {
@@ -140,14 +154,14 @@ public final class StatusViews {
     return nodes.stream().map(NodeId::name).toList();
   }
 
-  private static List<String> problems(
-      VoterState voter, List<NodeView> nodes, List<NodeId> survivors, List<VoterHealth> voters) {
+  private static List<String> problems(VoterState voter, List<NodeView> nodes, MonotonicTime now) {
     return Stream.of(
-            Loss.problem(voter, survivors).stream(),
+            Loss.problem(voter, Loss.survivors(voter, now)).stream(),
             OtherSettings.of(voter).stream(),
             oddVoters(voter).stream(),
             nodes.stream().flatMap(StatusViews::problems),
-            voters.stream().flatMap(StatusViews::told))
+            VoterHealthReport.of(voter, now).stream().flatMap(StatusViews::told),
+            backups(voter.replica().state(), nodes).stream().flatMap(BackupsView::problems))
         .flatMap(problems -> problems)
         .toList();
   }

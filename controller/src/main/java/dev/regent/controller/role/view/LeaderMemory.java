@@ -74,7 +74,7 @@ public record LeaderMemory(
           case LedgerEvent.OfMembers change -> false;
           case LedgerEvent.OfSettings change -> false;
           case LedgerEvent.SiteChanged changed -> !changed.site().isActive();
-          case LedgerEvent.OfSchedule _, LedgerEvent.HookRan _ -> false;
+          case LedgerEvent.OfSchedule _, LedgerEvent.OfBackups _, LedgerEvent.HookRan _ -> false;
           case LedgerEvent.Genesis _,
               LedgerEvent.BootstrapStarted _,
               LedgerEvent.PrimaryGranted _,

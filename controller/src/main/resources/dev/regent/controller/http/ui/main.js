@@ -2,6 +2,7 @@
 
 import { enter, isSecured } from './access.js';
 import { blocksWithoutOneStandby, durability, reboot } from './advice.js';
+import { backupTimeline } from './backups.js';
 import { Commands } from './command.js';
 import { el, named, show } from './dom.js';
 import { Live } from './live.js';
@@ -40,6 +41,8 @@ function draw() {
   const later = status.scheduled ?? [];
   byId('later').hidden = later.length === 0;
   show(byId('later-list'), later.map(scheduled));
+  byId('backups').hidden = !status.backups;
+  if (status.backups) show(byId('backup-timeline'), backupTimeline(status.backups));
   if (byId('settings').open) show(byId('settings-table'), settingsTable(status, state.parameters));
   drawSight();
   commands.refresh();

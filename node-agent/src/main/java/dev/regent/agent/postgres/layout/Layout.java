@@ -174,6 +174,16 @@ public record Layout(Path data, Path run, PostgresFiles files) {
     return note("archived");
   }
 
+  /** Holds {@code archive_command} while this node has a backup repository. */
+  public Path archiveSettings() {
+    return run.resolve("archive.conf");
+  }
+
+  /** The backup repository with its secrets, where the other data nodes can read it. */
+  public Path repository() {
+    return run.resolve("repository");
+  }
+
   /** The helper process that runs, to be ended by the next daemon. */
   public Path helperPid() {
     return run.resolve("helper.pid");

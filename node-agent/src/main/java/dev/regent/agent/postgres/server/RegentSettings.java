@@ -88,6 +88,9 @@ public final class RegentSettings {
     text.append("\n# This node's\n");
     user.forEach((key, value) -> line(text, key, value));
     tls.fixed().forEach((key, value) -> line(text, key, value));
+    if (layout.files().exists(layout.archiveSettings())) {
+      text.append("include = ").append(path(layout.archiveSettings())).append('\n');
+    }
     text.append("\ninclude = ").append(path(layout.dynamic())).append('\n');
     line(text, APPLY_DELAY, "0");
     // Of a file that is missing every process would log a line at every reload.

@@ -154,7 +154,7 @@ public final class SharedSettings implements PeriodicChecks.Check {
   }
 
   /** Those in a data directory. */
-  static ServerSettings written(Layout layout) throws IOException {
+  public static ServerSettings written(Layout layout) throws IOException {
     if (layout.files().read(layout.owner()).isEmpty()) {
       throw new IOException("it has no copy of the database yet");
     }

@@ -54,6 +54,7 @@ enum ProposalPreconditions {
           LedgerEvent.OfSettings _,
           LedgerEvent.OfSchedule _,
           LedgerEvent.SiteChanged _,
+          LedgerEvent.OfBackups _,
           LedgerEvent.HookRan _ ->
           NONE;
     };

@@ -84,6 +84,7 @@ public final class StatusText {
         "  coordinator",
         "%s (this status was answered by %s)"
             .formatted(status.text("leader").orElse("none"), status.shown("answeredBy")));
+    status.object("backups").ifPresent(backups -> BackupFacts.addTo(table, backups));
     return table.lines();
   }
 

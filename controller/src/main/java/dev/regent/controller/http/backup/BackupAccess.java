@@ -1,0 +1,12 @@
+package dev.regent.controller.http.backup;
+
+import java.util.concurrent.CompletionStage;
+
+/** What the HTTP server needs of a data node's backups. Called by any thread; never blocks. */
+public interface BackupAccess {
+  /** What this node last read from the repository; with {@code refresh}, it reads it again. */
+  BackupListView list(boolean refresh);
+
+  /** Carries out one step of checking a new repository. */
+  CompletionStage<RepositoryCheck.Outcome> check(RepositoryCheck request);
+}

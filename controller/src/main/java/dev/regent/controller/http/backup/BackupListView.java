@@ -1,0 +1,41 @@
+package dev.regent.controller.http.backup;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The body of {@code GET /api/v1/databases/NAME/backups}.
+ *
+ * @param reading whether the node is reading the repository, so that a newer answer will follow
+ * @param error why the repository could not be read the last time
+ * @param progress of the backup that runs on this node
+ * @param backups the newest thousand, oldest first
+ */
+public record BackupListView(
+    String answeredBy,
+    boolean reading,
+    Optional<String> readAt,
+    Optional<String> error,
+    Optional<Progress> progress,
+    Optional<String> nextAt,
+    List<Item> backups,
+    List<BackupsView.Period> periods) {
+
+  /** How far a backup has come; the time left is an estimate. */
+  public record Progress(int percent, Optional<Long> leftMs) {}
+
+  /**
+   * One backup.
+   *
+   * @param usable false if it is from an abandoned timeline, or its own WAL is missing
+   */
+  public record Item(
+      String label,
+      String type,
+      String startedAt,
+      String finishedAt,
+      int timeline,
+      long databaseBytes,
+      long repositoryBytes,
+      boolean usable) {}
+}

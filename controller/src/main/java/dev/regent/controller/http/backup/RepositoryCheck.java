@@ -1,0 +1,43 @@
+package dev.regent.controller.http.backup;
+
+import java.util.Optional;
+
+/**
+ * Asks one data node to check a new repository, and to keep its secrets until the ledger names it.
+ *
+ * @param options pgBackRest's options, which include keys and the passphrase
+ */
+public record RepositoryCheck(Step step, String id, String place, String stanza, String options) {
+  /** The steps, in their order. */
+  public enum Step {
+    /** The primary checks the repository, and leaves a marker file in it. */
+    FIRST,
+    /** Every other data node checks it, and must see the marker. */
+    OTHER,
+    /** The primary removes the marker, and creates the stanza. */
+    CREATE,
+    /** In place of that, every node removes the marker and forgets the secrets. */
+    CANCEL
+  }
+
+  /** The answer of a node. */
+  public sealed interface Outcome {}
+
+  /**
+   * The step succeeded.
+   *
+   * @param backups how many the stanza already has
+   * @param archiveMode like {@code archiveTimeoutSeconds}, the value in force on this node
+   */
+  public record Passed(
+      int backups, Optional<String> oldestBackup, String archiveMode, long archiveTimeoutSeconds)
+      implements Outcome {}
+
+  /** The repository cannot be used. */
+  public record Failed(String message) implements Outcome {}
+
+  @Override
+  public String toString() {
+    return "RepositoryCheck[%s, %s]".formatted(step, id);
+  }
+}

@@ -1,0 +1,55 @@
+package dev.regent.controller.role;
+
+import dev.regent.controller.role.CommandRules.Verdict;
+import dev.regent.controller.role.view.RoleView;
+import dev.regent.protocol.Command;
+import dev.regent.protocol.backup.Backups;
+import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.message.CommandResult.Kind;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** Decides commands about backups. None of them adds an entry while the primary is changing. */
+final class BackupRules {
+  private BackupRules() {}
+
+  static Verdict decide(RoleView view, Command.OfBackups command) {
+    return switch (command) {
+      case Command.ConfigureBackups(var plan, var by) ->
+          plan.schedule()
+              .problem()
+              .map(why -> CommandRules.refuse(Kind.INVALID, why))
+              .orElseGet(() ->
+                  ScheduleRules.whenSettled(view, new LedgerEvent.BackupsConfigured(plan, by)));
+      case Command.StartBackup(var type, var by) ->
+          propose(
+              view,
+              new LedgerEvent.BackupOrdered(type, by),
+              backups -> backups.order().isEmpty(),
+              "a backup is already running; regent backup list shows its progress");
+      case Command.RecordBackup(var result) ->
+          propose(
+              view,
+              new LedgerEvent.BackupEnded(result),
+              backups -> backups.isOrdered(result.order()),
+              "that backup has already ended");
+      case Command.RecordRepository(var id, var summary, var by) ->
+          propose(
+              view,
+              new LedgerEvent.RepositoryRead(summary, by),
+              backups -> backups.plan().id().equals(id),
+              "the cluster now uses another repository");
+    };
+  }
+
+  private static Verdict propose(
+      RoleView view, LedgerEvent event, Predicate<Backups> allows, String otherwise) {
+    Optional<Backups> backups = view.state().backups();
+    if (backups.isEmpty()) {
+      return CommandRules.refuse(Kind.CONFLICT, "backups are not set up; run regent backup setup");
+    }
+    return allows.test(backups.get())
+        ? ScheduleRules.whenSettled(view, event)
+        : CommandRules.refuse(Kind.CONFLICT, otherwise);
+  }
+}

@@ -1,0 +1,162 @@
+package dev.regent.controller.voter;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.controller.role.Given;
+import dev.regent.controller.role.ReportBuilder;
+import dev.regent.controller.serialization.WireFormat;
+import dev.regent.protocol.Command;
+import dev.regent.protocol.Format;
+import dev.regent.protocol.Revision;
+import dev.regent.protocol.Term;
+import dev.regent.protocol.backup.BackupPlan;
+import dev.regent.protocol.backup.BackupResult;
+import dev.regent.protocol.backup.BackupSchedule;
+import dev.regent.protocol.backup.BackupSummary;
+import dev.regent.protocol.backup.BackupType;
+import dev.regent.protocol.backup.Backups;
+import dev.regent.protocol.journal.JournalEvent;
+import dev.regent.protocol.message.CommandResult;
+import dev.regent.protocol.message.Message;
+import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.state.Phase;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+@DisplayName("The ledger orders backups, in a format that every node must be able to read")
+class BackupLedgerTest {
+  private static final BackupPlan PLAN =
+      new BackupPlan("one", "/mnt/backups", "orders", BackupSchedule.standard(Given.WALL));
+  private static final Command CONFIGURE = new Command.ConfigureBackups(PLAN, "ann");
+  private static final Command START = new Command.StartBackup(BackupType.INCREMENTAL, "ann");
+
+  private final Cell cell = Cell.formed();
+
+  /** w leads, a is the primary and b a standby. */
+  @BeforeEach
+  void serve() {
+    Term term = cell.leading(Given.W).term();
+    cell.reports(ReportBuilder.standby(Given.A).hearing(term, 0).build());
+    cell.reports(ReportBuilder.standby(Given.B).hearing(term, 0).build());
+    cell.run(Duration.ofMillis(1));
+    Phase.Granted granted = (Phase.Granted) state().phase();
+    cell.reports(
+        ReportBuilder.primary(Given.A)
+            .at(Given.at(granted.timeline(), 450))
+            .lease(granted.token())
+            .promoted(new NodeReport.Promoted(granted.token(), granted.timeline(), Given.lsn(400)))
+            .hearing(term, 0)
+            .sequence(2)
+            .build());
+    cell.deliver();
+    assertThat(state().phase()).isInstanceOf(Phase.Primary.class);
+  }
+
+  @Test
+  void aNewRepositoryBeginsWithAFullBackupAndOnlyOneRunsAtATime() {
+    assertThat(refusal(START)).contains("regent backup setup");
+    agree(CONFIGURE);
+    Backups.Order first = backups().order().orElseThrow();
+    assertThat(first.type()).isEqualTo(BackupType.FULL);
+    assertThat(refusal(START)).contains("already running");
+
+    Command end =
+        new Command.RecordBackup(new BackupResult(first.id(), Given.A, Given.WALL, true, "F"));
+    agree(end);
+    agree(START);
+
+    assertThat(refusal(end)).contains("already ended");
+    assertThat(backups().order().map(Backups.Order::type)).contains(BackupType.INCREMENTAL);
+  }
+
+  @Test
+  void newKeysKeepWhatIsKnownAndAnotherRepositoryDoesNot() {
+    BackupSummary summary = new BackupSummary(3, List.of(), Optional.empty(), List.of());
+    agree(CONFIGURE);
+    agree(new Command.RecordRepository("one", summary, "a"));
+
+    agree(configure("two", PLAN.place()));
+    assertThat(backups().summary()).contains(summary);
+
+    agree(configure("three", "/mnt/other"));
+    assertThat(backups().summary()).isEmpty();
+    assertThat(refusal(new Command.RecordRepository("two", summary, "a"))).contains("another");
+  }
+
+  @Test
+  void anOrderOutlivesItsPrimaryAndNoEntryAboutBackupsDelaysTheFailover() {
+    agree(CONFIGURE);
+    Backups before = backups();
+
+    agree(new Command.Failover(Optional.empty(), true, "ann"));
+
+    assertThat(backups()).isEqualTo(before);
+    Revision order = before.order().orElseThrow().id();
+    assertThat(
+            refusal(
+                new Command.RecordBackup(new BackupResult(order, Given.A, Given.WALL, false, ""))))
+        .contains("wait until a primary serves");
+  }
+
+  @Test
+  @DisplayName("M17: backups are refused while a node runs the previous release")
+  void thePreviousReleaseIsNotLeftBehind() {
+    cell.tell(
+        Given.B,
+        Given.W,
+        new Message.BeatReply(
+            cell.leading(Given.W).term(),
+            cell.now.nanos(),
+            cell.of(Given.B).replica().signature(),
+            cell.of(Given.B).replica().acceptedRevision(),
+            cell.of(Given.B).slotReport(cell.now),
+            Optional.empty(),
+            Optional.of(Format.LARGE_SETTINGS)));
+
+    assertThat(refusal(CONFIGURE)).contains("[b] cannot read", "upgrade");
+    assertThat(state().format()).isLessThan(Format.BACKUPS);
+  }
+
+  @Test
+  @DisplayName("M17: every entry from then on names the new format")
+  void laterEntriesAreRefusedByAnOlderRelease() {
+    agree(CONFIGURE);
+    agree(new Command.Pause("ann"));
+
+    var entry = new JournalEvent.EntryAccepted(cell.leading(Given.W).committed());
+    assertThat(WireFormat.manifest(entry)).endsWith("/" + Format.BACKUPS);
+  }
+
+  private static Command configure(String id, String place) {
+    return new Command.ConfigureBackups(
+        new BackupPlan(id, place, PLAN.stanza(), PLAN.schedule()), "ann");
+  }
+
+  private void agree(Command command) {
+    Revision before = cell.leading(Given.W).committed().revision();
+    cell.give(Given.W, new VoterInput.Asked(1, command));
+    cell.deliver();
+    assertThat(cell.leading(Given.W).committed().revision()).isGreaterThan(before);
+  }
+
+  private String refusal(Command command) {
+    return cell.give(Given.W, new VoterInput.Asked(1, command)).effects().stream()
+        .filter(Effect.Answer.class::isInstance)
+        .map(answer -> ((CommandResult.Refused) ((Effect.Answer) answer).result()).message())
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private DatabaseState state() {
+    return cell.leading(Given.W).committed().state();
+  }
+
+  private Backups backups() {
+    return state().backups().orElseThrow();
+  }
+}

@@ -1,0 +1,177 @@
+package dev.regent.agent.backup;
+
+import com.google.errorprone.annotations.CompileTimeConstant;
+import dev.regent.agent.postgres.backup.Backup;
+import dev.regent.agent.postgres.backup.BackupFailed;
+import dev.regent.agent.postgres.backup.Catalog;
+import dev.regent.agent.postgres.backup.ClusterRecord;
+import dev.regent.agent.postgres.backup.PgBackRest;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.job.Waits;
+import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.postgres.settings.SharedSettings;
+import dev.regent.agent.postgres.sql.SqlSession;
+import dev.regent.agent.postgres.wal.TimelineHistory;
+import dev.regent.agent.process.Failure;
+import dev.regent.controller.http.backup.BackupListView;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.backup.BackupResult;
+import dev.regent.protocol.backup.Backups;
+import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.text.MessageText;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One attempt at an ordered backup, on a thread of its own.
+ *
+ * <p>It ends without a result if the server stops being the primary. The order then stays in the
+ * ledger, and the next primary carries it out.
+ */
+final class BackupRun {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupRun.class);
+  private static final Duration ARCHIVE_MODE_POLL = Duration.ofSeconds(1);
+
+  /** What is to be done: which order, into which repository, and on which primary. */
+  record Task(Backups.Order order, PgBackRest tool, Tenure primary) {}
+
+  private final ServerContext server;
+  private final CatalogWatch catalogs;
+  private final Task task;
+  private final Thread thread;
+  private volatile Optional<BackupResult> result = Optional.empty();
+  private volatile Optional<String> obstacle = Optional.empty();
+  private volatile Optional<Sample> first = Optional.empty();
+  private volatile Optional<Sample> last = Optional.empty();
+
+  /** The share that was copied at a time. */
+  private record Sample(long nanos, double share) {}
+
+  BackupRun(ServerContext server, CatalogWatch catalogs, Task task, DatabaseState state) {
+    this.server = server;
+    this.catalogs = catalogs;
+    this.task = task;
+    this.thread = Thread.ofPlatform().daemon().name("backup").unstarted(() -> run(state));
+  }
+
+  void start() {
+    thread.start();
+  }
+
+  /** Kills pgBackRest without waiting for it. */
+  void cancel() {
+    thread.interrupt();
+  }
+
+  Task task() {
+    return task;
+  }
+
+  boolean hasEnded() {
+    return !thread.isAlive();
+  }
+
+  Optional<BackupResult> result() {
+    return result;
+  }
+
+  /** What the backup is waiting for. */
+  Optional<String> obstacle() {
+    return obstacle;
+  }
+
+  /** The pace is measured from the first copied file, which leaves out the checkpoint. */
+  BackupListView.Progress progress() {
+    Optional<Long> leftMs =
+        first.flatMap(from ->
+            last.filter(to -> to.share() > from.share())
+                .map(to ->
+                    (to.nanos() - from.nanos()) * (1 - to.share()) / (to.share() - from.share()))
+                .map(nanos -> Math.round(nanos / 1e6)));
+    return new BackupListView.Progress((int) (100 * last.map(Sample::share).orElse(0.0)), leftMs);
+  }
+
+  private void run(DatabaseState state) {
+    try {
+      awaitArchiveMode();
+      end(true, backUp(state));
+    } catch (BackupFailed | JobFailed | IOException | RuntimeException failed) {
+      if (!thread.isInterrupted() && isStillPrimary()) {
+        end(false, MessageText.forReaders(Failure.describe(failed)));
+      } else {
+        LOG.info("The backup was interrupted, and the next primary will repeat it");
+      }
+    }
+  }
+
+  private void end(boolean succeeded, String detail) {
+    Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+    NodeId self = server.settings().node();
+    result = Optional.of(new BackupResult(task.order().id(), self, now, succeeded, detail));
+    LOG.info("The backup {}: {}", succeeded ? "is complete" : "failed", detail);
+  }
+
+  private void awaitArchiveMode() throws JobFailed {
+    while (!holds("SELECT current_setting('archive_mode') = 'on'")) {
+      obstacle =
+          Optional.of(
+              "the backup waits until archive_mode is on; run regent settings set archive_mode=on"
+                  + " and regent restart --pending");
+      Waits.pause(ARCHIVE_MODE_POLL);
+    }
+    obstacle = Optional.empty();
+  }
+
+  private boolean isStillPrimary() {
+    try {
+      return holds("SELECT NOT pg_is_in_recovery()");
+    } catch (JobFailed stopping) {
+      return false;
+    }
+  }
+
+  private boolean holds(@CompileTimeConstant String query) throws JobFailed {
+    try (SqlSession session = server.sessions().fresh()) {
+      return session.isTrue(query);
+    }
+  }
+
+  /** Returns the backup's label. */
+  private String backUp(DatabaseState state) throws BackupFailed, IOException {
+    Optional<Tenure> primary = Optional.of(task.primary());
+    archiveHistories(catalogs.read(task.tool(), primary));
+    ClusterRecord.of(server.settings().database(), state, SharedSettings.written(server.layout()))
+        .write(server.files(), server.layout().data());
+    Duration retention = state.backups().orElseThrow().plan().schedule().retention();
+    task.tool().backup(task.order().type(), retention, this::copied);
+    List<Backup> usable = catalogs.read(task.tool(), primary).usableOn(task.primary().timeline());
+    if (usable.isEmpty()) {
+      throw new BackupFailed("pgBackRest succeeded, but the archive lacks the backup's WAL");
+    }
+    return usable.getLast().label();
+  }
+
+  /** PostgreSQL does not archive the history files from before archiving was turned on. */
+  private void archiveHistories(Catalog catalog) throws BackupFailed {
+    for (int number = 2; number <= task.primary().timeline().number(); number++) {
+      TimelineId timeline = new TimelineId(number);
+      Path file = server.layout().wal().resolve(TimelineHistory.fileName(timeline));
+      if (!catalog.archive().histories().containsKey(timeline) && server.files().exists(file)) {
+        task.tool().archivePush(file);
+      }
+    }
+  }
+
+  private void copied(double share) {
+    last = Optional.of(new Sample(server.waits().now(), share));
+    first = first.or(() -> last);
+  }
+}

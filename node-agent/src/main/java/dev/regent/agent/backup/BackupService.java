@@ -1,0 +1,237 @@
+package dev.regent.agent.backup;
+
+import dev.regent.agent.postgres.backup.Backup;
+import dev.regent.agent.postgres.backup.Catalog;
+import dev.regent.agent.postgres.backup.PgBackRest;
+import dev.regent.agent.postgres.backup.RepositoryStore;
+import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.controller.http.backup.BackupAccess;
+import dev.regent.controller.http.backup.BackupListView;
+import dev.regent.controller.http.backup.BackupsView;
+import dev.regent.controller.http.backup.RepositoryCheck;
+import dev.regent.controller.task.Periodic;
+import dev.regent.protocol.Command;
+import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.backup.BackupResult;
+import dev.regent.protocol.backup.BackupSummary;
+import dev.regent.protocol.backup.Backups;
+import dev.regent.protocol.report.PostgresStatus;
+import dev.regent.protocol.report.PostgresView;
+import dev.regent.protocol.report.WarningCode;
+import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.state.Phase;
+import dev.regent.protocol.state.Promotion;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
+
+/**
+ * The backups of one data node. It compares the ledger with what this node does, twice a second.
+ *
+ * <p>It shares no thread, session or lock with the agent's jobs, and the coordinator accepts its
+ * entries only while no primary is changing. A backup therefore cannot delay a failover.
+ */
+public final class BackupService implements BackupAccess, AutoCloseable {
+  private static final Duration PACE = Duration.ofMillis(500);
+  private static final int MAX_LISTED = 1000;
+
+  private final ServerContext server;
+  private final RepositoryKeeper keeper;
+  private final RepositoryChecker checker;
+  private final CatalogWatch catalogs;
+  private final Semaphore checking = new Semaphore(1);
+  private volatile Optional<Thread> thread = Optional.empty();
+  private volatile Optional<DatabaseState> state = Optional.empty();
+  private volatile Optional<BackupRun> run = Optional.empty();
+  private volatile Optional<String> unusable = Optional.empty();
+  private Optional<Tenure> tenure = Optional.empty();
+
+  /** Configures the repository that was last in force, so that PostgreSQL can be started. */
+  public BackupService(ServerContext server, Path stateDirectory) {
+    RepositoryStore store = new RepositoryStore(stateDirectory);
+    this.server = server;
+    this.keeper = new RepositoryKeeper(server, store);
+    this.checker = new RepositoryChecker(server, store);
+    this.catalogs = new CatalogWatch(server);
+    keeper.resume();
+  }
+
+  public void start(ClusterLink cluster) {
+    String name = "backups-" + server.settings().database();
+    thread = Optional.of(Periodic.start(name, PACE, () -> step(cluster)));
+  }
+
+  /** Empty until a repository is in force on this node. */
+  public Optional<PgBackRest> tool() {
+    return keeper.tool();
+  }
+
+  private void step(ClusterLink cluster) {
+    Optional<DatabaseState> committed = cluster.committed();
+    state = committed.or(() -> state);
+    Optional<Backups> backups = state.flatMap(DatabaseState::backups);
+    if (backups.isEmpty()) {
+      return;
+    }
+    Optional<PgBackRest> tool = keeper.follow(backups.get().plan());
+    unusable = keeper.trouble();
+    tenure = tenure(state.orElseThrow(), cluster.postgres());
+    tool.ifPresent(it -> catalogs.readIfDue(it, tenure));
+    follow(
+        backups
+            .get()
+            .order()
+            .flatMap(order ->
+                tool.flatMap(it -> tenure.map(now -> new BackupRun.Task(order, it, now)))));
+    if (committed.isPresent() && tool.isPresent() && tenure.isPresent()) {
+      nextCommand(backups.get(), tenure.get()).ifPresent(cluster::ask);
+    }
+    server
+        .warnings()
+        .set(WarningCode.BACKUP, unusable.or(catalogs::trouble).or(() -> run.flatMap(BackupRun::obstacle)));
+  }
+
+  /** In a pause the ledger names no primary, and the writable server takes the backups. */
+  private Optional<Tenure> tenure(DatabaseState now, Optional<PostgresView> postgres) {
+    boolean mayServe =
+        now.phase() instanceof Phase.Paused
+            || (now.phase() instanceof Phase.Primary primary
+                && primary.holder().node().equals(server.settings().node()));
+    if (!mayServe) {
+      return Optional.empty();
+    }
+    // A busy server may miss one look, which must not end a long backup.
+    if (postgres.filter(view -> view.status() == PostgresStatus.UNRESPONSIVE).isPresent()) {
+      return tenure;
+    }
+    return postgres
+        .filter(view -> view.status().isOutOfRecovery())
+        .map(view -> view.flushed().timeline())
+        .map(timeline ->
+            tenure
+                .filter(before -> before.timeline().equals(timeline))
+                .orElseGet(() -> new Tenure(timeline, server.waits().now())));
+  }
+
+  /** Cancels a backup that is no longer wanted, and starts the wanted one when that has ended. */
+  private void follow(Optional<BackupRun.Task> wanted) {
+    if (run.isPresent()) {
+      BackupRun current = run.get();
+      boolean isWanted = wanted.equals(Optional.of(current.task()));
+      if (!isWanted) {
+        current.cancel();
+      }
+      if (!current.hasEnded() || (isWanted && current.result().isPresent())) {
+        return;
+      }
+    }
+    run = wanted.map(task -> new BackupRun(server, catalogs, task, state.orElseThrow()));
+    run.ifPresent(BackupRun::start);
+  }
+
+  /** The result is read first, so that the summary which includes the backup precedes it. */
+  private Optional<Command> nextCommand(Backups backups, Tenure primary) {
+    Optional<BackupResult> result =
+        run.flatMap(BackupRun::result).filter(ended -> backups.isOrdered(ended.order()));
+    String self = server.settings().node().name();
+    return news(backups, primary)
+        .<Command>map(summary -> new Command.RecordRepository(backups.plan().id(), summary, self))
+        .or(() -> result.map(Command.RecordBackup::new))
+        .or(() ->
+            BackupScheduler.due(backups, Instant.now())
+                .map(type -> new Command.StartBackup(type, "the schedule")));
+  }
+
+  /** A summary that differs from the ledger's. A new primary does not report a loss at once. */
+  private Optional<BackupSummary> news(Backups backups, Tenure primary) {
+    List<String> knownGaps = backups.summary().map(BackupSummary::gaps).orElse(List.of());
+    return reading(backups)
+        .filter(reading -> reading.by().equals(Optional.of(primary)))
+        .flatMap(reading ->
+            Optional.of(reading.catalog().summary(primary.timeline()))
+                .filter(found ->
+                    reading.isSettled()
+                        || (found.openPeriod().isPresent() && knownGaps.containsAll(found.gaps()))))
+        .filter(found -> backups.summary().filter(found::saysTheSameAs).isEmpty());
+  }
+
+  private Optional<CatalogWatch.Reading> reading(Backups backups) {
+    return catalogs.latest().filter(reading -> reading.repository().equals(backups.plan().id()));
+  }
+
+  @Override
+  public BackupListView list(boolean refresh) {
+    Optional<DatabaseState> now = state;
+    Optional<Backups> backups = now.flatMap(DatabaseState::backups);
+    boolean canRead = backups.isPresent() && unusable.isEmpty();
+    if (refresh && canRead) {
+      catalogs.request();
+    }
+    boolean isReading = canRead && catalogs.isRequested();
+    Optional<CatalogWatch.Reading> reading = backups.flatMap(this::reading);
+    Optional<Catalog> catalog = reading.map(CatalogWatch.Reading::catalog);
+    TimelineId timeline =
+        now.flatMap(DatabaseState::lastPromoted)
+            .map(Promotion::timeline)
+            .or(() -> catalog.map(Catalog::newestTimeline))
+            .orElse(TimelineId.NONE);
+    return new BackupListView(
+        server.settings().node().name(),
+        isReading,
+        reading.map(known -> known.at().toString()),
+        unusable.or(catalogs::trouble),
+        run.filter(one -> !one.hasEnded()).map(BackupRun::progress),
+        backups
+            .map(known -> known.plan().schedule())
+            .map(schedule -> schedule.lastDue(Instant.now()).plus(schedule.every()).toString()),
+        catalog.map(known -> items(known, timeline)).orElse(List.of()),
+        catalog.stream()
+            .flatMap(known -> known.periods(timeline).stream())
+            .map(BackupsView.Period::of)
+            .toList());
+  }
+
+  private static List<BackupListView.Item> items(Catalog catalog, TimelineId timeline) {
+    Set<Backup> usable = Set.copyOf(catalog.usableOn(timeline));
+    return catalog.backups().stream()
+        .skip(Math.max(0, catalog.backups().size() - MAX_LISTED))
+        .map(backup ->
+            new BackupListView.Item(
+                backup.label(),
+                BackupsView.word(backup.type()),
+                backup.started().toString(),
+                backup.finished().toString(),
+                backup.timeline().number(),
+                backup.databaseBytes(),
+                backup.repositoryBytes(),
+                usable.contains(backup)))
+        .toList();
+  }
+
+  @Override
+  public CompletionStage<RepositoryCheck.Outcome> check(RepositoryCheck request) {
+    Optional<DatabaseState> now = state;
+    if (now.isEmpty() || !checking.tryAcquire()) {
+      return CompletableFuture.completedFuture(
+          new RepositoryCheck.Failed(
+              "this node is starting, or is checking another repository; try again"));
+    }
+    return CompletableFuture.supplyAsync(
+            () -> checker.run(request, now.get()),
+            task -> Thread.ofPlatform().daemon().name("repository-check").start(task))
+        .whenComplete((_, _) -> checking.release());
+  }
+
+  @Override
+  public void close() {
+    thread.ifPresent(Thread::interrupt);
+    run.ifPresent(BackupRun::cancel);
+    catalogs.close();
+  }
+}

@@ -1,0 +1,135 @@
+package dev.regent.agent.backup;
+
+import dev.regent.agent.postgres.backup.BackupFailed;
+import dev.regent.agent.postgres.backup.Catalog;
+import dev.regent.agent.postgres.backup.PgBackRest;
+import dev.regent.agent.postgres.layout.Versions;
+import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.protocol.SystemId;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Reads the repository now and then, on a thread of its own. The primary lists the whole archive. A
+ * standby does so only on request, and otherwise just checks that it could take over.
+ */
+final class CatalogWatch implements AutoCloseable {
+  private static final Duration INTERVAL = Duration.ofMinutes(5);
+  private static final Duration RETRY = Duration.ofSeconds(30);
+
+  /** A new primary needs a moment to archive what the old one left behind. */
+  private static final Duration SETTLING = Duration.ofSeconds(30);
+
+  /**
+   * What was in the repository.
+   *
+   * @param by the primary that read it, if this node was one
+   * @param isSettled whether a gap in it is certain, and not a segment that is on its way
+   */
+  record Reading(
+      String repository, Catalog catalog, Instant at, Optional<Tenure> by, boolean isSettled) {}
+
+  private final ServerContext server;
+  private final ExecutorService thread =
+      Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("catalog").factory());
+  private final AtomicLong requests = new AtomicLong();
+  private volatile long answered;
+  private volatile Optional<Reading> latest = Optional.empty();
+  private volatile Optional<String> trouble = Optional.empty();
+
+  private Future<?> running = CompletableFuture.completedFuture(true);
+  private Optional<Started> started = Optional.empty();
+
+  /** When a reading began, and for which repository and settled primary. */
+  private record Started(long nanos, PgBackRest tool, Optional<Tenure> settled) {}
+
+  CatalogWatch(ServerContext server) {
+    this.server = server;
+  }
+
+  /** Has the repository read soon. Any thread may call this. */
+  void request() {
+    requests.incrementAndGet();
+  }
+
+  boolean isRequested() {
+    return requests.get() > answered;
+  }
+
+  Optional<Reading> latest() {
+    return latest;
+  }
+
+  /** Why the repository could not be read the last time. */
+  Optional<String> trouble() {
+    return trouble;
+  }
+
+  /** Begins a reading if one is due. Only the service's thread calls this. */
+  void readIfDue(PgBackRest tool, Optional<Tenure> primary) {
+    Optional<Tenure> settled = primary.filter(this::isSettled);
+    Duration pause = trouble.isPresent() ? RETRY : INTERVAL;
+    boolean isRecent =
+        started
+            .filter(last -> last.tool().equals(tool))
+            .filter(last -> settled.isEmpty() || settled.equals(last.settled()))
+            .filter(last -> !server.waits().passed(last.nanos(), pause))
+            .isPresent();
+    if (running.isDone() && (isRequested() || !isRecent)) {
+      started = Optional.of(new Started(server.waits().now(), tool, settled));
+      running = thread.submit(() -> check(tool, primary));
+    }
+  }
+
+  private boolean isSettled(Tenure primary) {
+    return server.waits().passed(primary.sinceNanos(), SETTLING);
+  }
+
+  private void check(PgBackRest tool, Optional<Tenure> primary) {
+    long asked = requests.get();
+    try {
+      tool.requireFit(Versions.of(server.layout()));
+      if (asked > answered || primary.isPresent()) {
+        read(tool, primary);
+      } else {
+        requireStanza(tool, tool.info().systemId());
+      }
+      trouble = Optional.empty();
+    } catch (BackupFailed failed) {
+      trouble = Optional.of("cannot read the backup repository: " + failed.reason());
+    } finally {
+      answered = asked;
+    }
+  }
+
+  /** Reads the repository now. One reading follows the other, so the latest is the newest. */
+  synchronized Catalog read(PgBackRest tool, Optional<Tenure> primary) throws BackupFailed {
+    boolean isSettled = primary.filter(this::isSettled).isPresent();
+    Catalog catalog = tool.catalog();
+    Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+    latest = Optional.of(new Reading(tool.repository().id(), catalog, now, primary, isSettled));
+    requireStanza(tool, catalog.systemId());
+    trouble = Optional.empty();
+    return catalog;
+  }
+
+  private static void requireStanza(PgBackRest tool, Optional<SystemId> found) throws BackupFailed {
+    if (found.isEmpty()) {
+      throw new BackupFailed(
+          "%s is missing; check that its storage is mounted on this node"
+              .formatted(tool.repository()));
+    }
+  }
+
+  @Override
+  public void close() {
+    thread.shutdownNow();
+  }
+}

@@ -1,0 +1,182 @@
+package dev.regent.agent.backup;
+
+import dev.regent.agent.os.Volumes;
+import dev.regent.agent.postgres.backup.BackupFailed;
+import dev.regent.agent.postgres.backup.PgBackRest;
+import dev.regent.agent.postgres.backup.Repository;
+import dev.regent.agent.postgres.backup.RepositoryStore;
+import dev.regent.agent.postgres.backup.StanzaInfo;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.layout.Versions;
+import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.postgres.sql.SqlSession;
+import dev.regent.agent.process.Failure;
+import dev.regent.controller.http.backup.RepositoryCheck;
+import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.text.MessageText;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** Checks a new repository from this node, before the cluster is told to use it. */
+record RepositoryChecker(ServerContext server, RepositoryStore store) {
+  /** An HTTP request must be answered within 20 s, and the first failure ends a check. */
+  private static final Duration LIMIT = Duration.ofSeconds(10);
+
+  /** Room for four WAL segments. Without it, archiving would fail at once. */
+  private static final long MIN_FREE_MB = 64;
+
+  private static final String SETTINGS =
+      "SELECT current_setting('archive_mode'), current_setting('archive_command'),"
+          + " (SELECT setting FROM pg_settings WHERE name = 'archive_timeout'),"
+          + " coalesce(current_setting('archive_library', true), ''),"
+          + " (SELECT string_agg(name, ' and ') FROM pg_file_settings"
+          + "   WHERE sourcefile LIKE '%/postgresql.auto.conf'"
+          + "   AND (name = 'archive_command' OR name = 'archive_mode' AND setting <> 'on'))";
+
+  /** How this node's server archives now. */
+  private record Archiving(String mode, String command, long timeoutSeconds) {}
+
+  RepositoryCheck.Outcome run(RepositoryCheck request, DatabaseState state) {
+    try {
+      Repository repository =
+          Repository.of(request.id(), request.place(), request.stanza(), request.options());
+      PgBackRest tool = PgBackRest.beside(server.settings(), repository, "check").within(LIMIT);
+      try {
+        return step(request.step(), tool, state);
+      } finally {
+        tool.discard();
+      }
+    } catch (BackupFailed | JobFailed | IOException failed) {
+      return new RepositoryCheck.Failed(MessageText.forReaders(Failure.describe(failed)));
+    }
+  }
+
+  private RepositoryCheck.Passed step(
+      RepositoryCheck.Step step, PgBackRest tool, DatabaseState state)
+      throws BackupFailed, JobFailed, IOException {
+    String marker = "regent-check-" + tool.repository().id();
+    if (step == RepositoryCheck.Step.CANCEL) {
+      store.unstage(tool.repository().id());
+      tool.remove(marker);
+      return new RepositoryCheck.Passed(0, Optional.empty(), "", 0);
+    }
+    Archiving archiving = archiving();
+    requireProgram(tool);
+    requireDirectory(tool.repository());
+    StanzaInfo stanza = tool.info();
+    requireOwn(tool, stanza, state);
+    requireNoOtherArchive(archiving, tool.repository(), stanza);
+    switch (step) {
+      case FIRST -> tool.put(marker, marker);
+      case OTHER -> {
+        require(
+            tool.list("").contains(marker),
+            "this node does not see the file that the primary wrote to %s; all data nodes must"
+                    .formatted(tool.repository().place())
+                + " share the same storage there");
+        tool.put(marker + "-other", marker);
+        tool.remove(marker + "-other");
+      }
+      case CREATE, CANCEL -> {
+        tool.remove(marker);
+        tool.createStanza();
+      }
+    }
+    store.stage(tool.repository());
+    return new RepositoryCheck.Passed(
+        stanza.backups().size(),
+        stanza.backups().stream().findFirst().map(oldest -> oldest.finished().toString()),
+        archiving.mode(),
+        archiving.timeoutSeconds());
+  }
+
+  private Archiving archiving() throws BackupFailed, JobFailed {
+    try (SqlSession session = server.sessions().fresh()) {
+      List<String> row = session.row(SETTINGS);
+      require(row.get(3).isEmpty(), "archive_library is set; remove it, and try again");
+      require(
+          row.get(4).isEmpty(),
+          "ALTER SYSTEM has set %s, which would override Regent; use ALTER SYSTEM RESET"
+              .formatted(row.get(4)));
+      require(
+          server.settings().extraSettings().getOrDefault("archive_mode", "on").equals("on"),
+          "this node's own configuration sets archive_mode; remove it there");
+      return new Archiving(row.get(0), row.get(1), Long.parseLong(row.get(2)));
+    }
+  }
+
+  private void requireProgram(PgBackRest tool) throws BackupFailed, IOException {
+    List<String> variables =
+        server.helpers().environment().keySet().stream()
+            .filter(name -> name.startsWith("PGBACKREST_"))
+            .toList();
+    require(
+        variables.isEmpty(),
+        "the daemon's environment has %s, which would override Regent; use --options-file instead"
+            .formatted(String.join(", ", variables)));
+    tool.requireFit(Versions.of(server.layout()));
+  }
+
+  /** pgBackRest would create a missing directory, even where a volume is not mounted. */
+  private void requireDirectory(Repository repository) throws BackupFailed, IOException {
+    if (repository.directory().isEmpty() || server.settings().container().isPresent()) {
+      return;
+    }
+    Path directory = repository.directory().get();
+    require(
+        server.files().isDirectory(directory),
+        "%s is not a directory that PostgreSQL's user can reach; create or mount it"
+            .formatted(directory));
+    require(
+        !server.files().realPath(directory).startsWith(server.layout().place())
+            && !directory.startsWith(server.layout().data()),
+        "the repository must be outside the data directory");
+    long free = Volumes.of(directory).getUsableSpace() >> 20;
+    require(
+        free >= MIN_FREE_MB,
+        "the repository is full: %s has %d MB free; make room for the database and its WAL"
+            .formatted(directory, free));
+  }
+
+  private void requireOwn(PgBackRest tool, StanzaInfo stanza, DatabaseState state)
+      throws BackupFailed {
+    if (stanza.systemId().isEmpty()) {
+      return;
+    }
+    String advice = "; choose another repository or another --stanza";
+    require(
+        stanza.systemId().equals(state.systemId()),
+        "%s belongs to another database cluster (system identifier %s, PostgreSQL %d)%s"
+            .formatted(tool.repository(), stanza.systemId().get(), stanza.major(), advice));
+    require(
+        stanza.newestTimeline().compareTo(state.highestTimeline()) <= 0,
+        "%s has WAL of timeline %s, which this cluster never had, so a copy of it archives there%s"
+            .formatted(tool.repository(), stanza.newestTimeline(), advice));
+  }
+
+  /** Regent replaces only its own command, or one that archives into the same stanza. */
+  private void requireNoOtherArchive(Archiving archiving, Repository repository, StanzaInfo stanza)
+      throws BackupFailed {
+    String command = archiving.command();
+    Pattern sameStanza =
+        Pattern.compile(
+            "pgbackrest.* --stanza[= ]['\"]?%s(?![\\w-])".formatted(repository.stanza()));
+    require(
+        archiving.mode().equals("off")
+            || command.isBlank()
+            || server.files().exists(server.layout().archiveSettings())
+            || (stanza.systemId().isPresent() && sameStanza.matcher(command).find()),
+        "archive_command already sends WAL elsewhere; name that pgBackRest repository and --stanza"
+            + " to take it over, or give it up with regent settings set archive_command=");
+  }
+
+  private static void require(boolean holds, String otherwise) throws BackupFailed {
+    if (!holds) {
+      throw new BackupFailed(otherwise);
+    }
+  }
+}

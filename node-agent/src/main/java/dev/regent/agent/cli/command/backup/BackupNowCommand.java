@@ -1,0 +1,58 @@
+package dev.regent.agent.cli.command.backup;
+
+import dev.regent.agent.cli.client.DatabaseSelection;
+import dev.regent.agent.cli.client.JsonBuilder;
+import dev.regent.agent.cli.command.DatabaseCommand;
+import dev.regent.agent.cli.command.change.ChangeDefinition;
+import dev.regent.agent.cli.command.change.CommandCall;
+import dev.regent.agent.cli.command.change.OutcomeReporter;
+import dev.regent.agent.cli.syntax.Arguments;
+import dev.regent.agent.cli.syntax.CommonOptions;
+import dev.regent.agent.cli.syntax.Option;
+import dev.regent.agent.cli.syntax.Syntax;
+import java.util.List;
+
+/** {@code regent backup now}. */
+final class BackupNowCommand extends DatabaseCommand {
+  private static final List<String> TYPES = List.of("full", "differential", "incremental");
+  private static final Option TYPE =
+      Option.value(
+          "--type",
+          "TYPE",
+          "Take a full, differential or incremental backup. The default is incremental.");
+
+  BackupNowCommand() {
+    super(
+        new Syntax(
+                "backup now",
+                """
+                Take a backup on the primary, and show its progress and the time left. The backup
+                continues if this command is interrupted. After a failover, the new primary
+                takes it.
+                """,
+                CommonOptions.with(TYPE, BackupWaiter.NO_WAIT, ChangeDefinition.DRY_RUN))
+            .withExamples("regent backup now --type full"),
+        "");
+  }
+
+  @Override
+  protected String problem(Arguments arguments) {
+    return arguments
+        .value(TYPE.name())
+        .filter(type -> !TYPES.contains(type))
+        .map("--type must be full, differential or incremental, got: "::concat)
+        .orElse("");
+  }
+
+  @Override
+  protected int run(Request request, DatabaseSelection.Made.One database) {
+    JsonBuilder body =
+        new JsonBuilder()
+            .flag("dryRun", request.arguments().has(ChangeDefinition.DRY_RUN.name()))
+            .text("by", request.terminal().person());
+    request.arguments().value(TYPE.name()).ifPresent(type -> body.text("type", type));
+    OutcomeReporter outcome = new OutcomeReporter(name(), database.name(), request);
+    return new CommandCall(outcome, database.path() + "/backup", body.end())
+        .give(new BackupWaiter(outcome, database.path())::await);
+  }
+}

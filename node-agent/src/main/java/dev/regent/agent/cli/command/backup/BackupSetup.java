@@ -1,0 +1,215 @@
+package dev.regent.agent.cli.command.backup;
+
+import dev.regent.agent.cli.ExitCodes;
+import dev.regent.agent.cli.Terminal;
+import dev.regent.agent.cli.client.ApiRevision;
+import dev.regent.agent.cli.client.DatabaseSelection;
+import dev.regent.agent.cli.client.JsonBuilder;
+import dev.regent.agent.cli.client.JsonObject;
+import dev.regent.agent.cli.client.NodeReply;
+import dev.regent.agent.cli.command.Confirmation;
+import dev.regent.agent.cli.command.DatabaseCommand;
+import dev.regent.agent.cli.command.change.ChangeDefinition;
+import dev.regent.agent.cli.command.change.CommandCall;
+import dev.regent.agent.cli.command.change.CompletionWaiter;
+import dev.regent.agent.cli.command.change.OutcomeReporter;
+import dev.regent.agent.cli.command.change.OutcomeReporter.End;
+import dev.regent.agent.cli.command.change.RestartCommand;
+import dev.regent.agent.cli.syntax.Arguments;
+import dev.regent.agent.cli.syntax.CommonOptions;
+import dev.regent.agent.cli.syntax.Option;
+import dev.regent.agent.postgres.backup.BackupFailed;
+import dev.regent.agent.postgres.backup.Repository;
+import dev.regent.protocol.backup.BackupSchedule;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+
+/** The steps of {@code regent backup setup}. Each returns the command's exit code. */
+record BackupSetup(
+    OutcomeReporter outcome,
+    DatabaseSelection.Made.One database,
+    BackupSchedule schedule,
+    Confirmation consent) {
+
+  /** Bounds the loss when all machines are lost, also on a server that writes little. */
+  private static final String ARCHIVE_TIMEOUT = "60s";
+
+  private static final Duration SETTINGS_LIMIT = Duration.ofMinutes(1);
+
+  int reschedule(JsonObject backups) {
+    JsonBuilder repository =
+        new JsonBuilder()
+            .text("id", backups.shown("id"))
+            .text("repository", backups.shown("repository"))
+            .text("stanza", backups.shown("stanza"));
+    return configure(repository, has(ChangeDefinition.DRY_RUN))
+        .give(_ -> outcome.end(End.DONE, "the schedule is " + ScheduleOptions.text(schedule)));
+  }
+
+  int run(Repository repository, JsonObject status) {
+    if (!status.shown("phase").equals("primary")) {
+      return outcome.end(
+          End.REFUSED, "backups can be set up only while a primary serves; see regent status");
+    }
+    // The ledger's own refusal, as for a node of an older release, comes before any check.
+    CommandCall trial = configure(RepositoryChecks.name(repository), true);
+    if (request().nodes().command(trial.path(), trial.body()) instanceof NodeReply.Answered answer
+        && answer.isRefused()) {
+      outcome.error(answer.error());
+      return outcome.end(End.REFUSED, answer.message());
+    }
+    RepositoryChecks checks = new RepositoryChecks(outcome, database.path(), repository);
+    try {
+      SequencedMap<String, JsonObject> answers = checks.run(status);
+      requireRetention(answers.firstEntry().getValue(), status);
+      if (has(ChangeDefinition.DRY_RUN)) {
+        checks.cancel();
+        return outcome.end(
+            End.POSSIBLE,
+            "dry run, nothing was changed; the repository can be used"
+                + (toRestart(answers).isEmpty() ? "" : " after a restart of PostgreSQL"));
+      }
+      requireConsent(answers);
+      checks.create();
+      return configure(RepositoryChecks.name(repository), false)
+          .give(revision -> archive(answers, revision));
+    } catch (BackupFailed refused) {
+      checks.cancel();
+      return outcome.end(End.REFUSED, refused.reason());
+    }
+  }
+
+  /** The first backup expires old ones, which must not happen by default. */
+  private void requireRetention(JsonObject stanza, JsonObject status) throws BackupFailed {
+    Optional<Instant> oldest = stanza.text("oldestBackup").map(Instant::parse);
+    if (oldest.isEmpty()) {
+      return;
+    }
+    boolean isChosen = has(ScheduleOptions.RETENTION) || status.object("backups").isPresent();
+    if (!isChosen && oldest.get().plus(schedule.retention()).isBefore(Instant.now())) {
+      throw new BackupFailed(
+          ("the stanza has backups since %s, and the default retention of %d days may delete"
+                  + " some; choose a retention with --retention")
+              .formatted(oldest.get(), schedule.retention().toDays()));
+    }
+    outcome.step("check", "the stanza's existing backups are kept: " + stanza.shown("backups"));
+  }
+
+  private void requireConsent(Map<String, JsonObject> answers) throws BackupFailed {
+    String question =
+        "Archiving needs a restart of PostgreSQL, which disconnects open sessions. Continue?";
+    boolean isDeclined =
+        !toRestart(answers).isEmpty()
+            && !has(BackupSetupCommand.NO_RESTART)
+            && consent
+                .personToAsk(request())
+                .filter(person -> !person.confirm(question, request().terminal()))
+                .isPresent();
+    if (isDeclined) {
+      throw new BackupFailed(Confirmation.DECLINED);
+    }
+  }
+
+  private static List<String> toRestart(Map<String, JsonObject> answers) {
+    return answers.entrySet().stream()
+        .filter(answer -> !answer.getValue().shown("archiveMode").equals("on"))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  private CommandCall configure(JsonBuilder repository, boolean dryRun) {
+    String body =
+        ScheduleOptions.write(schedule, repository)
+            .flag("dryRun", dryRun)
+            .text("by", request().terminal().person())
+            .end();
+    return new CommandCall(outcome, database.path() + "/backup-setup", body);
+  }
+
+  /** These settings are the cluster's, so that a node which is added later starts with them. */
+  private int archive(Map<String, JsonObject> answers, ApiRevision configured) {
+    outcome.step("schedule", ScheduleOptions.text(schedule));
+    Map<String, String> settings = new TreeMap<>(Map.of("archive_mode", "on"));
+    if (answers.values().stream().anyMatch(one -> one.shown("archiveTimeoutSeconds").equals("0"))) {
+      settings.put("archive_timeout", ARCHIVE_TIMEOUT);
+    }
+    Optional<JsonObject> present =
+        request()
+            .nodes()
+            .read(database.path() + "/settings")
+            .flatMap(read -> read.json().object("parameters"));
+    present.ifPresent(known ->
+        settings.entrySet().removeIf(it -> known.shown(it.getKey()).equals(it.getValue())));
+    if (settings.isEmpty()) {
+      return restart(toRestart(answers), configured);
+    }
+    String body =
+        new JsonBuilder().texts("set", settings).text("by", request().terminal().person()).end();
+    return new CommandCall(outcome, database.path() + "/settings", body)
+        .give(_ -> restart(toRestart(answers), configured));
+  }
+
+  private int restart(List<String> nodes, ApiRevision configured) {
+    if (!nodes.isEmpty()) {
+      if (has(BackupSetupCommand.NO_RESTART)) {
+        return outcome.end(
+            End.ACCEPTED, "archiving and the first backup begin after regent restart --pending");
+      }
+      if (!awaitPending(nodes) || restartPending() != ExitCodes.OK) {
+        return outcome.end(
+            End.FAILED,
+            "the repository is set up, but archiving needs a restart of PostgreSQL on %s; run"
+                    .formatted(String.join(", ", nodes))
+                + " regent restart --pending");
+      }
+    }
+    return new BackupWaiter(outcome, database.path()).await(configured);
+  }
+
+  private boolean awaitPending(List<String> nodes) {
+    LongSupplier clock = request().terminal().nanoTime();
+    long deadline = clock.getAsLong() + SETTINGS_LIMIT.toNanos();
+    while (clock.getAsLong() - deadline < 0 && CompletionWaiter.pause()) {
+      List<String> pending =
+          request().nodes().read(database.path()).stream()
+              .flatMap(read -> read.json().objects("nodes").stream())
+              .filter(node ->
+                  node.objects("warnings").stream()
+                      .anyMatch(one -> one.shown("message").contains("archive_mode from")))
+              .map(node -> node.shown("node"))
+              .toList();
+      if (pending.containsAll(nodes)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private int restartPending() {
+    Arguments arguments = new Arguments();
+    arguments.add("--pending", "");
+    for (Option option : CommonOptions.REACHING) {
+      request().arguments().all(option.name()).forEach(it -> arguments.add(option.name(), it));
+    }
+    outcome.step("restart", "restarting PostgreSQL on each node to turn archive_mode on");
+    Terminal quiet =
+        request().terminal().printingTo(new PrintStream(OutputStream.nullOutputStream()));
+    return new RestartCommand().run(arguments, quiet);
+  }
+
+  private boolean has(Option option) {
+    return request().arguments().has(option.name());
+  }
+
+  private DatabaseCommand.Request request() {
+    return outcome.request();
+  }
+}

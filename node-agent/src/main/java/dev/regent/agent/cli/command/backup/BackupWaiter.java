@@ -1,0 +1,121 @@
+package dev.regent.agent.cli.command.backup;
+
+import dev.regent.agent.cli.client.ApiRevision;
+import dev.regent.agent.cli.client.ClusterClient;
+import dev.regent.agent.cli.client.JsonObject;
+import dev.regent.agent.cli.command.change.CompletionWaiter;
+import dev.regent.agent.cli.command.change.OutcomeReporter;
+import dev.regent.agent.cli.command.change.OutcomeReporter.End;
+import dev.regent.agent.cli.syntax.Option;
+import dev.regent.agent.cli.terminal.Units;
+import dev.regent.protocol.report.WarningCode;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+
+/** Follows a backup to its end, also through a failover, and prints its progress. */
+final class BackupWaiter {
+  static final Option NO_WAIT =
+      Option.flag("--no-wait", "Return as soon as the backup is ordered.");
+
+  private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration SILENCE_LIMIT = Duration.ofMinutes(1);
+
+  private final OutcomeReporter outcome;
+  private final String path;
+  private final ClusterClient nodes;
+  private final LongSupplier clock;
+  private String told = "";
+
+  BackupWaiter(OutcomeReporter outcome, String path) {
+    this.outcome = outcome;
+    this.path = path;
+    this.nodes = outcome.request().nodes();
+    this.clock = outcome.request().terminal().nanoTime();
+  }
+
+  /** Waits for the backup that is running as of a revision, and returns the exit code. */
+  int await(ApiRevision ordered) {
+    if (outcome.request().arguments().has(NO_WAIT.name())) {
+      return outcome.end(End.ACCEPTED, "accepted at revision " + ordered);
+    }
+    long heardAt = clock.getAsLong();
+    long toldAt = heardAt - PROGRESS_INTERVAL.toNanos();
+    while (clock.getAsLong() - heardAt < SILENCE_LIMIT.toNanos() && CompletionWaiter.pause()) {
+      Optional<JsonObject> status =
+          nodes
+              .read(path)
+              .filter(ClusterClient.Read::quorum)
+              .map(ClusterClient.Read::json)
+              .filter(json -> ApiRevision.of(json).isAtLeast(ordered));
+      if (status.isEmpty()) {
+        continue;
+      }
+      heardAt = clock.getAsLong();
+      Optional<Integer> code = status.get().object("backups").flatMap(it -> end(it, ordered));
+      if (code.isPresent()) {
+        return code.get();
+      }
+      if (heardAt - toldAt >= PROGRESS_INTERVAL.toNanos()) {
+        toldAt = heardAt;
+        tell(status.get());
+      }
+    }
+    return outcome.end(
+        End.UNKNOWN,
+        "the backup is ordered, but no majority answers; see regent backup list later");
+  }
+
+  private Optional<Integer> end(JsonObject backups, ApiRevision ordered) {
+    Optional<JsonObject> ended =
+        backups
+            .object("last")
+            .filter(last -> ApiRevision.parse(last.shown("operation")).isAtLeast(ordered));
+    if (ended.isPresent()) {
+      return Optional.of(
+          ended.get().text("error").isPresent()
+              ? outcome.end(End.FAILED, ended.get().shown("error"))
+              : outcome.end(
+                  End.DONE, "the backup %s is complete".formatted(ended.get().shown("label"))));
+    }
+    // New keys for the same repository order no backup.
+    return backups.object("running").isPresent()
+        ? Optional.empty()
+        : Optional.of(outcome.end(End.DONE, "backups go to " + backups.shown("repository")));
+  }
+
+  /** Prints a line when the node or the percentage has changed. */
+  private void tell(JsonObject status) {
+    String state = "waiting for a primary";
+    String left = "";
+    for (ClusterClient.Read read : nodes.readSoon(path + "/backups")) {
+      Optional<JsonObject> progress = read.json().object("progress");
+      if (progress.isPresent()) {
+        state =
+            "%s has copied %s %%"
+                .formatted(read.json().shown("answeredBy"), progress.get().shown("percent"));
+        left =
+            progress
+                .get()
+                .number("leftMs")
+                .map(Units::time)
+                .map(" (%s left)"::formatted)
+                .orElse("");
+      }
+    }
+    state = obstacle(status).orElse(state);
+    if (!state.equals(told)) {
+      told = state;
+      outcome.step("backup", state + left);
+    }
+  }
+
+  private static Optional<String> obstacle(JsonObject status) {
+    return status.objects("nodes").stream()
+        .filter(node -> node.text("node").equals(status.text("primary")))
+        .flatMap(node -> node.objects("warnings").stream())
+        .filter(warning -> warning.shown("code").equals(WarningCode.BACKUP.toString()))
+        .map(warning -> warning.shown("message"))
+        .findFirst();
+  }
+}

@@ -1,0 +1,101 @@
+package dev.regent.agent.cli.command.backup;
+
+import dev.regent.agent.cli.client.ClusterClient;
+import dev.regent.agent.cli.client.JsonBuilder;
+import dev.regent.agent.cli.client.JsonObject;
+import dev.regent.agent.cli.client.NodeReply;
+import dev.regent.agent.cli.command.change.OutcomeReporter;
+import dev.regent.agent.postgres.backup.BackupFailed;
+import dev.regent.agent.postgres.backup.Repository;
+import java.net.URI;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedMap;
+
+/** Has every data node check a new repository, and so gives each of them its secrets. */
+final class RepositoryChecks {
+  private final OutcomeReporter outcome;
+  private final String path;
+  private final Repository repository;
+
+  /** The data nodes that were asked, the primary first. */
+  private final Map<String, ClusterClient> asked = new LinkedHashMap<>();
+
+  RepositoryChecks(OutcomeReporter outcome, String path, Repository repository) {
+    this.outcome = outcome;
+    this.path = path;
+    this.repository = repository;
+  }
+
+  /** Returns the answer of each data node by its name, the primary's first. */
+  SequencedMap<String, JsonObject> run(JsonObject status) throws BackupFailed {
+    ClusterClient all = outcome.request().nodes();
+    Map<String, URI> addresses = new HashMap<>();
+    all.readAll(path).forEach(read -> addresses.put(read.json().shown("answeredBy"), read.node()));
+    SequencedMap<String, JsonObject> answers = new LinkedHashMap<>();
+    for (String node : dataNodes(status)) {
+      URI address = addresses.get(node);
+      if (address == null) {
+        throw new BackupFailed(
+            "every data node must check the repository, and %s was not reached; start it, or name"
+                    .formatted(node)
+                + " all nodes with --url or --config");
+      }
+      asked.put(node, all.only(address));
+      answers.put(node, ask(node, answers.isEmpty() ? "first" : "other"));
+      outcome.step("check", "%s can read and write %s".formatted(node, repository));
+    }
+    return answers;
+  }
+
+  private static List<String> dataNodes(JsonObject status) {
+    return status.objects("nodes").stream()
+        .filter(node -> !node.shown("role").equals("witness"))
+        .map(node -> node.shown("node"))
+        .sorted(Comparator.comparing(node -> !node.equals(status.shown("primary"))))
+        .toList();
+  }
+
+  /** Has the primary create the stanza. */
+  void create() throws BackupFailed {
+    ask(asked.keySet().iterator().next(), "create");
+  }
+
+  /** Has the nodes forget the repository. One that cannot reach it has left nothing in it. */
+  void cancel() {
+    asked.values().forEach(node -> node.command(path + "/backup-repository", body("cancel")));
+  }
+
+  private JsonObject ask(String node, String step) throws BackupFailed {
+    return switch (Objects.requireNonNull(asked.get(node))
+        .command(path + "/backup-repository", body(step))) {
+      case NodeReply.Answered answer when answer.code() == 200 ->
+          JsonObject.parse(answer.body())
+              .orElseThrow(() -> new BackupFailed(node + " gave an answer that is not JSON"));
+      case NodeReply.Answered answer -> throw new BackupFailed(node + ": " + answer.message());
+      case NodeReply.Silent(var _, var why) ->
+          throw new BackupFailed("%s did not answer: %s".formatted(node, why));
+      case NodeReply.Unreachable(var _, var why) ->
+          throw new BackupFailed("%s was not reached: %s".formatted(node, why));
+    };
+  }
+
+  private String body(String step) {
+    return name(repository)
+        .text("step", step)
+        .text("options", Repository.lines(repository.options()))
+        .end();
+  }
+
+  /** The fields that name a repository, without its secrets. */
+  static JsonBuilder name(Repository repository) {
+    return new JsonBuilder()
+        .text("id", repository.id())
+        .text("repository", repository.place())
+        .text("stanza", repository.stanza());
+  }
+}

@@ -1,0 +1,49 @@
+package dev.regent.agent.cli.command.backup;
+
+import dev.regent.agent.cli.Terminal;
+import dev.regent.agent.cli.syntax.Arguments;
+import dev.regent.agent.cli.syntax.InputFile;
+import dev.regent.agent.cli.syntax.Option;
+import dev.regent.agent.postgres.backup.BackupFailed;
+import dev.regent.agent.postgres.backup.Repository;
+import dev.regent.agent.process.Failure;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** The options that name a repository. Secrets come from a file, because ps shows arguments. */
+public final class RepositoryOptions {
+  public static final Option PLACE =
+      Option.value(
+          "--repository",
+          "PLACE",
+          "Use this directory, which all data nodes must share, or s3://BUCKET/PREFIX.");
+  public static final Option STANZA =
+      Option.value(
+          "--stanza",
+          "NAME",
+          "Use this pgBackRest stanza. The default is the name of the database cluster.");
+  public static final Option FILE =
+      Option.value(
+          "--options-file",
+          "FILE",
+          "Read pgBackRest options from this file, one NAME=VALUE on each line: repo1-s3-*,"
+              + " repo1-storage-*, repo1-cipher-*, repo1-bundle*, repo1-block, compress-type,"
+              + " compress-level, process-max, buffer-size and the *-timeout options.");
+
+  private RepositoryOptions() {}
+
+  /** Reads and checks the repository that {@link #PLACE} names. */
+  public static Repository read(Arguments arguments, Terminal terminal, String defaultStanza)
+      throws BackupFailed {
+    Optional<Path> file = arguments.value(FILE.name()).map(terminal.directory()::resolve);
+    try {
+      return Repository.of(
+          arguments.value(PLACE.name()).orElse(""),
+          arguments.value(STANZA.name()).orElse(defaultStanza),
+          file.isPresent() ? InputFile.text(file.get()) : "");
+    } catch (IOException unreadable) {
+      throw new BackupFailed(Failure.describe(unreadable), unreadable);
+    }
+  }
+}

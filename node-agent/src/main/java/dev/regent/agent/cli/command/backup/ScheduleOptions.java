@@ -1,0 +1,102 @@
+package dev.regent.agent.cli.command.backup;
+
+import dev.regent.agent.cli.client.JsonBuilder;
+import dev.regent.agent.cli.client.JsonObject;
+import dev.regent.agent.cli.syntax.Arguments;
+import dev.regent.agent.cli.syntax.Option;
+import dev.regent.agent.cli.terminal.Units;
+import dev.regent.controller.http.view.text.DelayText;
+import dev.regent.protocol.backup.BackupSchedule;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** The options that set the schedule. One that is not given keeps its present value. */
+final class ScheduleOptions {
+  static final Option EVERY =
+      Option.value("--every", "TIME", "Take a backup this often, such as 6h. The default is 1d.");
+  static final Option FULL_EVERY =
+      Option.value(
+          "--full-every",
+          "TIME",
+          "Take a full backup this often; the others are incremental. The default is 7d.");
+  static final Option START =
+      Option.value(
+          "--start",
+          "HH:MM",
+          "Count the intervals from this time of day in UTC. The default is the time of setup.");
+  static final Option RETENTION =
+      Option.value(
+          "--retention",
+          "DAYS",
+          "Keep what a restore to this many days ago needs, such as 30d. The default is 14d.");
+
+  private ScheduleOptions() {}
+
+  /** Empty if the options are well formed. */
+  static String problem(Arguments arguments) {
+    for (Option option : List.of(EVERY, FULL_EVERY, RETENTION)) {
+      Optional<String> wrong = arguments.value(option.name()).filter(it -> time(it).isEmpty());
+      if (wrong.isPresent()) {
+        return "%s must be a time with a unit, such as 12h or 7d, of at most %dd, got: %s"
+            .formatted(option.name(), BackupSchedule.LONGEST.toDays(), wrong.get());
+      }
+    }
+    return arguments
+        .value(START.name())
+        .filter(text -> !text.matches("([01]\\d|2[0-3]):[0-5]\\d"))
+        .map("--start must be a time of day in UTC, such as 02:30, got: "::concat)
+        .orElse("");
+  }
+
+  private static Optional<Duration> time(String text) {
+    return Units.duration(text)
+        .filter(time -> !text.matches("\\d+") && time.compareTo(BackupSchedule.LONGEST) <= 0);
+  }
+
+  /** The schedule that the options make of the status's, or of the standard one. */
+  static BackupSchedule of(Arguments arguments, Optional<JsonObject> backups, Instant now) {
+    BackupSchedule before =
+        backups.map(ScheduleOptions::present).orElseGet(() -> BackupSchedule.standard(now));
+    Function<Option, Optional<Duration>> given =
+        option -> arguments.value(option.name()).flatMap(ScheduleOptions::time);
+    Duration every = given.apply(EVERY).orElse(before.every());
+    return new BackupSchedule(
+        every,
+        given.apply(FULL_EVERY).orElse(Collections.max(List.of(every, before.fullEvery()))),
+        arguments
+            .value(START.name())
+            .map(time -> now.atOffset(ZoneOffset.UTC).with(LocalTime.parse(time)).toInstant())
+            .orElse(before.anchor()),
+        given.apply(RETENTION).orElse(before.retention()));
+  }
+
+  static BackupSchedule present(JsonObject backups) {
+    return new BackupSchedule(
+        Duration.ofMillis(backups.number("everyMs").orElse(0L)),
+        Duration.ofMillis(backups.number("fullEveryMs").orElse(0L)),
+        Instant.parse(backups.shown("startAt")),
+        Duration.ofMillis(backups.number("retentionMs").orElse(0L)));
+  }
+
+  /** Adds the schedule to the body of a request. */
+  static JsonBuilder write(BackupSchedule schedule, JsonBuilder body) {
+    return body.text("every", DelayText.of(schedule.every()))
+        .text("fullEvery", DelayText.of(schedule.fullEvery()))
+        .text("startAt", schedule.anchor().toString())
+        .text("retention", DelayText.of(schedule.retention()));
+  }
+
+  static String text(BackupSchedule schedule) {
+    return "a backup every %s, a full one every %s, and a retention of %s"
+        .formatted(
+            DelayText.of(schedule.every()),
+            DelayText.of(schedule.fullEvery()),
+            DelayText.of(schedule.retention()));
+  }
+}

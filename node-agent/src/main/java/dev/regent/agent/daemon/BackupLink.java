@@ -1,0 +1,49 @@
+package dev.regent.agent.daemon;
+
+import dev.regent.agent.backup.ClusterLink;
+import dev.regent.controller.actor.CellSystem;
+import dev.regent.protocol.Command;
+import dev.regent.protocol.DatabaseName;
+import dev.regent.protocol.message.CommandResult;
+import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.report.PostgresView;
+import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.text.MessageText;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Connects a data node's backups to its replica of the ledger and to its agent's reports. */
+record BackupLink(CellSystem cell, DatabaseName database, Supplier<Optional<NodeReport>> report)
+    implements ClusterLink {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupLink.class);
+  private static final Duration LIMIT = Duration.ofSeconds(2);
+
+  @Override
+  public Optional<DatabaseState> committed() {
+    return cell.view(database)
+        .state()
+        .filter(
+            one -> one.observations().upkeep().committed().equals(one.replica().acceptedRevision()))
+        .flatMap(one -> one.replica().state());
+  }
+
+  @Override
+  public Optional<PostgresView> postgres() {
+    return report.get().map(NodeReport::postgres);
+  }
+
+  @Override
+  public void ask(Command command) {
+    boolean isAccepted =
+        cell.ask(database, command, LIMIT)
+            .handle((result, _) -> result instanceof CommandResult.Accepted)
+            .toCompletableFuture()
+            .join();
+    if (!isAccepted) {
+      LOG.debug("{} was not accepted, and will be sent again", MessageText.kind(command));
+    }
+  }
+}

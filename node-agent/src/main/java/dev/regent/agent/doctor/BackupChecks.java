@@ -1,0 +1,67 @@
+package dev.regent.agent.doctor;
+
+import dev.regent.agent.daemon.PostgresPrograms;
+import dev.regent.agent.daemon.Refused;
+import dev.regent.agent.postgres.backup.BackupFailed;
+import dev.regent.agent.postgres.backup.PgBackRestVersion;
+import dev.regent.agent.postgres.backup.RepositoryStore;
+import dev.regent.config.settings.local.EngineKind;
+import dev.regent.config.settings.local.LocalPostgres;
+import dev.regent.config.settings.local.LocalSettings;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * Checks that pgBackRest can back up a server. A node runs without it, so nothing here is fatal.
+ */
+final class BackupChecks {
+  private static final String ABOUT = "pgbackrest";
+
+  private BackupChecks() {}
+
+  /** Empty if the server's own version is unknown, or its programs are not on this machine. */
+  static Optional<Diagnosis> program(LocalSettings local, LocalPostgres postgres) {
+    if (postgres.container().isPresent() || postgres.engine() != EngineKind.POSTGRESQL) {
+      return Optional.empty();
+    }
+    try {
+      String version = PostgresPrograms.version(PostgresPrograms.find(postgres), postgres.osUser());
+      boolean isUsed = isUsed(Path.of(local.stateDirectory(), postgres.database().name()));
+      return PostgresPrograms.major(version).map(it -> judge(installed(postgres), it, isUsed));
+    } catch (Refused | IOException reportedByServerChecks) {
+      return Optional.empty();
+    }
+  }
+
+  static Diagnosis judge(Optional<PgBackRestVersion> installed, int postgres, boolean isUsed) {
+    if (installed.isEmpty()) {
+      return isUsed
+          ? Diagnosis.look(ABOUT, "is missing, so this node cannot archive WAL; install it")
+          : Diagnosis.ok(ABOUT, "is not installed; only regent backup needs it");
+    }
+    return installed
+        .get()
+        .misfit(postgres)
+        .map(why -> Diagnosis.look(ABOUT, why))
+        .orElse(
+            Diagnosis.ok(ABOUT, "%s supports PostgreSQL %d".formatted(installed.get(), postgres)));
+  }
+
+  private static Optional<PgBackRestVersion> installed(LocalPostgres postgres) {
+    try {
+      return Optional.of(
+          PgBackRestVersion.parse(PostgresPrograms.pgBackRestVersion(postgres.osUser())));
+    } catch (IOException | BackupFailed missing) {
+      return Optional.empty();
+    }
+  }
+
+  private static boolean isUsed(Path stateDirectory) {
+    try {
+      return new RepositoryStore(stateDirectory).current().isPresent();
+    } catch (BackupFailed unreadable) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,19 @@
+package dev.regent.agent.postgres.backup;
+
+/** Work with the repository failed. The message says why, and contains no secret. */
+public final class BackupFailed extends Exception {
+  private static final long serialVersionUID = 1L;
+
+  public BackupFailed(String message) {
+    super(message);
+  }
+
+  public BackupFailed(String message, Throwable cause) {
+    super(message, cause);
+  }
+
+  /** The message, which is never null. */
+  public String reason() {
+    return String.valueOf(getMessage());
+  }
+}

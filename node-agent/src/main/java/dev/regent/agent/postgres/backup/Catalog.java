@@ -1,0 +1,143 @@
+package dev.regent.agent.postgres.backup;
+
+import dev.regent.agent.postgres.wal.TimelineHistory;
+import dev.regent.protocol.Lsn;
+import dev.regent.protocol.SystemId;
+import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.WalPosition;
+import dev.regent.protocol.backup.BackupSummary;
+import dev.regent.protocol.backup.BackupType;
+import dev.regent.protocol.backup.RestorablePeriod;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What a stanza holds for its current database, and what can be restored from that.
+ *
+ * @param systemId empty if the stanza does not exist
+ * @param major PostgreSQL's major version; 0 if the stanza does not exist
+ * @param backups oldest first
+ */
+public record Catalog(
+    Optional<SystemId> systemId, int major, List<Backup> backups, WalArchive archive) {
+
+  /** The backups in a timeline's history, oldest first; none is from an abandoned branch. */
+  public List<Backup> backupsOn(TimelineId timeline) {
+    TimelineHistory history = archive.history(timeline);
+    return backups.stream()
+        .filter(backup -> history.contains(new WalPosition(backup.timeline(), backup.stop())))
+        .toList();
+  }
+
+  /** The backups in a timeline's history whose own WAL is complete, oldest first. */
+  public List<Backup> usableOn(TimelineId timeline) {
+    List<WalArchive.Range> runs = archive.runs(timeline);
+    return backupsOn(timeline).stream()
+        .filter(backup -> runs.stream().anyMatch(run -> covers(run, backup)))
+        .toList();
+  }
+
+  private boolean covers(WalArchive.Range run, Backup backup) {
+    return run.first() <= archive.segmentOf(backup.start())
+        && archive.segmentOf(new Lsn(backup.stop().value() - 1)) <= run.last();
+  }
+
+  /** The periods of a timeline's history that can be restored, oldest first. */
+  public List<RestorablePeriod> periods(TimelineId timeline) {
+    List<Backup> candidates = backupsOn(timeline);
+    List<WalArchive.Range> runs = archive.runs(timeline);
+    List<RestorablePeriod> periods = new ArrayList<>();
+    for (WalArchive.Range run : runs) {
+      List<Backup> covered = candidates.stream().filter(backup -> covers(run, backup)).toList();
+      if (!covered.isEmpty()) {
+        Instant until = Collections.max(List.of(run.archivedAt(), covered.getLast().finished()));
+        Optional<String> missing =
+            run.equals(runs.getLast())
+                ? Optional.empty()
+                : Optional.of(archive.name(timeline, run.last() + 1));
+        periods.add(new RestorablePeriod(covered.getFirst().finished(), until, missing));
+      }
+    }
+    return periods;
+  }
+
+  /** Chooses the newest backup from which a recovery reaches {@code target}. */
+  public Backup backupFor(TimelineId timeline, Instant target) throws BackupFailed {
+    List<RestorablePeriod> periods = periods(timeline);
+    if (periods.isEmpty()) {
+      throw new BackupFailed("the repository has no usable backup of this cluster's history");
+    }
+    List<RestorablePeriod> begun =
+        periods.stream().filter(period -> !period.from().isAfter(target)).toList();
+    if (begun.isEmpty()) {
+      throw new BackupFailed(
+          "%s is before the end of the first backup; the earliest target is %s"
+              .formatted(target, periods.getFirst().from()));
+    }
+    RestorablePeriod period = begun.getLast();
+    if (target.truncatedTo(ChronoUnit.SECONDS).isAfter(period.until())) {
+      String where =
+          period
+              .missing()
+              .map("in a gap of the archive, which lacks the WAL segment %s"::formatted)
+              .orElse("after the end of the archive");
+      throw new BackupFailed(
+          "%s is %s; the nearest earlier target is about %s"
+              .formatted(target, where, period.until()));
+    }
+    return usableOn(timeline).stream()
+        .filter(backup -> !backup.finished().isAfter(target))
+        .toList()
+        .getLast();
+  }
+
+  /** The first segment that is missing between the start of a backup and the archive's end. */
+  public Optional<String> firstMissing(TimelineId timeline, Backup backup) {
+    long start = archive.segmentOf(backup.start());
+    List<WalArchive.Range> runs = archive.runs(timeline);
+    for (WalArchive.Range run : runs) {
+      if (run.first() <= start && start <= run.last()) {
+        return run.equals(runs.getLast()) && covers(run, backup)
+            ? Optional.empty()
+            : Optional.of(archive.name(timeline, run.last() + 1));
+      }
+    }
+    return Optional.of(archive.name(timeline, start));
+  }
+
+  /** The highest timeline of any segment or history file, even an empty one. */
+  public TimelineId highestTimeline() {
+    return archive.histories().keySet().stream().reduce(newestTimeline(), TimelineId::max);
+  }
+
+  /** The highest timeline that has a WAL segment. */
+  public TimelineId newestTimeline() {
+    return archive.ranges().stream()
+        .map(WalArchive.Range::timeline)
+        .reduce(TimelineId.NONE, TimelineId::max);
+  }
+
+  /** What the ledger records about a timeline's history. */
+  public BackupSummary summary(TimelineId timeline) {
+    List<Backup> usable = usableOn(timeline);
+    return new BackupSummary(
+        usable.size(),
+        newest(usable, BackupSummary.MAX_RECENT).stream()
+            .map(backup -> new BackupSummary.Finished(backup.type(), backup.finished()))
+            .toList(),
+        usable.stream()
+            .filter(backup -> backup.type() == BackupType.FULL)
+            .map(Backup::finished)
+            .max(Comparator.naturalOrder()),
+        newest(periods(timeline), BackupSummary.MAX_PERIODS));
+  }
+
+  private static <T> List<T> newest(List<T> all, int count) {
+    return List.copyOf(all.subList(Math.max(0, all.size() - count), all.size()));
+  }
+}

@@ -1,0 +1,287 @@
+package dev.regent.agent.postgres.backup;
+
+import dev.regent.agent.postgres.layout.Layout;
+import dev.regent.agent.postgres.layout.PostgresSettings;
+import dev.regent.agent.postgres.layout.RolePasswords;
+import dev.regent.agent.process.Failure;
+import dev.regent.agent.sql.Quote;
+import dev.regent.protocol.backup.BackupType;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.DoubleConsumer;
+import java.util.stream.Collectors;
+
+/**
+ * Runs pgBackRest's commands on one repository, as PostgreSQL's user. Secrets reach it only through
+ * a configuration file in the run directory that no other user can read.
+ *
+ * <p>Thread-safe. Every method blocks, and an interrupt kills the program.
+ */
+public final class PgBackRest {
+  static final String PROGRAM = "pgbackrest";
+
+  private static final Duration QUERY_LIMIT = Duration.ofMinutes(10);
+
+  /** pgBackRest has time limits of its own for each read and write. */
+  private static final Duration COPY_LIMIT = Duration.ofDays(30);
+
+  private final PostgresSettings settings;
+  private final Repository repository;
+  private final Path config;
+  private final Duration limit;
+
+  private PgBackRest(
+      PostgresSettings settings, Repository repository, Path config, Duration limit) {
+    this.settings = settings;
+    this.repository = repository;
+    this.config = config;
+    this.limit = limit;
+  }
+
+  /** Configures the repository that this node archives into, from its next reload on. */
+  public static PgBackRest inForce(PostgresSettings settings, Repository repository)
+      throws BackupFailed {
+    Layout layout = Layout.of(settings);
+    PgBackRest tool = configured(settings, repository, layout.run().resolve("pgbackrest.conf"));
+    String command = tool.archiveCommand();
+    tool.write(layout.archiveSettings(), "archive_command = " + Quote.setting(command) + "\n");
+    tool.write(layout.repository(), repository.stored());
+    return tool;
+  }
+
+  /**
+   * An empty file is the placeholder of a reserved timeline. pgBackRest would let it replace the
+   * real history of a lost node's timeline, so it is archived only if the archive has none.
+   */
+  private String archiveCommand() {
+    String scratch = shell(List.of(settings.runDirectory().resolve("history").toString()));
+    return "test -s %%p || { %s %%f %s; s=$?; test $s = 1 || exit $s; }; exec %s %%p"
+        .formatted(shell(command("archive-get")), scratch, shell(command("archive-push")));
+  }
+
+  /** Configures a repository under another name, without archiving into it. */
+  public static PgBackRest beside(PostgresSettings settings, Repository repository, String name)
+      throws BackupFailed {
+    return configured(
+        settings, repository, settings.runDirectory().resolve("pgbackrest-" + name + ".conf"));
+  }
+
+  private static PgBackRest configured(PostgresSettings settings, Repository repository, Path file)
+      throws BackupFailed {
+    Map<String, String> global = repository.configuration();
+    global.putIfAbsent("compress-type", "zst");
+    global.put("log-level-file", "off");
+    global.put("log-level-console", "off");
+    global.put("log-level-stderr", "warn");
+    global.put("log-timestamp", "n");
+    global.put("lock-path", settings.runDirectory().resolve("pgbackrest-lock").toString());
+    global.put("spool-path", settings.runDirectory().resolve("pgbackrest-spool").toString());
+    Map<String, String> server = new TreeMap<>();
+    server.put("pg1-path", settings.dataDirectory().toString());
+    server.put("pg1-port", Integer.toString(settings.endpoint().port()));
+    server.put("pg1-user", RolePasswords.SUPERUSER_ROLE);
+    PgBackRest tool = new PgBackRest(settings, repository, file, QUERY_LIMIT);
+    tool.write(
+        file,
+        "# Written by Regent; change it with regent backup setup.\n[global]\n%s\n[%s]\n%s"
+            .formatted(Repository.lines(global), repository.stanza(), Repository.lines(server)));
+    return tool;
+  }
+
+  private void write(Path file, String text) throws BackupFailed {
+    try {
+      settings.files().makeDirectory(settings.runDirectory());
+      settings.files().writeIfDifferent(file, text);
+    } catch (IOException failed) {
+      throw new BackupFailed(Failure.describe(failed), failed);
+    }
+  }
+
+  /** Deletes the configuration that {@link #beside} wrote. */
+  public void discard() throws BackupFailed {
+    try {
+      settings.files().delete(config);
+    } catch (IOException failed) {
+      throw new BackupFailed(Failure.describe(failed), failed);
+    }
+  }
+
+  /** The same, but every command other than a backup or a restore has this time limit. */
+  public PgBackRest within(Duration shorter) {
+    return new PgBackRest(settings, repository, config, shorter);
+  }
+
+  public Repository repository() {
+    return repository;
+  }
+
+  /** Fails unless pgBackRest is installed and knows this major version of PostgreSQL. */
+  public void requireFit(int postgresMajor) throws BackupFailed {
+    Optional<String> misfit = PgBackRestVersion.installed(settings).misfit(postgresMajor);
+    if (misfit.isPresent()) {
+      throw new BackupFailed(misfit.get());
+    }
+  }
+
+  /** Creates the stanza unless it exists. The local server must be the primary. */
+  public void createStanza() throws BackupFailed {
+    text(command("stanza-create"));
+  }
+
+  /** Switches WAL on the primary, and waits until that segment is in the archive. */
+  public void check() throws BackupFailed {
+    text(command("check"));
+  }
+
+  /**
+   * Backs up the primary at a low CPU priority, and then expires what the retention does not need.
+   *
+   * @param progress receives the share that is copied, from 0 to 1
+   */
+  public void backup(BackupType type, Duration retention, DoubleConsumer progress)
+      throws BackupFailed {
+    List<String> command = new ArrayList<>(List.of("nice"));
+    command.addAll(
+        command(
+            "backup",
+            switch (type) {
+              case FULL -> "--type=full";
+              case DIFFERENTIAL -> "--type=diff";
+              case INCREMENTAL -> "--type=incr";
+            },
+            "--start-fast",
+            "--exclude=" + Layout.SIGNAL,
+            "--repo1-retention-full-type=time",
+            "--repo1-retention-full=" + retention.toDays()));
+    copy(command, progress);
+  }
+
+  /**
+   * Restores the files of a backup into an empty directory. The caller sets up recovery.
+   *
+   * @param progress receives the share that is copied, from 0 to 1
+   */
+  public void restore(
+      String label, Path directory, List<String> moreOptions, DoubleConsumer progress)
+      throws BackupFailed {
+    // Newer releases allow one restore for each lock directory.
+    Path lock = settings.runDirectory().resolve("pgbackrest-lock-" + directory.getFileName());
+    List<String> command =
+        command(
+            "restore",
+            "--type=none",
+            "--set=" + label,
+            "--pg1-path=" + directory,
+            "--lock-path=" + lock);
+    command.addAll(moreOptions);
+    copy(command, progress);
+  }
+
+  private void copy(List<String> command, DoubleConsumer progress) throws BackupFailed {
+    command.add("--log-level-console=detail");
+    run(
+        new PgBackRestProcess(settings, command, "", COPY_LIMIT),
+        PgBackRestProcess.progress(progress));
+  }
+
+  /** The {@code restore_command} for a server in {@code dataDirectory}. */
+  public String restoreCommand(Path dataDirectory) {
+    return shell(command("archive-get", "--pg1-path=" + dataDirectory)) + " %f \"%p\"";
+  }
+
+  /**
+   * Fetches a file from the archive, and returns whether it is there. pgBackRest compares the
+   * stanza with the control file in {@code dataDirectory}.
+   */
+  public boolean archiveGet(String walFile, Path to, Path dataDirectory) throws BackupFailed {
+    List<String> command =
+        command("archive-get", "--pg1-path=" + dataDirectory, walFile, to.toString());
+    var ended = process(command, "").run(PgBackRestProcess::text);
+    if (ended.status() > 1) {
+      throw new BackupFailed(PgBackRestErrors.explain(repository, ended.errors()));
+    }
+    return ended.status() == 0;
+  }
+
+  /** Archives a file. A history file replaces the one that the archive has. */
+  public void archivePush(Path file) throws BackupFailed {
+    text(command("archive-push", file.toString()));
+  }
+
+  /** The names in a directory. Like the paths below, it is relative to the repository. */
+  public List<String> list(String path) throws BackupFailed {
+    return text(path.isEmpty() ? command("repo-ls") : command("repo-ls", path)).lines().toList();
+  }
+
+  public String get(String path) throws BackupFailed {
+    return text(command("repo-get", path));
+  }
+
+  public void put(String path, String text) throws BackupFailed {
+    run(process(command("repo-put", path), text), PgBackRestProcess::text);
+  }
+
+  public void remove(String path) throws BackupFailed {
+    text(command("repo-rm", path));
+  }
+
+  /** Reads the stanza's backups. This is quick, because it does not list the archive. */
+  public StanzaInfo info() throws BackupFailed {
+    String json = text(command("info", "--output=json"));
+    try {
+      return StanzaInfo.parse(json);
+    } catch (BackupFailed unreadable) {
+      throw new BackupFailed(PgBackRestErrors.explain(repository, unreadable.reason()), unreadable);
+    }
+  }
+
+  /** Reads the backups, and lists the whole archive. */
+  public Catalog catalog() throws BackupFailed {
+    return new CatalogReader(this).read();
+  }
+
+  ArchiveListing listArchive(String directory, long segmentBytes) throws BackupFailed {
+    List<String> command = command("repo-ls", "--recurse", "--output=json", directory);
+    return run(process(command, ""), json -> ArchiveListing.read(json, segmentBytes));
+  }
+
+  /** The words of a command on this repository, for a caller that runs it itself. */
+  public List<String> command(String... arguments) {
+    List<String> words =
+        new ArrayList<>(List.of(PROGRAM, "--config=" + config, "--stanza=" + repository.stanza()));
+    words.addAll(List.of(arguments));
+    return words;
+  }
+
+  /** PostgreSQL replaces {@code %} sequences in a command, and then gives it to the shell. */
+  private static String shell(List<String> words) {
+    return words.stream()
+        .map(word -> word.matches("[\\w=/.-]+") ? word : "'" + word.replace("'", "'\\''") + "'")
+        .map(word -> word.replace("%", "%%"))
+        .collect(Collectors.joining(" "));
+  }
+
+  private PgBackRestProcess process(List<String> command, String input) {
+    return new PgBackRestProcess(settings, command, input, limit);
+  }
+
+  private String text(List<String> command) throws BackupFailed {
+    return run(process(command, ""), PgBackRestProcess::text);
+  }
+
+  private <T> T run(PgBackRestProcess process, PgBackRestProcess.Output<T> reader)
+      throws BackupFailed {
+    PgBackRestProcess.Ended<T> ended = process.run(reader);
+    String errors =
+        ended.errors().isBlank() ? "it ended with status " + ended.status() : ended.errors();
+    return ended
+        .output()
+        .orElseThrow(() -> new BackupFailed(PgBackRestErrors.explain(repository, errors)));
+  }
+}

@@ -1,0 +1,160 @@
+package dev.regent.agent.postgres.backup;
+
+import dev.regent.agent.os.Account;
+import dev.regent.agent.postgres.layout.Layout;
+import dev.regent.agent.postgres.layout.PostgresSettings;
+import dev.regent.agent.postgres.layout.Versions;
+import dev.regent.agent.postgres.process.ToolRunner;
+import dev.regent.agent.postgres.server.Sessions;
+import dev.regent.agent.process.Failure;
+import dev.regent.protocol.text.DurationFormat;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
+import java.util.function.DoubleConsumer;
+import java.util.regex.Pattern;
+
+/**
+ * One run of pgBackRest as PostgreSQL's user. Its process group is killed when the time limit
+ * passes or the calling thread is interrupted.
+ *
+ * @param command what {@link ToolRunner#builder} runs
+ * @param input the text on its standard input
+ */
+record PgBackRestProcess(
+    PostgresSettings settings, List<String> command, String input, Duration limit) {
+  private static final int MAX_OUTPUT_BYTES = 16 << 20;
+  private static final int ERROR_CHARACTERS = 8192;
+  private static final int NOT_FOUND = 127;
+  private static final Pattern PERCENT = Pattern.compile("B, (\\d{1,3}(?:\\.\\d+)?)%\\)");
+
+  /** No setting of the database may end or block pgBackRest's session. */
+  private static final String SESSION_OPTIONS =
+      "-c statement_timeout=0 -c lock_timeout=0 -c synchronous_commit=local -c role=none"
+          + " -c search_path=pg_catalog -c default_transaction_read_only=off"
+          + " -c session_preload_libraries= -c local_preload_libraries=";
+
+  /** Consumes standard output while the program runs. */
+  interface Output<T> {
+    T read(InputStream stream) throws IOException;
+  }
+
+  /** How the program ended, with the end of its standard error. */
+  record Ended<T>(int status, Optional<T> output, String errors) {}
+
+  static String text(InputStream stream) throws IOException {
+    byte[] bytes = stream.readNBytes(MAX_OUTPUT_BYTES + 1);
+    if (bytes.length > MAX_OUTPUT_BYTES) {
+      throw new IOException("the output exceeds %d MB".formatted(MAX_OUTPUT_BYTES >> 20));
+    }
+    return new String(bytes, StandardCharsets.UTF_8);
+  }
+
+  /** Passes on the share, from 0 to 1, that the log line of each copied file states. */
+  static Output<String> progress(DoubleConsumer listener) {
+    return stream ->
+        tail(
+            stream,
+            chunk ->
+                PERCENT
+                    .matcher(chunk)
+                    .results()
+                    .forEach(found -> listener.accept(Double.parseDouble(found.group(1)) / 100)));
+  }
+
+  private static String tail(InputStream stream, Consumer<String> chunks) throws IOException {
+    String tail = "";
+    byte[] buffer = new byte[ERROR_CHARACTERS];
+    for (int count = stream.read(buffer); count >= 0; count = stream.read(buffer)) {
+      String chunk = new String(buffer, 0, count, StandardCharsets.UTF_8);
+      chunks.accept(chunk);
+      tail += chunk;
+      tail = tail.substring(Math.max(0, tail.length() - ERROR_CHARACTERS));
+    }
+    return tail;
+  }
+
+  <T> Ended<T> run(Output<T> reader) throws BackupFailed {
+    try {
+      Account account = settings.account();
+      Process process = builder().start();
+      try {
+        return await(process, reader);
+      } finally {
+        if (process.isAlive()) {
+          account.killGroup(process.pid());
+        }
+      }
+    } catch (IOException failed) {
+      throw new BackupFailed("cannot run pgBackRest: " + Failure.describe(failed), failed);
+    } catch (ExecutionException failed) {
+      String why = failed.getCause() instanceof IOException cause ? Failure.describe(cause) : "";
+      throw new BackupFailed("cannot read pgBackRest's output: " + why, failed);
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+      throw new BackupFailed("pgBackRest was canceled", stop);
+    }
+  }
+
+  private <T> Ended<T> await(Process process, Output<T> reader)
+      throws BackupFailed, InterruptedException, ExecutionException {
+    FutureTask<T> output = reading(process.getInputStream(), reader);
+    FutureTask<String> errors = reading(process.getErrorStream(), in -> tail(in, _ -> {}));
+    Thread.ofPlatform().daemon().name("pgbackrest-input").start(() -> feed(process));
+    if (!process.waitFor(limit)) {
+      throw new BackupFailed(
+          "the repository cannot be reached: pgBackRest did not finish within "
+              + DurationFormat.of(limit));
+    }
+    if (process.exitValue() == NOT_FOUND) {
+      throw new BackupFailed("pgBackRest is not installed; install the package pgbackrest");
+    }
+    Optional<T> read = process.exitValue() == 0 ? Optional.of(output.get()) : Optional.empty();
+    return new Ended<>(process.exitValue(), read, errors.get());
+  }
+
+  private void feed(Process process) {
+    try (OutputStream stdin = process.getOutputStream()) {
+      stdin.write(input.getBytes(StandardCharsets.UTF_8));
+    } catch (IOException endedEarly) {
+      // Its exit status and standard error say why.
+    }
+  }
+
+  private static <T> FutureTask<T> reading(InputStream stream, Output<T> reader) {
+    FutureTask<T> task =
+        new FutureTask<>(() -> {
+          try (stream) {
+            return reader.read(stream);
+          }
+        });
+    Thread.ofPlatform().daemon().name("pgbackrest-output").start(task);
+    return task;
+  }
+
+  /** pgBackRest logs in as Regent's agent does: over TCP, with the password from the passfile. */
+  private ProcessBuilder builder() throws IOException {
+    ProcessBuilder builder = new ToolRunner(settings, settings.files()).builder(command);
+    Map<String, String> environment = builder.environment();
+    environment.put("PGHOST", new Sessions(settings).own().host());
+    environment.put("PGPASSFILE", Layout.of(settings).passfile().toString());
+    environment.put("PGOPTIONS", SESSION_OPTIONS + versionOptions());
+    environment.put("PGSSLMODE", "disable");
+    environment.put("PGGSSENCMODE", "disable");
+    return builder.redirectErrorStream(false);
+  }
+
+  private String versionOptions() {
+    int major = Versions.of(Layout.of(settings));
+    return (major >= 14 ? " -c idle_session_timeout=0" : "")
+        + (major >= 17 ? " -c transaction_timeout=0 -c event_triggers=off" : "");
+  }
+}

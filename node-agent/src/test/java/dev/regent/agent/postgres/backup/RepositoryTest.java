@@ -1,0 +1,90 @@
+package dev.regent.agent.postgres.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RepositoryTest {
+  private static final String S3 =
+      """
+      [global]
+      # The test's own server.
+      repo1-s3-endpoint = s3.invalid
+      repo1-s3-region=here
+      repo1-s3-key=the-key
+      repo1-s3-key-secret=hush=hush
+      repo1-cipher-pass=open sesame
+      """;
+
+  @Test
+  void anS3AddressBecomesPgBackRestsOptionsAndShowsNoSecret() throws BackupFailed {
+    Repository repository = Repository.of("s3://backups/eu/orders/", "orders", S3);
+
+    assertThat(repository.configuration())
+        .containsEntry("repo1-s3-bucket", "backups")
+        .containsEntry("repo1-path", "/eu/orders")
+        .containsEntry("repo1-s3-key-secret", "hush=hush")
+        .containsEntry("repo1-cipher-type", "aes-256-cbc");
+    assertThat(repository).hasToString("s3://backups/eu/orders (stanza orders)");
+    assertThat(PgBackRestErrors.explain(repository, "ERROR: [039]: the-key, open sesame"))
+        .isEqualTo("pgBackRest reports: ***, ***");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          backups            | a     | ''                         | an absolute directory
+          /mnt/../etc        | a     | ''                         | an absolute directory
+          s3://k:hush@b/c    | a     | ''                         | without spaces, quotes or keys
+          /mnt               | a/b   | ''                         | the stanza must have
+          s3://backups       | a     | repo1-s3-key=hush          | needs repo1-s3-endpoint
+          /mnt               | a     | hush                       | line 1 of the options is not
+          /mnt               | a     | hush=hush                  | line 1 of the options sets
+          /mnt               | a     | archive-push-queue-max=1GB | does not support
+          /mnt               | a     | repo1-cipher-type=aes      | needs repo1-cipher-pass
+          """)
+  void badInputIsRefusedWithoutQuotingASecret(
+      String place, String stanza, String options, String expected) {
+    assertThatThrownBy(() -> Repository.of(place, stanza, options))
+        .hasMessageContaining(expected)
+        .hasMessageNotContaining("hush");
+  }
+
+  @Test
+  void theStoreIsPrivateAndKeepsTheKeysThatItReplaces(@TempDir Path state)
+      throws BackupFailed, IOException {
+    RepositoryStore store = new RepositoryStore(state);
+    Repository first = Repository.of("s3://backups", "orders", S3);
+    Repository second = Repository.of("/mnt/backups", "orders", "");
+    store.makeCurrent(first);
+    store.stage(second);
+    assertThat(store.current()).contains(first);
+
+    store.makeCurrent(second);
+
+    assertThat(store.current()).contains(second);
+    assertThat(store.staged()).isEmpty();
+    Path kept = state.resolve("repository." + first.id());
+    assertThat(Repository.fromStored(Files.readString(kept))).isEqualTo(first);
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(kept)))
+        .isEqualTo("rw-------");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2.45, 15, true", "2.45, 17, false", "2.45, 18, false", "2.55.1, 18, true"})
+  void aReleaseFitsOnlyThePostgreSqlThatItKnows(String release, int postgres, boolean fits)
+      throws BackupFailed {
+    assertThat(PgBackRestVersion.parse("pgBackRest " + release).misfit(postgres).isEmpty())
+        .isEqualTo(fits);
+  }
+}

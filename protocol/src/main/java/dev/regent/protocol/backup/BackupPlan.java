@@ -1,0 +1,15 @@
+package dev.regent.protocol.backup;
+
+/**
+ * Where backups go, and when they are taken.
+ *
+ * @param id names the file in which each data node keeps the repository's address and secrets
+ * @param place for display only; a data node uses the address in its own file
+ * @param stanza pgBackRest's name for this database cluster in the repository
+ */
+public record BackupPlan(String id, String place, String stanza, BackupSchedule schedule) {
+  /** Returns whether both plans name the same backups, perhaps with other keys. */
+  public boolean hasRepositoryOf(BackupPlan other) {
+    return place.equals(other.place) && stanza.equals(other.stanza);
+  }
+}

@@ -1,0 +1,53 @@
+package dev.regent.protocol.backup;
+
+import dev.regent.protocol.text.Limit;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What the primary last found in the repository. It is short because every entry carries it.
+ *
+ * @param count the backups from which the cluster's present history can be restored
+ * @param recent the newest of them, oldest first
+ * @param newestFull when the newest full backup finished
+ * @param periods the newest periods, oldest first
+ */
+public record BackupSummary(
+    int count,
+    @Limit(items = MAX_RECENT) List<Finished> recent,
+    Optional<Instant> newestFull,
+    @Limit(items = MAX_PERIODS) List<RestorablePeriod> periods) {
+  public static final int MAX_RECENT = 21;
+  public static final int MAX_PERIODS = 6;
+
+  /** One backup, and when it finished. */
+  public record Finished(BackupType type, Instant at) {}
+
+  /** When the newest backup finished. */
+  public Optional<Instant> newest() {
+    return recent.isEmpty() ? Optional.empty() : Optional.of(recent.getLast().at());
+  }
+
+  /** The period that reaches the end of the archive, and so grows with it. */
+  public Optional<RestorablePeriod> openPeriod() {
+    return periods.stream().filter(period -> period.missing().isEmpty()).findFirst();
+  }
+
+  /** The first missing WAL segment of each gap. */
+  public List<String> gaps() {
+    return periods.stream().flatMap(period -> period.missing().stream()).toList();
+  }
+
+  /** Returns whether the two differ in nothing but the WAL that was archived in between. */
+  public boolean saysTheSameAs(BackupSummary other) {
+    return count == other.count
+        && recent.equals(other.recent)
+        && gaps().equals(other.gaps())
+        && starts().equals(other.starts());
+  }
+
+  private List<Instant> starts() {
+    return periods.stream().map(RestorablePeriod::from).toList();
+  }
+}

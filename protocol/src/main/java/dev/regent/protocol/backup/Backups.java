@@ -1,0 +1,43 @@
+package dev.regent.protocol.backup;
+
+import dev.regent.protocol.Revision;
+import java.util.Optional;
+
+/**
+ * The backups of a database cluster.
+ *
+ * @param order the backup to be taken; it names no node, so it passes to each new primary
+ * @param last how the last order ended
+ * @param summary absent until a primary has read the repository
+ */
+public record Backups(
+    BackupPlan plan,
+    Optional<Order> order,
+    Optional<BackupResult> last,
+    Optional<BackupSummary> summary) {
+
+  /** A backup that the entry {@code id} ordered. */
+  public record Order(Revision id, BackupType type) {}
+
+  public Backups with(BackupPlan next) {
+    return new Backups(next, order, last, summary);
+  }
+
+  public Backups with(Order next) {
+    return new Backups(plan, Optional.of(next), last, summary);
+  }
+
+  /** The state after the order has ended. */
+  public Backups with(BackupResult result) {
+    return new Backups(plan, Optional.empty(), Optional.of(result), summary);
+  }
+
+  public Backups with(BackupSummary next) {
+    return new Backups(plan, order, last, Optional.of(next));
+  }
+
+  /** Returns whether that order is still to be carried out. */
+  public boolean isOrdered(Revision id) {
+    return order.filter(open -> open.id().equals(id)).isPresent();
+  }
+}

@@ -1,0 +1,45 @@
+package dev.regent.protocol.state;
+
+import dev.regent.protocol.Invariants;
+import dev.regent.protocol.Revision;
+import dev.regent.protocol.backup.BackupPlan;
+import dev.regent.protocol.backup.BackupType;
+import dev.regent.protocol.backup.Backups;
+import dev.regent.protocol.event.LedgerEvent;
+import java.util.Optional;
+
+/** How the state of the backups changes. These events change nothing else. */
+final class BackupChange {
+  private BackupChange() {}
+
+  static DatabaseState changed(
+      DatabaseState state, Revision revision, LedgerEvent.OfBackups event) {
+    return state.with(
+        switch (event) {
+          case LedgerEvent.BackupsConfigured(var plan, var _) -> configured(state, revision, plan);
+          case LedgerEvent.BackupOrdered(var type, var _) ->
+              existing(state).with(new Backups.Order(revision, type));
+          case LedgerEvent.BackupEnded(var result) -> {
+            Invariants.require(
+                existing(state).isOrdered(result.order()), "only the ordered backup ends");
+            yield existing(state).with(result);
+          }
+          case LedgerEvent.RepositoryRead(var summary, var _) -> existing(state).with(summary);
+        });
+  }
+
+  /** A new repository begins with a full backup. */
+  private static Backups configured(DatabaseState state, Revision revision, BackupPlan plan) {
+    Backups.Order first = new Backups.Order(revision, BackupType.FULL);
+    return state
+        .backups()
+        .filter(before -> before.plan().hasRepositoryOf(plan))
+        .map(before -> before.with(plan))
+        .orElseGet(() -> new Backups(plan, Optional.of(first), Optional.empty(), Optional.empty()));
+  }
+
+  private static Backups existing(DatabaseState state) {
+    Invariants.require(state.backups().isPresent(), "backups are configured first");
+    return state.backups().orElseThrow();
+  }
+}
