@@ -3,7 +3,6 @@ package dev.regent.protocol;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.regent.protocol.backup.BackupPlan;
-import dev.regent.protocol.backup.BackupResult;
 import dev.regent.protocol.backup.BackupSummary;
 import dev.regent.protocol.backup.BackupType;
 import dev.regent.protocol.text.Limit;

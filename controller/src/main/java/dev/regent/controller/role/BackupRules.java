@@ -3,9 +3,9 @@ package dev.regent.controller.role;
 import dev.regent.controller.role.CommandRules.Verdict;
 import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.Command;
-import dev.regent.protocol.backup.Backups;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.message.CommandResult.Kind;
+import dev.regent.protocol.state.Backups;
 import java.util.Optional;
 import java.util.function.Predicate;
 

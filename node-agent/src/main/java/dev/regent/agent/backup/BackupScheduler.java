@@ -1,10 +1,10 @@
 package dev.regent.agent.backup;
 
-import dev.regent.protocol.backup.BackupResult;
+import dev.regent.protocol.BackupResult;
 import dev.regent.protocol.backup.BackupSchedule;
 import dev.regent.protocol.backup.BackupSummary;
 import dev.regent.protocol.backup.BackupType;
-import dev.regent.protocol.backup.Backups;
+import dev.regent.protocol.state.Backups;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

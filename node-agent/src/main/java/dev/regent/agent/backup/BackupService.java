@@ -10,14 +10,14 @@ import dev.regent.controller.http.backup.BackupListView;
 import dev.regent.controller.http.backup.BackupsView;
 import dev.regent.controller.http.backup.RepositoryCheck;
 import dev.regent.controller.task.Periodic;
+import dev.regent.protocol.BackupResult;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.TimelineId;
-import dev.regent.protocol.backup.BackupResult;
 import dev.regent.protocol.backup.BackupSummary;
-import dev.regent.protocol.backup.Backups;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.report.PostgresView;
 import dev.regent.protocol.report.WarningCode;
+import dev.regent.protocol.state.Backups;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;
 import dev.regent.protocol.state.Promotion;
@@ -94,7 +94,9 @@ public final class BackupService implements BackupAccess, AutoCloseable {
     }
     server
         .warnings()
-        .set(WarningCode.BACKUP, unusable.or(catalogs::trouble).or(() -> run.flatMap(BackupRun::obstacle)));
+        .set(
+            WarningCode.BACKUP,
+            unusable.or(catalogs::trouble).or(() -> run.flatMap(BackupRun::obstacle)));
   }
 
   /** In a pause the ledger names no primary, and the writable server takes the backups. */

@@ -2,6 +2,7 @@ package dev.regent.protocol.event;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import dev.regent.protocol.BackupResult;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.FormationId;
 import dev.regent.protocol.HookResult;
@@ -23,7 +24,6 @@ import dev.regent.protocol.Token;
 import dev.regent.protocol.Voter;
 import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.backup.BackupPlan;
-import dev.regent.protocol.backup.BackupResult;
 import dev.regent.protocol.backup.BackupSummary;
 import dev.regent.protocol.backup.BackupType;
 import dev.regent.protocol.text.Limit;

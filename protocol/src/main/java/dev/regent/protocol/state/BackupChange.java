@@ -4,7 +4,6 @@ import dev.regent.protocol.Invariants;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.backup.BackupPlan;
 import dev.regent.protocol.backup.BackupType;
-import dev.regent.protocol.backup.Backups;
 import dev.regent.protocol.event.LedgerEvent;
 import java.util.Optional;
 

@@ -13,7 +13,6 @@ import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.TimelineId;
-import dev.regent.protocol.backup.Backups;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

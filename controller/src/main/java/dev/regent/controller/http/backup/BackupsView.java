@@ -1,11 +1,11 @@
 package dev.regent.controller.http.backup;
 
+import dev.regent.protocol.BackupResult;
 import dev.regent.protocol.backup.BackupPlan;
-import dev.regent.protocol.backup.BackupResult;
 import dev.regent.protocol.backup.BackupSummary;
 import dev.regent.protocol.backup.BackupType;
-import dev.regent.protocol.backup.Backups;
 import dev.regent.protocol.backup.RestorablePeriod;
+import dev.regent.protocol.state.Backups;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

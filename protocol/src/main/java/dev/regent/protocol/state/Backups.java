@@ -1,6 +1,10 @@
-package dev.regent.protocol.backup;
+package dev.regent.protocol.state;
 
+import dev.regent.protocol.BackupResult;
 import dev.regent.protocol.Revision;
+import dev.regent.protocol.backup.BackupPlan;
+import dev.regent.protocol.backup.BackupSummary;
+import dev.regent.protocol.backup.BackupType;
 import java.util.Optional;
 
 /**

@@ -1,7 +1,5 @@
-package dev.regent.protocol.backup;
+package dev.regent.protocol;
 
-import dev.regent.protocol.NodeId;
-import dev.regent.protocol.Revision;
 import dev.regent.protocol.text.Limit;
 import java.time.Instant;
 import java.util.Optional;
