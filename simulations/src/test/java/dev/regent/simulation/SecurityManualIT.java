@@ -2,8 +2,11 @@ package dev.regent.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.nio.file.Path;
+import dev.regent.simulation.harness.os.Shell;
+import dev.regent.simulation.suite.OrderedSteps;
+import dev.regent.simulation.systemd.Packages;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,10 +20,11 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 class SecurityManualIT {
   @Test
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
-  void eachProcedureDoesWhatTheManualSays() throws IOException, InterruptedException {
-    String made = PackageTest.run(PackageTest.ROOT.resolve("regent").toString(), "package", "deb");
-    Path script = PackageTest.ROOT.resolve("node-agent/src/package/try-security");
+  void eachProcedureDoesWhatTheManualSays() {
+    String script = OrderedSteps.ROOT.resolve("node-agent/src/package/try-security").toString();
+    List<String> command = List.of(script, Packages.current().toString());
 
-    assertThat(PackageTest.run(script.toString(), made)).contains("all is as the manual says");
+    assertThat(Shell.run(script, command, "", Duration.ofMinutes(30)))
+        .contains("all is as the manual says");
   }
 }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The Debian packages that the suite installs. A system property can name a ready one. */
-final class Packages {
+public final class Packages {
   static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
   /** The commit of release 0.2.0. */
@@ -18,7 +18,7 @@ final class Packages {
   private Packages() {}
 
   /** Returns the package of this checkout, or {@code regent.package}. */
-  static Path current() {
+  public static Path current() {
     return named("regent.package").orElseGet(() -> build(ROOT, "1"));
   }
 

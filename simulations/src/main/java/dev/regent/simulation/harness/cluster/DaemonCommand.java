@@ -77,6 +77,11 @@ public record DaemonCommand(String classPath, Optional<String> archive) implemen
         .start();
   }
 
+  /** Returns the words that run Regent's command line; its arguments follow them. */
+  public List<String> commandLine() {
+    return of(Optional.empty(), List.of(), List.of(MAIN));
+  }
+
   /** Main class and arguments of a daemon. */
   public static List<String> daemon(Path configuration) {
     return List.of(MAIN, "node", "--config", configuration.toString());

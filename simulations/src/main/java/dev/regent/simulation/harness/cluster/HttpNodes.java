@@ -19,10 +19,10 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.StreamSupport;
 import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLSocketFactory;
 
 /** Regent's HTTP API as the demo uses it (docs/http-api.md). Asks each node, never waits long. */
 public final class HttpNodes {
-  private static final String DATABASE = "/api/v1/databases/" + ClusterPlan.DATABASE;
   private static final ObjectMapper MAPPER = new ObjectMapper();
   private static final int CONNECT_MILLIS = 300;
   private static final int SILENT_MILLIS = 1500;
@@ -32,24 +32,35 @@ public final class HttpNodes {
   private static final int COMMAND_MILLIS = 10_000;
 
   private final List<URI> nodes;
-  private final NodeKeys keys;
+  private final String database;
+  private final Tls tls;
 
   public HttpNodes(ClusterPlan plan) {
-    this.nodes = plan.urls();
-    this.keys = new NodeKeys(plan);
+    this(plan.urls(), ClusterPlan.DATABASE, new NodeKeys(plan)::way);
+  }
+
+  public HttpNodes(List<URI> nodes, String database, Tls tls) {
+    this.nodes = List.copyOf(nodes);
+    this.database = "/api/v1/databases/" + database;
+    this.tls = tls;
+  }
+
+  /** Makes the sockets for a node whose URL starts with {@code https}. */
+  public interface Tls {
+    SSLSocketFactory socketsTo(URI node) throws IOException;
   }
 
   /** Whether a node answers at all: then its daemon is ready. */
-  boolean isAnswering(URI node) {
+  public boolean isAnswering(URI node) {
     return get(node, "/api/v1/databases").isPresent();
   }
 
   /** The leader's own word if it can be had: only it hears all nodes. */
-  Optional<ClusterStatus> status() {
+  public Optional<ClusterStatus> status() {
     Optional<ClusterStatus> best = Optional.empty();
     for (URI node : nodes) {
       Optional<JsonNode> answer =
-          get(node, DATABASE).filter(json -> json.path("quorum").asBoolean());
+          get(node, database).filter(json -> json.path("quorum").asBoolean());
       if (answer.isPresent()) {
         ClusterStatus status = status(answer.get());
         if (isLeaders(answer.get())) {
@@ -102,7 +113,7 @@ public final class HttpNodes {
   }
 
   /** Any node takes a command; the next one is asked only when one is not there at all. */
-  CommandAnswer switchover(NodeId target) {
+  public CommandAnswer switchover(NodeId target) {
     CommandAnswer last = new CommandAnswer(0, "no node answered");
     for (URI node : nodes) {
       if (isAnswering(node)) {
@@ -120,16 +131,16 @@ public final class HttpNodes {
     ObjectNode body = MAPPER.valueToTree(fields);
     body.putIfAbsent("by", body.textNode("drill"));
     try {
-      return post(node.resolve(DATABASE + "/" + command), body.toString());
+      return post(node.resolve(database + "/" + command), body.toString());
     } catch (IOException noAnswer) {
       return new CommandAnswer(0, "%s did not answer: %s".formatted(node, noAnswer.getMessage()));
     }
   }
 
   /** A line for each transition, oldest first. */
-  List<String> history(URI node) {
+  public List<String> history(URI node) {
     List<String> lines = new ArrayList<>();
-    get(node, DATABASE + "/history?limit=100")
+    get(node, database + "/history?limit=100")
         .orElse(MissingNode.getInstance())
         .path("entries")
         .forEach(entry ->
@@ -179,7 +190,7 @@ public final class HttpNodes {
   private HttpURLConnection open(URI uri, int readMillis) throws IOException {
     HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection();
     if (connection instanceof HttpsURLConnection secured) {
-      secured.setSSLSocketFactory(keys.way(uri));
+      secured.setSSLSocketFactory(tls.socketsTo(uri));
       // A node is known by its key.
       secured.setHostnameVerifier((host, session) -> true);
     }

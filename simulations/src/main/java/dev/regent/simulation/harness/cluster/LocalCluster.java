@@ -4,7 +4,6 @@ import dev.regent.protocol.NodeId;
 import dev.regent.simulation.harness.control.ClusterStatus;
 import dev.regent.simulation.harness.control.CommandAnswer;
 import dev.regent.simulation.harness.control.NodeControl;
-import dev.regent.simulation.harness.control.RunningCluster;
 import dev.regent.simulation.harness.control.Signals;
 import dev.regent.simulation.harness.control.Timings;
 import dev.regent.simulation.harness.os.Await;
@@ -29,7 +28,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** Running nodes. Closing it ends all their processes, however they are. */
-public final class LocalCluster implements RunningCluster, AutoCloseable {
+public final class LocalCluster implements ManagedCluster, AutoCloseable {
   private static final Duration READY_LIMIT = Duration.ofMinutes(3);
 
   private static final Duration STOP_LIMIT = Duration.ofSeconds(30);
@@ -298,7 +297,12 @@ public final class LocalCluster implements RunningCluster, AutoCloseable {
     return http.switchover(target);
   }
 
-  /** Gives a command to that node and to no other; it hands it to the leader. */
+  @Override
+  public Optional<ClusterDirectory> directory() {
+    return Optional.of(plan.place());
+  }
+
+  @Override
   public CommandAnswer ask(NodeId node, String command, Map<String, Object> fields) {
     return http.ask(plan.api(plan.node(node)), command, fields);
   }

@@ -27,13 +27,16 @@ public final class Disks {
   /** Before anything of a node is written. */
   static void mount(ClusterDirectory place, List<NodeId> nodes) throws IOException {
     for (NodeId node : nodes) {
-      Path directory = place.files(node.name()).directory();
-      Files.createDirectories(directory);
-      Shell.run(
-          Topology.words(
-              "mount -t tmpfs -o size=%dm,mode=0755 %s %s"
-                  .formatted(MEGABYTES, SOURCE, directory)));
+      mount(place.files(node.name()).directory(), MEGABYTES);
     }
+  }
+
+  /** Makes a directory a disk of this size. Closing the launcher that uses it unmounts it. */
+  public static void mount(Path directory, int megabytes) throws IOException {
+    Files.createDirectories(directory);
+    Shell.run(
+        Topology.words(
+            "mount -t tmpfs -o size=%dm,mode=0755 %s %s".formatted(megabytes, SOURCE, directory)));
   }
 
   /**
@@ -73,10 +76,12 @@ public final class Disks {
   }
 
   private static void thawUnder(Path directory) {
+    mountsUnder(directory).forEach(Disks::thaw);
+  }
+
+  private static List<String> mountsUnder(Path directory) {
     try {
-      for (String mount : under(directory, Files.readAllLines(MOUNTS))) {
-        thaw(mount);
-      }
+      return under(directory, Files.readAllLines(MOUNTS));
     } catch (IOException unreadable) {
       throw new DrillFailed("cannot read " + MOUNTS, unreadable);
     }
@@ -91,10 +96,8 @@ public final class Disks {
   }
 
   /** All that are under a directory, those of a lab that crashed too. */
-  static void unmount(Path root) throws IOException {
-    for (String mount : under(root, Files.readAllLines(MOUNTS))) {
-      Shell.run(List.of("umount", mount));
-    }
+  static void unmount(Path root) {
+    mountsUnder(root).forEach(mount -> Shell.run(List.of("umount", mount)));
   }
 
   /** The places in a table of mounts that a lab made under a directory. */

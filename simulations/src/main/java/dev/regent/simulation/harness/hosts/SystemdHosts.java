@@ -1,12 +1,9 @@
 package dev.regent.simulation.harness.hosts;
 
-import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
+import dev.regent.simulation.harness.control.Signals;
 import dev.regent.simulation.harness.os.Await;
 import dev.regent.simulation.harness.os.CannotStart;
-import dev.regent.simulation.harness.os.DrillFailed;
-import dev.regent.simulation.harness.os.NetworkNamespaces;
-import dev.regent.simulation.harness.os.ProbeClock;
 import dev.regent.simulation.harness.os.Shell;
 import dev.regent.simulation.harness.os.ShutdownHook;
 import java.io.File;
@@ -19,9 +16,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 
 /**
@@ -31,10 +28,7 @@ import java.util.function.Consumer;
  * HostImage}. The network has no route to anywhere else. All machines share this machine's kernel,
  * so a power cut kills their processes but does not empty the page cache.
  */
-public final class SystemdHosts implements AutoCloseable {
-  private static final Duration LIMIT = Duration.ofMinutes(10);
-  private static final Duration POLL = Duration.ofMillis(250);
-
+public final class SystemdHosts implements Launcher {
   /** Drops the capabilities with which a machine could affect the shared kernel. */
   private static final String CONFINED =
       "setpriv --bounding-set=-sys_time,-sys_module,-sys_rawio,-mknod,-syslog,-wake_alarm,"
@@ -137,7 +131,13 @@ public final class SystemdHosts implements AutoCloseable {
     Files.createSymbolicLink(wanted.resolve("link.service"), Path.of("../link.service"));
   }
 
+  @Override
+  public Network network() {
+    return network;
+  }
+
   /** Starts a machine that is off, and waits until systemd accepts commands. */
+  @Override
   public void powerOn(NodeId node) throws IOException {
     start(node);
     awaitBoot(node);
@@ -167,7 +167,7 @@ public final class SystemdHosts implements AutoCloseable {
   private void awaitBoot(NodeId node) throws IOException {
     // Until systemd has moved there, the machine's root may still be this machine's.
     Path scope = group(node).resolve("init.scope");
-    Await.holds(LIMIT, () -> Files.exists(scope) || !machine(node).isAlive());
+    Await.holds(COMMAND_LIMIT, () -> Files.exists(scope) || !machine(node).isAlive());
     if (!Files.exists(scope)) {
       throw new CannotStart("%s did not boot: %s".formatted(node, Files.readString(console(node))));
     }
@@ -178,7 +178,7 @@ public final class SystemdHosts implements AutoCloseable {
   public void reboot(List<NodeId> nodes) throws IOException {
     // The command may be killed by the shutdown that it starts, so the signal is sent instead.
     List<String> command = new ArrayList<>(List.of("bash", "-c", "kill -s RTMIN+5 \"$@\"", "kill"));
-    nodes.forEach(node -> command.add(Long.toString(init(node).pid())));
+    nodes.forEach(node -> command.add(Long.toString(runningInit(node))));
     Shell.run(command);
     nodes.forEach(this::awaitOff);
     for (NodeId node : nodes) {
@@ -192,63 +192,44 @@ public final class SystemdHosts implements AutoCloseable {
   /** Cuts a machine's power: it falls silent, and then all its processes are killed. */
   public void cutPower(NodeId node) {
     network.setCarrier(node.name(), false);
-    init(node).destroyForcibly();
+    Signals.kill(runningInit(node));
     awaitOff(node);
   }
 
   private void awaitOff(NodeId node) {
-    Await.until(LIMIT, node + " is off", () -> !machine(node).isAlive());
+    Await.until(COMMAND_LIMIT, node + " is off", () -> !machine(node).isAlive());
   }
 
-  /** Runs a shell command as root on a machine, and returns its output. It must succeed. */
-  public String run(NodeId node, String command) {
-    return run(node, command, "");
-  }
-
-  /** Runs a shell command with this standard input. */
-  public String run(NodeId node, String command, String input) {
+  @Override
+  public List<String> shell(NodeId node) {
     List<String> words = new ArrayList<>(List.of("sh", "-c", IN_GROUP, group(node) + "/shell"));
-    words.addAll(Topology.words("nsenter -m -u -i -n -p -C -t " + init(node).pid()));
+    words.addAll(Topology.words("nsenter -m -u -i -n -p -C -t " + runningInit(node)));
     words.addAll(Topology.words(CONFINED + " env -i -C /root HOME=/root USER=root LANG=C.UTF-8"));
-    words.addAll(List.of("PATH=/usr/sbin:/usr/bin", "bash", "-c", command));
-    return Shell.run("%s on %s".formatted(command, node), words, input, LIMIT);
-  }
-
-  /** Repeats a shell command until it succeeds, and returns its output. */
-  public String await(NodeId node, String command) {
-    MonotonicTime end = ProbeClock.now().plus(LIMIT.dividedBy(2));
-    while (true) {
-      try {
-        return run(node, command);
-      } catch (DrillFailed failed) {
-        if (ProbeClock.now().isAtLeast(end) || Thread.currentThread().isInterrupted()) {
-          throw failed;
-        }
-        Await.pass(POLL);
-      }
-    }
+    words.addAll(List.of("PATH=/usr/sbin:/usr/bin", "bash", "-c"));
+    return words;
   }
 
   /** Copies a file into root's home directory on a machine. */
   public void copy(Path file, NodeId node, String name) throws IOException {
-    Path home = Path.of("/proc", Long.toString(init(node).pid()), "root", "root");
-    Files.copy(file, home.resolve(name), StandardCopyOption.REPLACE_EXISTING);
+    Files.copy(file, file(node, "/root/" + name), StandardCopyOption.REPLACE_EXISTING);
   }
 
-  /** Returns a factory of threads whose sockets are on a machine or a client of the topology. */
-  public ThreadFactory threads(String host) {
-    return NetworkNamespaces.threads(network.topology().namespace(host));
+  @Override
+  public String recentLogs(NodeId node) {
+    return attempt(node, "journalctl -q -o cat -u regent -n 60; tail -n 20 /var/log/regent/*.log")
+        .output();
+  }
+
+  @Override
+  public Optional<Long> init(NodeId node) {
+    return Optional.ofNullable(machines.get(node))
+        .filter(Process::isAlive)
+        .flatMap(machine -> machine.children().findFirst())
+        .map(ProcessHandle::pid);
   }
 
   private Process machine(NodeId node) {
     return Objects.requireNonNull(machines.get(node));
-  }
-
-  private ProcessHandle init(NodeId node) {
-    return machine(node)
-        .children()
-        .findFirst()
-        .orElseThrow(() -> new DrillFailed(node + " is off"));
   }
 
   private Path group(NodeId node) {
@@ -278,5 +259,6 @@ public final class SystemdHosts implements AutoCloseable {
   public void close() {
     hook.close();
     remove();
+    Disks.unmount(directory);
   }
 }

@@ -5,11 +5,13 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Looks again and again until something is so: the cell is other processes, which cannot call. */
 public final class Await {
   private static final Duration PACE = Duration.ofMillis(20);
+  private static final Duration SLOW_PACE = Duration.ofMillis(250);
 
   private Await() {}
 
@@ -41,6 +43,28 @@ public final class Await {
         throw new DrillFailed("not within %d s: %s".formatted(limit.toSeconds(), what));
       }
       LockSupport.parkNanos(PACE.toNanos());
+    }
+  }
+
+  /**
+   * Repeats an expensive attempt, with pauses, until its result is the wanted one.
+   *
+   * @throws DrillFailed with the last result, when the limit is over
+   */
+  public static <T> T result(
+      Duration limit, String what, Supplier<T> attempt, Predicate<T> wanted) {
+    MonotonicTime end = ProbeClock.now().plus(limit);
+    while (true) {
+      T result = attempt.get();
+      if (wanted.test(result)) {
+        return result;
+      }
+      if (ProbeClock.now().isAtLeast(end) || Thread.currentThread().isInterrupted()) {
+        throw new DrillFailed(
+            "not within %d s: %s; the last result was: %s"
+                .formatted(limit.toSeconds(), what, result));
+      }
+      pass(SLOW_PACE);
     }
   }
 

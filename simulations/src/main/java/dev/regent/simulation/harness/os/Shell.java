@@ -58,6 +58,19 @@ public final class Shell {
    * @throws DrillFailed when it fails, with what it said
    */
   public static String run(String what, List<String> command, String input, Duration limit) {
+    Result result = attempt(what, command, input, limit);
+    if (result.code() != 0) {
+      throw new DrillFailed(
+          "%s ended with %d: %s".formatted(what, result.code(), result.output().strip()));
+    }
+    return result.output();
+  }
+
+  /** A command's exit code, and its standard output and error together. */
+  public record Result(int code, String output) {}
+
+  /** Runs a command that may fail. It is killed after the limit. */
+  public static Result attempt(String what, List<String> command, String input, Duration limit) {
     try {
       Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
       var _ =
@@ -69,11 +82,7 @@ public final class Shell {
         standardInput.write(input.getBytes(StandardCharsets.UTF_8));
       }
       String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      int code = process.waitFor();
-      if (code != 0) {
-        throw new DrillFailed("%s ended with %d: %s".formatted(what, code, said.strip()));
-      }
-      return said;
+      return new Result(process.waitFor(), said);
     } catch (IOException failed) {
       throw new DrillFailed("%s cannot be run: %s".formatted(what, failed.getMessage()), failed);
     } catch (InterruptedException stop) {

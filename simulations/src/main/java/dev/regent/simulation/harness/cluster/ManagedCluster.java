@@ -1,0 +1,16 @@
+package dev.regent.simulation.harness.cluster;
+
+import dev.regent.protocol.NodeId;
+import dev.regent.simulation.harness.control.CommandAnswer;
+import dev.regent.simulation.harness.control.RunningCluster;
+import java.util.Map;
+import java.util.Optional;
+
+/** A cluster that Regent's daemons manage, with what the lab's faults need to reach. */
+public interface ManagedCluster extends RunningCluster {
+  /** Gives a command to this node and to no other. The node forwards it to the leader. */
+  CommandAnswer ask(NodeId node, String command, Map<String, Object> fields);
+
+  /** Returns the nodes' directories, or nothing if each machine keeps its files to itself. */
+  Optional<ClusterDirectory> directory();
+}

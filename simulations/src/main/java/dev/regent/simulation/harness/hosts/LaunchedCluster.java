@@ -1,0 +1,271 @@
+package dev.regent.simulation.harness.hosts;
+
+import dev.regent.config.settings.CellSecurity;
+import dev.regent.controller.tls.MemberKey;
+import dev.regent.controller.tls.MemberTls;
+import dev.regent.protocol.Endpoint;
+import dev.regent.protocol.KeyDigest;
+import dev.regent.protocol.NodeId;
+import dev.regent.simulation.harness.cluster.ClusterDirectory;
+import dev.regent.simulation.harness.cluster.HttpNodes;
+import dev.regent.simulation.harness.cluster.ManagedCluster;
+import dev.regent.simulation.harness.control.ClusterStatus;
+import dev.regent.simulation.harness.control.CommandAnswer;
+import dev.regent.simulation.harness.control.NodeControl;
+import dev.regent.simulation.harness.control.Signals;
+import dev.regent.simulation.harness.control.Timings;
+import dev.regent.simulation.harness.os.DrillFailed;
+import dev.regent.simulation.harness.os.NetworkNamespaces;
+import dev.regent.simulation.harness.postgres.Login;
+import dev.regent.simulation.harness.postgres.PostgresBinaries;
+import dev.regent.simulation.harness.postgres.Server;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ThreadFactory;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLSocketFactory;
+
+/**
+ * The cluster on a launcher's machines, as faults and probes see it. Its database cluster is named
+ * {@code orders} and has the default timings. It trusts the roles {@code postgres} and {@code app}
+ * from the lab's network.
+ */
+public final class LaunchedCluster implements ManagedCluster {
+  public static final String DAEMON = "dev\\.regent\\.agent\\.cli\\.Main node";
+  public static final String GUARD = "dev\\.regent\\.\\S*GuardMain";
+
+  /** The pg_hba.conf rules that admit the probes. */
+  public static final String RULES =
+      """
+      local all postgres peer
+      host all app 192.0.2.0/24 trust
+      host all postgres 192.0.2.0/24 trust
+      """;
+
+  private static final String DATABASE = "orders";
+
+  private final Launcher hosts;
+  private final Layout layout;
+  private final String url;
+  private final HttpNodes http;
+
+  /**
+   * Where a data node has its PostgreSQL, as the machine itself sees it.
+   *
+   * @param data the data directory
+   * @param port PostgreSQL's port
+   */
+  public record Layout(String data, int port) {
+    /** What the package and its examples use. */
+    public static final Layout INSTALLED = new Layout("/var/lib/postgresql/regent/orders", 5432);
+  }
+
+  private LaunchedCluster(Launcher hosts, Layout layout, String url, HttpNodes.Tls tls) {
+    this.hosts = hosts;
+    this.layout = layout;
+    this.url = url;
+    this.http = new HttpNodes(nodes().stream().map(this::api).toList(), DATABASE, tls);
+  }
+
+  /** Returns a cluster without node keys. It need not be running yet. */
+  public static LaunchedCluster open(Launcher hosts, Layout layout, int httpPort) {
+    return new LaunchedCluster(
+        hosts,
+        layout,
+        "http://%s:" + httpPort,
+        node -> {
+          throw new IOException("an open cluster has no TLS");
+        });
+  }
+
+  /** Returns a cluster that {@code regent setup} made. Requests use the first data node's key. */
+  public static LaunchedCluster secured(Launcher hosts) throws IOException {
+    List<NodeId> nodes = nodes(hosts);
+    SortedMap<NodeId, KeyDigest> digests = new TreeMap<>();
+    for (NodeId node : nodes) {
+      digests.put(node, key(hosts, node).digest());
+    }
+    CellSecurity security = new CellSecurity(digests, new TreeMap<>());
+    NodeId first = nodes.getFirst();
+    MemberTls tls = MemberTls.of(first, key(hosts, first), () -> security, (_, _) -> {});
+    Map<String, SSLSocketFactory> sockets = new TreeMap<>();
+    for (NodeId node : nodes) {
+      sockets.put(hosts.address(node), tls.socketsTo(node));
+    }
+    return new LaunchedCluster(
+        hosts,
+        Layout.INSTALLED,
+        "https://%s:7481",
+        node -> Objects.requireNonNull(sockets.get(node.getHost())));
+  }
+
+  private static MemberKey key(Launcher hosts, NodeId node) throws IOException {
+    return MemberKey.read(hosts.file(node, "/var/lib/regent/" + MemberKey.FILE));
+  }
+
+  private static List<NodeId> nodes(Launcher hosts) {
+    return hosts.network().topology().nodes().stream()
+        .map(host -> new NodeId(host.name()))
+        .toList();
+  }
+
+  public Launcher hosts() {
+    return hosts;
+  }
+
+  /** Does some work on the client's host, where the nodes and the VIP can be reached. */
+  public <T> T onClient(Supplier<T> work) {
+    return NetworkNamespaces.call(hosts.threads(Topology.CLIENT_BY_HOSTS), work);
+  }
+
+  /** Returns the server that holds the VIP. */
+  public Server vip() {
+    return new Server(new NodeId("vip"), new Endpoint(Topology.VIP, layout.port()), Path.of(""));
+  }
+
+  /** Returns a data node's server. Its data directory can be reached until the machine is off. */
+  public Server server(NodeId node) {
+    String root = hosts.init(node).map(pid -> "/proc/" + pid + "/root").orElse("/proc/off");
+    return new Server(
+        node, new Endpoint(hosts.address(node), layout.port()), Path.of(root, layout.data()));
+  }
+
+  private URI api(NodeId node) {
+    return URI.create(url.formatted(hosts.address(node)));
+  }
+
+  @Override
+  public List<NodeId> nodes() {
+    return nodes(hosts);
+  }
+
+  @Override
+  public List<Server> servers() {
+    return hosts.network().topology().nodes().stream()
+        .filter(host -> host.kind() == Host.Kind.DATA)
+        .map(host -> server(new NodeId(host.name())))
+        .toList();
+  }
+
+  @Override
+  public Timings timings() {
+    var lease = ClusterShape.usual().terms().profile().lease();
+    return new Timings(lease.ttl(), lease.suspectTime());
+  }
+
+  /** These are this machine's binaries, which are good for clients such as pgbench. */
+  @Override
+  public PostgresBinaries programs() {
+    return new PostgresBinaries(Path.of("/usr/bin"), "postgres");
+  }
+
+  @Override
+  public Map<String, String> settings() {
+    return Map.of();
+  }
+
+  @Override
+  public Login client() {
+    return new Login("app", "unused", "app");
+  }
+
+  @Override
+  public Login superuser() {
+    return new Login("postgres", "unused", "postgres");
+  }
+
+  @Override
+  public NodeControl control(NodeId node) {
+    return new Control(node);
+  }
+
+  /** Stopping a machine's process 1 keeps it from restarting the daemon. */
+  private final class Control implements NodeControl {
+    private final NodeId node;
+
+    Control(NodeId node) {
+      this.node = node;
+    }
+
+    @Override
+    public Optional<Long> daemon() {
+      return hosts.processes(node, DAEMON).stream().findFirst();
+    }
+
+    @Override
+    public Optional<Long> guard() {
+      return hosts.processes(node, GUARD).stream().findFirst();
+    }
+
+    @Override
+    public boolean isAnswering() {
+      return onClient(() -> http.isAnswering(api(node)));
+    }
+
+    @Override
+    public void hold() {
+      hosts.init(node).ifPresent(Signals::freeze);
+    }
+
+    @Override
+    public void release() {
+      try {
+        if (hosts.init(node).isEmpty()) {
+          hosts.powerOn(node);
+        }
+        Signals.thaw(hosts.runningInit(node));
+      } catch (IOException failed) {
+        throw new DrillFailed("cannot start %s: %s".formatted(node, failed.getMessage()), failed);
+      }
+    }
+  }
+
+  @Override
+  public ThreadFactory threadsOn(NodeId node) {
+    return hosts.threads(node.name());
+  }
+
+  @Override
+  public Optional<ClusterStatus> status() {
+    return onClient(http::status);
+  }
+
+  @Override
+  public CommandAnswer switchover(NodeId target) {
+    return onClient(() -> http.switchover(target));
+  }
+
+  /** The calling thread must be on one of the hosts. */
+  @Override
+  public CommandAnswer ask(NodeId node, String command, Map<String, Object> fields) {
+    return http.ask(api(node), command, fields);
+  }
+
+  @Override
+  public List<String> history(NodeId node) {
+    return onClient(() -> http.history(api(node)));
+  }
+
+  /** The logs are not files on this machine; see {@link Launcher#recentLogs}. */
+  @Override
+  public List<Path> logs() {
+    return List.of();
+  }
+
+  @Override
+  public Path scratch() {
+    return hosts.file(nodes().getLast(), "/run");
+  }
+
+  @Override
+  public Optional<ClusterDirectory> directory() {
+    return Optional.empty();
+  }
+}

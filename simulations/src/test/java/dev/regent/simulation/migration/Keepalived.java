@@ -1,0 +1,110 @@
+package dev.regent.simulation.migration;
+
+import static dev.regent.simulation.migration.Deployment.A;
+import static dev.regent.simulation.migration.Deployment.B;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.protocol.NodeId;
+import dev.regent.simulation.harness.hosts.CheckoutHosts;
+import java.util.List;
+
+/** The keepalived of the data nodes a and b, in the configurations that people commonly write. */
+record Keepalived(Deployment deployment) {
+  static final String SCRIPT = "/etc/keepalived/check_pg.sh";
+
+  /** A check script runs every two seconds, and only lowers the priority when it fails. */
+  static final String CHECKING =
+      """
+      vrrp_script check_pg {
+        script "%s"
+        interval 2
+        weight -5
+        fall 2
+        rise 1
+      }
+      """
+          .formatted(SCRIPT);
+
+  static final String TRACKING = "track_script {\n check_pg\n }";
+  static final String NOTIFYING = "notify_master \"%s\"".formatted(SCRIPT);
+
+  static final String FILE =
+      """
+      ! Configuration File for keepalived
+      global_defs {
+        router_id %s
+        script_user root
+      }
+      %s
+      vrrp_instance VI_1 {
+        state BACKUP
+        interface eth0
+        virtual_router_id 51
+        priority %d
+        advert_int 1
+        authentication {
+          auth_type PASS
+          auth_pass 1111
+        }
+        virtual_ipaddress {
+          192.0.2.100/24
+        }
+        %s
+      }
+      """;
+
+  private CheckoutHosts hosts() {
+    return deployment.hosts;
+  }
+
+  /** Writes a file with more sections, and with more lines in its VRRP instance. */
+  void configure(NodeId node, String sections, String instance) {
+    write(node, FILE.formatted(node, sections, node.equals(A) ? 100 : 95, instance));
+  }
+
+  void write(NodeId node, String text) {
+    hosts().write(node, "/etc/keepalived/keepalived.conf", text);
+  }
+
+  void writeScript(NodeId node, String path, String text) {
+    hosts().run(node, "cat >%s && chmod 755 %1$s".formatted(path), text);
+  }
+
+  /** Starts keepalived with a check that only asks PostgreSQL whether it is the primary. */
+  void startAsking() {
+    for (NodeId node : List.of(A, B)) {
+      writeScript(node, SCRIPT, askingScript());
+      configure(
+          node,
+          "vrrp_script check_pg {\n script \"%s\"\n interval 5\n }".formatted(SCRIPT),
+          "nopreempt\n unicast_src_ip %s\n unicast_peer {\n %s\n }\n %s"
+              .formatted(hosts().address(node), hosts().address(deployment.other(node)), TRACKING));
+    }
+    start("");
+  }
+
+  String askingScript() {
+    return "#!/bin/bash\nPATH=%s/bin:$PATH\n[ \"$(%s)\" = f ]\n"
+        .formatted(Deployment.DISK, deployment.psql("SELECT pg_is_in_recovery()"));
+  }
+
+  /** Node a has the address before keepalived starts on b, whose script could promote otherwise. */
+  void start(String options) {
+    for (NodeId node : List.of(A, B)) {
+      hosts().start(node, "keepalived", "keepalived --dont-fork --log-console " + options);
+      deployment.awaitVipOn(A);
+    }
+  }
+
+  void reload(NodeId node) {
+    hosts().run(node, "kill -HUP $(<keepalived.pid)");
+  }
+
+  /** An orderly stop would remove the address. */
+  void kill() {
+    for (NodeId node : List.of(B, A)) {
+      hosts().run(node, "kill -KILL -- -$(<keepalived.pid)");
+    }
+    assertThat(deployment.hasVip(A)).as("a has the VIP").isTrue();
+  }
+}

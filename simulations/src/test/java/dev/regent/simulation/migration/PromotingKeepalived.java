@@ -1,0 +1,63 @@
+package dev.regent.simulation.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.protocol.NodeId;
+import dev.regent.simulation.harness.hosts.Topology;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+
+/** Follows docs/moving/keepalived.md for a pair whose keepalived promotes the holder of the VIP. */
+abstract class PromotingKeepalived extends OnlineMigration {
+  static final String PROMOTE =
+      """
+      #!/bin/bash
+      if ip address show | grep -q %s && [ "$(%s)" = t ]; then
+        su postgres -c "%s/pg_ctl promote -D %s"
+      fi
+      """;
+
+  final Keepalived keepalived = new Keepalived(this);
+
+  /** Starts the pair. The arguments are the parts of keepalived's file that call the script. */
+  final void startPair(Path directory, String sections, String instance) throws IOException {
+    require("keepalived", "keepalived");
+    boot(directory, A, B);
+    startPlainReplication();
+    for (NodeId node : dataNodes) {
+      keepalived.writeScript(
+          node,
+          Keepalived.SCRIPT,
+          PROMOTE.formatted(Topology.VIP, psql("SELECT pg_is_in_recovery()"), bin, DATA));
+      keepalived.configure(node, sections, instance);
+    }
+    keepalived.start("");
+    startClients(cluster.vip());
+  }
+
+  @Test
+  @Order(1)
+  void adoptNamesTheScriptAndChangesNothing() {
+    assertRefused(hosts.attempt(A, "regent adopt"), "check_pg.sh, which promotes");
+    assertThat(hosts.run(A, "ls -A data")).contains("PG_VERSION").doesNotContain("regent");
+  }
+
+  @Test
+  @Order(2)
+  void theAddressStaysWhenTheScriptIsTakenOut() {
+    for (NodeId node : List.of(B, A)) {
+      keepalived.configure(node, "", "");
+      keepalived.reload(node);
+    }
+    assertThat(hasVip(A)).isTrue();
+  }
+
+  @Test
+  @Order(33)
+  void theAddressFollowsThePrimary() {
+    awaitVipOn(B);
+  }
+}

@@ -1,0 +1,186 @@
+package dev.regent.simulation.systemd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.protocol.NodeId;
+import dev.regent.simulation.harness.hosts.Host;
+import dev.regent.simulation.harness.hosts.LaunchedCluster;
+import dev.regent.simulation.harness.hosts.Launcher;
+import dev.regent.simulation.harness.hosts.SystemdHosts;
+import dev.regent.simulation.harness.hosts.Topology;
+import dev.regent.simulation.harness.os.Await;
+import dev.regent.simulation.harness.os.Shell;
+import dev.regent.simulation.suite.OrderedSteps;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+
+/** Steps on machines with systemd, where the package and {@code regent setup} make a cluster. */
+abstract class PackagedCluster extends OrderedSteps {
+  static final NodeId A = new NodeId("a");
+  static final NodeId B = new NodeId("b");
+  static final NodeId C = new NodeId("c");
+  static final NodeId W = new NodeId("w");
+  static final String CLUSTER_FILE = "/etc/regent/cluster.conf";
+  static final String AS_POSTGRES =
+      "setpriv --reuid=postgres --regid=postgres --init-groups env -C / ";
+
+  /** The client on the witness's machine keeps the cluster's certificate authority here. */
+  static final String AUTHORITY = "/root/authority.crt";
+
+  SystemdHosts hosts;
+  private int rows;
+
+  /** Boots the data nodes and the witness w. All machines know each other's names. */
+  final void boot(String id, List<NodeId> dataNodes, Path directory) throws IOException {
+    require("debootstrap", "debootstrap");
+    Topology topology = Topology.of(id, dataNodes, List.of(W));
+    hosts = closeLater(SystemdHosts.boot(topology, directory, System.out::println));
+    StringBuilder names = new StringBuilder("127.0.0.1 localhost\n");
+    topology.nodes().forEach(host -> names.append(host.address() + " " + host.name() + "\n"));
+    machines().forEach(node -> hosts.write(node, "/etc/hosts", names.toString()));
+  }
+
+  final List<NodeId> machines() {
+    return hosts.network().topology().nodes().stream().map(Host::name).map(NodeId::new).toList();
+  }
+
+  /**
+   * Installs the package on all machines. Making the class-data archive takes most of that time, so
+   * only the witness makes it, and the other machines start with a copy.
+   */
+  final void install() throws IOException {
+    Path file = Packages.current();
+    for (NodeId node : machines().reversed()) {
+      if (!node.equals(W)) {
+        hosts.run(node, "mkdir /usr/lib/regent");
+        String releases = hosts.file(W, "/usr/lib/regent/releases").toString();
+        List<String> copy =
+            List.of("cp", "-a", releases, hosts.file(node, "/usr/lib/regent").toString());
+        Shell.run("copying the archive", copy, "", Launcher.COMMAND_LIMIT);
+      }
+      hosts.copy(file, node, "regent.deb");
+      hosts.run(node, "dpkg --install regent.deb && rm regent.deb");
+    }
+  }
+
+  /** Makes a cluster of a, b and w. Debian's own PostgreSQL is still running when this starts. */
+  final void setUp() {
+    var first = inBackground(A, "regent setup --database orders --yes --vip " + Topology.vip(), "");
+    String printed = awaitPrinted(A, first, "Waiting for");
+    var second = inBackground(B, "regent setup --join a --yes", token("data", printed));
+    var witness = inBackground(W, "regent setup --join a", token("witness", printed));
+    List.of(witness, second, first).forEach(CompletableFuture::join);
+    hosts.awaitOutput(A, "regent status", "a is the primary, redundant");
+  }
+
+  /** Admits the role app, and writes the first row through the VIP. */
+  final void admitClients() {
+    hosts.run(A, "cat >rules; regent hba set rules", LaunchedCluster.RULES);
+    query(A, "CREATE ROLE app LOGIN; CREATE TABLE rows (id int); GRANT ALL ON rows TO app");
+    writeRow();
+  }
+
+  /** Adds c to the cluster. Returns {@code regent invite}, which ends when c is a standby. */
+  final CompletableFuture<String> invite() {
+    var invitation = inBackground(A, "regent invite", "");
+    String token = token("data", awaitPrinted(A, invitation, "Waiting for"));
+    var joining = inBackground(C, "regent setup --join a --yes", token);
+    awaitPrinted(A, invitation, "Copy this file to");
+    String text = hosts.run(A, "cat " + CLUSTER_FILE);
+    List.of(B, W).forEach(node -> hosts.write(node, CLUSTER_FILE, text));
+    joining.join();
+    return invitation;
+  }
+
+  /** Starts a command that waits for other machines. Its output also goes to background.log. */
+  final CompletableFuture<String> inBackground(NodeId node, String command, String input) {
+    hosts.run(
+        node, "[ ! -e background.log ] || cat background.log >>earlier.log; : >background.log");
+    String logged = "set -o pipefail; %s 2>&1 | tee background.log".formatted(command);
+    return CompletableFuture.supplyAsync(
+        () -> hosts.run(node, logged, input), work -> Thread.ofPlatform().daemon().start(work));
+  }
+
+  /** Waits until a background command has printed a text, and returns its output so far. */
+  final String awaitPrinted(NodeId node, CompletableFuture<String> command, String text) {
+    String output =
+        Await.result(
+            Launcher.WAIT_LIMIT,
+            "the command on %s prints %s".formatted(node, text),
+            () -> command.isDone() ? command.join() : hosts.run(node, "cat background.log"),
+            printed -> printed.contains(text) || command.isDone());
+    assertThat(output).contains(text);
+    return output;
+  }
+
+  static String token(String kind, String printed) {
+    return Pattern.compile(kind + "-[\\w-]{20,}")
+            .matcher(printed)
+            .results()
+            .toList()
+            .getLast()
+            .group()
+        + "\n";
+  }
+
+  static String psql(String sql) {
+    return AS_POSTGRES
+        + "psql -XAtq -h /run/regent/orders/postgres -d postgres -c \"%s\"".formatted(sql);
+  }
+
+  /** Runs SQL as the superuser on a data node. */
+  final String query(NodeId node, String sql) {
+    return hosts.run(node, psql(sql)).strip();
+  }
+
+  /** Returns the command with which the role app runs SQL through the VIP. */
+  static String throughVip(String sql) {
+    return "PGCONNECT_TIMEOUT=2 psql -XAtq -h %s -U app -d postgres -c \"%s\""
+        .formatted(Topology.VIP, sql);
+  }
+
+  /** Writes a new row through the VIP, as soon as that is possible, and returns its number. */
+  final int writeRow() {
+    hosts.await(W, throughVip("INSERT INTO rows VALUES (%d)".formatted(++rows)));
+    return rows;
+  }
+
+  /** Gives the client the certificate authority that a data node has now. */
+  final void trustAuthorityOf(NodeId node) {
+    hosts.write(W, AUTHORITY, hosts.run(node, "regent security authority 2>/dev/null"));
+  }
+
+  /**
+   * Runs this machine's curl on the witness's network, because the machines have none. Returns the
+   * HTTP status, or curl's error message.
+   */
+  final String curl(String arguments) {
+    return curlWithBody("-o /dev/null " + arguments).replaceFirst("\n000$", "").strip();
+  }
+
+  /** Returns the body of the response, and the HTTP status on a line of its own. */
+  final String curlWithBody(String arguments) {
+    List<String> words = new ArrayList<>(List.of("ip", "netns", "exec"));
+    words.addAll(List.of(hosts.network().topology().namespace(W.name()), "sh", "-c"));
+    words.add("curl -sS --noproxy '*' --max-time 20 -w '\\n%{http_code}' " + arguments);
+    return Shell.attempt("curl", words, "", Launcher.COMMAND_LIMIT).output();
+  }
+
+  /** Repeats a request until it gets this HTTP status. */
+  final void awaitStatus(int status, String arguments) {
+    Await.result(
+        Launcher.WAIT_LIMIT,
+        "curl %s gets %d".formatted(arguments, status),
+        () -> curl(arguments),
+        Integer.toString(status)::equals);
+  }
+
+  /** Returns curl's arguments with the client's certificate authority added. */
+  final String verified(String arguments) {
+    return "--cacert %s %s".formatted(hosts.file(W, AUTHORITY), arguments);
+  }
+}
