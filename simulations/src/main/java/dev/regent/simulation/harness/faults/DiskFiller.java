@@ -10,13 +10,17 @@ import java.nio.file.Path;
 /** A file that takes all room of a data node's small disk, beside its data. */
 public record DiskFiller(Path file) {
   private static final int CHUNK = 4096;
+  private static final long LARGEST_DISK_BYTES = 4L << 30;
 
   public static DiskFiller of(Server server) {
     return new DiskFiller(server.dataDirectory().resolveSibling("filler"));
   }
 
-  /** Returns when there is no room left. */
+  /** Returns when there is no room left. It refuses to fill anything but a small disk. */
   public void fill() {
+    if (file.resolveSibling(".").toFile().getTotalSpace() > LARGEST_DISK_BYTES) {
+      throw new DrillFailed("%s is not on a small disk, so it is not filled".formatted(file));
+    }
     byte[] chunk = new byte[CHUNK];
     try (OutputStream out = Files.newOutputStream(file)) {
       while (true) {

@@ -5,9 +5,9 @@ import dev.regent.agent.process.Libc;
 import dev.regent.agent.process.ProcessStat;
 import dev.regent.agent.process.Processes;
 import dev.regent.protocol.NodeId;
+import dev.regent.simulation.harness.cluster.ClusterDirectory;
 import dev.regent.simulation.harness.cluster.ClusterFiles;
-import dev.regent.simulation.harness.cluster.LocalCluster;
-import dev.regent.simulation.harness.cluster.NodePlan;
+import dev.regent.simulation.harness.cluster.ManagedCluster;
 import dev.regent.simulation.harness.control.ClusterStatus;
 import dev.regent.simulation.harness.control.CommandAnswer;
 import dev.regent.simulation.harness.control.ManualActions;
@@ -51,7 +51,7 @@ public final class HostCommands {
 
   private static final String RECEIVER = "postgres: ([^ ]+: )?walreceiver.*";
 
-  private final LocalCluster cell;
+  private final ManagedCluster cell;
   private final Network network;
   private final Consumer<String> tell;
   private final SortedSet<NodeId> off = new ConcurrentSkipListSet<>();
@@ -68,7 +68,7 @@ public final class HostCommands {
    *
    * @param tell hears what operators were answered
    */
-  public HostCommands(LocalCluster cell, Network network, Consumer<String> tell) {
+  public HostCommands(ManagedCluster cell, Network network, Consumer<String> tell) {
     this.cell = cell;
     this.network = network;
     this.tell = tell;
@@ -137,13 +137,13 @@ public final class HostCommands {
     operations.put(HostOperation.PULL_CABLE, node -> network.setCarrier(node.name(), false));
     operations.put(HostOperation.PLUG_CABLE, node -> network.setCarrier(node.name(), true));
     operations.put(HostOperation.FILL_DISK, node -> DiskFiller.of(wanted(node)).fill());
-    operations.put(HostOperation.STALL_DISK, node -> Disks.freeze(cell.plan().place(), node));
+    operations.put(HostOperation.STALL_DISK, node -> Disks.freeze(directory(), node));
     operations.put(HostOperation.MEND_DISK, this::mendDisk);
     operations.put(HostOperation.LOSE_JOURNAL, this::loseJournal);
   }
 
   private void mendDisk(NodeId node) {
-    Disks.thawIfFrozen(cell.plan().place(), node);
+    cell.directory().ifPresent(place -> Disks.thawIfFrozen(place, node));
     server(node).map(DiskFiller::of).ifPresent(DiskFiller::remove);
   }
 
@@ -206,8 +206,9 @@ public final class HostCommands {
   }
 
   private void loseJournal(NodeId node) {
+    Path state = directory().files(node.name()).state();
     powerOff(node);
-    empty(files(node).files().state());
+    empty(state);
   }
 
   private void rejoin(NodeId node) {
@@ -316,8 +317,9 @@ public final class HostCommands {
     }
   }
 
-  private NodePlan files(NodeId node) {
-    return cell.plan().node(node);
+  private ClusterDirectory directory() {
+    return cell.directory()
+        .orElseThrow(() -> new DrillFailed("this fault needs a cluster of ./regent lab"));
   }
 
   private Optional<Server> server(NodeId node) {

@@ -55,7 +55,8 @@ public final class FaultRuns {
     return faults.size() - passed;
   }
 
-  private static Stream<Fault> named(String name, HostCommands commands) {
+  /** Returns the variants of the lab's or the demo's fault with this name. */
+  public static Stream<Fault> named(String name, HostCommands commands) {
     return HostFaults.names().contains(name)
         ? Stream.of(HostFaults.named(name, commands))
         : Faults.named(List.of(name)).stream();
