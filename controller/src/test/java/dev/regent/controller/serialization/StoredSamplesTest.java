@@ -6,13 +6,18 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.regent.controller.ledger.Ballot;
 import dev.regent.protocol.Format;
+import dev.regent.protocol.backup.BackupPlan;
+import dev.regent.protocol.backup.BackupSchedule;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Abridgement;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.journal.JournalEvent;
+import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.state.StateChange;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -53,6 +58,32 @@ class StoredSamplesTest {
       assertContains(
           sample.toString(), MAPPER.readTree(WireFormat.encode(value)), MAPPER.readTree(bytes));
     }
+  }
+
+  /** The migration to format 8 is that the new component reads as absent. */
+  @Test
+  void aJournalOfEachOlderFormatCanTakeUpBackups() throws IOException {
+    var plan = new BackupPlan("id", "/mnt", "orders", BackupSchedule.standard(Instant.EPOCH));
+    var event = new LedgerEvent.BackupsConfigured(plan, "ann");
+    Set<String> migrated = new HashSet<>();
+    for (Path sample : stored()) {
+      if (WireFormat.decode(Files.readAllBytes(sample), manifest(sample))
+              instanceof JournalEvent.EntryAccepted(Entry entry)
+          && entry.state().backups().isEmpty()) {
+        DatabaseState next = StateChange.apply(entry.state(), entry.revision(), event);
+        assertThat(next.format()).isEqualTo(Format.BACKUPS);
+        assertThat(next)
+            .usingRecursiveComparison()
+            .ignoringFields("backups")
+            .isEqualTo(entry.state());
+        migrated.add(manifest(sample));
+      }
+    }
+    assertThat(migrated)
+        .containsAll(
+            IntStream.range(Format.FIRST, Format.BACKUPS)
+                .mapToObj("journal-event/%d"::formatted)
+                .toList());
   }
 
   /** New components may have come; none that was stored may have gone or changed. */

@@ -135,6 +135,30 @@ public final class BackedUpCluster implements AutoCloseable {
     }
   }
 
+  /** Completes a WAL segment, and returns its name. */
+  public String switchWal() throws SQLException {
+    value("SELECT pg_create_restore_point('test')");
+    return value("SELECT pg_walfile_name(pg_switch_wal() - 1)");
+  }
+
+  /** Completes a WAL segment, and waits until it is in the archive. */
+  public void awaitArchived() throws SQLException {
+    awaitTrue("SELECT last_archived_wal >= '%s' FROM pg_stat_archiver".formatted(switchWal()));
+  }
+
+  public void awaitTrue(String query) {
+    Await.until(
+        LIMIT,
+        query,
+        () -> {
+          try {
+            return value(query).equals("t");
+          } catch (SQLException failed) {
+            throw new AssertionError(failed);
+          }
+        });
+  }
+
   public void awaitRedundant() {
     Await.until(
         LIMIT, "redundant", () -> cluster.status().filter(ClusterStatus::redundant).isPresent());

@@ -16,7 +16,7 @@ final class PgBackRestErrors {
   private static final List<Cause> CAUSES =
       List.of(
           new Cause(
-              "CryptoError|is or was the repo encrypted|key/value found outside of section",
+              "CryptoError|FormatError\\] unable to load info file",
               "the repository has another passphrase, or none; check repo1-cipher-pass"),
           new Cause("No space left on device|Disk quota exceeded", "a volume is full"),
           new Cause("Read-only file system", "the repository is read-only"),
@@ -42,7 +42,7 @@ final class PgBackRestErrors {
             .hideSecrets(error)
             .replaceFirst("(?s)\\*\\*\\* (Path|Request Headers).*", "")
             .replaceFirst("^ERROR: \\[\\d+\\]: ", "")
-            .replaceAll("[\\s\\p{Cc}]+", " ")
+            .replaceAll("[^\\p{Graph}]+", " ")
             .strip();
     return CAUSES.stream()
             .filter(cause -> cause.sign().matcher(error).find())

@@ -35,7 +35,8 @@ public record StanzaInfo(
     try {
       return of(MAPPER.readTree(json).path(0));
     } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException malformed) {
-      throw new BackupFailed("the output of pgbackrest info cannot be understood", malformed);
+      // With a wrong passphrase, the error message quotes random bytes and is not valid JSON.
+      throw new BackupFailed(json.substring(Math.max(0, json.indexOf("\"message\""))), malformed);
     }
   }
 

@@ -61,6 +61,18 @@ class RepositoryTest {
   }
 
   @Test
+  void aWrongPassphraseIsRecognizedInOutputThatIsNotJson() throws BackupFailed {
+    Repository repository = Repository.of("/mnt", "orders", "");
+    String info = "[{\"message\":\"[FormatError] unable to load info file: \u0001\ufffd";
+
+    assertThatThrownBy(() -> StanzaInfo.parse(info))
+        .extracting(failure -> PgBackRestErrors.explain(repository, "" + failure.getMessage()))
+        .asString()
+        .startsWith("the repository has another passphrase")
+        .matches("\\p{Print}+");
+  }
+
+  @Test
   void theStoreIsPrivateAndKeepsTheKeysThatItReplaces(@TempDir Path state)
       throws BackupFailed, IOException {
     RepositoryStore store = new RepositoryStore(state);
