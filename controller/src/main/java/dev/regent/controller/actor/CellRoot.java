@@ -12,12 +12,12 @@ import dev.regent.controller.actor.transport.Router;
 import dev.regent.controller.actor.voter.DatabaseActor;
 import dev.regent.controller.actor.voter.DatabaseCommand;
 import dev.regent.controller.actor.voter.DatabasePorts;
+import dev.regent.controller.role.view.Membership;
 import dev.regent.controller.voter.VoterInput;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.message.Envelope;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 
 /** The guardian of a cell's ActorSystem: starts a voter for each database, and the door. */
@@ -51,8 +51,8 @@ final class CellRoot {
     /** A peer refuses this ActorSystem for good; only a new one is heard again. */
     record Quarantined(ThisActorSystemQuarantinedEvent event) implements Told {}
 
-    /** Akka's opinion of who is reachable, for every voter here. */
-    record Reachable(List<NodeId> nodes) implements Told {}
+    /** Akka Cluster's view of the daemons, for every voter of this node. */
+    record Members(Map<NodeId, Membership.State> view) implements Told {}
   }
 
   static Behavior<Told> create(CellParts parts) {
@@ -109,9 +109,9 @@ final class CellRoot {
                 event.remoteAddress().address().hostPort());
         context.getSystem().terminate();
       }
-      case Told.Reachable(var nodes) -> {
-        DatabaseCommand hint = input(new VoterInput.Reachable(nodes));
-        voters.values().forEach(voter -> voter.tell(hint));
+      case Told.Members(var view) -> {
+        DatabaseCommand changed = input(new VoterInput.MembershipChanged(view));
+        voters.values().forEach(voter -> voter.tell(changed));
       }
     }
   }

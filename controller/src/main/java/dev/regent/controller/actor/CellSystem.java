@@ -12,6 +12,7 @@ import dev.regent.controller.actor.voter.DatabaseCommand;
 import dev.regent.controller.actor.voter.VoterView;
 import dev.regent.controller.journal.HistoryReader;
 import dev.regent.controller.journal.Journal;
+import dev.regent.controller.role.view.Membership;
 import dev.regent.controller.voter.VoterInput;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.DatabaseName;
@@ -25,6 +26,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -38,7 +40,8 @@ import java.util.function.Supplier;
  *
  * <p>Two ActorSystems: the voters live in one that belongs to no cluster, so that a wrong opinion
  * of the membership (a false down, a partition that only some see) never takes a voter away; it is
- * in the other one, whose news is a hint. Each is replaced by a new one when it ends by itself.
+ * in the other one, whose verdicts only delay planned changes (R8). Each is replaced by a new one
+ * when it ends by itself.
  *
  * <p><b>Failure modes.</b> {@link #start} throws {@link CellRefused} when a port is taken.
  */
@@ -164,8 +167,8 @@ public final class CellSystem implements AutoCloseable {
     voters.close();
   }
 
-  private void reachable(List<NodeId> nodes) {
-    voters.current().tell(new CellRoot.Told.Reachable(nodes));
+  private void membersChanged(Map<NodeId, Membership.State> view) {
+    voters.current().tell(new CellRoot.Told.Members(view));
   }
 
   private static ActorSystem<CellRoot.Told> startVoters(CellParts parts) {
@@ -182,14 +185,15 @@ public final class CellSystem implements AutoCloseable {
 
   private void startMembership() {
     try {
-      membership.complete(RenewedSystem.eventually(() -> startMembership(parts, this::reachable)));
+      membership.complete(
+          RenewedSystem.eventually(() -> startMembership(parts, this::membersChanged)));
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     }
   }
 
   private static ActorSystem<ClusterHealth.Told> startMembership(
-      CellParts parts, Consumer<List<NodeId>> listener) {
+      CellParts parts, Consumer<Map<NodeId, Membership.State>> listener) {
     CellSettings cell = parts.cell();
     NodeSettings self = self(parts);
     Peers peers = new Peers(cell, parts.self(), parts.views()::mayBeginCluster, listener);

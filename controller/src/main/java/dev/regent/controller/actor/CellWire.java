@@ -9,9 +9,9 @@ import dev.regent.config.settings.CellSettings;
 import dev.regent.config.settings.NodeSettings;
 import dev.regent.controller.actor.transport.NodeInbox;
 import dev.regent.controller.actor.transport.Router;
+import dev.regent.controller.role.view.Membership;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.message.Envelope;
-import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -32,7 +32,7 @@ public final class CellWire implements AutoCloseable {
             guardian(part),
             part.cell().name(),
             speakingFrom(self, CellConfig.withoutVoters(part.cell(), self)));
-    Peers peers = new Peers(part.cell(), part.self(), part.mayBegin(), part.reachable());
+    Peers peers = new Peers(part.cell(), part.self(), part.mayBegin(), part.members());
     this.membership =
         new RenewedSystem<>(() ->
             ActorSystem.create(
@@ -47,14 +47,14 @@ public final class CellWire implements AutoCloseable {
    *
    * @param mayBegin whether it may begin an Akka cluster when it finds none
    * @param inbox takes what comes for its voters and agents, on any thread; must not block
-   * @param reachable is told whom Akka takes for reachable
+   * @param members receives the state of each member of the Akka cluster
    */
   public record Part(
       CellSettings cell,
       NodeId self,
       BooleanSupplier mayBegin,
       Consumer<Envelope> inbox,
-      Consumer<List<NodeId>> reachable) {}
+      Consumer<Map<NodeId, Membership.State>> members) {}
 
   /** Listens at the addresses of that node. */
   public static CellWire open(Part part) {

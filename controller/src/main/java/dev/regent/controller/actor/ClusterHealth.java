@@ -7,20 +7,20 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import akka.cluster.ClusterEvent;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
+import akka.cluster.UniqueAddress;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Join;
 import akka.cluster.typed.JoinSeedNodes;
 import akka.cluster.typed.Subscribe;
+import dev.regent.controller.role.view.Membership;
 import dev.regent.protocol.NodeId;
 import java.time.Duration;
-import java.util.Collection;
-import java.util.HashSet;
-import java.util.List;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
- * This node's part in Akka Cluster: joins, and tells who is reachable whenever that changes.
+ * This node's part in Akka Cluster: it joins, and reports the state of each member to the voters.
  *
  * <p>Joining is application-controlled. A node tries the others for ever, and begins a cluster of
  * its own only when it finds none and {@link Peers#mayBegin} allows it. One that was begun and has
@@ -37,10 +37,18 @@ final class ClusterHealth {
   private static final int LOOKS_BEFORE_GIVING_UP = 20;
   private static final int LOOKS_BEFORE_A_BEGINNER_GIVES_UP = 40;
 
+  /** An unchanged view is repeated for voters that have restarted and forgotten it. */
+  private static final int LOOKS_BEFORE_REPEATING = 30;
+
   private final Cluster cluster;
   private final Peers peers;
   private final Runnable giveUp;
-  private Optional<List<NodeId>> told = Optional.empty();
+
+  /** The last incarnation of each node that was downed. */
+  private final Map<NodeId, UniqueAddress> downed = new HashMap<>();
+
+  private Optional<Map<NodeId, Membership.State>> told = Optional.empty();
+  private long looks;
   private int looksWithoutMajority;
 
   private ClusterHealth(ActorContext<Told> context, Peers peers) {
@@ -75,8 +83,11 @@ final class ClusterHealth {
     timers.startTimerWithFixedDelay(new Told.Tick(), LOOK_INTERVAL);
     return Behaviors.receiveMessage(message -> {
       switch (message) {
-        // The state that can be read lags behind the event that tells of it.
-        case Told.Changed changed -> timers.startSingleTimer(new Told.Look(), SETTLING);
+        case Told.Changed(var event) -> {
+          noteDowning(event);
+          // The state that can be read lags behind the event that announces it.
+          timers.startSingleTimer(new Told.Look(), SETTLING);
+        }
         case Told.Look() -> look();
         case Told.Tick() -> tick();
       }
@@ -84,26 +95,51 @@ final class ClusterHealth {
     });
   }
 
-  private void look() {
-    List<NodeId> reachable = reachable();
-    if (!told.equals(Optional.of(reachable))) {
-      told = Optional.of(reachable);
-      peers.listener().accept(reachable);
+  /**
+   * Reports a downing at once, because this ActorSystem ends if the member is its own. Gossip can
+   * skip the status "down", and then only the removal shows it.
+   */
+  private void noteDowning(ClusterEvent.ClusterDomainEvent event) {
+    boolean isDowning =
+        event instanceof ClusterEvent.MemberDowned
+            || (event instanceof ClusterEvent.MemberRemoved removed
+                && !cluster.isTerminated()
+                && !removed.previousStatus().equals(MemberStatus.exiting()));
+    if (isDowning && event instanceof ClusterEvent.MemberEvent about) {
+      Member member = about.member();
+      peers.node(member.address()).ifPresent(node -> downed.put(node, member.uniqueAddress()));
+      look();
     }
   }
 
-  private List<NodeId> reachable() {
-    Collection<Member> unreachable = cluster.state().getUnreachable();
-    Set<NodeId> nodes = new HashSet<>();
-    for (Member member : cluster.state().getMembers()) {
-      if (!unreachable.contains(member) && !member.status().equals(MemberStatus.down())) {
-        peers.node(member.address()).ifPresent(nodes::add);
-      }
+  private void look() {
+    Map<NodeId, Membership.State> view = view();
+    if (!told.equals(Optional.of(view))) {
+      told = Optional.of(view);
+      peers.listener().accept(view);
     }
-    return nodes.stream().sorted().toList();
+  }
+
+  private Map<NodeId, Membership.State> view() {
+    Map<NodeId, Membership.State> view = new HashMap<>();
+    downed.keySet().forEach(node -> view.put(node, Membership.State.DOWNED));
+    ClusterEvent.CurrentClusterState state = cluster.state();
+    for (Member member : state.getMembers()) {
+      boolean unreachable = state.getUnreachable().contains(member);
+      peers
+          .node(member.address())
+          .filter(_ -> unreachable || member.status().equals(MemberStatus.up()))
+          .filter(node -> !member.uniqueAddress().equals(downed.get(node)))
+          .ifPresent(node ->
+              view.put(node, unreachable ? Membership.State.UNREACHABLE : Membership.State.UP));
+    }
+    return Map.copyOf(view);
   }
 
   private void tick() {
+    if (++looks % LOOKS_BEFORE_REPEATING == 0) {
+      told = Optional.empty();
+    }
     look();
     int members = cluster.state().members().size();
     boolean hasMajority = members >= peers.quorum();

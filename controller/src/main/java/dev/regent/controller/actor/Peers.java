@@ -2,9 +2,11 @@ package dev.regent.controller.actor;
 
 import akka.actor.Address;
 import dev.regent.config.settings.CellSettings;
+import dev.regent.controller.role.view.Membership;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -13,10 +15,13 @@ import java.util.function.Consumer;
  * Whom {@link ClusterHealth} deals with.
  *
  * @param mayBegin whether this node may begin a cluster when it finds none
- * @param listener is told the reachable nodes, this one included, sorted
+ * @param listener receives the state of each member, including this node
  */
 record Peers(
-    CellSettings cell, NodeId self, BooleanSupplier mayBegin, Consumer<List<NodeId>> listener) {
+    CellSettings cell,
+    NodeId self,
+    BooleanSupplier mayBegin,
+    Consumer<Map<NodeId, Membership.State>> listener) {
   /** The name of the ActorSystem that is a member. */
   static String systemName(CellSettings cell) {
     return cell.name() + "-members";

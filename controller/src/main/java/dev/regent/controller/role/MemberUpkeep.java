@@ -31,8 +31,7 @@ final class MemberUpkeep {
     return endTask(view, members)
         .or(() -> settle(view))
         .or(() -> takeBack(view))
-        .or(() -> addVoter(view, members))
-        .or(() -> removeVoter(view, members))
+        .or(() -> changeVoters(view, members))
         .or(() -> removeNode(view, primary, members))
         .map(RoleDecision.Propose::new);
   }
@@ -70,6 +69,12 @@ final class MemberUpkeep {
         .filter(voter -> hello(view, voter.node()).filter(now -> !now.isSame(voter)).isPresent())
         .findFirst()
         .map(voter -> new LedgerEvent.VoterRemoved(voter.node()));
+  }
+
+  private static Optional<LedgerEvent> changeVoters(RoleView view, List<Member> members) {
+    return addVoter(view, members)
+        .or(() -> removeVoter(view, members))
+        .filter(_ -> !PlannedChanges.delaysVoterChange(view));
   }
 
   /** Adds a voter whose announced incarnation has stored the newest entry (M3). */

@@ -2,6 +2,7 @@ package dev.regent.controller.voter;
 
 import dev.regent.controller.ledger.Leadership;
 import dev.regent.controller.role.CommandRules;
+import dev.regent.controller.role.PlannedChanges;
 import dev.regent.controller.role.SettingsRules;
 import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.Command;
@@ -78,11 +79,31 @@ final class OperatorCommands {
         continue;
       }
       Optional<CommandRules.Verdict.Settled> verdict = verdict(turn, view, ask);
-      if (verdict.isPresent() && carryOut(turn, ask, verdict.get())) {
+      if (verdict.isPresent()
+          && !holdsBack(turn, view, ask, verdict.get())
+          && carryOut(turn, ask, verdict.get())) {
         return true;
       }
     }
     return false;
+  }
+
+  /** Keeps a planned change in the queue for a short time while a daemon is unreachable (R8). */
+  private static boolean holdsBack(
+      Turn turn, RoleView view, VoterState.Ask ask, CommandRules.Verdict.Settled verdict) {
+    if (ask.command() instanceof Command.Try || !PlannedChanges.delays(view, verdict)) {
+      return false;
+    }
+    if (ask.heldSince().isEmpty()) {
+      turn.note(
+          Effect.Level.INFO,
+          "a planned change waits because "
+              + String.join(", and ", PlannedChanges.obstacles(view)));
+      turn.waiting(
+          turn.asks().stream().map(one -> one.equals(ask) ? ask.held(turn.now()) : one).toList());
+    }
+    return turn.now()
+        .isBefore(ask.heldSince().orElse(turn.now()).plus(PlannedChanges.LONGEST_HOLD));
   }
 
   private static Optional<CommandResult> givenBefore(RoleView view, IdempotencyKey key) {

@@ -2,6 +2,7 @@ package dev.regent.controller.voter;
 
 import dev.regent.controller.ledger.Leadership;
 import dev.regent.controller.role.CommandRules;
+import dev.regent.controller.role.PlannedChanges;
 import dev.regent.controller.role.ScheduleRules;
 import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.Command;
@@ -74,7 +75,12 @@ final class ScheduleControl {
   }
 
   private static void give(Turn turn, RoleView view, Scheduled next) {
-    switch (ScheduleRules.due(view, next)) {
+    CommandRules.Verdict verdict = ScheduleRules.due(view, next);
+    boolean mayWait = turn.wall().isBefore(next.at().plus(PlannedChanges.LONGEST_WAIT));
+    if (mayWait && PlannedChanges.delays(view, verdict)) {
+      return;
+    }
+    switch (verdict) {
       case CommandRules.Verdict.Do(var event) ->
           Proposals.propose(turn, event, Optional.of(next.key()));
       case CommandRules.Verdict.RecordFirst _ ->

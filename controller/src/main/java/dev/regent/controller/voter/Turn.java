@@ -40,7 +40,6 @@ final class Turn {
   private Watch watch;
   private Observations observations;
   private List<VoterState.Ask> asks;
-  private List<NodeId> reachable;
   private Optional<VoterState.Exchange> formation;
   private LeaderMemory leaderMemory;
   private Optional<VoterState.Ask> proposer;
@@ -56,7 +55,6 @@ final class Turn {
     this.watch = state.watch();
     this.observations = state.observations();
     this.asks = state.asks();
-    this.reachable = state.reachable();
     this.formation = state.formation();
     this.leaderMemory = state.leaderMemory();
     this.proposer = state.proposer();
@@ -73,7 +71,6 @@ final class Turn {
         watch,
         observations,
         asks,
-        reachable,
         formation,
         leaderMemory,
         proposer);
@@ -162,10 +159,6 @@ final class Turn {
 
   void waiting(List<VoterState.Ask> next) {
     asks = List.copyOf(next);
-  }
-
-  void reaches(List<NodeId> next) {
-    reachable = List.copyOf(next);
   }
 
   void forming(VoterState.Exchange next) {

@@ -1,5 +1,6 @@
 package dev.regent.controller.voter;
 
+import dev.regent.controller.role.view.Membership;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.Incarnation;
 import dev.regent.protocol.NodeId;
@@ -7,7 +8,7 @@ import dev.regent.protocol.journal.HighWaterMark;
 import dev.regent.protocol.message.Envelope;
 import dev.regent.protocol.report.WarningCode;
 import java.time.Duration;
-import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** An event to which a voter reacts. */
@@ -30,8 +31,8 @@ public sealed interface VoterInput {
   /** An operator gave this node a command. It is answered with {@link Effect.Answer}. */
   record Asked(long id, Command command) implements VoterInput {}
 
-  /** Akka's view of the reachable nodes. It is only a hint about which voter should lead. */
-  record Reachable(List<NodeId> nodes) implements VoterInput {}
+  /** Akka Cluster's view of the daemons has changed. It can only delay planned changes (R8). */
+  record MembershipChanged(Map<NodeId, Membership.State> view) implements VoterInput {}
 
   /**
    * A local check has found a problem, or no longer finds it.

@@ -49,7 +49,6 @@ public final class VoterRules {
             false),
         Observations.EMPTY,
         List.of(),
-        List.of(),
         Optional.empty(),
         LeaderMemory.NONE,
         Optional.empty());
@@ -66,7 +65,8 @@ public final class VoterRules {
       case VoterInput.Asked asked ->
           OperatorCommands.asked(
               turn, VoterState.Ask.of(turn.setup().self(), asked.id(), asked.command()));
-      case VoterInput.Reachable hint -> turn.reaches(hint.nodes());
+      case VoterInput.MembershipChanged(var view) ->
+          turn.become(turn.observations().with(turn.observations().membership().with(view, now)));
       case VoterInput.Found(var code, var message) ->
           turn.keep(turn.upkeep().warning(code, message));
       case VoterInput.PersistTook took -> Leader.persistTook(turn, took.duration());

@@ -26,7 +26,6 @@ import java.util.SortedMap;
  * @param highestTerm the highest term promised or seen. A candidacy uses the next one (L1).
  * @param watch tracks the renewals of the current token (R1)
  * @param asks the commands that are waiting for the pending proposal to finish
- * @param reachable the nodes that Akka considers reachable, as a hint
  * @param formation the exchange that this voter is running before the formation (L6)
  * @param leaderMemory what the voter remembers while it leads
  * @param proposer the command that the pending proposal carries out
@@ -40,7 +39,6 @@ public record VoterState(
     Watch watch,
     Observations observations,
     List<Ask> asks,
-    List<NodeId> reachable,
     Optional<Exchange> formation,
     LeaderMemory leaderMemory,
     Optional<Ask> proposer) {
@@ -49,21 +47,32 @@ public record VoterState(
    * A command, and the node that is waiting for its answer.
    *
    * @param trial the validation of the command's settings, while it is in progress (M14)
+   * @param heldSince when the leader began to hold the command back (R8)
    */
   public record Ask(
-      NodeId from, long id, Command command, Optional<IdempotencyKey> key, Optional<Trial> trial) {
+      NodeId from,
+      long id,
+      Command command,
+      Optional<IdempotencyKey> key,
+      Optional<Trial> trial,
+      Optional<MonotonicTime> heldSince) {
     static Ask of(NodeId from, long id, Command command) {
       return command instanceof Command.Once(var wanted, var key)
-          ? new Ask(from, id, wanted, Optional.of(key), Optional.empty())
-          : new Ask(from, id, command, Optional.empty(), Optional.empty());
+          ? new Ask(from, id, wanted, Optional.of(key), Optional.empty(), Optional.empty())
+          : new Ask(from, id, command, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     static Ask of(NodeId from, Message.CommandRequest request) {
-      return new Ask(from, request.id(), request.command(), request.key(), Optional.empty());
+      return new Ask(
+          from, request.id(), request.command(), request.key(), Optional.empty(), Optional.empty());
     }
 
     Ask with(Trial next) {
-      return new Ask(from, id, command, key, Optional.of(next));
+      return new Ask(from, id, command, key, Optional.of(next), heldSince);
+    }
+
+    Ask held(MonotonicTime since) {
+      return new Ask(from, id, command, key, trial, Optional.of(since));
     }
   }
 

@@ -10,6 +10,7 @@ import dev.regent.config.settings.CellSettings;
 import dev.regent.config.settings.local.JournalSettings;
 import dev.regent.controller.actor.transport.Router;
 import dev.regent.controller.journal.Journal;
+import dev.regent.controller.role.view.Membership;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.message.Envelope;
 import dev.regent.protocol.message.Message;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -53,20 +55,20 @@ class CellSystemTest {
   @Test
   void anotherVoterLeadsAfterTheLeaderIsGone() {
     nodes.startAll();
-    LocalNodes.await(
-        () -> nodes.state(Cells.A).reachable().equals(List.of(Cells.A, Cells.B, Cells.W)));
+    LocalNodes.await(() -> Stream.of(Cells.A, Cells.B, Cells.W).allMatch(nodes::areAllUp));
     NodeId gone = nodes.leader().orElseThrow();
     nodes.stop(gone);
     LocalNodes.await(() -> nodes.leader().filter(leader -> !leader.equals(gone)).isPresent());
 
     NodeId left = nodes.any();
-    LocalNodes.await(() -> !nodes.state(left).reachable().contains(gone));
+    // Nothing here downs the member, so this is the verdict of the split-brain resolver.
+    LocalNodes.await(() -> nodes.membership(left).state(gone) == Membership.State.DOWNED);
   }
 
   @Test
   void aDownedMemberComesBackByItselfAndNoVoterNotices() {
     nodes.startAll();
-    LocalNodes.await(() -> nodes.state(Cells.W).reachable().size() == 3);
+    LocalNodes.await(() -> nodes.areAllUp(Cells.W));
     List<ActorSystem<?>> members = new ArrayList<>();
     List<ActorSystem<?>> voters = new ArrayList<>();
     nodes.system(Cells.A).listenToMembership(collecting(members));
@@ -74,8 +76,8 @@ class CellSystemTest {
     Cluster cluster = Cluster.get(members.getFirst());
     cluster.manager().tell(new Down(cluster.selfMember().address()));
     LocalNodes.await(() -> members.size() == 2);
-    LocalNodes.await(() -> !nodes.state(Cells.W).reachable().contains(Cells.A));
-    LocalNodes.await(() -> nodes.state(Cells.W).reachable().contains(Cells.A));
+    LocalNodes.await(() -> nodes.membership(Cells.W).of(Cells.A).orElseThrow().downings() > 0);
+    LocalNodes.await(() -> nodes.areAllUp(Cells.W));
     assertThat(voters).hasSize(1);
     assertThat(voters.getFirst().getWhenTerminated().toCompletableFuture()).isNotDone();
     assertThat(nodes.leader()).isPresent();

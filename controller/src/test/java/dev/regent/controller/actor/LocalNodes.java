@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.config.settings.CellSettings;
 import dev.regent.config.settings.local.JournalSettings;
 import dev.regent.controller.journal.Journal;
+import dev.regent.controller.role.view.Membership;
 import dev.regent.controller.tls.MemberTls;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.NodeId;
@@ -20,6 +21,7 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Nodes of one cell in this JVM, over real sockets and real journals. */
 final class LocalNodes implements AutoCloseable {
@@ -94,6 +96,16 @@ final class LocalNodes implements AutoCloseable {
 
   VoterState state(NodeId node) {
     return system(node).view(Cells.ORDERS).state().orElseThrow();
+  }
+
+  /** What Akka Cluster has told the voter of {@code observer}. */
+  Membership membership(NodeId observer) {
+    return state(observer).observations().membership();
+  }
+
+  boolean areAllUp(NodeId observer) {
+    return Stream.of(Cells.A, Cells.B, Cells.W)
+        .allMatch(node -> membership(observer).state(node) == Membership.State.UP);
   }
 
   /** The leader that all running nodes name, if they name the same. */

@@ -95,7 +95,7 @@ class SecuredCellTest {
   @Test
   void theNodesAgreeAndAnotherVoterLeadsAfterTheLeaderIsGone() {
     nodes.startAll();
-    LocalNodes.await(() -> nodes.state(Cells.A).reachable().size() == 3);
+    LocalNodes.await(() -> nodes.areAllUp(Cells.A));
     NodeId gone = nodes.leader().orElseThrow();
     nodes.stop(gone);
     LocalNodes.await(() -> nodes.leader().filter(leader -> !leader.equals(gone)).isPresent());
@@ -107,7 +107,7 @@ class SecuredCellTest {
   @Test
   void aNodeIsLetInWhenTheOthersLearnItsKey() {
     nodes.startAll();
-    LocalNodes.await(() -> nodes.state(Cells.A).reachable().size() == 3);
+    LocalNodes.await(() -> nodes.areAllUp(Cells.A));
     nodes.stop(Cells.W);
     TreeMap<NodeId, KeyDigest> others = new TreeMap<>(cell.security().orElseThrow().keys());
     others.put(Cells.W, make(Cells.W).digest());

@@ -17,7 +17,7 @@ class PageSentencesTest {
   private static final Path NODE = Path.of("/usr/bin/node");
   private static final String SCRIPT =
       """
-      import { durability, reboot } from './advice.js';
+      import { durability, membership, reboot } from './advice.js';
       import { changes, course, duration } from './story.js';
 
       const status = (mode, confirmations, members) => ({
@@ -30,6 +30,10 @@ class PageSentencesTest {
       console.log(durability(status('performance', 0, [])));
       console.log(reboot(status('protection', 1, ['b']))[0].why);
 
+      membership({
+        membership: [{ node: 'b', state: 'unreachable', downings: 0 }],
+        plannedChangesWaitFor: ['b is cut off'],
+      }).forEach(({ text }) => console.log(text));
       // All nodes were down for four minutes, of which the ledger has no record.
       const [change] = changes([
         { event: 'primary-revoked', reason: 'silent', at: '2026-01-02T03:04:00.000Z' },
@@ -58,6 +62,8 @@ class PageSentencesTest {
             "Every acknowledged write is on a, b and c.",
             "Replication is asynchronous, so a failover can lose the most recent commits.",
             "In protection mode, commits would wait until this node is back.",
+            "The daemon of b cannot be reached by at least one other node.",
+            "Planned changes wait for up to 30 s because b is cut off.",
             "Recovery took 0.5 s after the failure was detected."
                 + " The outage began earlier, with the failure itself.");
     assertThat(node.waitFor()).isZero();

@@ -293,7 +293,6 @@ final class Samples {
         new Watch(Optional.of(TOKEN), ago(500), ago(60_000), false),
         observations,
         List.of(),
-        List.of(),
         Optional.empty(),
         LeaderMemory.since(ago(60_000)),
         Optional.empty());

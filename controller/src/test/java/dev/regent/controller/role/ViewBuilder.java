@@ -4,6 +4,7 @@ import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.SiteSettings;
 import dev.regent.config.settings.timing.RoleTimings;
 import dev.regent.controller.role.view.LeaderMemory;
+import dev.regent.controller.role.view.Membership;
 import dev.regent.controller.role.view.Observations;
 import dev.regent.controller.role.view.RoleView;
 import dev.regent.controller.role.view.StandbyHealth;
@@ -194,6 +195,11 @@ final class ViewBuilder {
 
   ViewBuilder slotOf(Voter voter, Revision accepted, SlotReport slot, Duration age) {
     observations = observations.with(new Observations.ToldSlot(voter, accepted, slot), ago(age));
+    return this;
+  }
+
+  ViewBuilder membership(NodeId node, Membership.State state, Duration age) {
+    observations = observations.with(observations.membership().with(Map.of(node, state), ago(age)));
     return this;
   }
 

@@ -210,15 +210,6 @@ class L1AskingTest {
   }
 
   @Test
-  @DisplayName("L8: who is reachable by Akka's opinion is kept as a hint, and does nothing")
-  void theHintIsKept() {
-    Cell cell = Cell.formed();
-    VoterStep step = cell.give(Given.A, new VoterInput.Reachable(List.of(Given.B)));
-    assertThat(step.next().reachable()).containsExactly(Given.B);
-    assertThat(step.effects()).isEmpty();
-  }
-
-  @Test
   @DisplayName("L6: a message of another formation is refused and told to people")
   void anotherFormationIsRefused() {
     Cell cell = Cell.formed();

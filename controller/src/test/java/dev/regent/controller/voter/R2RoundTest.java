@@ -22,6 +22,7 @@ import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.state.Phase;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -76,7 +77,7 @@ class R2RoundTest {
     Cell cell = revoked();
     LeaderMemory.ReportRound round = cell.of(Given.W).leaderMemory().round().orElseThrow();
     cell.toAgents.clear();
-    cell.give(Given.W, new VoterInput.Reachable(List.of()));
+    cell.give(Given.W, new VoterInput.MembershipChanged(Map.of()));
     assertThat(requests(cell)).isEmpty();
     report(cell, answer(round.revision(), round.number()));
     cell.toAgents.clear();

@@ -7,6 +7,7 @@ import dev.regent.controller.ledger.Genesis;
 import dev.regent.controller.ledger.Replica;
 import dev.regent.controller.role.Given;
 import dev.regent.controller.role.ReportBuilder;
+import dev.regent.controller.role.view.Membership;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.Format;
 import dev.regent.protocol.Incarnation;
@@ -29,6 +30,7 @@ import dev.regent.protocol.state.Phase;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -67,7 +69,7 @@ class VoterMatrixTest {
             new VoterInput.Wake(),
             new VoterInput.Asked(1, new Command.Pause("ann")),
             new VoterInput.Asked(2, new Command.Failover(Optional.empty(), true, "ann")),
-            new VoterInput.Reachable(List.of(Given.A)),
+            new VoterInput.MembershipChanged(Map.of(Given.A, Membership.State.UNREACHABLE)),
             new VoterInput.Found(WarningCode.NOT_WRITABLE, Optional.of("no room")),
             new VoterInput.PersistTook(Duration.ofHours(1)));
     for (VoterState state : states()) {

@@ -28,6 +28,16 @@ public final class Bodies {
     return "{\"accepted\":true,\"revision\":\"%s\"}".formatted(revision);
   }
 
+  /** The same status while the daemon of b is unreachable. */
+  public static String withUnreachable(String status) {
+    String fields =
+        """
+        'plannedChangesWaitFor':['b is unreachable'],'membership':[
+        {'node':'a','state':'up','downedAgoMs':9000},{'node':'b','state':'unreachable'}],\
+        """;
+    return status.replace("\"problems\"", fields.replace('\'', '"') + "\"problems\"");
+  }
+
   /** A healthy database with {@code primary} serving under {@code token}. */
   public static String serving(String primary, String revision, String token) {
     return status("primary", primary, revision, token);

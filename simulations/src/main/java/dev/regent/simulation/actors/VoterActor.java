@@ -11,6 +11,7 @@ import dev.regent.controller.actor.voter.DatabaseCommand;
 import dev.regent.controller.actor.voter.DatabasePorts;
 import dev.regent.controller.actor.voter.DatabaseSetup;
 import dev.regent.controller.actor.voter.VoterView;
+import dev.regent.controller.role.view.Membership;
 import dev.regent.controller.voter.VoterInput;
 import dev.regent.controller.voter.VoterSetup;
 import dev.regent.controller.voter.VoterState;
@@ -21,7 +22,7 @@ import dev.regent.protocol.message.Envelope;
 import dev.regent.protocol.message.Instruction;
 import dev.regent.simulation.world.base.WorldProbe;
 import dev.regent.simulation.world.node.VoterHost;
-import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -85,8 +86,8 @@ final class VoterActor implements VoterHost {
   }
 
   @Override
-  public void hint(List<NodeId> reachable) {
-    tell(new VoterInput.Reachable(reachable));
+  public void hint(Map<NodeId, Membership.State> view) {
+    tell(new VoterInput.MembershipChanged(view));
   }
 
   private void tell(VoterInput input) {

@@ -65,6 +65,7 @@ public enum StepVerb {
   SET_CLOCK_BACK("set clock NODE back TIME"),
   MISLEAD("membership sees only NODES"),
   MISLEAD_ONE("membership of NODE sees only NODES"),
+  MISLEAD_DOWNED("membership of NODE downs all but NODES"),
   SWITCHOVER("switchover"),
   SWITCHOVER_TO("switchover to NODE"),
   FAILOVER_TO("failover to NODE"),

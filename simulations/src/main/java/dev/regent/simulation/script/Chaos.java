@@ -177,7 +177,8 @@ public final class Chaos {
   }
 
   private void mislead() {
-    world.nodes().forEach(each -> act(StepVerb.MISLEAD_ONE, each.id().name(), text(someNodes())));
+    StepVerb verb = steps.size() % 2 == 0 ? StepVerb.MISLEAD_ONE : StepVerb.MISLEAD_DOWNED;
+    world.nodes().forEach(each -> act(verb, each.id().name(), text(someNodes())));
   }
 
   private void act(StepVerb verb, String... places) {

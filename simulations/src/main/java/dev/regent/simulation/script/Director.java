@@ -1,5 +1,10 @@
 package dev.regent.simulation.script;
 
+import static dev.regent.controller.role.view.Membership.State.DOWNED;
+import static dev.regent.controller.role.view.Membership.State.UNREACHABLE;
+import static dev.regent.controller.role.view.Membership.State.UP;
+
+import dev.regent.controller.role.view.Membership;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTask;
@@ -22,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -86,9 +92,24 @@ public final class Director {
     actions.put(StepVerb.MEND_BOTH, scene -> scene.bothWays(0, Link::heal));
     actions.put(StepVerb.HEAL, scene -> heal());
     actions.put(StepVerb.LOSE_ARP, scene -> world.segment().lose(scene.node(0)));
+    membership();
+  }
+
+  /** What Akka Cluster reports, whether or not it is true. */
+  private void membership() {
     actions.put(
-        StepVerb.MISLEAD, scene -> world.nodes().forEach(node -> node.hint(scene.nodes(0))));
-    actions.put(StepVerb.MISLEAD_ONE, scene -> scene.machine().hint(scene.nodes(1)));
+        StepVerb.MISLEAD,
+        scene -> world.nodes().forEach(node -> node.hint(view(scene.nodes(0), UNREACHABLE))));
+    actions.put(
+        StepVerb.MISLEAD_ONE, scene -> scene.machine().hint(view(scene.nodes(1), UNREACHABLE)));
+    actions.put(
+        StepVerb.MISLEAD_DOWNED, scene -> scene.machine().hint(view(scene.nodes(1), DOWNED)));
+  }
+
+  private Map<NodeId, Membership.State> view(List<NodeId> up, Membership.State others) {
+    Map<NodeId, Membership.State> view = new TreeMap<>();
+    world.nodes().forEach(node -> view.put(node.id(), up.contains(node.id()) ? UP : others));
+    return view;
   }
 
   /** What happens to machines, processes and disks. */

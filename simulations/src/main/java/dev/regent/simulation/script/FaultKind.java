@@ -34,7 +34,7 @@ public enum FaultKind {
   KILL_POSTMASTER,
   /** Somebody sets a wall clock. */
   WALL_CLOCK,
-  /** Akka's opinion about who is reachable is wrong. */
+  /** Akka Cluster wrongly reports daemons as unreachable or downed. */
   WRONG_HINTS,
   /** An operator orders a switchover. */
   SWITCHOVER,

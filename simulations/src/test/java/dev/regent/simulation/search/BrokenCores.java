@@ -228,7 +228,6 @@ final class BrokenCores {
         state.watch(),
         state.observations(),
         List.copyOf(state.asks()),
-        state.reachable(),
         state.formation(),
         state.leaderMemory(),
         state.proposer());

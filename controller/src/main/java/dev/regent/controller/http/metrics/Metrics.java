@@ -64,6 +64,10 @@ public final class Metrics {
               s -> s.status().phase().equals("standby")),
           flag("regent_paused", "1 if automatic failover is paused.", s -> s.status().paused()),
           flag(
+              "regent_planned_changes_waiting",
+              "1 if switchovers, restarts and voter changes wait for an unreachable daemon.",
+              s -> !s.status().plannedChangesWaitFor().isEmpty()),
+          flag(
               "regent_settled",
               "1 if the ledger names a primary, with no change or pause in progress.",
               s -> s.status().phase().equals("primary")),
@@ -164,6 +168,9 @@ public final class Metrics {
     GAUGES.forEach(gauge -> metrics.write(gauge, samples));
     MEMBER_GAUGES.forEach(gauge -> metrics.write(gauge, samples));
     metrics.writeWarnings(samples);
+    Map<String, StatusView> statuses = new TreeMap<>();
+    samples.forEach(sample -> statuses.put(sample.labels(), sample.status()));
+    MembershipMetrics.write(metrics.text, statuses);
     ChangeMetrics.write(
         metrics.text, samples.stream().map(sample -> changes(sample, memory, measures)).toList());
     Map<String, VoterMetrics> measured = new TreeMap<>();

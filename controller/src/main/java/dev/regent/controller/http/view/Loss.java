@@ -25,7 +25,7 @@ final class Loss {
         .orElse(List.of());
   }
 
-  private static RoleView view(VoterState voter, Entry entry, MonotonicTime now) {
+  static RoleView view(VoterState voter, Entry entry, MonotonicTime now) {
     return new RoleView(
         voter.setup().self(),
         voter.setup().database(),

@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param mayLackWrites standbys that a failover promotes only if somebody accepts the loss
  * @param upstream the other site's primary, while this site follows it
  * @param backups null until backups are set up
+ * @param plannedChangesWaitFor why switchovers, restarts and voter changes are delayed (R8)
  * @param readersVip the address for readers; {@code readersAt}: the node that is to have it
  */
 public record StatusView(
@@ -52,7 +53,17 @@ public record StatusView(
     Optional<String> readersAt,
     List<ScheduledView> scheduled,
     Optional<String> upstream,
-    Optional<BackupsView> backups) {
+    Optional<BackupsView> backups,
+    List<MemberView> membership,
+    List<String> plannedChangesWaitFor) {
+
+  /**
+   * A voter's daemon as a member of Akka Cluster, as the answering node sees it.
+   *
+   * @param state up, unreachable, downed or absent
+   * @param downings how often it has been downed since the answering node started
+   */
+  public record MemberView(String node, String state, int downings, Optional<Long> downedAgoMs) {}
 
   /** A command that waits for its time; {@code node} is whom it names. */
   public record ScheduledView(

@@ -25,19 +25,32 @@ import java.util.stream.Stream;
 
 /** Derives the status of a database from a voter's state. */
 public final class StatusViews {
-  private StatusViews() {}
+  private final VoterState voter;
+  private final MonotonicTime now;
+  private final Quorum quorum;
+  private final Optional<DatabaseState> state;
+  private final PhaseView phase;
+  private final Optional<Reason> waiting;
+  private final List<NodeView> nodes;
+  private final List<String> missing;
+
+  private StatusViews(VoterState voter, MonotonicTime now) {
+    this.voter = voter;
+    this.now = now;
+    this.quorum = Quorum.of(voter, now);
+    this.state = voter.replica().state();
+    this.phase = phase(state);
+    this.waiting = Holding.of(voter, now).filter(reason -> reason != Reason.STEADY);
+    this.nodes = NodeViews.of(voter, now);
+    this.missing = Redundancy.missing(voter, nodes, VoterHealthReport.of(voter, now));
+  }
 
   /** The status as {@code voter} knows it at {@code now}. */
   public static StatusView of(VoterState voter, MonotonicTime now) {
-    return of(voter, now, Quorum.of(voter, now), voter.replica().state());
+    return new StatusViews(voter, now).view();
   }
 
-  private static StatusView of(
-      VoterState voter, MonotonicTime now, Quorum quorum, Optional<DatabaseState> state) {
-    PhaseView phase = phase(state);
-    Optional<Reason> waiting = Holding.of(voter, now).filter(reason -> reason != Reason.STEADY);
-    List<NodeView> nodes = NodeViews.of(voter, now);
-    List<String> missing = Redundancy.missing(voter, nodes, VoterHealthReport.of(voter, now));
+  private StatusView view() {
     return new StatusView(
         voter.setup().database().name().name(),
         voter.setup().self().name(),
@@ -71,7 +84,9 @@ public final class StatusViews {
         readersVip(voter).flatMap(_ -> ReadersSeat.of(quorum, nodes)),
         voter.replica().accepted().map(ScheduleTexts::waiting).orElse(List.of()),
         upstream(state),
-        backups(state, nodes));
+        backups(state, nodes),
+        MembershipViews.members(voter, now),
+        MembershipViews.obstacles(voter, now));
   }
 
   private static Optional<BackupsView> backups(

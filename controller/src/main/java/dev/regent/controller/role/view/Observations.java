@@ -25,13 +25,15 @@ import java.util.TreeMap;
  * @param positions the last known WAL position of each data node. It is kept separately, because a
  *     stopped server reports no position.
  * @param upkeep information on which no decision depends
+ * @param membership what Akka Cluster has reported
  */
 public record Observations(
     SortedMap<NodeId, Heard<NodeReport>> reports,
     SortedMap<NodeId, Heard<ToldSlot>> slots,
     SortedMap<NodeId, Heard<Message.Hello>> hellos,
     SortedMap<NodeId, WalPosition> positions,
-    Upkeep upkeep) {
+    Upkeep upkeep,
+    Membership membership) {
 
   /** The observations of a voter that has received nothing yet. */
   public static final Observations EMPTY =
@@ -40,7 +42,8 @@ public record Observations(
           Collections.emptySortedMap(),
           Collections.emptySortedMap(),
           Collections.emptySortedMap(),
-          Upkeep.NONE);
+          Upkeep.NONE,
+          Membership.NONE);
 
   /** A received value and the time at which it arrived. */
   public record Heard<T>(T what, MonotonicTime at) {
@@ -85,22 +88,27 @@ public record Observations(
         slots,
         hellos,
         knows ? put(positions, node, rank) : positions,
-        upkeep);
+        upkeep,
+        membership);
   }
 
   public Observations with(ToldSlot slot, MonotonicTime now) {
     NodeId node = slot.voter().node();
     return new Observations(
-        reports, put(slots, node, new Heard<>(slot, now)), hellos, positions, upkeep);
+        reports, put(slots, node, new Heard<>(slot, now)), hellos, positions, upkeep, membership);
   }
 
   public Observations with(NodeId node, Message.Hello hello, MonotonicTime now) {
     return new Observations(
-        reports, slots, put(hellos, node, new Heard<>(hello, now)), positions, upkeep);
+        reports, slots, put(hellos, node, new Heard<>(hello, now)), positions, upkeep, membership);
   }
 
   public Observations with(Upkeep next) {
-    return new Observations(reports, slots, hellos, positions, next);
+    return new Observations(reports, slots, hellos, positions, next, membership);
+  }
+
+  public Observations with(Membership next) {
+    return new Observations(reports, slots, hellos, positions, upkeep, next);
   }
 
   /**
@@ -108,7 +116,8 @@ public record Observations(
    * (R2).
    */
   public Observations withoutSlots() {
-    return new Observations(reports, Collections.emptySortedMap(), hellos, positions, upkeep);
+    return new Observations(
+        reports, Collections.emptySortedMap(), hellos, positions, upkeep, membership);
   }
 
   public Optional<Heard<NodeReport>> report(NodeId node) {

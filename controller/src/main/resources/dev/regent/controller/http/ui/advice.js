@@ -1,6 +1,6 @@
 // What a person may do with a machine now, from the status alone.
 
-import { list } from './words.js';
+import { list, span } from './words.js';
 
 const SILENT_MS = 3400;
 const OLD_MS = 1500;
@@ -19,6 +19,25 @@ export function durability({ mode, primary, sync }) {
 /** Protection mode never lets the primary commit alone. */
 export const blocksWithoutOneStandby = ({ mode, sync }) => mode === 'protection' && sync.members.length <= 1;
 
+const MEMBER_STATES = {
+  unreachable: 'cannot be reached by at least one other node',
+  downed: 'was downed and has not rejoined',
+  absent: 'has not joined',
+};
+
+/** What Akka Cluster reports about the daemons, and what waits because of it. */
+export function membership({ membership: members = [], plannedChangesWaitFor: reasons = [] }) {
+  if (members.length === 0) return [];
+  const troubled = members.filter(({ state }) => state !== 'up');
+  return [
+    ...(troubled.length === 0 ? [{ text: 'All daemons reach each other.', odd: false }] : []),
+    ...troubled.map(({ node, state }) => ({ text: `The daemon of ${node} ${MEMBER_STATES[state]}.`, odd: state !== 'absent' })),
+    ...members.filter(({ downings }) => downings > 0)
+      .map(({ node, downedAgoMs }) => ({ text: `The daemon of ${node} was last downed ${span(downedAgoMs)} ago.`, odd: false })),
+    ...(reasons.length === 0 ? [] : [{ text: `Planned changes wait for up to 30 s because ${reasons.join(', and ')}.`, odd: true }]),
+  ];
+}
+
 /** For each node: whether it can be rebooted, and what comes of it. */
 export function reboot(status) {
   return status.nodes.map((node) => ({ node: node.node, ...judged(status, node) }));
@@ -35,6 +54,7 @@ function judged(status, node) {
   if (!status.redundant) {
     return { safe: false, why: `Wait: ${status.notRedundantBecause.join('; ')}.` };
   }
+  if (status.plannedChangesWaitFor?.length) return { safe: false, why: `Wait: ${status.plannedChangesWaitFor.join('; ')}.` };
   if (status.upstream) return { safe: true, why: 'Writes go to the other site and do not wait for this node.' };
   if (node.role === 'witness') return { safe: true, why: 'Clients notice nothing.' };
   if (blocksWithoutOneStandby(status) && (node.syncMember || node.role === 'primary')) {

@@ -3,6 +3,7 @@ package dev.regent.simulation.bench.fleet;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.CellSettings;
 import dev.regent.config.settings.DatabaseSettings;
+import dev.regent.controller.role.view.Membership;
 import dev.regent.controller.voter.VoterSetup;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.NodeId;
@@ -17,6 +18,7 @@ import dev.regent.simulation.world.node.Segment;
 import dev.regent.simulation.world.node.VoterHost;
 import dev.regent.simulation.world.postgres.Postgres;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -82,8 +84,8 @@ final class Duo {
     node(envelope.to()).receive(envelope);
   }
 
-  void hint(NodeId node, List<NodeId> reachable) {
-    node(node).hint(reachable);
+  void hint(NodeId node, Map<NodeId, Membership.State> view) {
+    node(node).hint(view);
   }
 
   /** Whether a voter here may begin an Akka cluster: of a ledger that is formed, the leader. */

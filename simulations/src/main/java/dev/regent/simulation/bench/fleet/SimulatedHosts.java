@@ -4,6 +4,7 @@ import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.controller.actor.CellWire;
 import dev.regent.controller.actor.transport.Router;
+import dev.regent.controller.role.view.Membership;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.message.Envelope;
@@ -66,7 +67,7 @@ final class SimulatedHosts {
                   node,
                   () -> node.equals(PREFERRED) && leads.get(),
                   envelope -> asked.add(() -> receive(envelope)),
-                  reachable -> asked.add(() -> hint(node, reachable))));
+                  view -> asked.add(() -> hint(node, view))));
       wires.put(node, wire.router());
     }
   }
@@ -88,8 +89,8 @@ final class SimulatedHosts {
     }
   }
 
-  private void hint(NodeId node, List<NodeId> reachable) {
-    duos.values().forEach(duo -> duo.hint(node, reachable));
+  private void hint(NodeId node, Map<NodeId, Membership.State> view) {
+    duos.values().forEach(duo -> duo.hint(node, view));
   }
 
   /** The host of a dies; may be called by any thread. */

@@ -104,7 +104,7 @@ public final class LabSteps {
     actions.put(StepVerb.MEND_BOTH, words -> new LabStep.Mend(words.bothWays(0)));
     actions.put(StepVerb.HEAL, _ -> new LabStep.Heal());
     actions.put(StepVerb.LOSE_ARP, words -> new LabStep.Unheard(words.name(0)));
-    cannot(NO_LIES, StepVerb.MISLEAD, StepVerb.MISLEAD_ONE);
+    cannot(NO_LIES, StepVerb.MISLEAD, StepVerb.MISLEAD_ONE, StepVerb.MISLEAD_DOWNED);
   }
 
   private void cut(StepVerb oneWay, StepVerb bothWays, Traffic traffic) {

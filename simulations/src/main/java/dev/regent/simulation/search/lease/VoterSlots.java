@@ -31,7 +31,6 @@ final class VoterSlots implements VoterSteps.Forgetting {
         new Watch(Optional.empty(), NEVER, NEVER, true),
         Observations.EMPTY,
         List.of(),
-        List.of(),
         Optional.empty(),
         LeaderMemory.NONE,
         Optional.empty());

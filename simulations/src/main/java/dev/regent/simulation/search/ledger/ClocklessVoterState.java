@@ -3,6 +3,7 @@ package dev.regent.simulation.search.ledger;
 import dev.regent.controller.lease.LeaseSlot;
 import dev.regent.controller.ledger.Leadership;
 import dev.regent.controller.role.view.LeaderMemory;
+import dev.regent.controller.role.view.Membership;
 import dev.regent.controller.role.view.Observations;
 import dev.regent.controller.role.view.Upkeep;
 import dev.regent.controller.voter.VoterState;
@@ -51,7 +52,6 @@ final class ClocklessVoterState implements VoterSteps.Forgetting {
         new Watch(Optional.empty(), NOW, NOW, true),
         observations(state.observations()),
         state.asks(),
-        List.of(),
         Optional.empty(),
         leaderMemory(),
         Optional.empty());
@@ -114,7 +114,8 @@ final class ClocklessVoterState implements VoterSteps.Forgetting {
         newcomer,
         observations.hellos(),
         Collections.emptySortedMap(),
-        Upkeep.NONE);
+        Upkeep.NONE,
+        Membership.NONE);
   }
 
   /** L7's wait is over at any moment: it guards leases, not the ledger. */

@@ -1,5 +1,6 @@
 package dev.regent.simulation.world.node;
 
+import dev.regent.controller.role.view.Membership;
 import dev.regent.controller.voter.Effect;
 import dev.regent.controller.voter.VoterInput;
 import dev.regent.controller.voter.VoterRules;
@@ -21,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
@@ -74,8 +76,8 @@ final class CoreVoter implements VoterHost {
   }
 
   @Override
-  public void hint(List<NodeId> reachable) {
-    input(new VoterInput.Reachable(reachable));
+  public void hint(Map<NodeId, Membership.State> view) {
+    input(new VoterInput.MembershipChanged(view));
   }
 
   private void input(VoterInput input) {

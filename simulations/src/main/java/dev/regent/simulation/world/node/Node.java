@@ -4,6 +4,7 @@ import dev.regent.agent.actor.OwnVoter;
 import dev.regent.agent.holder.AgentSetup;
 import dev.regent.config.settings.timing.LeaseTimings;
 import dev.regent.config.settings.timing.Profile;
+import dev.regent.controller.role.view.Membership;
 import dev.regent.controller.voter.VoterSetup;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.NodeId;
@@ -14,6 +15,7 @@ import dev.regent.simulation.world.base.Sim;
 import dev.regent.simulation.world.postgres.Postgres;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -155,8 +157,8 @@ public final class Node {
   }
 
   /** Akka's opinion, right or wrong. */
-  public void hint(List<NodeId> reachable) {
-    daemon.ifPresent(life -> life.run(() -> voter.ifPresent(host -> host.hint(reachable))));
+  public void hint(Map<NodeId, Membership.State> view) {
+    daemon.ifPresent(life -> life.run(() -> voter.ifPresent(host -> host.hint(view))));
   }
 
   /** SIGKILL to the daemon alone: guard and PostgreSQL go on. */

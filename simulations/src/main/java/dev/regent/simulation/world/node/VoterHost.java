@@ -1,11 +1,12 @@
 package dev.regent.simulation.world.node;
 
+import dev.regent.controller.role.view.Membership;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.FormationId;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.message.Envelope;
-import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** A voter in one life of its daemon. */
@@ -20,7 +21,7 @@ public interface VoterHost {
   void ask(Command command);
 
   /** Akka's opinion, right or wrong. */
-  void hint(List<NodeId> reachable);
+  void hint(Map<NodeId, Membership.State> view);
 
   /** The daemon dies: what was being written may be on the disk or not. */
   void crash();

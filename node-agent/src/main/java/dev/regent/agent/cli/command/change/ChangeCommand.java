@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Gives a command and, unless told not to, waits until it is finished. */
 public final class ChangeCommand extends DatabaseCommand {
@@ -41,16 +42,38 @@ public final class ChangeCommand extends DatabaseCommand {
       return new OutcomeReporter(change.name(), database.name(), request)
           .end(End.REFUSED, Confirmation.DECLINED);
     }
-    JsonObject before =
+    JsonObject first =
         request
             .nodes()
             .read(database.path())
             .map(ClusterClient.Read::json)
             .orElseGet(() -> new JsonObject(Map.of()));
     OutcomeReporter outcome = new OutcomeReporter(change.name(), database.name(), request);
+    Duration timeout = timeout(request.arguments());
+    JsonObject before =
+        waitsForDaemons(request.arguments())
+            ? PlannedChangeWait.await(outcome, database.path(), first, timeout)
+            : first;
+    if (!before.text("primary").equals(first.text("primary"))) {
+      return outcome.end(
+          End.REFUSED, "the primary changed while the command was waiting; see regent status");
+    }
     String body = change.body(request.arguments(), request.terminal().person(), dryRun);
     return new CommandCall(outcome, database.path() + "/" + change.name(), body)
         .give(revision -> accepted(outcome, database, revision, before));
+  }
+
+  private boolean waitsForDaemons(Arguments arguments) {
+    return change.goal() == CompletionCondition.OTHER_PRIMARY
+        && Stream.of(ChangeDefinition.DRY_RUN, ChangeDefinition.AT, ChangeDefinition.NO_WAIT)
+            .noneMatch(option -> arguments.has(option.name()));
+  }
+
+  private static Duration timeout(Arguments arguments) {
+    return arguments
+        .value(ChangeDefinition.TIMEOUT.name())
+        .flatMap(Units::duration)
+        .orElse(TIMEOUT);
   }
 
   /** Shows the plan to whoever typed the command, and asks. */
@@ -90,10 +113,8 @@ public final class ChangeCommand extends DatabaseCommand {
         || change.goal() == CompletionCondition.NONE) {
       return outcome.end(End.ACCEPTED, "accepted at revision " + revision);
     }
-    Duration timeout =
-        arguments.value(ChangeDefinition.TIMEOUT.name()).flatMap(Units::duration).orElse(TIMEOUT);
     Optional<String> target = change.target(arguments);
-    return new CompletionWaiter(outcome, database.path(), timeout)
+    return new CompletionWaiter(outcome, database.path(), timeout(arguments))
         .until(revision, now -> change.goal().judge(before, target, now));
   }
 }

@@ -136,12 +136,21 @@ public final class RestartCommand extends DatabaseCommand {
                 outcome, path + "/restart", body.text("at", at.get().toString()).end())
             .give(revision -> ScheduledTime.scheduled(outcome, at.get(), revision));
       }
+      awaitDaemons();
       outcome.step(step.verb(), text(List.of(step)));
       if (step.verb().equals(SWITCHOVER)) {
         awaitFit();
       }
       return new CommandCall(outcome, path + "/" + step.verb(), body.end())
           .give(revision -> await(revision, steps));
+    }
+
+    private void awaitDaemons() {
+      outcome
+          .request()
+          .nodes()
+          .read(path)
+          .ifPresent(read -> PlannedChangeWait.await(outcome, path, read.json(), timeout()));
     }
 
     /** A standby that has just come back is fit to take over a moment later. */

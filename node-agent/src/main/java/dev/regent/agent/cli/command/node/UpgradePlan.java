@@ -99,6 +99,7 @@ record UpgradePlan(String release, List<Node> nodes, List<String> inTheWay) {
       return List.of("the cluster is paused; run regent resume first");
     }
     List<String> obstacles = new ArrayList<>(status.texts("notRedundantBecause"));
+    obstacles.addAll(status.texts("plannedChangesWaitFor"));
     for (JsonObject node : status.objects("nodes")) {
       node.text("task")
           .ifPresent(

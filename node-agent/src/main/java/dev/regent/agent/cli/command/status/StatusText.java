@@ -9,6 +9,7 @@ import dev.regent.agent.cli.terminal.Units;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Formats the status of a database cluster. Stale information is always marked as stale. */
@@ -84,8 +85,30 @@ public final class StatusText {
         "  coordinator",
         "%s (this status was answered by %s)"
             .formatted(status.text("leader").orElse("none"), status.shown("answeredBy")));
+    if (!status.objects("membership").isEmpty()) {
+      table.row("  daemons", membership());
+    }
     status.object("backups").ifPresent(backups -> BackupFacts.addTo(table, backups));
     return table.lines();
+  }
+
+  /** Returns the state of each voter's daemon in Akka Cluster, and when it was last downed. */
+  private String membership() {
+    return status.objects("membership").stream()
+        .map(member ->
+            "%s %s%s"
+                .formatted(
+                    member.shown("node"),
+                    member.shown("state"),
+                    member
+                        .number("downedAgoMs")
+                        .map(Units::ago)
+                        .map(
+                            member.shown("state").equals("downed")
+                                ? " %s"::formatted
+                                : " (downed %s)"::formatted)
+                        .orElse("")))
+        .collect(Collectors.joining(", "));
   }
 
   private String sync() {
@@ -252,6 +275,7 @@ public final class StatusText {
                   .formatted(status.shown("answeredBy"), status.shown("phaseText")));
     }
     lines(text, "waiting", status.text("waitingForText").stream().toList());
+    lines(text, "planned changes wait", status.texts("plannedChangesWaitFor"));
     lines(
         text,
         "scheduled",

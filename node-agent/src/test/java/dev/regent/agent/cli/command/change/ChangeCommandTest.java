@@ -54,6 +54,38 @@ class ChangeCommandTest {
                 + " {\"target\":\"b\",\"immediate\":true,\"by\":\"");
   }
 
+  @Test
+  void aSwitchoverWaitsWhileADaemonIsUnreachable() {
+    node.withOrders(Bodies.withUnreachable(BEFORE), BEFORE, ON_B)
+        .onCommand("switchover", 202, Bodies.accepted("3.18"));
+
+    Cli.Run run = Cli.run("switchover", "--url", node.url());
+
+    assertThat(run.code()).isEqualTo(ExitCodes.OK);
+    assertThat(run.out())
+        .contains("b is unreachable; waiting for up to 30", "b is the primary")
+        .doesNotContain("anyway");
+  }
+
+  @Test
+  void theWaitForAnUnreachableDaemonIsLimited() {
+    node.withOrders(Bodies.withUnreachable(BEFORE))
+        .onCommand("switchover", 202, Bodies.accepted("3.18"));
+
+    Cli.Run run = Cli.run("switchover", "--timeout", "200ms", "--url", node.url());
+
+    assertThat(run.out()).contains("the change is requested anyway");
+    assertThat(node.commands()).hasSize(1);
+  }
+
+  @Test
+  void aFailoverDuringTheWaitEndsTheSwitchover() {
+    node.withOrders(Bodies.withUnreachable(BEFORE), ON_B);
+
+    assertThat(Cli.run("switchover", "--url", node.url()).err()).contains("the primary changed");
+    assertThat(node.commands()).isEmpty();
+  }
+
   /** In an ordinary change each phase is short, and what it waits for is no news. */
   @Test
   void whatAPhaseWaitsForIsToldWhenItLasts() {

@@ -24,7 +24,9 @@ class RestartCommandTest {
 
   @Test
   void standbysComeFirstThenThePrimaryHandsOver() {
-    node.withOrders(ON_A, revised(ON_A, "3.20"), ON_B, revised(ON_B, "3.27"))
+    String restarted = revised(ON_A, "3.20");
+    node.withOrders(ON_A, Bodies.withUnreachable(ON_A), ON_A, restarted, restarted)
+        .withOrders(ON_B, ON_B, revised(ON_B, "3.27"))
         .onCommand("restart", 202, Bodies.accepted("3.18"))
         .onCommand("restart", 202, Bodies.accepted("3.25"))
         .onCommand("switchover", 412, Bodies.error("unfit", "b does not confirm yet"))
@@ -36,7 +38,11 @@ class RestartCommandTest {
     assertThat(run.err()).isEmpty();
     assertThat(run.code()).isEqualTo(ExitCodes.OK);
     assertThat(run.out())
-        .contains("restart PostgreSQL on b", "switch over from a", "a is running again");
+        .containsSubsequence(
+            "b is unreachable",
+            "restart PostgreSQL on b",
+            "switch over from a",
+            "a is running again");
     assertThat(node.commands())
         .satisfiesExactly(
             first -> assertThat(first).contains("/restart {", "\"node\":\"b\""),

@@ -89,6 +89,16 @@ class UpgradeCommandTest {
   }
 
   @Test
+  void anUnreachableDaemonIsInTheWay() {
+    cell(Bodies.withUnreachable(SERVING), "0.0.9", "0.0.9", OURS);
+
+    Cli.Run run = Cli.run("upgrade", "--check", "--url", a.url());
+
+    assertThat(run.code()).isEqualTo(ExitCodes.FAILED);
+    assertThat(run.out()).endsWith("not yet: orders: b is unreachable\n");
+  }
+
+  @Test
   void aPauseIsInTheWayAndSoIsANodeThatDoesNotAnswer() {
     cell(Bodies.status("paused", "a", "3.17", "2.9"), "0.0.9", "0.0.9", "0.0.9");
     w.close();

@@ -84,6 +84,15 @@ class StatusCommandTest {
   }
 
   @Test
+  void theMembershipIsShownWithWhatWaitsForIt() {
+    node.withOrders(Bodies.withUnreachable(SERVING));
+
+    assertThat(Cli.run("status", "--url", node.url()).out())
+        .contains("  daemons               a up (downed 9.0 s ago), b unreachable\n")
+        .contains("planned changes wait: b is unreachable\n");
+  }
+
+  @Test
   void aCopyShowsHowFarItIs() {
     String copy = "\"copy\":{\"percent\":41,\"leftMs\":9500},";
     node.withOrders(SERVING.replace("\"reportAgeMs\":90,", copy));

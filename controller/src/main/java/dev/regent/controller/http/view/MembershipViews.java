@@ -1,0 +1,39 @@
+package dev.regent.controller.http.view;
+
+import dev.regent.controller.http.view.text.Words;
+import dev.regent.controller.role.PlannedChanges;
+import dev.regent.controller.role.view.Membership;
+import dev.regent.controller.voter.VoterState;
+import dev.regent.protocol.MonotonicTime;
+import java.util.List;
+
+/** Shows what Akka Cluster reports about the voters' daemons, and what waits because of it. */
+final class MembershipViews {
+
+  private MembershipViews() {}
+
+  static List<StatusView.MemberView> members(VoterState voter, MonotonicTime now) {
+    Membership membership = voter.observations().membership();
+    return voter.setup().order().stream()
+        .sorted()
+        .map(node ->
+            new StatusView.MemberView(
+                node.name(),
+                Words.of(membership.state(node)),
+                membership.of(node).map(Membership.Status::downings).orElse(0),
+                membership
+                    .of(node)
+                    .flatMap(Membership.Status::downedAt)
+                    .map(at -> now.since(at).toMillis())))
+        .toList();
+  }
+
+  /** Only the leader hears every voter, so another node may know fewer reasons. */
+  static List<String> obstacles(VoterState voter, MonotonicTime now) {
+    return voter
+        .replica()
+        .accepted()
+        .map(entry -> PlannedChanges.obstacles(Loss.view(voter, entry, now)))
+        .orElse(List.of());
+  }
+}

@@ -1,0 +1,52 @@
+package dev.regent.agent.cli.command.change;
+
+import dev.regent.agent.cli.client.ClusterClient;
+import dev.regent.agent.cli.client.JsonObject;
+import dev.regent.agent.cli.terminal.Units;
+import dev.regent.controller.role.PlannedChanges;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * Delays a switchover or a restart while the cluster reports an unreachable daemon (R8). The
+ * coordinator can hold a command back only for seconds, so the longer wait happens here, where the
+ * operator sees the reason and can interrupt it.
+ */
+final class PlannedChangeWait {
+
+  private static final String PHASE = "waiting";
+
+  private PlannedChangeWait() {}
+
+  /**
+   * Returns the last status once nothing is in the way, or the time is up.
+   *
+   * @param first the status that the command has already read
+   * @param timeout the command's own limit, of which at most half is spent here
+   */
+  static JsonObject await(
+      OutcomeReporter outcome, String path, JsonObject first, Duration timeout) {
+    Duration limit = Collections.min(List.of(PlannedChanges.LONGEST_WAIT, timeout.dividedBy(2)));
+    Duration end = outcome.elapsed().plus(limit);
+    JsonObject status = first;
+    String told = "";
+    while (!reasons(status).isEmpty()) {
+      if (!reasons(status).equals(told)) {
+        String bound = told.isEmpty() ? "; waiting for up to " + Units.time(limit.toMillis()) : "";
+        told = reasons(status);
+        outcome.step(PHASE, told + bound);
+      }
+      if (outcome.elapsed().compareTo(end) >= 0 || !CompletionWaiter.pause()) {
+        outcome.step(PHASE, "the wait is over, so the change is requested anyway");
+        break;
+      }
+      status = outcome.request().nodes().read(path).map(ClusterClient.Read::json).orElse(status);
+    }
+    return status;
+  }
+
+  private static String reasons(JsonObject status) {
+    return String.join(", and ", status.texts("plannedChangesWaitFor"));
+  }
+}
