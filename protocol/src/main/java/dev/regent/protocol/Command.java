@@ -23,6 +23,7 @@ import java.util.SortedMap;
   @JsonSubTypes.Type(value = Command.ConfirmFenced.class, name = "confirm-fenced"),
   @JsonSubTypes.Type(value = Command.ConfirmVoterGone.class, name = "confirm-voter-gone"),
   @JsonSubTypes.Type(value = Command.SetMode.class, name = "set-mode"),
+  @JsonSubTypes.Type(value = Command.SetProfile.class, name = "set-profile"),
   @JsonSubTypes.Type(value = Command.AddNode.class, name = "add-node"),
   @JsonSubTypes.Type(value = Command.RemoveNode.class, name = "remove-node"),
   @JsonSubTypes.Type(value = Command.SetVote.class, name = "set-vote"),
@@ -60,6 +61,7 @@ public sealed interface Command {
       case Once once -> once.command().format();
       case Try tried -> Math.max(Format.SETTINGS, tried.command().format());
       case AddNode _, RemoveNode _, SetVote _ -> Format.MEMBERS;
+      case SetProfile _ -> Format.PROFILES;
       case SetMode _ -> Format.MODE_ORDERS;
       case Switchover _, Failover _, Pause _, Resume _ -> Format.FIRST;
       case ConfirmFenced _, ConfirmVoterGone _, RecordFence _ -> Format.FIRST;
@@ -88,6 +90,9 @@ public sealed interface Command {
   /** Another protection for the running database (M12); what is absent stays as it is. */
   record SetMode(Optional<ProtectionMode> mode, Optional<Integer> confirmations, String by)
       implements Command {}
+
+  /** Other timings for the running database (V8). */
+  record SetProfile(ProfileName profile, String by) implements Command {}
 
   /** Changes who belongs to the database, or who votes. */
   sealed interface OfMembers extends Command {

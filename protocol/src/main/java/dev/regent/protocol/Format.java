@@ -30,6 +30,9 @@ public final class Format {
   /** Backups and restores. */
   public static final int BACKUPS = 8;
 
+  /** A profile that is stored in the ledger (V8). */
+  public static final int PROFILES = BACKUPS;
+
   /** The newest that this release reads. */
   public static final int NEWEST = BACKUPS;
 

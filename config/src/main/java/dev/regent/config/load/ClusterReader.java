@@ -10,6 +10,7 @@ import dev.regent.config.settings.PostgresTls;
 import dev.regent.config.settings.local.LocalRules;
 import dev.regent.protocol.KeyDigest;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.ProfileName;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -45,7 +46,7 @@ final class ClusterReader {
   }
 
   /** Reports what is wrong within the cell. */
-  Draft read(Section cell, Forms.ProfileName profile) {
+  Draft read(Section cell, ProfileName profile) {
     List<NodeSettings> nodes =
         cell.elements("nodes", defaults.element(Schema.NODE, "node")).stream()
             .map(ClusterReader::node)

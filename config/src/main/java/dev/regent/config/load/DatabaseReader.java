@@ -8,16 +8,17 @@ import dev.regent.config.settings.VipSettings;
 import dev.regent.config.settings.timing.RoleTimings;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.ProfileName;
 import java.util.List;
 import java.util.Optional;
 
 /** Reads the elements of {@code regent.cell.databases}. */
 final class DatabaseReader {
   private final Defaults defaults;
-  private final Forms.ProfileName profile;
+  private final ProfileName profile;
   private final List<NodeSettings> nodes;
 
-  DatabaseReader(Defaults defaults, Forms.ProfileName profile, List<NodeSettings> nodes) {
+  DatabaseReader(Defaults defaults, ProfileName profile, List<NodeSettings> nodes) {
     this.defaults = defaults;
     this.profile = profile;
     this.nodes = nodes;

@@ -2,6 +2,7 @@ package dev.regent.config.load;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.regent.protocol.ProfileName;
 
 /** What reference.conf says for settings that are written nowhere. */
 final class Defaults {
@@ -24,7 +25,7 @@ final class Defaults {
   }
 
   /** A section of the profile. */
-  Section.Shape profile(Forms.ProfileName profile, Schema schema, String section) {
+  Section.Shape profile(ProfileName profile, Schema schema, String section) {
     String key = "profiles.%s.%s".formatted(Form.word(profile), section);
     return new Section.Shape(schema, reference.getConfig(key));
   }

@@ -18,6 +18,7 @@ import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.KeyDigest;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.ProfileName;
 import dev.regent.protocol.ProtectionMode;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -134,12 +135,6 @@ final class Forms {
   private static final Pattern WHOLE_NUMBER = Pattern.compile("-?[0-9]{1,9}");
 
   private Forms() {}
-
-  /** The names of the profiles. */
-  enum ProfileName {
-    DEFAULT,
-    FAST
-  }
 
   /** The kinds of journals. */
   enum JournalKind {

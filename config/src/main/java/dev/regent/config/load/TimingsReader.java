@@ -7,16 +7,17 @@ import dev.regent.config.settings.timing.ElectionTimings;
 import dev.regent.config.settings.timing.LeaseTimingRules;
 import dev.regent.config.settings.timing.LeaseTimings;
 import dev.regent.config.settings.timing.Profile;
+import dev.regent.protocol.ProfileName;
 import java.time.Duration;
 import java.util.List;
 
 /** Reads {@code regent.cell.lease} and {@code regent.cell.election}. */
 final class TimingsReader {
   private final Defaults defaults;
-  private final Forms.ProfileName profile;
+  private final ProfileName profile;
   private final Findings findings;
 
-  TimingsReader(Defaults defaults, Forms.ProfileName profile, Findings findings) {
+  TimingsReader(Defaults defaults, ProfileName profile, Findings findings) {
     this.defaults = defaults;
     this.profile = profile;
     this.findings = findings;

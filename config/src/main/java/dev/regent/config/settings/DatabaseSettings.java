@@ -44,6 +44,12 @@ public record DatabaseSettings(
         name, voting, mode, confirmations, maxLagBytes, copies, vip, timings, site);
   }
 
+  /** The same database with the timings of another profile. */
+  public DatabaseSettings with(RoleTimings next) {
+    return new DatabaseSettings(
+        name, voters, mode, confirmations, maxLagBytes, dataNodes, vip, next, site);
+  }
+
   /** Voters and data nodes: all that have the ledger. */
   public List<NodeId> nodes() {
     return Stream.concat(voters.stream(), dataNodes.stream().map(DataNodeSettings::node))

@@ -2,6 +2,7 @@ package dev.regent.config.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.config.settings.CellSettings;
 import dev.regent.config.settings.VipSettings;
 import dev.regent.config.settings.local.JournalSettings;
 import dev.regent.config.settings.local.LocalPostgres;
@@ -184,5 +185,20 @@ class ConfigLoaderTest {
 
   private static VipSettings vip(NodeFile file) {
     return file.loaded().cell().databases().getFirst().vip().orElseThrow();
+  }
+
+  @Test
+  void theRelaxedProfileOfTheReferenceIsTheOneThatSetProfileUses() {
+    CellSettings cell =
+        NodeFile.good(directory)
+            .with("profile = default", "profile = relaxed")
+            .with("lease { renew-interval = 500 ms }", "")
+            .with("election { beat-interval = 200 ms }", "")
+            .with("timings { standby-grace = 400 ms }", "")
+            .loaded()
+            .cell();
+
+    assertThat(new Profile(cell.lease(), cell.election(), cell.databases().getFirst().timings()))
+        .isEqualTo(Profile.RELAXED);
   }
 }

@@ -29,7 +29,7 @@ class ReferenceTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"default, 1", "fast, 2"})
+  @CsvSource({"default, 1", "fast, 2", "relaxed, 3"})
   void documentationHasTheTimingsOfEachProfile(String profile, int column) throws IOException {
     String manual = Files.readString(Path.of("../docs/configuration.md"));
     Config timings =
@@ -37,7 +37,8 @@ class ReferenceTest {
     for (String key : timings.entrySet().stream().map(Map.Entry::getKey).toList()) {
       Pattern row =
           Pattern.compile(
-              "`(?:regent\\.cluster\\.)?%s` \\| ([^|]+) \\| ([^|]+) \\|".formatted(key));
+              "`(?:regent\\.cluster\\.)?%s` \\| ([^|]+) \\| ([^|]+) \\| ([^|]+) \\|"
+                  .formatted(key));
       assertThat(row.matcher(manual).results())
           .as(key)
           .extracting(told -> duration(told.group(column)))

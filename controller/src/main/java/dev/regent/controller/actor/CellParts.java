@@ -46,7 +46,8 @@ record CellParts(
             database.votersInOrder(),
             settingsHash,
             given.machine(),
-            members(database));
+            members(database),
+            Optional.empty());
     return new DatabaseSetup(
         VoterLogic.core(),
         voter,

@@ -6,6 +6,7 @@ import dev.regent.controller.http.view.text.DelayText;
 import dev.regent.controller.http.view.text.TimeText;
 import dev.regent.controller.http.view.text.Words;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.ProfileName;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.Revision;
 import java.time.Duration;
@@ -26,6 +27,7 @@ final class BodyFields {
   private static final NodeId NOBODY = new NodeId("nobody");
 
   private static final Pattern NODE = Pattern.compile("[A-Za-z][A-Za-z0-9_-]{0,39}");
+  private static final Pattern PROFILE = Pattern.compile("fast|default|relaxed");
   private static final Pattern MODE = Pattern.compile("performance|availability|protection");
   private static final Pattern BY = Pattern.compile("[^\\p{Cc}\\p{Zl}\\p{Zp}]{1,100}");
 
@@ -132,6 +134,16 @@ final class BodyFields {
       problems.add("field %s is missing: %s".formatted(name, expected));
     }
     return text(name, allowed, expected).orElse("");
+  }
+
+  ProfileName profile(String name) {
+    String allowed = "fast, default or relaxed";
+    Optional<String> word = text(name, PROFILE, allowed);
+    if (field(name).isEmpty()) {
+      problems.add("field %s is missing: %s".formatted(name, allowed));
+    }
+    return word.map(one -> ProfileName.valueOf(one.toUpperCase(Locale.ROOT)))
+        .orElse(ProfileName.DEFAULT);
   }
 
   Optional<Integer> number(String name) {

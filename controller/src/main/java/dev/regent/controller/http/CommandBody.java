@@ -30,6 +30,7 @@ final class CommandBody {
     CONFIRM_FENCED("confirm-fenced"),
     CONFIRM_VOTER_GONE("confirm-voter-gone"),
     SET_MODE("set-mode"),
+    SET_PROFILE("set-profile"),
     ADD_NODE("add-node"),
     REMOVE_NODE("remove-node"),
     GIVE_VOTE("give-vote"),
@@ -94,6 +95,7 @@ final class CommandBody {
           SETTINGS,
           ACCESS_RULES,
           SET_MODE,
+          SET_PROFILE,
           ADD_NODE,
           REMOVE_NODE,
           GIVE_VOTE,
@@ -126,6 +128,7 @@ final class CommandBody {
       case ACCESS_RULES -> new Command.SetAccessRules(fields.lines("rules"), fields.by());
       case SET_MODE ->
           new Command.SetMode(fields.mode("mode"), fields.number("confirmations"), fields.by());
+      case SET_PROFILE -> new Command.SetProfile(fields.profile("profile"), fields.by());
       case ADD_NODE -> new Command.AddNode(fields.node("node"), fields.flag("vote"), fields.by());
       case REMOVE_NODE -> new Command.RemoveNode(fields.node("node"), fields.by());
       case GIVE_VOTE -> new Command.SetVote(fields.node("node"), true, fields.by());

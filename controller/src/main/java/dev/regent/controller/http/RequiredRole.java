@@ -84,6 +84,7 @@ final class RequiredRole {
           Command.RecordBackup _,
           Command.RecordRepository _,
           Command.SetMode _,
+          Command.SetProfile _,
           Command.AddNode _,
           Command.RemoveNode _,
           Command.SetVote _,

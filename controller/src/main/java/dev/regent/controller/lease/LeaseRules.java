@@ -29,7 +29,9 @@ public final class LeaseRules {
     /** The accepted state does not name this token and session as granted (V2). */
     NOT_GRANTED,
     /** Another token, or an unknown one, holds the slot (V1). */
-    SLOT_TAKEN
+    SLOT_TAKEN,
+    /** The voter has not accepted the profile under which the holder asks (V8). */
+    PROFILE_UNKNOWN
   }
 
   /**
@@ -48,8 +50,29 @@ public final class LeaseRules {
     if (!slot.admits(request.token(), clock.now()) && !isFenced(slot, state.get().phase())) {
       return new Verdict.Refused(Refusal.SLOT_TAKEN);
     }
-    return new Verdict.Given(
-        new LeaseSlot.Held(request.token(), request.session(), clock.now().plus(clock.ttl())));
+    if (request.terms().filter(terms -> !allows(state.get(), terms, clock)).isPresent()) {
+      return new Verdict.Refused(Refusal.PROFILE_UNKNOWN);
+    }
+    MonotonicTime until = clock.now().plus(ttl(request, state.get(), clock));
+    return new Verdict.Given(slot.granted(request.token(), request.session(), until));
+  }
+
+  /**
+   * Returns whether this voter would wait for the requested TTL after any restart (V3, V8). It is
+   * not enough that its maximum allows the TTL now. That maximum may come from a proposal that was
+   * never committed, which a later entry takes back. A holder names only committed revisions.
+   */
+  private static boolean allows(DatabaseState state, Message.LeaseTerms terms, Clock clock) {
+    return state.profile().filter(known -> !terms.since().isAbove(known.since())).isPresent()
+        && terms.ttl().compareTo(clock.ttl()) <= 0;
+  }
+
+  private static Duration ttl(Message.LeaseRequest request, DatabaseState state, Clock clock) {
+    return request
+        .terms()
+        .map(Message.LeaseTerms::ttl)
+        .or(() -> state.profile().flatMap(_ -> state.unnamedTtl()))
+        .orElse(clock.ttl());
   }
 
   /** Returns whether the token is granted to exactly this session and is not revoked (V2). */
@@ -87,6 +110,6 @@ public final class LeaseRules {
     };
   }
 
-  /** The voter's time at the request, and the TTL that it grants. */
+  /** The voter's time at the request, and its maximum TTL. */
   public record Clock(MonotonicTime now, Duration ttl) {}
 }

@@ -46,6 +46,13 @@ public sealed interface LeaseSlot {
     return holdsIt || isFree(now);
   }
 
+  /** Returns the slot after a grant. A renewal for a shorter TTL never shortens the slot (V8). */
+  default Held granted(Token token, Session session, MonotonicTime until) {
+    boolean lastsLonger =
+        this instanceof Held held && held.token().equals(token) && until.isBefore(held.until());
+    return new Held(token, session, lastsLonger ? end().orElseThrow() : until);
+  }
+
   /** Returns when the slot expires, or nothing if it is empty. */
   default Optional<MonotonicTime> end() {
     return switch (this) {

@@ -61,6 +61,7 @@ public final class CommandRules {
       case Command.ConfirmFenced confirm -> confirmFenced(view, confirm);
       case Command.ConfirmVoterGone confirm -> confirmVoterGone(view, confirm);
       case Command.SetMode order -> ModeRules.decide(view, order);
+      case Command.SetProfile order -> ProfileRules.decide(view, order);
       case Command.OfMembers order -> MemberRules.decide(view, order);
       case Command.RunTask order -> TaskRules.decide(view, order);
       case Command.OfSettings order -> SettingsRules.decide(view, order);

@@ -71,13 +71,19 @@ final class PauseDecision {
    * left: a majority has granted none since the pause, and the earlier ones must have expired.
    */
   static boolean mayTakeTtl(RoleView view) {
-    return view.lease().ttl().equals(view.ttl())
-        || view.now().since(view.leaderMemory().committedAt()).compareTo(view.ttl()) >= 0;
+    return nextTtl(view).equals(view.ttl()) || LeaderPlacement.isLongSince(view);
+  }
+
+  /** A profile works under any higher maximum TTL, so an early resume keeps the maximum (V8). */
+  private static Duration nextTtl(RoleView view) {
+    return view.state().profile().isPresent() && !LeaderPlacement.isLongSince(view)
+        ? view.ttl()
+        : view.lease().ttl();
   }
 
   private static Optional<Duration> ttl(RoleView view) {
     return view.state().phase() instanceof Phase.Paused
-        ? Optional.of(view.lease().ttl())
+        ? Optional.of(nextTtl(view))
         : view.state().ttl();
   }
 

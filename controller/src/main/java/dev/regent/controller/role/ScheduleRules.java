@@ -53,7 +53,7 @@ public final class ScheduleRules {
   private static boolean canWait(Command command) {
     return switch (command) {
       case Command.Switchover _, Command.Pause _, Command.Resume _ -> true;
-      case Command.SetMode _, Command.OfMembers _, Command.RunTask _ -> true;
+      case Command.SetMode _, Command.SetProfile _, Command.OfMembers _, Command.RunTask _ -> true;
       case Command.OfBackups order -> order instanceof Command.StartBackup;
       case Command.Failover _, Command.ConfirmFenced _, Command.ConfirmVoterGone _ -> false;
       case Command.OfSettings _,

@@ -51,6 +51,9 @@ final class FormatNeeds {
   }
 
   private static int of(Instruction instruction) {
+    if (instruction.profile().isPresent()) {
+      return Format.PROFILES;
+    }
     if (instruction.serverSettings().filter(ServerSettings::isLarge).isPresent()) {
       return Format.LARGE_SETTINGS;
     }

@@ -45,6 +45,7 @@ final class EventLog {
           LedgerEvent.OfSchedule _,
           LedgerEvent.SiteChanged _,
           LedgerEvent.OfBackups _,
+          LedgerEvent.ProfileChanged _,
           LedgerEvent.HookRan _ ->
           "";
     };

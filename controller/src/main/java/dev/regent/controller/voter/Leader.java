@@ -122,6 +122,7 @@ final class Leader {
           LedgerEvent.OfSchedule _,
           LedgerEvent.SiteChanged _,
           LedgerEvent.OfBackups _,
+          LedgerEvent.ProfileChanged _,
           LedgerEvent.HookRan _ ->
           Optional.empty();
     };
@@ -186,11 +187,12 @@ final class Leader {
             entry.revision(),
             leading.term(),
             entry.state().voters(),
-            entry.state().ttl(),
+            entry.state().unnamedTtl(),
             Instructions.desired(entry.state(), session, entry.revision()),
             entry.state().members(),
             Instructions.task(entry.state(), session.node()),
-            entry.state().serverSettings()));
+            entry.state().serverSettings(),
+            entry.state().profile()));
   }
 
   /**

@@ -22,7 +22,8 @@ final class LeaseControl {
                 request.session(),
                 request.round(),
                 turn.replica().signature(),
-                state.orElseThrow().voters().since()));
+                state.orElseThrow().voters().since(),
+                request.terms().map(Message.LeaseTerms::ttl)));
       }
       case LeaseRules.Verdict.Refused refused ->
           turn.send(

@@ -16,6 +16,7 @@ import dev.regent.protocol.journal.JournalEvent;
 import dev.regent.protocol.message.Message;
 import dev.regent.protocol.message.SlotReport;
 import dev.regent.protocol.report.WarningCode;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -188,7 +189,12 @@ final class Turn {
     replica = replica.apply(event);
     seen(replica.promised());
     if (event instanceof JournalEvent.EntryAccepted(var entry)) {
+      Duration suspectTime = setup.lease().suspectTime();
       setup = setup.by(entry.state());
+      if (setup.lease().suspectTime().compareTo(suspectTime) < 0) {
+        // The holder has not heard of the shorter profile yet, so its silence starts anew (V8).
+        watch = watch.renewed(now);
+      }
       watch = watch.on(entry.state().phase().leasable(), now);
       Recovery.compare(this, entry);
     }

@@ -5,9 +5,13 @@ import dev.regent.config.settings.DataNodes;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.timing.ElectionTimings;
 import dev.regent.config.settings.timing.LeaseTimings;
+import dev.regent.config.settings.timing.Profile;
 import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.ProfileName;
 import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.state.ProfileOrder;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +25,7 @@ import java.util.stream.Stream;
  * @param settingsHash the hash of the shared settings (L6)
  * @param machine identifies this machine (L6)
  * @param members all nodes of the database, from this node's file or from the ledger
+ * @param overridden the timings of this node's file, while the ledger's profile overrides them
  */
 public record VoterSetup(
     NodeId self,
@@ -30,13 +35,46 @@ public record VoterSetup(
     List<NodeId> order,
     String settingsHash,
     String machine,
-    List<Member> members) {
+    List<Member> members,
+    Optional<Profile> overridden) {
 
   /**
-   * Returns this setup with the ledger's members. Once it names them, it overrides the file (M8).
+   * Returns this setup with the ledger's members (M8) and profile (V8). Once the ledger names them,
+   * it overrides the file.
    */
   VoterSetup by(DatabaseState state) {
-    return state.members().map(named -> by(state, located(state, named))).orElse(this);
+    return state
+        .members()
+        .map(named -> by(state, located(state, named)))
+        .orElse(this)
+        .timedBy(state.profile().map(ProfileOrder::name));
+  }
+
+  /** The file's timings return if the proposal of the first profile is never committed. */
+  private VoterSetup timedBy(Optional<ProfileName> profile) {
+    if (profile.isEmpty() && overridden.isEmpty()) {
+      return this;
+    }
+    Profile file = overridden.orElseGet(() -> new Profile(lease, election, database.timings()));
+    Profile next = profile.map(file::overriddenBy).orElse(file);
+    return new VoterSetup(
+        self,
+        database.with(next.roles()),
+        next.lease(),
+        next.election(),
+        order,
+        settingsHash,
+        machine,
+        members,
+        profile.map(_ -> file));
+  }
+
+  /** Returns the length of the lease under {@code state}, which may be below the maximum TTL. */
+  public Duration ttl(Optional<DatabaseState> state) {
+    return state
+        .filter(known -> known.profile().isEmpty())
+        .flatMap(DatabaseState::ttl)
+        .orElse(lease.ttl());
   }
 
   /**
@@ -70,7 +108,7 @@ public record VoterSetup(
     }
     DatabaseSettings now = database.with(voting, DataNodes.of(named));
     return new VoterSetup(
-        self, now, lease, election, now.votersInOrder(), settingsHash, machine, named);
+        self, now, lease, election, now.votersInOrder(), settingsHash, machine, named, overridden);
   }
 
   /** Returns this voter's place in the election order. 0 is first, and a non-voter is last. */

@@ -69,7 +69,8 @@ public final class Cells {
         orders().votersInOrder(),
         "hash",
         "machine-" + self,
-        List.of());
+        List.of(),
+        Optional.empty());
   }
 
   /** A clock for tests: nanoTime does for one machine that is not suspended. */

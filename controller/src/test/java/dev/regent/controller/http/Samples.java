@@ -108,6 +108,7 @@ final class Samples {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -135,7 +136,8 @@ final class Samples {
         List.of(W, A, B),
         "hash",
         "machine of " + self,
-        List.of());
+        List.of(),
+        Optional.empty());
   }
 
   /** The same database, formed when a's file still said this. */
@@ -169,6 +171,7 @@ final class Samples {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     return voter(A, following(Optional.of(W), 100), then, observations);
   }
@@ -188,6 +191,7 @@ final class Samples {
             now.lastPromoted(),
             now.highestTimeline(),
             now.ttl(),
+            Optional.empty(),
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),

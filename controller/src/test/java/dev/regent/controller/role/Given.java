@@ -137,6 +137,7 @@ public final class Given {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -153,6 +154,7 @@ public final class Given {
         base.lastPromoted(),
         base.highestTimeline(),
         ttl,
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),

@@ -43,6 +43,7 @@ public final class ReportBuilder {
   private Optional<Long> look = Optional.empty();
   private Optional<NodeReport.Recovery> recovery = Optional.empty();
   private Optional<Long> notWritableMillis = Optional.empty();
+  private Optional<Duration> watchdogTtl = Optional.empty();
   private long sequence = 1;
 
   private Optional<Revision> taskDone = Optional.empty();
@@ -224,6 +225,11 @@ public final class ReportBuilder {
     return this;
   }
 
+  ReportBuilder watchdog(Duration ttl) {
+    watchdogTtl = Optional.of(ttl);
+    return this;
+  }
+
   public ReportBuilder sequence(long next) {
     sequence = next;
     return this;
@@ -262,7 +268,7 @@ public final class ReportBuilder {
         recovery,
         notWritableMillis,
         taskDone,
-        Optional.empty());
+        Optional.empty(), watchdogTtl);
   }
 
   public ReportBuilder failingWith(String code) {

@@ -316,6 +316,7 @@ final class ViewBuilder {
         Optional.empty(),
         Optional.empty(),
         site,
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -67,7 +67,8 @@ final class Cell {
         ORDER,
         "hash",
         "machine of " + self,
-        ORDER.stream().map(Given::member).toList());
+        ORDER.stream().map(Given::member).toList(),
+        Optional.empty());
   }
 
   void start(NodeId node, Replica journal, Incarnation fresh) {

@@ -237,7 +237,13 @@ class L1AskingTest {
     List<Message> messages =
         List.of(
             new Message.ReportRequest(Given.ON_A, Given.REVISION, 1),
-            new Message.LeaseAck(Given.T1, Given.ON_A, round, Given.voter(Given.B), Given.REVISION),
+            new Message.LeaseAck(
+                Given.T1,
+                Given.ON_A,
+                round,
+                Given.voter(Given.B),
+                Given.REVISION,
+                Optional.empty()),
             new Message.LeaseRefused(Given.T1, Given.ON_A, round, "why"),
             new Message.ReleaseAck(Given.T1, Given.ON_A, round, Given.voter(Given.B)),
             new Instruction(
@@ -247,6 +253,7 @@ class L1AskingTest {
                 Given.voters(),
                 Optional.empty(),
                 new Desired.Stand(),
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty()));

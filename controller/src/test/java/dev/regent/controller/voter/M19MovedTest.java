@@ -64,7 +64,8 @@ class M19MovedTest {
             old.order(),
             old.settingsHash(),
             old.machine(),
-            configured);
+            configured,
+            Optional.empty());
     cell.voters.put(node, VoterRules.initial(file, cell.of(node).replica(), cell.now));
     cell.give(node, new VoterInput.Recovered(new Incarnation(1), Optional.empty()));
   }

@@ -7,6 +7,7 @@ import dev.regent.controller.role.ReportBuilder;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.Format;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.ProfileName;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.Term;
 import dev.regent.protocol.event.LedgerEvent;
@@ -145,6 +146,16 @@ class R4CommandTest {
     VoterStep older = cell.give(Given.W, new VoterInput.Asked(2, order));
     assertThat(refusal(older).kind()).isEqualTo(Kind.UNFIT);
     assertThat(refusal(older).message()).startsWith("[b] cannot read this change");
+  }
+
+  @Test
+  @DisplayName("M17, V8: no profile is set while a node runs a release that would ignore it")
+  void aProfileWaitsForTheUpgrade() {
+    Cell cell = Cell.formed();
+    readsUpTo(cell, Optional.of(Format.LARGE_SETTINGS));
+    Command order = new Command.SetProfile(ProfileName.RELAXED, "ann");
+    assertThat(refusal(cell.give(Given.W, new VoterInput.Asked(1, order))).message())
+        .startsWith("[b] cannot read this change");
   }
 
   @Test

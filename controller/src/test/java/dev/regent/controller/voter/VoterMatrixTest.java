@@ -227,7 +227,8 @@ class VoterMatrixTest {
     var report = ReportBuilder.primary(Given.A).build();
     return List.of(
         new Message.LeaseRequest(Given.T1, Given.ON_A, new Round(1)),
-        new Message.LeaseAck(Given.T1, Given.ON_A, new Round(1), Given.voter(Given.B), revision),
+        new Message.LeaseAck(
+            Given.T1, Given.ON_A, new Round(1), Given.voter(Given.B), revision, Optional.empty()),
         new Message.LeaseRefused(Given.T1, Given.ON_A, new Round(1), "why"),
         new Message.Release(Given.T1, Given.ON_A, new Round(1)),
         new Message.ReleaseAck(Given.T1, Given.ON_A, new Round(1), Given.voter(Given.B)),
@@ -238,6 +239,7 @@ class VoterMatrixTest {
             Given.voters(),
             Optional.empty(),
             new Desired.Stand(),
+            Optional.empty(),
             Optional.empty(),
             Optional.empty(),
             Optional.empty()),

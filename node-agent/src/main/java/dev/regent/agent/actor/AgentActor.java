@@ -59,8 +59,7 @@ public final class AgentActor {
   private Behavior<AgentCommand> start() {
     var self = context.getSelf();
     ports.engine().onChange(() -> self.tell(new AgentCommand.LookNow()));
-    Duration beat = ports.setup().election().beatInterval();
-    timers.startTimerWithFixedDelay(new AgentCommand.LookNow(), Duration.ZERO, beat);
+    startProbing();
     schedule();
     return Behaviors.receive(AgentCommand.class)
         .onAnyMessage(command -> {
@@ -100,13 +99,22 @@ public final class AgentActor {
 
   private void decide(AgentInput input) {
     AgentStep step = Agent.decide(state, input, ports.clock().get(), ports.wall().instant());
+    boolean retimed = !step.next().setup().election().equals(state.setup().election());
     state = step.next();
+    if (retimed) {
+      startProbing();
+    }
     try {
       step.effects().forEach(effect -> runner.carryOut(effect, state, looks));
     } catch (Guard.GuardLost lost) {
       ports.lost().accept(String.valueOf(lost.getMessage()));
     }
     schedule();
+  }
+
+  private void startProbing() {
+    Duration beat = state.setup().election().beatInterval();
+    timers.startTimerWithFixedDelay(new AgentCommand.LookNow(), Duration.ZERO, beat);
   }
 
   private void schedule() {

@@ -90,6 +90,7 @@ public final class SubCommands {
             SettingsCommands.parameters(),
             SettingsCommands.accessRules(Confirmation.ofProcess()),
             change(ChangeCommands.SET_MODE),
+            change(ChangeCommands.SET_PROFILE),
             change(ChangeCommands.SET_NODE)));
   }
 

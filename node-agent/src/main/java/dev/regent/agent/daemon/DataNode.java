@@ -132,7 +132,7 @@ final class DataNode implements AutoCloseable {
     Consumer<NodeReport> hook = wiring.hooks().onRoleChange(engine.warnings());
     AgentPorts ports =
         new AgentPorts(
-            new AgentSetup(wiring.self(), database, settings.lease(), settings.election()),
+            new AgentSetup(wiring.self(), database, settings.lease(), settings.election(), watchdogTtl(settings)),
             engine,
             guard,
             new OrderFile(
@@ -174,6 +174,10 @@ final class DataNode implements AutoCloseable {
   /** Empty for an engine that pgBackRest cannot back up. */
   Optional<BackupService> backups() {
     return backups;
+  }
+
+  private Optional<Duration> watchdogTtl(CellSettings settings) {
+    return guardSettings.watchdog().map(_ -> settings.lease().ttl());
   }
 
   /** For what no other engine has: PgBouncers, a second site, settings in the ledger. */

@@ -114,6 +114,6 @@ final class DownReport implements GuardLauncher.Replacement {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(), Optional.empty());
   }
 }

@@ -40,7 +40,12 @@ final class InstructionFilter {
     boolean changes =
         !turn.order().map(Instruction::desired).equals(Optional.of(instruction.desired()));
     turn.effect(new AgentEffect.Obey(instruction));
+    Optional<Message.LeaseTerms> terms = LeaseHolder.terms(turn);
     turn.obeying(instruction);
+    if (turn.lease().token().isPresent() && !terms.equals(LeaseHolder.terms(turn))) {
+      // The acknowledgments so far were for another TTL, so they must not complete a round (V8).
+      turn.become(turn.lease().restartingRound(turn.now()));
+    }
     pauseAsTold(turn, instruction.desired());
     if (changes) {
       turn.note(AgentLog.describe(instruction.desired()) + " revision=" + instruction.revision());

@@ -64,6 +64,11 @@ public record Lease(
     return new Lease(token, validUntil, armedUntil, next, List.of(), acks, nextRoundAt, dead);
   }
 
+  /** Discards the current round, and has the next one sent immediately. */
+  Lease restartingRound(MonotonicTime now) {
+    return sending(new Round(0), now);
+  }
+
   Lease acked(Voter voter) {
     List<Voter> all = new ArrayList<>(acks);
     if (all.stream().noneMatch(voter::isSame)) {

@@ -126,19 +126,28 @@ final class LeaseHolder {
   private static void sendRound(AgentTurn turn, Token token) {
     Round round = new Round(turn.now().nanos());
     turn.become(turn.lease().sending(round, turn.now().plus(turn.setup().lease().renewInterval())));
-    turn.sendVoters(new Message.LeaseRequest(token, turn.session(), round));
+    turn.sendVoters(new Message.LeaseRequest(token, turn.session(), round, terms(turn)));
+  }
+
+  /** Returns what this holder asks for once an operator has set a profile (V8). */
+  static Optional<Message.LeaseTerms> terms(AgentTurn turn) {
+    return turn.order()
+        .flatMap(Instruction::profile)
+        .map(profile -> new Message.LeaseTerms(turn.setup().lease().ttl(), profile.since()));
   }
 
   /**
    * Counts an acknowledgment in the newest voter set, if it matches the current round, token and
-   * session (V5).
+   * session (V5), and the requested TTL (V8).
    */
   static void acked(AgentTurn turn, Message.LeaseAck ack) {
     Lease lease = turn.lease();
+    Optional<Duration> requested = terms(turn).map(Message.LeaseTerms::ttl);
     boolean current =
         lease.token().equals(Optional.of(ack.token()))
             && ack.session().equals(turn.session())
             && ack.round().equals(lease.round())
+            && ack.ttl().equals(requested)
             && !lease.isDead(ack.token());
     Optional<VoterSet> voters = turn.order().map(order -> order.voters());
     if (!current || voters.isEmpty()) {
@@ -155,7 +164,7 @@ final class LeaseHolder {
     turn.become(counted);
     if (!before && voters.get().isMajority(counted.acks())) {
       LeaseTimings timings = turn.setup().lease();
-      Duration ttl = turn.order().flatMap(Instruction::ttl).orElse(timings.ttl());
+      Duration ttl = requested.or(() -> turn.order().flatMap(Instruction::ttl)).orElse(timings.ttl());
       MonotonicTime sentAt = new MonotonicTime(ack.round().bootTimeNanos());
       turn.effect(new AgentEffect.Arm(ack.token(), sentAt.plus(timings.guardAfter(ttl))));
     }

@@ -63,7 +63,7 @@ final class Reporter {
         observation.recovery().map(done -> recovery(facts, now)),
         facts.notWritableSince().map(since -> now.since(since).toMillis()),
         state.taskDone(),
-        observation.copying());
+        observation.copying(), state.setup().watchdogTtl());
   }
 
   private static NodeReport.Recovery recovery(Facts facts, MonotonicTime now) {

@@ -1,6 +1,7 @@
 package dev.regent.agent.shutdown;
 
 import dev.regent.config.settings.DatabaseSettings;
+import dev.regent.config.settings.timing.Profile;
 import dev.regent.controller.http.DatabaseAccess;
 import dev.regent.controller.role.view.Observations;
 import dev.regent.controller.voter.VoterState;
@@ -21,11 +22,19 @@ import java.util.stream.Stream;
 /**
  * What this node's voter and agent know about one database.
  *
- * @param freshness how long another node's report counts
+ * @param configured the timings of this node's file
  */
 record ClusterState(
-    DatabaseAccess access, DatabaseSettings database, NodeId self, Duration freshness)
+    DatabaseAccess access, DatabaseSettings database, NodeId self, Profile configured)
     implements ShutdownSwitchover.Ledger {
+
+  /** The timings that are in force, which an operator may have changed since the start (V8). */
+  Profile timings() {
+    return ledger()
+        .flatMap(DatabaseState::profile)
+        .map(order -> configured.overriddenBy(order.name()))
+        .orElse(configured);
+  }
 
   /** Whether the ledger names this node as the primary. */
   boolean isPrimary() {
@@ -134,7 +143,7 @@ record ClusterState(
   private Stream<NodeReport> others() {
     return access.view(database.name()).stream()
         .flatMap(voter -> voter.observations().reports().values().stream())
-        .filter(heard -> heard.isWithin(freshness, now()))
+        .filter(heard -> heard.isWithin(timings().lease().suspectTime(), now()))
         .map(Observations.Heard::what)
         .filter(report -> !report.session().node().equals(self));
   }

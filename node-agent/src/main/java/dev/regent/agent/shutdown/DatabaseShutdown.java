@@ -1,5 +1,6 @@
 package dev.regent.agent.shutdown;
 
+import dev.regent.config.settings.timing.Profile;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.MonotonicTime;
 import java.time.Duration;
@@ -16,10 +17,8 @@ import org.slf4j.LoggerFactory;
  * whether clients notice the stop, and whether PostgreSQL needs crash recovery afterwards.
  *
  * @param server empty on a witness
- * @param reportDelay how long a change on one node takes to reach the others in a report
  */
-record DatabaseShutdown(
-    ClusterState cluster, Optional<StoppableServer> server, Duration reportDelay) {
+record DatabaseShutdown(ClusterState cluster, Optional<StoppableServer> server) {
   private static final Logger LOG = LoggerFactory.getLogger(DatabaseShutdown.class);
   private static final Duration POLL = Duration.ofMillis(20);
 
@@ -35,7 +34,7 @@ record DatabaseShutdown(
   /** Switches over if this node is the primary and a standby is ready. */
   void switchOver() throws InterruptedException {
     if (server.isPresent()) {
-      Duration stop = cluster.database().timings().switchoverStopTimeout();
+      Duration stop = cluster.timings().roles().switchoverStopTimeout();
       new ShutdownSwitchover(name(), cluster.self(), cluster)
           .run(stop.multipliedBy(2).plus(ROLE_CHANGE));
     }
@@ -65,6 +64,12 @@ record DatabaseShutdown(
     return stopped;
   }
 
+  /** How long a change on one node takes to reach the others in a report. */
+  private Duration reportDelay() {
+    Profile timings = cluster.timings();
+    return timings.lease().renewInterval().plus(timings.election().beatInterval());
+  }
+
   private boolean isManaged() {
     return server.filter(postgres -> !postgres.isPaused()).isPresent();
   }
@@ -73,7 +78,7 @@ record DatabaseShutdown(
     if (cluster.isPrimary()) {
       postgres.announceStop(true);
       // Standbys that were told to stop at the same moment say so in this time.
-      Thread.sleep(reportDelay.multipliedBy(3));
+      Thread.sleep(reportDelay().multipliedBy(3));
     } else {
       leaveSynchronousSet(postgres);
     }
@@ -82,7 +87,7 @@ record DatabaseShutdown(
     waitWhile(cluster::isPrimaryStopping, OTHER_STOP);
     boolean stopped = stopServer(postgres);
     postgres.announceStop(false);
-    waitWhile(cluster::isReportedAsStopping, reportDelay.multipliedBy(2));
+    waitWhile(cluster::isReportedAsStopping, reportDelay().multipliedBy(2));
     return stopped;
   }
 
@@ -92,11 +97,12 @@ record DatabaseShutdown(
    * primary afterwards. The primary's announcement must therefore come first.
    */
   private void leaveSynchronousSet(StoppableServer postgres) throws InterruptedException {
-    waitWhile(() -> !cluster.isPrimaryStopping(), reportDelay);
+    waitWhile(() -> !cluster.isPrimaryStopping(), reportDelay());
     postgres.announceStop(true);
-    Thread.sleep(reportDelay);
+    Thread.sleep(reportDelay());
     waitWhile(
-        () -> cluster.isSynchronous() && !cluster.isPrimaryStopping(), reportDelay.multipliedBy(3));
+        () -> cluster.isSynchronous() && !cluster.isPrimaryStopping(),
+        reportDelay().multipliedBy(3));
   }
 
   private boolean stopServer(StoppableServer postgres) {
@@ -113,7 +119,7 @@ record DatabaseShutdown(
    * majority, until its shutdown checkpoint is written.
    */
   private void keepVoting(MonotonicTime begun) throws InterruptedException {
-    Duration notice = reportDelay.multipliedBy(2);
+    Duration notice = reportDelay().multipliedBy(2);
     waitWhile(
         () -> {
           Duration passed = cluster.now().since(begun);

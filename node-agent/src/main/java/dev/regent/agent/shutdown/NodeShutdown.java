@@ -1,10 +1,10 @@
 package dev.regent.agent.shutdown;
 
 import dev.regent.config.settings.CellSettings;
+import dev.regent.config.settings.timing.Profile;
 import dev.regent.controller.http.DatabaseAccess;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.NodeId;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,14 +25,16 @@ public final class NodeShutdown {
       CellSettings cell,
       NodeId self,
       Map<DatabaseName, ? extends StoppableServer> servers) {
-    Duration reportDelay = cell.lease().renewInterval().plus(cell.election().beatInterval());
     this.databases =
         cell.databases().stream()
             .map(database ->
                 new DatabaseShutdown(
-                    new ClusterState(access, database, self, cell.lease().suspectTime()),
-                    Optional.ofNullable(servers.get(database.name())),
-                    reportDelay))
+                    new ClusterState(
+                        access,
+                        database,
+                        self,
+                        new Profile(cell.lease(), cell.election(), database.timings())),
+                    Optional.ofNullable(servers.get(database.name()))))
             .toList();
   }
 

@@ -109,6 +109,7 @@ class AgentEffectRunnerTest {
         new Desired.Stand(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -39,7 +39,7 @@ final class Ports {
               Profile.DEFAULT.roles(),
               Optional.empty()),
           Profile.DEFAULT.lease(),
-          Profile.DEFAULT.election());
+          Profile.DEFAULT.election(), Optional.empty());
 
   private Ports() {}
 

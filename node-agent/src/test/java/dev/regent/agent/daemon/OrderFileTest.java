@@ -106,6 +106,7 @@ class OrderFileTest {
         new Desired.Stand(),
         Optional.empty(),
         Optional.empty(),
-        settings);
+        settings,
+        Optional.empty());
   }
 }

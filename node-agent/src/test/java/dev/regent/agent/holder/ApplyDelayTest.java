@@ -45,6 +45,7 @@ class ApplyDelayTest {
         desired,
         Optional.of(List.of(member(Node.A).with(late), member(Node.B))),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -112,6 +112,7 @@ class L5ObedienceTest {
             Node.lead(Node.T1),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty()));
     assertThat(node.state.order()).isEmpty();
     assertThat(node.effects).isEmpty();

@@ -48,6 +48,7 @@ class M18InstructionTest {
         Optional.empty(),
         Optional.empty(),
         Optional.of(
-            new ServerSettings(new Revision(term, since), new TreeMap<>(), Optional.of(rules))));
+            new ServerSettings(new Revision(term, since), new TreeMap<>(), Optional.of(rules))),
+        Optional.empty());
   }
 }

@@ -1,5 +1,6 @@
 package dev.regent.agent.holder;
 
+import dev.regent.protocol.state.ProfileOrder;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.engine.Observation;
@@ -67,6 +68,7 @@ final class Node {
   MonotonicTime now = new MonotonicTime(Duration.ofHours(1).toNanos());
   List<AgentEffect> effects = List.of();
   Optional<Duration> ttl = Optional.empty();
+  Optional<ProfileOrder> profile = Optional.empty();
   private VoterSet voters = new VoterSet(revision(1), List.of(voter(A), voter(B), voter(W)));
 
   Node() {
@@ -118,7 +120,7 @@ final class Node {
             Profile.DEFAULT.roles(),
             Optional.empty()),
         LEASE,
-        Profile.DEFAULT.election());
+        Profile.DEFAULT.election(), Optional.empty());
   }
 
   static Desired.Lead lead(Token token) {
@@ -203,7 +205,7 @@ final class Node {
             desired,
             Optional.empty(),
             Optional.empty(),
-            Optional.empty()));
+            Optional.empty(), profile));
   }
 
   Node hears(Message message) {
@@ -228,7 +230,7 @@ final class Node {
 
   Message.LeaseAck ack(NodeId voter, Round round) {
     Token token = state.lease().token().orElse(T1);
-    return new Message.LeaseAck(token, SESSION, round, voter(voter), voters.since());
+    return new Message.LeaseAck(token, SESSION, round, voter(voter), voters.since(), Optional.empty());
   }
 
   /** A majority acks the current round, and the guard acks its feed. */

@@ -108,8 +108,8 @@ class V5LeaseTest {
     Round round = node.state.lease().round();
     Session earlier = new Session(Node.A, 3, 1);
     for (Voter voter : List.of(Node.voter(Node.A), Node.voter(Node.W))) {
-      node.hears(new Message.LeaseAck(Node.T1, earlier, round, voter, Node.revision(1)));
-      node.hears(new Message.LeaseAck(Node.T2, Node.SESSION, round, voter, Node.revision(1)));
+      node.hears(new Message.LeaseAck(Node.T1, earlier, round, voter, Node.revision(1), Optional.empty()));
+      node.hears(new Message.LeaseAck(Node.T2, Node.SESSION, round, voter, Node.revision(1), Optional.empty()));
     }
     assertThat(node.of(AgentEffect.Arm.class)).isEmpty();
     assertThat(node.state.lease().acks()).isEmpty();
@@ -122,11 +122,11 @@ class V5LeaseTest {
     Node node = seeking();
     Round round = node.state.lease().round();
     Revision newer = Node.revision(12);
-    node.hears(new Message.LeaseAck(Node.T1, Node.SESSION, round, Node.voter(Node.A), newer));
+    node.hears(new Message.LeaseAck(Node.T1, Node.SESSION, round, Node.voter(Node.A), newer, Optional.empty()));
     node.hears(node.ack(Node.B));
     assertThat(node.of(AgentEffect.Arm.class)).isEmpty();
     Voter lost = new Voter(Node.W, new Incarnation(99), "machine");
-    node.hears(new Message.LeaseAck(Node.T1, Node.SESSION, round, lost, Node.revision(1)));
+    node.hears(new Message.LeaseAck(Node.T1, Node.SESSION, round, lost, Node.revision(1), Optional.empty()));
     assertThat(node.of(AgentEffect.Arm.class)).isEmpty();
   }
 

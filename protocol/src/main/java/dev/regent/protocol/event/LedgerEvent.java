@@ -11,6 +11,7 @@ import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTags;
 import dev.regent.protocol.NodeTask;
+import dev.regent.protocol.ProfileName;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.ServerSettings;
@@ -54,6 +55,7 @@ import java.util.SortedMap;
   @JsonSubTypes.Type(value = LedgerEvent.Resumed.class, name = "resumed"),
   @JsonSubTypes.Type(value = LedgerEvent.ModeOrdered.class, name = "mode-ordered"),
   @JsonSubTypes.Type(value = LedgerEvent.ModeRelaxed.class, name = "mode-relaxed"),
+  @JsonSubTypes.Type(value = LedgerEvent.ProfileChanged.class, name = "profile-changed"),
   @JsonSubTypes.Type(value = LedgerEvent.MembersRecorded.class, name = "members-recorded"),
   @JsonSubTypes.Type(value = LedgerEvent.NodeAdded.class, name = "node-added"),
   @JsonSubTypes.Type(value = LedgerEvent.VoteOrdered.class, name = "vote-ordered"),
@@ -286,4 +288,7 @@ public sealed interface LedgerEvent {
 
   /** What a candidate reported when a grant was decided. */
   record Candidate(NodeId node, WalPosition position, boolean eligible) {}
+
+  /** An operator set the profile, whose lease lasts {@code ttl} (V8). */
+  record ProfileChanged(ProfileName profile, Duration ttl, String by) implements LedgerEvent {}
 }

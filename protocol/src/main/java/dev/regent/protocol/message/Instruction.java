@@ -6,6 +6,7 @@ import dev.regent.protocol.Revision;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.Session;
 import dev.regent.protocol.Term;
+import dev.regent.protocol.state.ProfileOrder;
 import dev.regent.protocol.state.VoterSet;
 import java.time.Duration;
 import java.util.List;
@@ -19,10 +20,11 @@ import java.util.Optional;
  * @param receiver the session it is for; another session drops it
  * @param term the sending leader's, so that the agent knows whom it hears (R7)
  * @param voters the voters to count lease acks in (L7)
- * @param ttl the formation's maximum TTL: no voter keeps its slot for longer than this (V5)
+ * @param ttl how long the voters keep their slots for a request that names no TTL (V5)
  * @param members where all nodes are; empty while the files say it (M8)
  * @param task what to do once to PostgreSQL now, if anything
  * @param serverSettings PostgreSQL's settings for all data nodes; empty until somebody sets some
+ * @param profile the profile that overrides the timings of the node's file (V8)
  */
 public record Instruction(
     Session receiver,
@@ -33,7 +35,8 @@ public record Instruction(
     Desired desired,
     Optional<List<Member>> members,
     Optional<NodeTask> task,
-    Optional<ServerSettings> serverSettings)
+    Optional<ServerSettings> serverSettings,
+    Optional<ProfileOrder> profile)
     implements Message {
   /** The form for an agent that already has these settings (M18). */
   public Instruction abridged() {
@@ -56,6 +59,6 @@ public record Instruction(
 
   private Instruction with(ServerSettings form) {
     return new Instruction(
-        receiver, revision, term, voters, ttl, desired, members, task, Optional.of(form));
+        receiver, revision, term, voters, ttl, desired, members, task, Optional.of(form), profile);
   }
 }

@@ -19,6 +19,7 @@ import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.text.Limit;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -188,11 +189,27 @@ public sealed interface Message
   /** The leader stops leading and asks the receiver to stand (R7). */
   record HandOver(Term term) implements Message {}
 
-  /** V1, V5. */
-  record LeaseRequest(Token token, Session session, Round round) implements Message {}
+  /** Asks for the lease (V1, V5). It has terms once an operator has set a profile. */
+  record LeaseRequest(Token token, Session session, Round round, Optional<LeaseTerms> terms)
+      implements Message {
 
-  /** The slot is given; names the voter set that the voter knows (L7). */
-  record LeaseAck(Token token, Session session, Round round, Voter voter, Revision votersSince)
+    /** A request under the timings of the configuration files. */
+    public LeaseRequest(Token token, Session session, Round round) {
+      this(token, session, round, Optional.empty());
+    }
+  }
+
+  /** The TTL that a holder asks for, and the revision at which its profile was set (V8). */
+  record LeaseTerms(Duration ttl, Revision since) {}
+
+  /** Grants the lease. It names the voter's voter set (L7), and the TTL that was asked for (V8). */
+  record LeaseAck(
+      Token token,
+      Session session,
+      Round round,
+      Voter voter,
+      Revision votersSince,
+      Optional<Duration> ttl)
       implements Message {}
 
   /** The slot is not given, and why. */

@@ -37,6 +37,7 @@ import java.util.Optional;
  *     from a release that did not say so
  * @param taskDone the order of the last task that was done
  * @param copying how a copy of the database gets on that is being made here
+ * @param watchdogTtl the lease for which the node's kernel watchdog is set up, if it has one (H4)
  */
 public record NodeReport(
     Session session,
@@ -60,7 +61,8 @@ public record NodeReport(
     Optional<Recovery> recovery,
     Optional<Long> notWritableMillis,
     Optional<Revision> taskDone,
-    Optional<Copying> copying) {
+    Optional<Copying> copying,
+    Optional<Duration> watchdogTtl) {
 
   /** The receiver is cut for good under {@code revision}; {@code request} is the one answered. */
   public record Cut(Revision revision, long request) {}

@@ -14,6 +14,7 @@ import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.TimelineId;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -41,6 +42,7 @@ import java.util.function.Consumer;
  *     Format#SCHEDULE}
  * @param site absent without a second site
  * @param backups absent until backups are set up
+ * @param profile absent until an operator sets one, while the timings of the files hold (V8)
  */
 public record DatabaseState(
     FormationId formation,
@@ -58,7 +60,8 @@ public record DatabaseState(
     Optional<ServerSettings> serverSettings,
     Optional<List<Scheduled>> schedule,
     Optional<SiteState> site,
-    Optional<Backups> backups) {
+    Optional<Backups> backups,
+    Optional<ProfileOrder> profile) {
 
   /** The rule that the primary's PostgreSQL is to run at this revision. */
   public SyncRule syncRule() {
@@ -94,6 +97,12 @@ public record DatabaseState(
   /** Whether performance is ordered, and PostgreSQL may or may not wait for standbys (M12). */
   public boolean isRelaxing() {
     return mode.isSynchronous() && !wantedMode().isSynchronous();
+  }
+
+  /** The TTL that a voter grants, and a holder may count on, if a request names none (V8). */
+  public Optional<Duration> unnamedTtl() {
+    return ttl.map(maximum ->
+        Collections.min(List.of(maximum, profile.map(ProfileOrder::formerTtl).orElse(maximum))));
   }
 
   public boolean isLastPromoted(NodeId node) {
@@ -145,6 +154,9 @@ public record DatabaseState(
 
   /** The format that whoever is to read this state must know (M17). */
   public int format() {
+    if (profile.isPresent()) {
+      return Format.PROFILES;
+    }
     if (backups.isPresent()) {
       return Format.BACKUPS;
     }
@@ -232,6 +244,10 @@ public record DatabaseState(
     return changed(draft -> draft.backups = Optional.of(next));
   }
 
+  DatabaseState with(ProfileOrder next) {
+    return changed(draft -> draft.profile = Optional.of(next));
+  }
+
   DatabaseState neverPromoted() {
     return changed(draft -> draft.lastPromoted = Optional.empty());
   }
@@ -263,6 +279,7 @@ public record DatabaseState(
     private Optional<ServerSettings> serverSettings;
     private Optional<List<Scheduled>> schedule;
     private Optional<SiteState> site;
+    private Optional<ProfileOrder> profile;
     private Optional<Backups> backups;
 
     Draft(DatabaseState state) {
@@ -281,6 +298,7 @@ public record DatabaseState(
       serverSettings = state.serverSettings;
       schedule = state.schedule;
       site = state.site;
+      profile = state.profile;
       backups = state.backups;
     }
 
@@ -301,7 +319,8 @@ public record DatabaseState(
           serverSettings,
           schedule,
           site,
-          backups);
+          backups,
+          profile);
     }
   }
 }

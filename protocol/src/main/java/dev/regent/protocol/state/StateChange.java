@@ -42,6 +42,7 @@ public final class StateChange {
       case LedgerEvent.Resumed resumed -> resumed(state, resumed);
       case LedgerEvent.ModeOrdered ordered -> ModeChange.ordered(state, revision, ordered);
       case LedgerEvent.ModeRelaxed relaxed -> ModeChange.relaxed(state, relaxed);
+      case LedgerEvent.ProfileChanged changed -> ProfileOrder.changed(state, revision, changed);
       case LedgerEvent.OfMembers change -> members(state, revision, change);
       case LedgerEvent.SiteChanged changed -> SiteChange.changed(state, changed);
       case LedgerEvent.OfSchedule change -> ScheduleChange.changed(state, revision, change);

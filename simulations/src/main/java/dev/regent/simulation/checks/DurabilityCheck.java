@@ -1,5 +1,8 @@
 package dev.regent.simulation.checks;
 
+import dev.regent.config.settings.check.Violation;
+import dev.regent.config.settings.timing.LeaseTimings;
+import dev.regent.config.settings.timing.Profile;
 import dev.regent.controller.ledger.Leadership;
 import dev.regent.controller.ledger.Replica;
 import dev.regent.controller.voter.VoterState;
@@ -133,7 +136,14 @@ public final class DurabilityCheck implements WorldProbe {
   /** On a leader's clock that may be faster than virtual time. */
   private void requirePause(Entry entry) {
     long pause = world.now() - votersChanged;
-    if (pause < world.settings().profile().lease().holderValidity().toNanos()) {
+    LeaseTimings lease =
+        entry
+            .state()
+            .profile()
+            .map(order -> Profile.of(order.name()))
+            .orElse(world.settings().profile())
+            .lease();
+    if (pause < lease.holderValidity().toNanos()) {
       throw new Violation("L7: voters change again after %d ns: %s".formatted(pause, entry));
     }
     votersChanged = world.now();

@@ -2,6 +2,7 @@ package dev.regent.simulation.checks;
 
 import dev.regent.agent.guard.core.Armed;
 import dev.regent.agent.holder.AgentState;
+import dev.regent.config.settings.check.Violation;
 import dev.regent.controller.lease.LeaseSlot;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.MonotonicTime;
@@ -18,7 +19,6 @@ import dev.regent.simulation.world.base.Inspector;
 import dev.regent.simulation.world.base.Nanos;
 import dev.regent.simulation.world.node.AgentHost;
 import dev.regent.simulation.world.node.Node;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -98,8 +98,17 @@ public final class OneToken implements Inspector {
     if (overlaps) {
       throw new Violation("V1: %s gives %s over %s".formatted(node, token, before));
     }
-    Duration ttl = state.replica().state().flatMap(DatabaseState::ttl).orElseThrow();
-    given.put(node, new Given(token, virtual(node, decided.plus(ttl))));
+    long until = virtual(node, promisedUntil(state, decided));
+    boolean renews = before != null && before.token().equals(token);
+    given.put(node, new Given(token, renews ? Math.max(until, before.until()) : until));
+  }
+
+  /** Under a profile the holder chooses the TTL, and no renewal takes an earlier promise back. */
+  private static MonotonicTime promisedUntil(VoterState voter, MonotonicTime decided) {
+    DatabaseState state = voter.replica().state().orElseThrow();
+    return state.profile().isPresent()
+        ? voter.slot().end().orElseThrow()
+        : decided.plus(state.ttl().orElseThrow());
   }
 
   private static boolean isFenced(VoterState state, Token token) {
@@ -136,7 +145,7 @@ public final class OneToken implements Inspector {
   }
 
   private void requireMajority(NodeId holder, Armed now) {
-    long end = virtual(holder, now.deadline().plus(world.node(holder).lease().guardBudget()));
+    long end = virtual(holder, now.deadline().plus(world.guardBudget(world.node(holder))));
     boolean isCovered =
         Majority.of(
             countedBy(holder), voter -> isHeld(voter.node(), now.token(), end - Nanos.MILLI));

@@ -89,6 +89,7 @@ public final class OnlyAsAuthorised implements WorldProbe {
                       LedgerEvent.OfSchedule _,
                       LedgerEvent.SiteChanged _,
                       LedgerEvent.OfBackups _,
+                      LedgerEvent.ProfileChanged _,
                       LedgerEvent.HookRan _ ->
                       false;
                 })

@@ -1,6 +1,7 @@
 package dev.regent.simulation.checks;
 
 import dev.regent.agent.guard.core.Armed;
+import dev.regent.config.settings.check.Violation;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.simulation.world.World;
 import dev.regent.simulation.world.base.Inspector;
@@ -110,7 +111,7 @@ public final class WithinLease implements Inspector {
     Optional<Armed> armed = seat.node.guard().flatMap(guard -> guard.state().rights().armed());
     if (armed.isPresent() && !armed.equals(seat.armed)) {
       seat.armed = armed;
-      seat.leaseEnd = armed.get().deadline().plus(seat.node.lease().guardBudget());
+      seat.leaseEnd = armed.get().deadline().plus(world.guardBudget(seat.node));
     }
   }
 

@@ -75,6 +75,7 @@ public enum StepVerb {
   PAUSE("pause"),
   RESUME("resume"),
   SET_MODE("set mode MODE"),
+  SET_PROFILE("set profile PROFILE"),
   ADD_NODE("add NODE"),
   ADD_VOTER("add NODE with a vote"),
   REMOVE_NODE("remove NODE"),

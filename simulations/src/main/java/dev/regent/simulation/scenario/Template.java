@@ -17,7 +17,8 @@ record Template(List<String> words) {
     TIME,
     PERCENT,
     NUMBER,
-    MODE;
+    MODE,
+    PROFILE;
 
     private static Optional<Place> of(String word) {
       return List.of(values()).stream().filter(place -> place.name().equals(word)).findFirst();
@@ -30,6 +31,7 @@ record Template(List<String> words) {
         case TIME -> Times.parse(word).isPresent();
         case PERCENT -> word.matches("(100|[0-9]{1,2})%?");
         case NUMBER -> word.matches("[0-9]{1,4}");
+        case PROFILE -> word.matches("fast|default|relaxed");
         case MODE -> word.matches("performance|availability|protection");
       };
     }

@@ -28,6 +28,7 @@ public final class Chaos {
 
   private static final List<String> MODES = List.of("performance", "availability", "protection");
 
+  private static final List<String> PROFILES = List.of("fast", "default", "relaxed");
   private static final List<StepVerb> ORDERS =
       List.of(
           StepVerb.ADD_NODE,
@@ -42,6 +43,7 @@ public final class Chaos {
           StepVerb.END_MAINTENANCE);
 
   private static final int SEEDS_FOR_ONE_WITH_MODES = 3;
+  private static final int SEEDS_FOR_ONE_WITH_PROFILES = 7;
 
   private final World world;
   private final SplitMix random;
@@ -77,6 +79,9 @@ public final class Chaos {
     // By the seed, not by chance: the others bring the same trouble as without it.
     if (world.settings().seed() % SEEDS_FOR_ONE_WITH_MODES == 0) {
       some.add(FaultKind.SET_MODE);
+    }
+    if (world.settings().seed() % SEEDS_FOR_ONE_WITH_PROFILES == 0) {
+      some.add(FaultKind.SET_PROFILE);
     }
     return some.isEmpty() ? List.of(FaultKind.POWER) : List.copyOf(some);
   }
@@ -172,6 +177,7 @@ public final class Chaos {
               .ifPresent(_ -> untilHealed(node, StepVerb.PAUSE_REPLAY, StepVerb.RESUME_REPLAY));
       case SLOW_REPLAY -> slowReplay();
       case SET_MODE -> act(StepVerb.ASK_MODE, node.id().name(), random.oneOf(MODES));
+      case SET_PROFILE -> act(StepVerb.SET_PROFILE, random.oneOf(PROFILES));
       case MEMBERS -> act(random.oneOf(ORDERS), node.id().name());
     }
   }

@@ -8,6 +8,7 @@ import dev.regent.controller.role.view.Membership;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTask;
+import dev.regent.protocol.ProfileName;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.simulation.scenario.Step;
 import dev.regent.simulation.scenario.StepVerb;
@@ -212,6 +213,7 @@ public final class Director {
         scene -> scene.machine().ask(new Command.Failover(scene.target(1), false, BY)));
     actions.put(StepVerb.ASK_PAUSE, scene -> scene.machine().ask(new Command.Pause(BY)));
     actions.put(StepVerb.ASK_RESUME, scene -> scene.machine().ask(new Command.Resume(BY)));
+    actions.put(StepVerb.SET_PROFILE, scene -> ask(scene.profile()));
     actions.put(StepVerb.SET_MODE, scene -> ask(scene.mode(0)));
     members();
     actions.put(StepVerb.ASK_MODE, scene -> scene.machine().ask(scene.mode(1)));
@@ -301,6 +303,11 @@ public final class Director {
     private Command mode(int place) {
       ProtectionMode mode = ProtectionMode.valueOf(places.get(place).toUpperCase(Locale.ROOT));
       return new Command.SetMode(Optional.of(mode), Optional.empty(), BY);
+    }
+
+    private Command profile() {
+      return new Command.SetProfile(
+          ProfileName.valueOf(places.getFirst().toUpperCase(Locale.ROOT)), BY);
     }
 
     private void loseJournal() {

@@ -53,5 +53,7 @@ public enum FaultKind {
   /** An operator orders another mode. */
   SET_MODE,
   /** An operator adds or removes a node, or gives or takes a vote. */
-  MEMBERS
+  MEMBERS,
+  /** An operator sets another profile. */
+  SET_PROFILE
 }

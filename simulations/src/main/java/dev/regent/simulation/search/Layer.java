@@ -30,7 +30,7 @@ public enum Layer {
           new LedgerBounds(VoterChange.JOINS, 1, 0, 0, 0, false, MOST));
     }
   },
-  /** I1, I11 and V1 to V7. */
+  /** I1, I11 and V1 to V8. */
   LEASE {
     @Override
     public List<Bounds> small() {
@@ -39,6 +39,7 @@ public enum Layer {
           lease(GrantSequence.FAILOVER, 0, 1, 1),
           lease(GrantSequence.FENCED, 0, 1, 1),
           lease(GrantSequence.REPLACEMENT, 0, 1, 0),
+          lease(GrantSequence.LONGER, 0, 1, 0),
           lease(GrantSequence.PAUSE, 0, 1, 0));
     }
 
@@ -49,6 +50,8 @@ public enum Layer {
           lease(GrantSequence.FAILOVER, 1, 1, 1),
           lease(GrantSequence.FENCED, 1, 1, 1),
           lease(GrantSequence.REPLACEMENT, 1, 1, 0),
+          lease(GrantSequence.LONGER, 1, 1, 0),
+          lease(GrantSequence.SHORTER, 0, 2, 0),
           lease(GrantSequence.PAUSE, 1, 2, 0));
     }
   };

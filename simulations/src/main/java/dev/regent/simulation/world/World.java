@@ -1,6 +1,7 @@
 package dev.regent.simulation.world;
 
 import dev.regent.config.settings.DatabaseSettings;
+import dev.regent.config.settings.timing.Profile;
 import dev.regent.controller.voter.VoterSetup;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.NodeId;
@@ -16,6 +17,8 @@ import dev.regent.simulation.world.node.Node;
 import dev.regent.simulation.world.node.Segment;
 import dev.regent.simulation.world.node.VoterHost;
 import dev.regent.simulation.world.postgres.Postgres;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -65,7 +68,8 @@ public final class World {
             database.votersInOrder(),
             settings.spares().contains(id) ? "settings of " + id : "settings",
             "machine-" + id,
-            settings.members(id));
+            settings.members(id),
+            Optional.empty());
     return new Node(
         new Node.Identity(sim, clock(), setup, settings.fidelity(), segment),
         Optional.ofNullable(servers.get(id)),
@@ -175,6 +179,14 @@ public final class World {
         .flatMap(state -> state.replica().accepted().stream())
         .max((one, other) -> one.revision().compareTo(other.revision()))
         .map(entry -> entry.state());
+  }
+
+  /** What is left of a lease at the guard's deadline, at least, under any profile set so far. */
+  public Duration guardBudget(Node node) {
+    Duration own = node.lease().guardBudget();
+    return database().flatMap(DatabaseState::profile).isPresent()
+        ? Collections.min(List.of(own, Profile.FAST.lease().guardBudget()))
+        : own;
   }
 
   public int acknowledged() {

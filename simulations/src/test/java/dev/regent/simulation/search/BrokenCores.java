@@ -160,7 +160,12 @@ final class BrokenCores {
         ? new AgentInput.Received(
             from,
             new Message.LeaseAck(
-                ack.token(), ack.session(), state.lease().round(), ack.voter(), ack.votersSince()))
+                ack.token(),
+                ack.session(),
+                state.lease().round(),
+                ack.voter(),
+                ack.votersSince(),
+                Optional.empty()))
         : input;
   }
 

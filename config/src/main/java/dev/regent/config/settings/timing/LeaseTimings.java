@@ -1,5 +1,7 @@
 package dev.regent.config.settings.timing;
 
+import java.util.Collections;
+import java.util.List;
 import dev.regent.config.settings.check.InvalidSettings;
 import java.time.Duration;
 
@@ -54,6 +56,13 @@ public record LeaseTimings(
   /** The longest silence of a holder that lives and of which one renewal got lost (R1, R7). */
   public Duration oneRenewalLost() {
     return oneRenewalLost(renewInterval, fenceBudget);
+  }
+
+  /** Returns these timings with at least the given rho, which may shorten the suspect time. */
+  LeaseTimings allowingFor(int rho) {
+    int bound = Math.max(rho, clockRateBound);
+    Duration suspect = Collections.min(List.of(suspectTime, validity(ttl, bound).minusMillis(1)));
+    return new LeaseTimings(ttl, renewInterval, suspect, bound, fenceBudget, guardBudget);
   }
 
   static Duration oneRenewalLost(Duration renewInterval, Duration fenceBudget) {

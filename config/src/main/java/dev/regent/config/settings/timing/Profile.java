@@ -1,6 +1,9 @@
 package dev.regent.config.settings.timing;
 
+import dev.regent.protocol.ProfileName;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 
 /** Timings that were chosen to work together. reference.conf shows the same numbers. */
 public record Profile(LeaseTimings lease, ElectionTimings election, RoleTimings roles) {
@@ -17,6 +20,40 @@ public record Profile(LeaseTimings lease, ElectionTimings election, RoleTimings 
           new LeaseTimings(millis(1800), millis(250), millis(1200), 5, millis(350), millis(200)),
           new ElectionTimings(millis(100), millis(600), millis(100)),
           new RoleTimings(millis(2000), millis(300), millis(30_000), Duration.ZERO, millis(150)));
+
+  /** For virtual machines that are paused for snapshots, and for several zones: lease 10 s. */
+  public static final Profile RELAXED =
+      new Profile(
+          new LeaseTimings(millis(10_000), millis(750), millis(9000), 5, millis(600), millis(300)),
+          new ElectionTimings(millis(500), millis(3000), millis(300)),
+          new RoleTimings(
+              millis(10_000), millis(1000), millis(30_000), Duration.ZERO, millis(500)));
+
+  public static Profile of(ProfileName name) {
+    return switch (name) {
+      case FAST -> FAST;
+      case DEFAULT -> DEFAULT;
+      case RELAXED -> RELAXED;
+    };
+  }
+
+  /**
+   * Returns the timings of a node that has these in its file, once an operator has set the profile
+   * {@code name} (V8). The node keeps what does not differ between the profiles: its restart
+   * timings, and a higher bound on the clock rates.
+   */
+  public Profile overriddenBy(ProfileName name) {
+    Profile next = of(name);
+    return new Profile(
+        next.lease.allowingFor(lease.clockRateBound()),
+        next.election,
+        new RoleTimings(
+            next.roles.switchoverStopTimeout(),
+            next.roles.standbyGrace(),
+            Collections.max(List.of(roles.restartDeadline(), next.lease.suspectTime())),
+            roles.restartFirst(),
+            next.roles.candidateWait()));
+  }
 
   private static Duration millis(long millis) {
     return Duration.ofMillis(millis);

@@ -37,7 +37,7 @@ public record ConfigView(
     VoterState voter = node.voter();
     ProtectionMode mode = voter.replica().mode(voter.setup().database().mode());
     return new ConfigView(
-        seconds(voter.replica().ttl(voter.setup().lease().ttl())),
+        seconds(voter.setup().ttl(voter.replica().state())),
         seconds(voter.setup().lease().renewInterval()),
         seconds(voter.setup().lease().suspectTime()),
         voter.setup().database().maxLagBytes(),

@@ -11,6 +11,7 @@ import dev.regent.protocol.Voter;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.state.Phase;
+import dev.regent.protocol.text.DurationFormat;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -38,6 +39,7 @@ final class EventTexts {
       case LedgerEvent.ResumeRequested requested -> of(requested);
       case LedgerEvent.Resumed resumed -> of(resumed).concerning(holder);
       case LedgerEvent.ModeOrdered ordered -> of(ordered);
+      case LedgerEvent.ProfileChanged changed -> of(changed);
       case LedgerEvent.ModeRelaxed relaxed -> of(relaxed);
       case LedgerEvent.OfMembers change -> MemberTexts.of(change);
       case LedgerEvent.OfSettings change -> SettingsTexts.of(change);
@@ -206,6 +208,14 @@ final class EventTexts {
         "asked by " + ordered.by(),
         "requested replication mode: %s; synchronous standbys: %d"
             .formatted(Words.of(ordered.mode()), ordered.confirmations()));
+  }
+
+  private static EventText of(LedgerEvent.ProfileChanged changed) {
+    return EventText.general(
+        "profile-changed",
+        "asked by " + changed.by(),
+        "profile %s, with a lease of %s"
+            .formatted(Words.of(changed.profile()), DurationFormat.of(changed.ttl())));
   }
 
   private static EventText of(LedgerEvent.ModeRelaxed relaxed) {

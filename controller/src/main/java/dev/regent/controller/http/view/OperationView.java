@@ -106,6 +106,7 @@ public record OperationView(String operation, String state, List<HistoryView.Ent
           LedgerEvent.VoterReplaced _,
           LedgerEvent.OfSettings _,
           LedgerEvent.OfSchedule _,
+          LedgerEvent.ProfileChanged _,
           LedgerEvent.HookRan _,
           LedgerEvent.Genesis _,
           LedgerEvent.LeaderElected _,

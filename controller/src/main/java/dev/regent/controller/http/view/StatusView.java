@@ -55,7 +55,8 @@ public record StatusView(
     Optional<String> upstream,
     Optional<BackupsView> backups,
     List<MemberView> membership,
-    List<String> plannedChangesWaitFor) {
+    List<String> plannedChangesWaitFor,
+    LeaseView lease) {
 
   /**
    * A voter's daemon as a member of Akka Cluster, as the answering node sees it.

@@ -86,7 +86,8 @@ public final class StatusViews {
         upstream(state),
         backups(state, nodes),
         MembershipViews.members(voter, now),
-        MembershipViews.obstacles(voter, now));
+        MembershipViews.obstacles(voter, now),
+        LeaseView.of(voter));
   }
 
   private static Optional<BackupsView> backups(
@@ -96,8 +97,7 @@ public final class StatusViews {
         nodes.stream()
             .filter(node -> node.reportFresh() && node.writable())
             .anyMatch(node ->
-                node.warnings().stream()
-                    .noneMatch(warning -> failing.contains(warning.code())));
+                node.warnings().stream().noneMatch(warning -> failing.contains(warning.code())));
     return state.flatMap(DatabaseState::backups).map(known -> BackupsView.of(known, archiving));
   }
 

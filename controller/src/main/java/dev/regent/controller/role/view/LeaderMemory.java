@@ -71,6 +71,7 @@ public record LeaderMemory(
           case LedgerEvent.LeaderElected elected -> false;
           case LedgerEvent.ModeOrdered ordered -> false;
           case LedgerEvent.ModeRelaxed relaxed -> false;
+          case LedgerEvent.ProfileChanged changed -> false;
           case LedgerEvent.OfMembers change -> false;
           case LedgerEvent.OfSettings change -> false;
           case LedgerEvent.SiteChanged changed -> !changed.site().isActive();

@@ -23,6 +23,7 @@ export function settingsTable(status, parameters) {
   ].join(', ');
   const rows = [
     ['mode', status.mode],
+    ...(status.lease ? [['profile', `${status.lease.profile}, with a lease of ${status.lease.ttlMs / 1000} s`]] : []),
     ['synchronous standbys', `${status.sync.wantedConfirmations}`],
     ...status.nodes.map((node) => [`node ${node.node}`, member(node)]),
     ...parameters,

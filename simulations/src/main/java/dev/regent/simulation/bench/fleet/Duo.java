@@ -60,7 +60,8 @@ final class Duo {
               database.votersInOrder(),
               settings.settingsHash(),
               "simulated-" + id,
-              List.of());
+              List.of(),
+              Optional.empty());
       NodeClock clock = new NodeClock(sim.agenda(), 1, 0);
       Node.Identity identity =
           new Node.Identity(sim, clock, setup, Fidelity.CORE_ON_CALM_DISKS, segment);

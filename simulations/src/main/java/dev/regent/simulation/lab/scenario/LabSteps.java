@@ -40,6 +40,7 @@ public final class LabSteps {
           StepVerb.GIVE_VOTE,
           StepVerb.TAKE_VOTE,
           StepVerb.SET_MODE,
+          StepVerb.SET_PROFILE,
           StepVerb.ASK_MODE);
 
   private final SortedMap<String, String> cast;
@@ -198,6 +199,8 @@ public final class LabSteps {
     actions.put(StepVerb.BEGIN_MAINTENANCE, words -> ask("set-node", maintenance(words, true)));
     actions.put(StepVerb.END_MAINTENANCE, words -> ask("set-node", maintenance(words, false)));
     actions.put(StepVerb.SET_MODE, words -> ask("set-mode", Map.of("mode", words.name(0))));
+    actions.put(
+        StepVerb.SET_PROFILE, words -> ask("set-profile", Map.of("profile", words.name(0))));
     actions.put(StepVerb.ASK_MODE, words -> words.ask("set-mode", Map.of("mode", words.name(1))));
     actions.put(StepVerb.ASK_SWITCHOVER, words -> words.ask("switchover", Map.of()));
     actions.put(StepVerb.ASK_SWITCHOVER_TO, words -> words.ask("switchover", words.target(1)));

@@ -69,11 +69,12 @@ final class LeaderMessages {
             entry.revision(),
             entry.revision().term(),
             entry.state().voters(),
-            entry.state().ttl(),
+            entry.state().unnamedTtl(),
             desired,
             entry.state().members(),
             Optional.empty(),
-            Optional.empty());
+            Optional.empty(),
+            entry.state().profile());
     return isBystander(session.node(), told.entry())
         ? NOTHING
         : number(session.node(), instruction);

@@ -55,6 +55,7 @@ enum ProposalPreconditions {
           LedgerEvent.OfSchedule _,
           LedgerEvent.SiteChanged _,
           LedgerEvent.OfBackups _,
+          LedgerEvent.ProfileChanged _,
           LedgerEvent.HookRan _ ->
           NONE;
     };

@@ -1,9 +1,11 @@
 package dev.regent.simulation.search.model;
 
+import dev.regent.config.settings.timing.Profile;
 import dev.regent.controller.ledger.Ballot;
 import dev.regent.controller.ledger.Genesis;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.ProfileName;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.Session;
 import dev.regent.protocol.SyncSet;
@@ -69,6 +71,11 @@ public final class EntrySequence {
   EntrySequence fenced() {
     Phase.Revoked revoked = (Phase.Revoked) last().state().phase();
     return then(new LedgerEvent.PrimaryFenced(revoked.token(), "operator"));
+  }
+
+  /** V8: an operator sets another profile. */
+  EntrySequence profile(ProfileName name) {
+    return then(new LedgerEvent.ProfileChanged(name, Profile.of(name).lease().ttl(), "operator"));
   }
 
   EntrySequence paused() {

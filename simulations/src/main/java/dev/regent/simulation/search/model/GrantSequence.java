@@ -1,5 +1,6 @@
 package dev.regent.simulation.search.model;
 
+import dev.regent.protocol.ProfileName;
 import dev.regent.protocol.journal.Entry;
 import java.util.List;
 
@@ -38,6 +39,22 @@ public enum GrantSequence {
           .entries();
     }
   },
+  /** The lease gets longer under a's token (V8), then as in a failover. */
+  LONGER {
+    @Override
+    public List<Entry> entries() {
+      return changing(ProfileName.RELAXED);
+    }
+  },
+
+  /** The lease gets shorter under a's token (V8), then as in a failover. */
+  SHORTER {
+    @Override
+    public List<Entry> entries() {
+      return changing(ProfileName.FAST);
+    }
+  },
+
   /** Promoted, paused, resumed under a token of its own (H6), then as in a failover. */
   PAUSE {
     @Override
@@ -54,4 +71,12 @@ public enum GrantSequence {
   };
 
   public abstract List<Entry> entries();
+
+  private static List<Entry> changing(ProfileName profile) {
+    return EntrySequence.grantedTo(Participants.A)
+        .profile(profile)
+        .revoked()
+        .granted(Participants.B)
+        .entries();
+  }
 }

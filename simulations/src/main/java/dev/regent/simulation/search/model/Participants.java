@@ -67,11 +67,12 @@ public final class Participants {
         DATABASE.votersInOrder(),
         SETTINGS,
         machine(node),
-        List.of());
+        List.of(),
+        Optional.empty());
   }
 
   public static AgentSetup agent(NodeId node, LeaseTimings lease) {
-    return new AgentSetup(node, DATABASE, lease, ELECTION);
+    return new AgentSetup(node, DATABASE, lease, ELECTION, Optional.empty());
   }
 
   /** The node's voter in the given life of its journal, from 0. */

@@ -111,7 +111,8 @@ public final class Node {
   }
 
   private void beginAgent(Parts parts, Postgres own) {
-    AgentSetup about = new AgentSetup(id(), setup.database(), setup.lease(), setup.election());
+    AgentSetup about =
+        new AgentSetup(id(), setup.database(), setup.lease(), setup.election(), Optional.empty());
     AgentHost host =
         fidelity.agent(
             parts,
@@ -221,7 +222,8 @@ public final class Node {
             setup.order(),
             setup.settingsHash(),
             machine,
-            setup.members());
+            setup.members(),
+            Optional.empty());
   }
 
   /** The lease's timings of its file. */
@@ -240,7 +242,8 @@ public final class Node {
             setup.order(),
             setup.settingsHash(),
             setup.machine(),
-            setup.members());
+            setup.members(),
+            Optional.empty());
   }
 
   /** Whether the VIP is on its network card. */

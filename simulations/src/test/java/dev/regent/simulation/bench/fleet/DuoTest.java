@@ -55,7 +55,8 @@ class DuoTest {
             database.votersInOrder(),
             loaded.settingsHash(),
             "machine-w",
-            List.of());
+            List.of(),
+            Optional.empty());
     Segment segment = new Segment(agenda, sim.network());
     NodeClock clock = new NodeClock(agenda, 5, 0);
     witness =

@@ -161,6 +161,20 @@ public final class ChangeCommands {
           CompletionCondition.MODE,
           List.of(MODE, CONFIRMATIONS));
 
+  public static final ChangeDefinition SET_PROFILE =
+      new ChangeDefinition(
+          "set-profile",
+          "Set the length of the lease",
+          """
+          Set the profile, without an outage, a pause or a restart. NAME is fast (a lease of
+          1.8 s), default (4 s) or relaxed (10 s). A shorter lease replaces a lost machine
+          sooner, and a longer one tolerates longer stalls. The profile is stored in the ledger
+          and overrides the timings in the nodes' configuration files.
+          """,
+          "regent set-profile relaxed",
+          CompletionCondition.PROFILE,
+          List.of(ChangeDefinition.Field.operand("NAME", "profile")));
+
   public static final ChangeDefinition ADD_NODE =
       new ChangeDefinition(
           "add-node",

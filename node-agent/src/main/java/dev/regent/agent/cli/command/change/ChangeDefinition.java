@@ -54,11 +54,22 @@ public record ChangeDefinition(
   /** Marks an option whose value is sent as a JSON boolean. */
   static final String YES_NO = "yes|no";
 
-  /** An option that becomes a field of the body. */
-  record Field(Option option, String name, boolean required) {}
+  /** An option, or the command's only operand, that becomes a field of the body. */
+  record Field(Option option, String name, boolean required) {
+
+    static Field operand(String placeholder, String name) {
+      return new Field(Option.value(Syntax.OPERANDS, placeholder, ""), name, true);
+    }
+
+    Optional<String> placeholder() {
+      return option.value().filter(_ -> option.name().equals(Syntax.OPERANDS));
+    }
+  }
 
   public Syntax syntax() {
-    List<Option> own = new ArrayList<>(fields.stream().map(Field::option).toList());
+    List<Option> own =
+        new ArrayList<>(
+            fields.stream().filter(one -> one.placeholder().isEmpty()).map(Field::option).toList());
     if (asksFirst()) {
       own.add(YES);
     }
@@ -66,8 +77,12 @@ public record ChangeDefinition(
       own.add(AT);
     }
     own.addAll(List.of(DRY_RUN, WAIT, NO_WAIT, TIMEOUT));
-    return new Syntax(name, description, CommonOptions.with(own.toArray(Option[]::new)))
+    return new Syntax(name, description, CommonOptions.with(own.toArray(Option[]::new)), operand())
         .withExamples(example);
+  }
+
+  private String operand() {
+    return fields.stream().flatMap(field -> field.placeholder().stream()).findFirst().orElse("");
   }
 
   /** Returns whether the command asks for confirmation because it disconnects every client. */
@@ -104,6 +119,9 @@ public record ChangeDefinition(
   Optional<String> problem(Arguments arguments) {
     if (arguments.has(WAIT.name()) && arguments.has(NO_WAIT.name())) {
       return Optional.of("--wait and --no-wait cannot be used together");
+    }
+    if (!operand().isEmpty() && arguments.all(Syntax.OPERANDS).size() != 1) {
+      return Optional.of("exactly one %s is required".formatted(operand()));
     }
     Optional<String> odd =
         timeoutProblem(arguments)

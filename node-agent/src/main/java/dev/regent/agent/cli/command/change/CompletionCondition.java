@@ -1,6 +1,7 @@
 package dev.regent.agent.cli.command.change;
 
 import dev.regent.agent.cli.client.JsonObject;
+import dev.regent.agent.cli.command.status.StatusText;
 import java.util.Optional;
 
 /** When a change that was accepted is finished. Looks at values only. */
@@ -14,6 +15,8 @@ enum CompletionCondition {
   PAUSED,
   /** The mode that was ordered is in force. */
   MODE,
+  /** The profile is in the ledger, which puts it in force. */
+  PROFILE,
   /** The node that was added is a witness, or streams from the primary. */
   MEMBER,
   /** The node that was removed is none of the database's any more. */
@@ -50,6 +53,8 @@ enum CompletionCondition {
               ? new Progress.Reached("automatic failover is paused until you run regent resume")
               : new Progress.Going();
       case MODE -> mode(now);
+      case PROFILE ->
+          new Progress.Reached("the profile is now " + StatusText.profile(now).orElse("set"));
       case MEMBER -> member(target.orElse(""), now);
       case TASK -> task(target.orElse(""), now);
       case GONE ->

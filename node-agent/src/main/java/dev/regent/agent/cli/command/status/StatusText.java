@@ -76,6 +76,7 @@ public final class StatusText {
     Table table = Table.withoutHeader();
     table.row("  replication mode", status.shown("mode"));
     table.row("  synchronous standbys", sync());
+    profile(status).ifPresent(text -> table.row("  profile", text));
     table.row("  timeline", status.shown("timeline"));
     table.row(
         "  phase",
@@ -109,6 +110,15 @@ public final class StatusText {
                                 : " (downed %s)"::formatted)
                         .orElse("")))
         .collect(Collectors.joining(", "));
+  }
+
+  /** Returns the profile and the length of its lease, unless an older release answered. */
+  public static Optional<String> profile(JsonObject status) {
+    return status
+        .object("lease")
+        .map(lease ->
+            "%s, with a lease of %s"
+                .formatted(lease.shown("profile"), Units.time(lease.number("ttlMs").orElse(0L))));
   }
 
   private String sync() {

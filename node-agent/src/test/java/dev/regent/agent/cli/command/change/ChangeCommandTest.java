@@ -86,6 +86,18 @@ class ChangeCommandTest {
     assertThat(node.commands()).isEmpty();
   }
 
+  @Test
+  void theProfileIsTheOperand() {
+    String lease = "\"lease\":{\"profile\":\"relaxed\",\"ttlMs\":10000},\"problems\"";
+    node.withOrders(BEFORE, ON_B.replace("\"problems\"", lease))
+        .onCommand("set-profile", 202, Bodies.accepted("3.18"));
+
+    assertThat(Cli.run("set-profile", "--url", node.url()).err()).contains("exactly one NAME");
+    assertThat(Cli.run("set-profile", "relaxed", "--url", node.url()).out())
+        .contains("the profile is now relaxed, with a lease of 10 s");
+    assertThat(node.commands()).singleElement().asString().contains("{\"profile\":\"relaxed\",");
+  }
+
   /** In an ordinary change each phase is short, and what it waits for is no news. */
   @Test
   void whatAPhaseWaitsForIsToldWhenItLasts() {

@@ -1,0 +1,28 @@
+package dev.regent.protocol.state;
+
+import dev.regent.protocol.Invariants;
+import dev.regent.protocol.ProfileName;
+import dev.regent.protocol.Revision;
+import dev.regent.protocol.event.LedgerEvent;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * The profile that an operator has set for a running cluster. It overrides the nodes' files (V8).
+ *
+ * @param since the revision of the event that set it
+ * @param formerTtl the TTL for a request that names none, because its sender knows of no profile
+ */
+public record ProfileOrder(ProfileName name, Revision since, Duration formerTtl) {
+
+  /** Applies the event. It may raise the maximum TTL, but never lowers it. */
+  static DatabaseState changed(
+      DatabaseState state, Revision revision, LedgerEvent.ProfileChanged changed) {
+    Invariants.require(state.ttl().isPresent(), "a profile needs a recorded maximum TTL (V8)");
+    Duration maximum = Collections.max(List.of(state.ttl().orElseThrow(), changed.ttl()));
+    return state
+        .with(new ProfileOrder(changed.profile(), revision, state.unnamedTtl().orElseThrow()))
+        .with(maximum);
+  }
+}
