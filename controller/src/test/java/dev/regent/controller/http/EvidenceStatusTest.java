@@ -6,6 +6,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.regent.controller.ledger.Leadership;
 import dev.regent.controller.role.view.Membership;
 import dev.regent.controller.role.view.Observations;
+import dev.regent.protocol.report.SilenceSummary;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -47,6 +50,38 @@ class EvidenceStatusTest {
         .containsPattern("regent_planned_changes_waiting\\{.*} 1\n")
         .containsPattern("regent_membership_downings_total\\{.*member=\"b\"} 1\n")
         .contains("member=\"b\",state=\"unreachable\"} 1\n");
+  }
+
+  @Test
+  void theAdviceAddsUpTheSilencesOfAllNodes() {
+    assertThat(advice(13, "FAST").get("profiles"))
+        .map(profile -> text(profile, "profile", "failovers"))
+        .containsExactly("fast 2", "default 0", "relaxed 0");
+    assertThat(server.get("/metrics").body())
+        .containsPattern("regent_profile_failovers\\{.*profile=\"fast\"} 2\n")
+        .containsPattern("regent_profile_advised\\{.*profile=\"default\"} 1\n");
+    assertThat(text(advice(1, "FAST", "DEFAULT"), "shortestSafe")).isEqualTo("relaxed");
+    assertThat(text(advice(13, "FAST", "DEFAULT", "RELAXED"), "shortestSafe")).isEqualTo("fast");
+  }
+
+  @Test
+  void aShorterLeaseIsAdvisedOnlyAfterADay() {
+    assertThat(text(advice(11), "shortestSafe")).isEqualTo("null");
+    assertThat(text(advice(12), "shortestSafe")).isEqualTo("fast");
+  }
+
+  /** Both data nodes were the primary for that long, and had one silence too long for these. */
+  private static JsonNode advice(int hours, String... profiles) {
+    SilenceSummary summary =
+        new SilenceSummary(
+            Duration.ofHours(hours).toMillis(),
+            Stream.of(profiles).map(name -> new SilenceSummary.Failovers(name, 1)).toList(),
+            List.of());
+    Observations reports =
+        Observations.EMPTY
+            .with(Reports.primary().build().with(summary), Samples.ago(100))
+            .with(Reports.standby().build().with(summary), Samples.ago(100));
+    return status(reports).at("/lease/advice");
   }
 
   private static JsonNode status(Observations observations) {

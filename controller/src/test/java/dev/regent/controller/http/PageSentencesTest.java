@@ -17,7 +17,7 @@ class PageSentencesTest {
   private static final Path NODE = Path.of("/usr/bin/node");
   private static final String SCRIPT =
       """
-      import { durability, membership, reboot } from './advice.js';
+      import { durability, leaseAdvice, membership, reboot } from './advice.js';
       import { changes, course, duration } from './story.js';
 
       const status = (mode, confirmations, members) => ({
@@ -34,6 +34,8 @@ class PageSentencesTest {
         membership: [{ node: 'b', state: 'unreachable', downings: 0 }],
         plannedChangesWaitFor: ['b is cut off'],
       }).forEach(({ text }) => console.log(text));
+      const profiles = [{ profile: 'fast', failovers: 2 }, { profile: 'default', failovers: 0 }];
+      console.log(leaseAdvice({ lease: { advice: { profiles, text: 'Keep it.' } } })[1]);
       // All nodes were down for four minutes, of which the ledger has no record.
       const [change] = changes([
         { event: 'primary-revoked', reason: 'silent', at: '2026-01-02T03:04:00.000Z' },
@@ -64,6 +66,8 @@ class PageSentencesTest {
             "In protection mode, commits would wait until this node is back.",
             "The daemon of b cannot be reached by at least one other node.",
             "Planned changes wait for up to 30 s because b is cut off.",
+            "Failovers that the recorded silences of the last 7 days would have caused:"
+                + " 2 with fast and 0 with default. Keep it.",
             "Recovery took 0.5 s after the failure was detected."
                 + " The outage began earlier, with the failure itself.");
     assertThat(node.waitFor()).isZero();

@@ -268,7 +268,9 @@ public final class ReportBuilder {
         recovery,
         notWritableMillis,
         taskDone,
-        Optional.empty(), watchdogTtl);
+        Optional.empty(),
+        watchdogTtl,
+        Optional.empty());
   }
 
   public ReportBuilder failingWith(String code) {

@@ -337,7 +337,9 @@ class R2RoundTest {
         report.recovery(),
         report.notWritableMillis(),
         Optional.empty(),
-        Optional.empty(), Optional.empty());
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   private static void report(Cell cell, ReportBuilder report) {

@@ -10,6 +10,7 @@ import dev.regent.agent.holder.Agent;
 import dev.regent.agent.holder.AgentInput;
 import dev.regent.agent.holder.AgentState;
 import dev.regent.agent.holder.AgentStep;
+import dev.regent.agent.silence.SilenceWatch;
 import dev.regent.protocol.MonotonicTime;
 import java.time.Duration;
 
@@ -26,6 +27,7 @@ public final class AgentActor {
   private final AgentPorts ports;
   private final AgentEffectRunner runner;
   private final ProbeRunner looks;
+  private final SilenceWatch silences;
   private AgentState state;
 
   private AgentActor(
@@ -35,6 +37,7 @@ public final class AgentActor {
     this.ports = ports;
     this.runner = new AgentEffectRunner(context, ports);
     this.looks = new ProbeRunner(context.getSelf(), ports);
+    this.silences = new SilenceWatch(ports.silences());
     this.state = Agent.initial(ports.setup(), takeOver(ports), ports.clock().get());
   }
 
@@ -98,7 +101,8 @@ public final class AgentActor {
   }
 
   private void decide(AgentInput input) {
-    AgentStep step = Agent.decide(state, input, ports.clock().get(), ports.wall().instant());
+    MonotonicTime now = ports.clock().get();
+    AgentStep step = Agent.decide(state, input, now, ports.wall().instant());
     boolean retimed = !step.next().setup().election().equals(state.setup().election());
     state = step.next();
     if (retimed) {
@@ -109,6 +113,7 @@ public final class AgentActor {
     } catch (Guard.GuardLost lost) {
       ports.lost().accept(String.valueOf(lost.getMessage()));
     }
+    silences.observe(input, step, now);
     schedule();
   }
 

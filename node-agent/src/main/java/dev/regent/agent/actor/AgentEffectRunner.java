@@ -61,10 +61,11 @@ final class AgentEffectRunner {
       case AgentEffect.Send(var to, var message) -> send(to, message);
       case AgentEffect.Broadcast(var report) -> {
         ports.reports().accept(report);
+        Message message = new Message.Report(report.with(ports.silences().summary()));
         Stream.concat(
                 state.setup().database().nodes().stream(), ports.voter().get().nodes().stream())
             .distinct()
-            .forEach(node -> send(node, new Message.Report(report)));
+            .forEach(node -> send(node, message));
       }
       case AgentEffect.Arm arm -> arm(arm, state);
       case AgentEffect.MarkDead(var token) -> warnIfRefused(ports.guard().markDead(token));

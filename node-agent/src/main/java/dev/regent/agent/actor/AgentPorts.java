@@ -5,6 +5,7 @@ import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.guard.Guard;
 import dev.regent.agent.holder.AgentSetup;
+import dev.regent.agent.silence.SilenceLog;
 import dev.regent.controller.actor.metrics.VoterMetrics;
 import dev.regent.protocol.Milestone;
 import dev.regent.protocol.MonotonicTime;
@@ -30,6 +31,7 @@ import java.util.function.Supplier;
  * @param milestones takes what this node does for a change of the primary
  * @param lost is called when the guard is gone or serves another daemon: the daemon ends itself
  * @param gate says why a promotion may not begin; may block
+ * @param silences receives this node's silences as the primary
  */
 public record AgentPorts(
     AgentSetup setup,
@@ -45,4 +47,5 @@ public record AgentPorts(
     BiConsumer<Milestone, Token> milestones,
     Consumer<String> lost,
     Function<Job.Promote, Optional<JobResult>> gate,
-    VoterMetrics measures) {}
+    VoterMetrics measures,
+    SilenceLog silences) {}

@@ -25,6 +25,7 @@ import dev.regent.agent.cli.command.setup.TokenCommand;
 import dev.regent.agent.cli.command.status.ClustersCommand;
 import dev.regent.agent.cli.command.status.ExplainCommand;
 import dev.regent.agent.cli.command.status.HistoryCommand;
+import dev.regent.agent.cli.command.status.LeaseAdviceCommand;
 import dev.regent.agent.cli.command.status.StatusCommand;
 import dev.regent.agent.cli.command.status.TopologyCommand;
 import dev.regent.agent.cli.command.status.WatchCommand;
@@ -91,6 +92,7 @@ public final class SubCommands {
             SettingsCommands.accessRules(Confirmation.ofProcess()),
             change(ChangeCommands.SET_MODE),
             change(ChangeCommands.SET_PROFILE),
+            LeaseAdviceCommand.group(),
             change(ChangeCommands.SET_NODE)));
   }
 

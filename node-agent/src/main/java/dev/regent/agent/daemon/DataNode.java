@@ -21,6 +21,8 @@ import dev.regent.agent.opengauss.GaussEngine;
 import dev.regent.agent.postgres.PostgresEngine;
 import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.agent.postgres.settings.SignedSettings;
+import dev.regent.agent.silence.SilenceFile;
+import dev.regent.agent.silence.SilenceLog;
 import dev.regent.agent.systemd.ServiceUnit;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.CellSettings;
@@ -132,7 +134,12 @@ final class DataNode implements AutoCloseable {
     Consumer<NodeReport> hook = wiring.hooks().onRoleChange(engine.warnings());
     AgentPorts ports =
         new AgentPorts(
-            new AgentSetup(wiring.self(), database, settings.lease(), settings.election(), watchdogTtl(settings)),
+            new AgentSetup(
+                wiring.self(),
+                database,
+                settings.lease(),
+                settings.election(),
+                watchdogTtl(settings)),
             engine,
             guard,
             new OrderFile(
@@ -154,7 +161,8 @@ final class DataNode implements AutoCloseable {
             (milestone, token) -> cell.milestones(database.name()).add(milestone, token.revision()),
             wiring.lost(),
             wiring.hooks().gate(),
-            cell.view(database.name()).measures());
+            cell.view(database.name()).measures(),
+            recordSilences(wiring));
     startServices(cell, wiring);
     guard.onLost(() -> wiring.lost().accept("the guard is gone or serves a newer daemon"));
     return startActor(cell, ports);
@@ -174,6 +182,15 @@ final class DataNode implements AutoCloseable {
   /** Empty for an engine that pgBackRest cannot back up. */
   Optional<BackupService> backups() {
     return backups;
+  }
+
+  private SilenceLog recordSilences(AgentWiring wiring) {
+    SilenceLog log = new SilenceLog(InstantSource.system());
+    SilenceFile file =
+        new SilenceFile(Path.of(wiring.stateDirectory(), database.name().name()), log);
+    housekeeping.add(
+        Periodic.start("silences-" + database.name(), SilenceFile.INTERVAL, file::save));
+    return log;
   }
 
   private Optional<Duration> watchdogTtl(CellSettings settings) {

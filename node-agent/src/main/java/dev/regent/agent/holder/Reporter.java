@@ -63,7 +63,9 @@ final class Reporter {
         observation.recovery().map(done -> recovery(facts, now)),
         facts.notWritableSince().map(since -> now.since(since).toMillis()),
         state.taskDone(),
-        observation.copying(), state.setup().watchdogTtl());
+        observation.copying(),
+        state.setup().watchdogTtl(),
+        Optional.empty());
   }
 
   private static NodeReport.Recovery recovery(Facts facts, MonotonicTime now) {

@@ -5,6 +5,7 @@ import dev.regent.agent.guard.Guard;
 import dev.regent.agent.holder.Agent;
 import dev.regent.agent.holder.AgentSetup;
 import dev.regent.agent.holder.AgentState;
+import dev.regent.agent.silence.SilenceLog;
 import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.timing.Profile;
@@ -17,6 +18,7 @@ import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.Session;
 import java.lang.reflect.Proxy;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -39,7 +41,8 @@ final class Ports {
               Profile.DEFAULT.roles(),
               Optional.empty()),
           Profile.DEFAULT.lease(),
-          Profile.DEFAULT.election(), Optional.empty());
+          Profile.DEFAULT.election(),
+          Optional.empty());
 
   private Ports() {}
 
@@ -58,7 +61,8 @@ final class Ports {
         (milestone, token) -> {},
         why -> {},
         _ -> Optional.empty(),
-        new VoterMetrics());
+        new VoterMetrics(),
+        new SilenceLog(InstantSource.fixed(Instant.EPOCH)));
   }
 
   static AgentState state() {

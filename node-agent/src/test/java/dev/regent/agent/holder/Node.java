@@ -1,5 +1,6 @@
 package dev.regent.agent.holder;
 
+import dev.regent.agent.silence.SilenceWatch;
 import dev.regent.protocol.state.ProfileOrder;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
@@ -68,6 +69,7 @@ final class Node {
   MonotonicTime now = new MonotonicTime(Duration.ofHours(1).toNanos());
   List<AgentEffect> effects = List.of();
   Optional<Duration> ttl = Optional.empty();
+  Optional<SilenceWatch> watch = Optional.empty();
   Optional<ProfileOrder> profile = Optional.empty();
   private VoterSet voters = new VoterSet(revision(1), List.of(voter(A), voter(B), voter(W)));
 
@@ -180,6 +182,7 @@ final class Node {
         throw new AssertionError("The log shows Java: " + note.text());
       }
     }
+    watch.ifPresent(silences -> silences.observe(input, step, now));
     state = step.next();
     effects = step.effects();
     return this;

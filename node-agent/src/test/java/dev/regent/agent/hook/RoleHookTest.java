@@ -80,7 +80,9 @@ class RoleHookTest {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        Optional.empty(), Optional.empty());
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   private static void await(BooleanSupplier condition) throws InterruptedException {

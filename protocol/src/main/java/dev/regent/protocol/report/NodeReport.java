@@ -38,6 +38,7 @@ import java.util.Optional;
  * @param taskDone the order of the last task that was done
  * @param copying how a copy of the database gets on that is being made here
  * @param watchdogTtl the lease for which the node's kernel watchdog is set up, if it has one (H4)
+ * @param silences the node's recent silences as the primary; empty from an older release
  */
 public record NodeReport(
     Session session,
@@ -62,7 +63,8 @@ public record NodeReport(
     Optional<Long> notWritableMillis,
     Optional<Revision> taskDone,
     Optional<Copying> copying,
-    Optional<Duration> watchdogTtl) {
+    Optional<Duration> watchdogTtl,
+    Optional<SilenceSummary> silences) {
 
   /** The receiver is cut for good under {@code revision}; {@code request} is the one answered. */
   public record Cut(Revision revision, long request) {}
@@ -166,6 +168,35 @@ public record NodeReport(
         : recovery
             .filter(known -> known.bytesPerSecond() > 0)
             .map(known -> Duration.ofMillis(left * 1000 / known.bytesPerSecond()));
+  }
+
+  /** The same report with the silences that the daemon has recorded. */
+  public NodeReport with(SilenceSummary summary) {
+    return new NodeReport(
+        session,
+        sequence,
+        obeyed,
+        paused,
+        postgres,
+        directoryIntact,
+        open,
+        lease,
+        dead,
+        cut,
+        promoted,
+        sync,
+        stopped,
+        problem,
+        leader,
+        answered,
+        look,
+        warnings,
+        recovery,
+        notWritableMillis,
+        taskDone,
+        copying,
+        watchdogTtl,
+        Optional.of(summary));
   }
 
   /** Whether the node has announced that it is shutting down. */

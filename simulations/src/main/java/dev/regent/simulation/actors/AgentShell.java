@@ -6,6 +6,7 @@ import dev.regent.agent.actor.AgentCommand;
 import dev.regent.agent.actor.AgentPorts;
 import dev.regent.agent.holder.AgentSetup;
 import dev.regent.agent.holder.AgentState;
+import dev.regent.agent.silence.SilenceLog;
 import dev.regent.controller.actor.metrics.VoterMetrics;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.message.Envelope;
@@ -13,6 +14,8 @@ import dev.regent.protocol.report.NodeReport;
 import dev.regent.simulation.world.base.NodeClock;
 import dev.regent.simulation.world.node.AgentHost;
 import dev.regent.simulation.world.node.Parts;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Optional;
 
 /**
@@ -46,7 +49,8 @@ final class AgentShell implements AgentHost {
             (milestone, token) -> {},
             why -> lost(why, around),
             _ -> Optional.empty(),
-            new VoterMetrics());
+            new VoterMetrics(),
+            new SilenceLog(InstantSource.fixed(Instant.EPOCH)));
     this.agent = VirtualSystem.start("agent-" + self, AgentActor.create(ports), process);
   }
 

@@ -1,9 +1,9 @@
 package dev.regent.config.settings.timing;
 
-import java.util.Collections;
-import java.util.List;
 import dev.regent.config.settings.check.InvalidSettings;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 
 /**
  * The clockwork of the lease (V1 to V7, H2, H3, R1). Shared by all nodes of a formation.
@@ -51,6 +51,11 @@ public record LeaseTimings(
   public Duration guardAfter(Duration maximumTtl) {
     Duration least = maximumTtl.compareTo(ttl) < 0 ? maximumTtl : ttl;
     return validity(least, clockRateBound).minus(guardBudget);
+  }
+
+  /** The time between two renewals after which the holder is fenced or suspected (H2, R1). */
+  public Duration toleratedSilence() {
+    return Collections.min(List.of(fenceAfter(), suspectTime));
   }
 
   /** The longest silence of a holder that lives and of which one renewal got lost (R1, R7). */

@@ -91,6 +91,10 @@ public final class Metrics {
               "regent_replica",
               "1 if PostgreSQL on this node is a standby and accepts clients.",
               s -> s.local().isReplica()),
+          gauge(
+              "regent_lease_ttl_seconds",
+              "The length of the lease that is in force.",
+              s -> Optional.of(s.status().lease().ttlMs() / 1000.0)),
           flag(
               "regent_lease_live",
               "1 if this node holds the lease.",
@@ -171,6 +175,7 @@ public final class Metrics {
     Map<String, StatusView> statuses = new TreeMap<>();
     samples.forEach(sample -> statuses.put(sample.labels(), sample.status()));
     MembershipMetrics.write(metrics.text, statuses);
+    LeaseMetrics.write(metrics.text, statuses);
     ChangeMetrics.write(
         metrics.text, samples.stream().map(sample -> changes(sample, memory, measures)).toList());
     Map<String, VoterMetrics> measured = new TreeMap<>();

@@ -1,15 +1,15 @@
 package dev.regent.controller.http.view;
 
 import dev.regent.config.settings.timing.LeaseTimings;
-import java.time.Duration;
-import dev.regent.protocol.state.ProfileOrder;
-import java.util.stream.Stream;
-import dev.regent.protocol.state.DatabaseState;
-import dev.regent.protocol.ProfileName;
-import dev.regent.controller.http.view.text.Words;
 import dev.regent.config.settings.timing.Profile;
-import java.util.Optional;
+import dev.regent.controller.http.view.text.Words;
 import dev.regent.controller.voter.VoterState;
+import dev.regent.protocol.ProfileName;
+import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.state.ProfileOrder;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The timings that are in force.
@@ -17,7 +17,7 @@ import dev.regent.controller.voter.VoterState;
  * @param profile fast, default or relaxed, or custom if the configuration file sets other values
  * @param maximumTtlMs how long a voter grants no lease after its daemon has started (V3)
  */
-public record LeaseView(String profile, long ttlMs, long maximumTtlMs) {
+public record LeaseView(String profile, long ttlMs, long maximumTtlMs, LeaseAdvice advice) {
 
   static LeaseView of(VoterState voter) {
     Duration ttl = voter.setup().ttl(voter.replica().state());
@@ -34,6 +34,9 @@ public record LeaseView(String profile, long ttlMs, long maximumTtlMs) {
                     .filter(_ -> timings.ttl().equals(ttl))
                     .findFirst());
     return new LeaseView(
-        name.map(Words::of).orElse("custom"), ttl.toMillis(), voter.replica().ttl(ttl).toMillis());
+        name.map(Words::of).orElse("custom"),
+        ttl.toMillis(),
+        voter.replica().ttl(ttl).toMillis(),
+        LeaseAdvice.of(voter, ttl));
   }
 }

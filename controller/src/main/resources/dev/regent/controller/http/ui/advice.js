@@ -19,6 +19,16 @@ export function durability({ mode, primary, sync }) {
 /** Protection mode never lets the primary commit alone. */
 export const blocksWithoutOneStandby = ({ mode, sync }) => mode === 'protection' && sync.members.length <= 1;
 
+/** The profile in force, and how many failovers each profile would have caused. */
+export function leaseAdvice({ lease }) {
+  if (!lease?.advice) return [];
+  const counts = lease.advice.profiles.map(({ profile, failovers }) => `${failovers} with ${profile}`);
+  return [
+    `The profile is ${lease.profile}, with a lease of ${lease.ttlMs / 1000} s.`,
+    `Failovers that the recorded silences of the last 7 days would have caused: ${list(counts)}. ${lease.advice.text}`,
+  ];
+}
+
 const MEMBER_STATES = {
   unreachable: 'cannot be reached by at least one other node',
   downed: 'was downed and has not rejoined',

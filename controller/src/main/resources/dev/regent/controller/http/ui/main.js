@@ -1,7 +1,7 @@
 // The page: what arrives is kept here, and drawn from here.
 
 import { enter, isSecured } from './access.js';
-import { blocksWithoutOneStandby, durability, membership, reboot } from './advice.js';
+import { blocksWithoutOneStandby, durability, leaseAdvice, membership, reboot } from './advice.js';
 import { backupTimeline } from './backups.js';
 import { Commands } from './command.js';
 import { el, named, show } from './dom.js';
@@ -38,6 +38,7 @@ function draw() {
     el('dd', {}, why),
   ]));
   show(byId('steer'), steer(status));
+  show(byId('profile'), leaseAdvice(status).map((text) => el('p', { class: 'quiet' }, text)));
   show(byId('membership'), membership(status).map(({ text, odd }) => el('p', { class: odd ? 'odd' : 'quiet' }, text)));
   const later = status.scheduled ?? [];
   byId('later').hidden = later.length === 0;

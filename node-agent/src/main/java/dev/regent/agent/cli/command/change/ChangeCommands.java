@@ -169,7 +169,8 @@ public final class ChangeCommands {
           Set the profile, without an outage, a pause or a restart. NAME is fast (a lease of
           1.8 s), default (4 s) or relaxed (10 s). A shorter lease replaces a lost machine
           sooner, and a longer one tolerates longer stalls. The profile is stored in the ledger
-          and overrides the timings in the nodes' configuration files.
+          and overrides the timings in the nodes' configuration files. regent lease advise shows
+          which profile is safe.
           """,
           "regent set-profile relaxed",
           CompletionCondition.PROFILE,

@@ -93,6 +93,35 @@ class StatusCommandTest {
   }
 
   @Test
+  void theLeaseAdviceShowsItsEvidence() {
+    String lease =
+        """
+        'lease':{'profile':'default','ttlMs':4000,'advice':{'observedMs':90000000,'text':'Keep it.',
+        'profiles':[{'profile':'fast','ttlMs':1800,'toleratesMs':1200,'failovers':2}],
+        'silences':[{'node':'a','endedAt':'2026-01-02T03:04:05Z',
+        'durationMs':1500,'cause':'renewal'}]}},
+        'problems'\
+        """;
+    node.withOrders(SERVING, SERVING.replace("\"problems\"", lease.replace('\'', '"')));
+
+    assertThat(Cli.run("lease", "advise", "--url", node.url()).out()).contains("upgrade it first");
+    assertThat(Cli.run("lease", "advise", "--url", node.url()).out())
+        .isEqualTo(
+            """
+            orders: the profile is default, with a lease of 4.0 s
+            The primary was observed for 25 hours of the last 7 days.
+
+            PROFILE  LEASE  TOLERATES  FAILOVERS
+            fast     1.8 s  1.2 s      2
+
+            SILENCE  NODE  ENDED                 CAUSE
+            1.5 s    a     2026-01-02T03:04:05Z  lease not renewed
+
+            Keep it.
+            """);
+  }
+
+  @Test
   void aCopyShowsHowFarItIs() {
     String copy = "\"copy\":{\"percent\":41,\"leftMs\":9500},";
     node.withOrders(SERVING.replace("\"reportAgeMs\":90,", copy));

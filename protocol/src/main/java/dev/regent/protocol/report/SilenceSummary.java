@@ -1,0 +1,44 @@
+package dev.regent.protocol.report;
+
+import dev.regent.protocol.ProfileName;
+import dev.regent.protocol.text.Limit;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * How often a node was silent while it was the primary during the last days. It is evidence for the
+ * choice of a profile, and no decision depends on it.
+ *
+ * @param observedMillis how long the node was the primary in that period
+ * @param failovers how many of its silences would have caused a failover under each profile
+ * @param longest its longest silences, the longest first
+ */
+public record SilenceSummary(
+    long observedMillis,
+    @Limit(items = 8) List<Failovers> failovers,
+    @Limit(items = SilenceSummary.LONGEST) List<Silence> longest) {
+
+  /** How many silences a report lists. */
+  public static final int LONGEST = 3;
+
+  /** How many days the summary covers. */
+  public static final int DAYS = 7;
+
+  /** The profile is text, so that an older release can read the report of a newer one. */
+  public record Failovers(@Limit(bytes = Limit.CODE_BYTES) String profile, int count) {}
+
+  /**
+   * A time in which the primary did not renew its lease, or PostgreSQL hung.
+   *
+   * @param postgres whether PostgreSQL did not answer or could not write its WAL
+   * @param cutShort whether a failover ended the hang, so that its real length is unknown
+   */
+  public record Silence(Instant endedAt, long millis, boolean postgres, boolean cutShort) {}
+
+  public int failovers(ProfileName profile) {
+    return failovers.stream()
+        .filter(one -> one.profile().equals(profile.name()))
+        .mapToInt(Failovers::count)
+        .sum();
+  }
+}
