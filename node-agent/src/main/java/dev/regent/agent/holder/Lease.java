@@ -69,6 +69,11 @@ public record Lease(
     return sending(new Round(0), now);
   }
 
+  /** Makes the holder fence itself at {@code limit} at the latest, unless it is renewed. */
+  Lease endingBy(MonotonicTime limit) {
+    return armed(MonotonicTime.min(validUntil, limit), armedUntil);
+  }
+
   Lease acked(Voter voter) {
     List<Voter> all = new ArrayList<>(acks);
     if (all.stream().noneMatch(voter::isSame)) {

@@ -22,8 +22,8 @@ final class LeaseHolder {
   private LeaseHolder() {}
 
   /**
-   * Gives up the lease if the wall clock has jumped against the boot clock by more than the margin
-   * (V5).
+   * Confirms the lease if the wall clock has jumped against the boot clock by more than the fence
+   * budget (V5). The jump may be a step by a time daemon, or a pause that the boot clock missed.
    */
   static void checkClocks(AgentTurn turn, Instant wall) {
     Duration offset =
@@ -36,12 +36,12 @@ final class LeaseHolder {
     boolean jumped =
         !known.isZero()
             && offset.minus(known).abs().compareTo(turn.setup().lease().fenceBudget()) > 0;
-    if (jumped && !turn.lease().validUntil().equals(MonotonicTime.ZERO)) {
-      lose(
-          turn,
-          "the wall clock jumped by "
-              + DurationFormat.of(offset.minus(known).abs())
-              + " against the boot clock");
+    if (jumped && turn.lease().token().isPresent()) {
+      turn.warn(
+          "the wall clock jumped by %s against the boot clock, so the lease is confirmed now"
+              .formatted(DurationFormat.of(offset.minus(known).abs())));
+      MonotonicTime limit = turn.now().plus(turn.setup().lease().fenceBudget());
+      turn.become(turn.lease().restartingRound(turn.now()).endingBy(limit));
     }
   }
 
@@ -164,7 +164,8 @@ final class LeaseHolder {
     turn.become(counted);
     if (!before && voters.get().isMajority(counted.acks())) {
       LeaseTimings timings = turn.setup().lease();
-      Duration ttl = requested.or(() -> turn.order().flatMap(Instruction::ttl)).orElse(timings.ttl());
+      Duration ttl =
+          requested.or(() -> turn.order().flatMap(Instruction::ttl)).orElse(timings.ttl());
       MonotonicTime sentAt = new MonotonicTime(ack.round().bootTimeNanos());
       turn.effect(new AgentEffect.Arm(ack.token(), sentAt.plus(timings.guardAfter(ttl))));
     }
@@ -185,6 +186,12 @@ final class LeaseHolder {
     boolean first = lease.validUntil().equals(MonotonicTime.ZERO);
     LeaseTimings timings = turn.setup().lease();
     Duration earlier = timings.guardAfter().minus(timings.fenceAfter());
+    boolean cutShort = lease.validUntil().plus(earlier).isBefore(lease.armedUntil());
+    if (cutShort
+        && turn.order().filter(order -> order.voters().isMajority(lease.acks())).isEmpty()) {
+      // This answers a round from before the clock jumped, which confirms nothing.
+      return;
+    }
     turn.become(lease.armed(armed.deadline().minus(earlier), armed.deadline()));
     if (turn.paused()) {
       // The guard has durably ended its pause before it accepted this deadline (H6).

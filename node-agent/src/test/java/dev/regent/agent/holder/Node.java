@@ -1,10 +1,9 @@
 package dev.regent.agent.holder;
 
-import dev.regent.agent.silence.SilenceWatch;
-import dev.regent.protocol.state.ProfileOrder;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.engine.Observation;
+import dev.regent.agent.silence.SilenceWatch;
 import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.VipSettings;
@@ -35,6 +34,7 @@ import dev.regent.protocol.message.Remedy;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.report.PostgresView;
+import dev.regent.protocol.state.ProfileOrder;
 import dev.regent.protocol.state.Promotion;
 import dev.regent.protocol.state.VoterSet;
 import java.time.Duration;
@@ -68,6 +68,7 @@ final class Node {
   AgentState state;
   MonotonicTime now = new MonotonicTime(Duration.ofHours(1).toNanos());
   List<AgentEffect> effects = List.of();
+  Duration wallStep = Duration.ZERO;
   Optional<Duration> ttl = Optional.empty();
   Optional<SilenceWatch> watch = Optional.empty();
   Optional<ProfileOrder> profile = Optional.empty();
@@ -122,7 +123,8 @@ final class Node {
             Profile.DEFAULT.roles(),
             Optional.empty()),
         LEASE,
-        Profile.DEFAULT.election(), Optional.empty());
+        Profile.DEFAULT.election(),
+        Optional.empty());
   }
 
   static Desired.Lead lead(Token token) {
@@ -171,7 +173,7 @@ final class Node {
   }
 
   Node give(AgentInput input) {
-    Instant wall = Instant.EPOCH.plus(WALL_AHEAD).plusNanos(now.nanos());
+    Instant wall = Instant.EPOCH.plus(WALL_AHEAD).plus(wallStep).plusNanos(now.nanos());
     return give(input, wall);
   }
 
@@ -208,7 +210,8 @@ final class Node {
             desired,
             Optional.empty(),
             Optional.empty(),
-            Optional.empty(), profile));
+            Optional.empty(),
+            profile));
   }
 
   Node hears(Message message) {
@@ -233,7 +236,8 @@ final class Node {
 
   Message.LeaseAck ack(NodeId voter, Round round) {
     Token token = state.lease().token().orElse(T1);
-    return new Message.LeaseAck(token, SESSION, round, voter(voter), voters.since(), Optional.empty());
+    return new Message.LeaseAck(
+        token, SESSION, round, voter(voter), voters.since(), Optional.empty());
   }
 
   /** A majority acks the current round, and the guard acks its feed. */

@@ -12,7 +12,6 @@ import dev.regent.protocol.message.Desired;
 import dev.regent.protocol.message.Message;
 import dev.regent.protocol.report.PostgresStatus;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
@@ -108,8 +107,11 @@ class V5LeaseTest {
     Round round = node.state.lease().round();
     Session earlier = new Session(Node.A, 3, 1);
     for (Voter voter : List.of(Node.voter(Node.A), Node.voter(Node.W))) {
-      node.hears(new Message.LeaseAck(Node.T1, earlier, round, voter, Node.revision(1), Optional.empty()));
-      node.hears(new Message.LeaseAck(Node.T2, Node.SESSION, round, voter, Node.revision(1), Optional.empty()));
+      node.hears(
+          new Message.LeaseAck(Node.T1, earlier, round, voter, Node.revision(1), Optional.empty()));
+      node.hears(
+          new Message.LeaseAck(
+              Node.T2, Node.SESSION, round, voter, Node.revision(1), Optional.empty()));
     }
     assertThat(node.of(AgentEffect.Arm.class)).isEmpty();
     assertThat(node.state.lease().acks()).isEmpty();
@@ -122,11 +124,15 @@ class V5LeaseTest {
     Node node = seeking();
     Round round = node.state.lease().round();
     Revision newer = Node.revision(12);
-    node.hears(new Message.LeaseAck(Node.T1, Node.SESSION, round, Node.voter(Node.A), newer, Optional.empty()));
+    node.hears(
+        new Message.LeaseAck(
+            Node.T1, Node.SESSION, round, Node.voter(Node.A), newer, Optional.empty()));
     node.hears(node.ack(Node.B));
     assertThat(node.of(AgentEffect.Arm.class)).isEmpty();
     Voter lost = new Voter(Node.W, new Incarnation(99), "machine");
-    node.hears(new Message.LeaseAck(Node.T1, Node.SESSION, round, lost, Node.revision(1), Optional.empty()));
+    node.hears(
+        new Message.LeaseAck(
+            Node.T1, Node.SESSION, round, lost, Node.revision(1), Optional.empty()));
     assertThat(node.of(AgentEffect.Arm.class)).isEmpty();
   }
 
@@ -210,12 +216,32 @@ class V5LeaseTest {
   }
 
   @Test
-  @DisplayName("V5: a jump of the wall clock against the boot clock beyond the margin is expiry")
-  void aClockJumpIsExpiry() {
-    assertThat(jumped(Node.LEASE.fenceBudget()).of(AgentEffect.Fence.class)).isEmpty();
-    Duration beyond = Node.LEASE.fenceBudget().plusMillis(1);
-    assertThat(jumped(beyond).of(AgentEffect.Fence.class)).hasSize(1);
-    assertThat(jumped(beyond.negated()).of(AgentEffect.Fence.class)).hasSize(1);
+  @DisplayName("V5: after a jump of the wall clock, a new round must succeed in the fence budget")
+  void aClockJumpNeedsANewRound() {
+    Duration budget = Node.LEASE.fenceBudget();
+    assertThat(jumped(Node.serving(), budget).sent(Message.LeaseRequest.class)).isEmpty();
+    for (Duration by : List.of(budget.plusMillis(1), Duration.ofHours(-2))) {
+      Node node = jumped(Node.serving(), by);
+      assertThat(node.sent(Message.LeaseRequest.class)).hasSize(3);
+      assertThat(node.leased().after(budget).wake().of(AgentEffect.Fence.class)).isEmpty();
+      assertThat(jumped(Node.serving(), by).after(budget).wake().of(AgentEffect.Fence.class))
+          .hasSize(1);
+    }
+  }
+
+  @Test
+  @DisplayName("V5: answers that were queued during a jump of the wall clock confirm nothing")
+  void answersFromBeforeAClockJumpDoNotCount() {
+    Node node = Node.serving().after(Node.LEASE.renewInterval()).wake();
+    Message.LeaseAck own = node.ack(Node.A);
+    Message.LeaseAck other = node.ack(Node.W);
+    AgentEffect.Arm arm = node.hears(own).hears(other).of(AgentEffect.Arm.class).getFirst();
+
+    jumped(node.after(Duration.ofMillis(1)), Duration.ofMinutes(1));
+    assertThat(node.hears(own).hears(other).of(AgentEffect.Arm.class)).isEmpty();
+    node.give(new AgentInput.Armed(arm.token(), arm.deadline(), true));
+
+    assertThat(node.after(Node.LEASE.fenceBudget()).wake().of(AgentEffect.Fence.class)).hasSize(1);
   }
 
   @Test
@@ -243,10 +269,9 @@ class V5LeaseTest {
     assertThat(node.of(AgentEffect.Fence.class)).hasSize(1);
   }
 
-  private static Node jumped(Duration by) {
-    Node node = Node.serving();
-    Instant wall = Instant.EPOCH.plus(Node.WALL_AHEAD).plusNanos(node.now.nanos()).plus(by);
-    return node.give(new AgentInput.Wake(), wall);
+  private static Node jumped(Node node, Duration by) {
+    node.wallStep = by;
+    return node.wake();
   }
 
   private static Node seeking() {
