@@ -29,6 +29,10 @@ import org.slf4j.LoggerFactory;
  * cannot set TCP_USER_TIMEOUT, so it is set from outside on this process's own sockets, found in
  * {@code /proc/self/fd} by their ports.
  *
+ * <p>It also limits the segment size of the listening sockets, which both directions of an accepted
+ * connection inherit. On a path that silently drops large packets, one ledger entry would otherwise
+ * block the connection, and with it the renewals of the lease.
+ *
  * <p><b>Failure modes.</b> Where this is not Linux, or native access is denied, nothing is set:
  * broken connections then take long to heal, and a warning says so once.
  *
@@ -45,10 +49,15 @@ public final class PeerSockets {
   private static final int SO_KEEPALIVE = 9;
   private static final int SO_ATTACH_FILTER = 26;
   private static final int IPPROTO_TCP = 6;
+  private static final int TCP_MAXSEG = 2;
   private static final int TCP_KEEPIDLE = 4;
   private static final int TCP_KEEPINTVL = 5;
   private static final int TCP_USER_TIMEOUT = 18;
   private static final int GIVE_UP_MILLIS = 1000;
+
+  /** With its headers, such a segment fits into 1280 bytes, which tunnels are built to carry. */
+  private static final int SEGMENT_BYTES = 1200;
+
   private static final int ADDRESS_BYTES = 128;
 
   private final Set<Integer> ports;
@@ -173,6 +182,7 @@ public final class PeerSockets {
 
   private boolean setUp(int descriptor) {
     return set(descriptor, SOL_SOCKET, SO_KEEPALIVE, 1)
+        && set(descriptor, IPPROTO_TCP, TCP_MAXSEG, SEGMENT_BYTES)
         && set(descriptor, IPPROTO_TCP, TCP_KEEPIDLE, 2)
         && set(descriptor, IPPROTO_TCP, TCP_KEEPINTVL, 1)
         && set(descriptor, IPPROTO_TCP, TCP_USER_TIMEOUT, GIVE_UP_MILLIS);
