@@ -1,7 +1,20 @@
 package dev.regent.protocol;
 
-/** The hash of the genesis: voters with another one belong to another formation (L6). */
+/**
+ * Identifies a ledger: voters with another ID belong to another formation (L6). It is the hash of
+ * the genesis, followed by one suffix for each recovery from the loss of a majority (L9).
+ */
 public record FormationId(String hash) {
+  /** Returns the ID of a formation that replaces this one. */
+  public FormationId successor(int random) {
+    return new FormationId("%s.%08x".formatted(hash, random));
+  }
+
+  /** Returns whether this formation replaced {@code other}, directly or through others. */
+  public boolean supersedes(FormationId other) {
+    return hash.startsWith(other.hash + ".");
+  }
+
   @Override
   public String toString() {
     return hash;

@@ -4,12 +4,20 @@ package dev.regent.protocol;
 public record TimelineId(int number) implements Comparable<TimelineId> {
   public static final TimelineId NONE = new TimelineId(0);
 
+  /** How many timelines lost nodes are assumed to have reserved unnoticed, at most (L9). */
+  public static final int UNSEEN = 10;
+
   public TimelineId {
     Invariants.require(number >= 0, "timeline >= 0");
   }
 
   public TimelineId next() {
     return new TimelineId(number + 1);
+  }
+
+  /** Returns the highest timeline that lost nodes may have reserved after this one (L9). */
+  public TimelineId withUnseen() {
+    return new TimelineId(number + UNSEEN);
   }
 
   @Override

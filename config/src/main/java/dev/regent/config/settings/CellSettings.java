@@ -6,6 +6,7 @@ import dev.regent.config.settings.timing.ElectionTimings;
 import dev.regent.config.settings.timing.LeaseTimings;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Invariants;
+import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeId;
 import java.util.Comparator;
 import java.util.List;
@@ -45,5 +46,24 @@ public record CellSettings(
 
   public Optional<DatabaseSettings> database(DatabaseName wanted) {
     return databases.stream().filter(database -> database.name().equals(wanted)).findFirst();
+  }
+
+  /** Returns the nodes of a database as this configuration describes them. */
+  public List<Member> members(DatabaseSettings database) {
+    return nodes.stream()
+        .filter(node -> database.nodes().contains(node.id()))
+        .map(node ->
+            new Member(
+                node.id(),
+                node.clusterEndpoint(),
+                node.httpEndpoint(),
+                database
+                    .dataNode(node.id())
+                    .map(copy -> new Member.Copy(copy.endpoint(), copy.priority())),
+                database.isVoter(node.id()),
+                false,
+                Optional.empty(),
+                Optional.empty()))
+        .toList();
   }
 }

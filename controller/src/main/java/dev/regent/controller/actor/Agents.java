@@ -1,24 +1,53 @@
 package dev.regent.controller.actor;
 
+import dev.regent.controller.actor.voter.VoterView;
 import dev.regent.protocol.DatabaseName;
+import dev.regent.protocol.FormationId;
 import dev.regent.protocol.message.Envelope;
+import dev.regent.protocol.message.Instruction;
+import dev.regent.protocol.state.DatabaseState;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /** The agents of this node; they outlive any ActorSystem. */
 final class Agents {
   private final Map<DatabaseName, Consumer<Envelope>> inboxes = new ConcurrentHashMap<>();
+  private final Map<DatabaseName, Optional<FormationId>> formations = new ConcurrentHashMap<>();
 
   void register(DatabaseName database, Consumer<Envelope> inbox) {
     inboxes.put(database, inbox);
   }
 
+  /** Records the formation of this node's voter. It stays known while the voter restarts. */
+  void observe(DatabaseName database, VoterView.Snapshot snapshot) {
+    switch (snapshot) {
+      case VoterView.Snapshot.Up(var voter) ->
+          formations.put(database, voter.replica().state().map(DatabaseState::formation));
+      case VoterView.Snapshot.Down _ -> formations.putIfAbsent(database, Optional.empty());
+    }
+  }
+
   /** Dropped while no agent is registered, as a network would. */
   void deliver(Envelope envelope) {
     Consumer<Envelope> inbox = inboxes.get(envelope.database());
-    if (inbox != null) {
+    if (inbox != null && !mayBeSuperseded(envelope)) {
       inbox.accept(envelope);
     }
+  }
+
+  /**
+   * L9: an agent never obeys the cluster that a recovery replaced. That cannot be judged until the
+   * voter has read its journal, so Instructions are dropped until then; the leader repeats them.
+   */
+  private boolean mayBeSuperseded(Envelope envelope) {
+    if (envelope.formation().isEmpty()) {
+      return false;
+    }
+    Optional<FormationId> own = formations.get(envelope.database());
+    return own == null
+        ? envelope.message() instanceof Instruction
+        : own.filter(ours -> ours.supersedes(envelope.formation().get())).isPresent();
   }
 }

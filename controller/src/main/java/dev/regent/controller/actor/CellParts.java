@@ -7,9 +7,7 @@ import dev.regent.controller.actor.voter.DatabaseSetup;
 import dev.regent.controller.actor.voter.VoterLogic;
 import dev.regent.controller.journal.MarkFile;
 import dev.regent.controller.voter.VoterSetup;
-import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeId;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -22,10 +20,12 @@ record CellParts(
   static CellParts of(CellSetup given) {
     Views views = new Views();
     AddressBook addresses = new AddressBook(given.cell());
+    Agents agents = new Agents();
     for (DatabaseSettings database : given.cell().databases()) {
       views.of(database.name()).subscribe(addresses.reader());
+      views.of(database.name()).subscribe(snapshot -> agents.observe(database.name(), snapshot));
     }
-    return new CellParts(given, SettingsHash.of(given.cell()), new Agents(), views, addresses);
+    return new CellParts(given, SettingsHash.of(given.cell()), agents, views, addresses);
   }
 
   CellSettings cell() {
@@ -46,7 +46,7 @@ record CellParts(
             database.votersInOrder(),
             settingsHash,
             given.machine(),
-            members(database),
+            cell().members(database),
             Optional.empty());
     return new DatabaseSetup(
         VoterLogic.core(),
@@ -56,23 +56,5 @@ record CellParts(
         given.random(),
         given.journal()::diagnosis,
         new MarkFile(given.state().resolve(database.name().name())));
-  }
-
-  private List<Member> members(DatabaseSettings database) {
-    return cell().nodes().stream()
-        .filter(node -> database.nodes().contains(node.id()))
-        .map(node ->
-            new Member(
-                node.id(),
-                node.clusterEndpoint(),
-                node.httpEndpoint(),
-                database
-                    .dataNode(node.id())
-                    .map(copy -> new Member.Copy(copy.endpoint(), copy.priority())),
-                database.isVoter(node.id()),
-                false,
-                Optional.empty(),
-                Optional.empty()))
-        .toList();
   }
 }

@@ -29,6 +29,9 @@ public sealed interface Journal extends AutoCloseable permits SqliteJournal, Pos
   /** A connection for reading, beside the one that writes. */
   ConnectionSource reading();
 
+  /** A connection whose commits are durable, for use while no ActorSystem writes. */
+  ConnectionSource writing();
+
   /** What this journal is and how it is, for the log line of a failed write. */
   String diagnosis();
 

@@ -99,7 +99,17 @@ final class PostgresqlJournal implements Journal {
 
   @Override
   public ConnectionSource reading() {
-    Properties login = new Properties();
+    return connecting(new Properties());
+  }
+
+  @Override
+  public ConnectionSource writing() {
+    Properties durable = new Properties();
+    durable.setProperty("options", "-c synchronous_commit=on");
+    return connecting(durable);
+  }
+
+  private ConnectionSource connecting(Properties login) {
     login.setProperty("user", settings.user());
     login.setProperty("password", password);
     return () -> DriverManager.getConnection(settings.jdbcUrl(), login);

@@ -3,6 +3,7 @@ package dev.regent.controller.journal;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -10,6 +11,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The embedded journal: one SQLite file of this node, written through on every event.
@@ -92,7 +94,25 @@ final class SqliteJournal implements Journal {
 
   @Override
   public ConnectionSource reading() {
+    return readOnly(file.path());
+  }
+
+  /** Reads a journal that another process may hold. Empty if the file does not exist. */
+  static Optional<ConnectionSource> readingBeside(Path file) {
+    if (Files.notExists(file)) {
+      return Optional.empty();
+    }
+    SqliteLibrary.unpack(file.toAbsolutePath().resolveSibling(".").normalize());
+    return Optional.of(readOnly(file));
+  }
+
+  private static ConnectionSource readOnly(Path file) {
     return () -> DriverManager.getConnection(url(file) + "?open_mode=1&busy_timeout=2000");
+  }
+
+  @Override
+  public ConnectionSource writing() {
+    return () -> DriverManager.getConnection(url(file) + DURABLE);
   }
 
   @Override

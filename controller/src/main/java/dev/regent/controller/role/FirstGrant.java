@@ -40,7 +40,10 @@ final class FirstGrant {
       return pauseOver(holding);
     }
     if (holding.isEmpty()) {
-      return new RoleDecision.Propose(new LedgerEvent.BootstrapStarted(firstInOrder(view)));
+      // A recovered ledger already has a database, which an empty one must not replace (L9).
+      return view.state().systemId().isPresent()
+          ? new RoleDecision.Hold(Reason.WAITING_FOR_RECOVERY)
+          : new RoleDecision.Propose(new LedgerEvent.BootstrapStarted(firstInOrder(view)));
     }
     return highest(view, holding);
   }

@@ -4,6 +4,7 @@ import dev.regent.controller.ledger.Replica;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.Format;
 import dev.regent.protocol.ServerSettings;
+import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.journal.JournalEvent;
 import dev.regent.protocol.message.Bundle;
@@ -68,6 +69,8 @@ final class FormatNeeds {
   }
 
   private static int of(Entry entry) {
-    return entry.state().format();
+    return entry.event() instanceof LedgerEvent.ClusterRecovered
+        ? Math.max(Format.BACKUPS, entry.state().format())
+        : entry.state().format();
   }
 }

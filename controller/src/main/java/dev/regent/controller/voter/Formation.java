@@ -40,6 +40,11 @@ final class Formation {
     }
   }
 
+  /** Sends a hello whose envelope tells a node of a superseded formation about this one (L9). */
+  static void introduceTo(Turn turn, NodeId node) {
+    turn.send(node, helloOf(turn));
+  }
+
   private static Message.Hello helloOf(Turn turn) {
     Replica replica = turn.replica();
     return new Message.Hello(

@@ -82,14 +82,7 @@ public final class VoterRules {
 
   private static void received(Turn turn, Envelope envelope) {
     if (isForeign(turn.state(), envelope)) {
-      turn.note(
-          Effect.Level.ERROR,
-          "refused a message of another formation: from=%s theirs=%s ours=%s; check that both"
-                  .formatted(
-                      envelope.from(),
-                      envelope.formation().orElseThrow(),
-                      turn.replica().state().orElseThrow().formation())
-              + " nodes were set up together, or remove the other node's state directory");
+      OtherFormation.received(turn, envelope);
       return;
     }
     dispatch(turn, envelope);

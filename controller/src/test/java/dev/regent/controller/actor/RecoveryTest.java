@@ -1,10 +1,12 @@
 package dev.regent.controller.actor;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.config.settings.local.JournalSettings;
 import dev.regent.controller.journal.Journal;
 import dev.regent.controller.journal.Ledgers;
+import dev.regent.controller.journal.StoredReplica;
 import dev.regent.controller.ledger.Ballot;
 import dev.regent.controller.ledger.Replica;
 import dev.regent.protocol.Revision;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -90,6 +93,37 @@ class RecoveryTest {
               .mapToLong(file -> file.toFile().length())
               .sum();
       assertThat(bytes).isLessThan(25L * rules.length());
+    }
+  }
+
+  @Test
+  void whatIsAppendedWithoutTheDaemonContinuesAfterASnapshot() {
+    var stored =
+        new StoredReplica(
+            new JournalSettings.Sqlite(directory.resolve("ledger.sqlite").toString()),
+            Cells.ORDERS,
+            Cells.A);
+    List<JournalEvent> more = List.of(new JournalEvent.PromiseMade(new Term(999), Cells.B));
+    assertThat(stored.read().isFormed()).isFalse();
+    Replica before;
+    try (Journal journal = open();
+        StoredVoter voter = new StoredVoter(journal)) {
+      voter.store(
+          IntStream.rangeClosed(1, 200)
+              .mapToObj(index -> Ledgers.entry(1, index, Revision.NONE))
+              .<JournalEvent>map(JournalEvent.EntryAccepted::new)
+              .toList());
+      voter.store(List.of(new JournalEvent.Admitted()));
+      before = voter.state().replica();
+
+      assertThat(stored.read()).isEqualTo(before);
+      assertThatThrownBy(() -> stored.append(_ -> more)).hasMessageContaining("is in use");
+    }
+
+    stored.append(_ -> more);
+
+    try (Journal journal = open()) {
+      recover(journal, before.apply(more.getFirst()));
     }
   }
 

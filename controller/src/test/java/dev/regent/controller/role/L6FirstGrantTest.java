@@ -5,6 +5,7 @@ import static dev.regent.controller.role.Outcome.hold;
 import static dev.regent.controller.role.Outcome.proposed;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.event.GrantReason;
 import dev.regent.protocol.event.LedgerEvent;
@@ -84,6 +85,18 @@ class L6FirstGrantTest {
                     .report(ReportBuilder.empty(Given.B))
                     .decide()))
         .isEqualTo(new LedgerEvent.BootstrapStarted(Given.A));
+  }
+
+  @Test
+  @DisplayName("L9: a recovered ledger never creates an empty database in place of its own")
+  void aRecoveredLedgerDoesNotBootstrap() {
+    assertThat(
+            ViewBuilder.in(new Phase.Vacant())
+                .dataNodes(Given.A)
+                .mode(ProtectionMode.PERFORMANCE)
+                .report(ReportBuilder.empty(Given.A))
+                .decide())
+        .isEqualTo(new RoleDecision.Hold(Reason.WAITING_FOR_RECOVERY));
   }
 
   @Test

@@ -19,6 +19,7 @@ import dev.regent.agent.cli.command.node.VersionCommand;
 import dev.regent.agent.cli.command.settings.SettingsCommands;
 import dev.regent.agent.cli.command.setup.InviteCommand;
 import dev.regent.agent.cli.command.setup.KeyCommand;
+import dev.regent.agent.cli.command.setup.RecoverCommand;
 import dev.regent.agent.cli.command.setup.SecurityCommand;
 import dev.regent.agent.cli.command.setup.SetupCommand;
 import dev.regent.agent.cli.command.setup.TokenCommand;
@@ -30,6 +31,7 @@ import dev.regent.agent.cli.command.status.StatusCommand;
 import dev.regent.agent.cli.command.status.TopologyCommand;
 import dev.regent.agent.cli.command.status.WatchCommand;
 import dev.regent.agent.cli.terminal.TtyKeyboard;
+import dev.regent.agent.setup.MachineService;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -111,7 +113,8 @@ public final class SubCommands {
             change(ChangeCommands.FAILOVER),
             change(ChangeCommands.REINIT),
             change(ChangeCommands.CONFIRM_FENCED),
-            change(ChangeCommands.CONFIRM_VOTER_GONE)),
+            change(ChangeCommands.CONFIRM_VOTER_GONE),
+            new RecoverCommand(new MachineService(Path.of("/")))),
         Section.of(
             "Secure",
             new SecurityCommand(Prompt.ofProcess()),

@@ -4,11 +4,11 @@ package dev.regent.agent.daemon;
 public final class Refused extends Exception {
   private static final long serialVersionUID = 1L;
 
-  Refused(String message) {
+  public Refused(String message) {
     super(message);
   }
 
-  Refused(String message, Throwable cause) {
+  public Refused(String message, Throwable cause) {
     super(message, cause);
   }
 }

@@ -22,6 +22,11 @@ public record MachineService(Path root) {
     return run(List.of("systemctl", "restart", "regent"));
   }
 
+  /** Stops the daemon and its PostgreSQL, if there is a systemd to do that. */
+  public void stop() throws IOException {
+    run(List.of("systemctl", "stop", "regent"));
+  }
+
   private boolean run(List<String> command) throws IOException {
     if (!Files.isDirectory(root.resolve("run/systemd/system"))) {
       return false;

@@ -64,6 +64,7 @@ import java.util.SortedMap;
   @JsonSubTypes.Type(value = LedgerEvent.VoterAdded.class, name = "voter-added"),
   @JsonSubTypes.Type(value = LedgerEvent.VotersSettled.class, name = "voters-settled"),
   @JsonSubTypes.Type(value = LedgerEvent.VoterRemoved.class, name = "voter-removed"),
+  @JsonSubTypes.Type(value = LedgerEvent.ClusterRecovered.class, name = "cluster-recovered"),
   @JsonSubTypes.Type(value = LedgerEvent.NodeTagged.class, name = "node-tagged"),
   @JsonSubTypes.Type(value = LedgerEvent.TaskOrdered.class, name = "task-ordered"),
   @JsonSubTypes.Type(value = LedgerEvent.TaskEnded.class, name = "task-ended"),
@@ -200,6 +201,11 @@ public sealed interface LedgerEvent {
 
   /** A node votes no more; decided by the voters with it (M1, M5). */
   record VoterRemoved(NodeId node) implements OfMembers {}
+
+  /** An operator confirmed that all other nodes are gone. No leader proposes this event (L9). */
+  record ClusterRecovered(
+      FormationId formation, Voter voter, Member member, List<NodeId> gone, String by)
+      implements OfMembers {}
 
   /** A person said what a data node may do, and who is taken first. */
   record NodeTagged(NodeId node, int priority, NodeTags tags, String by) implements OfMembers {}

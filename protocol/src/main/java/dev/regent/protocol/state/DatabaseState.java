@@ -189,6 +189,10 @@ public record DatabaseState(
     return order.isPresent() ? Format.MODE_ORDERS : Format.FIRST;
   }
 
+  DatabaseState with(FormationId next) {
+    return changed(draft -> draft.formation = next);
+  }
+
   DatabaseState with(Phase next) {
     return changed(draft -> draft.phase = next);
   }
@@ -264,7 +268,7 @@ public record DatabaseState(
 
   /** The next state while it is put together. */
   private static final class Draft {
-    private final FormationId formation;
+    private FormationId formation;
     private VoterSet voters;
     private ProtectionMode mode;
     private Optional<SystemId> systemId;

@@ -7,6 +7,7 @@ import dev.regent.protocol.NodeTags;
 import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.Session;
+import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.event.LedgerEvent;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -136,6 +137,23 @@ final class MemberChange {
     Invariants.require(
         state.voters().mayLeave(removed.node()), "one change of voters at a time (M4)");
     return state.with(state.voters().leftBy(removed.node(), revision));
+  }
+
+  /** L9: the survivor is the only member, and is granted as in a new cluster. */
+  static DatabaseState recovered(
+      DatabaseState state, Revision revision, LedgerEvent.ClusterRecovered event) {
+    Invariants.require(
+        event.formation().supersedes(state.formation()), "a recovery begins a new formation (L9)");
+    return state
+        .with(event.formation())
+        .with(new VoterSet(revision, List.of(event.voter())))
+        .with(List.of(event.member()))
+        .with(new Phase.Vacant())
+        .neverPromoted()
+        .with(SyncSet.ALONE, Optional.empty())
+        .with(state.wantedMode(), state.order().map(order -> order.with(Optional.empty())))
+        .with(state.highestTimeline().withUnseen())
+        .withSchedule(List.of());
   }
 
   private static DatabaseState changed(

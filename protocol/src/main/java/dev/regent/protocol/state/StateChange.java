@@ -64,6 +64,7 @@ public final class StateChange {
       case LedgerEvent.VoterAdded added -> MemberChange.joined(state, revision, added);
       case LedgerEvent.VotersSettled() -> MemberChange.settled(state, revision);
       case LedgerEvent.VoterRemoved removed -> MemberChange.left(state, revision, removed);
+      case LedgerEvent.ClusterRecovered event -> MemberChange.recovered(state, revision, event);
       case LedgerEvent.NodeTagged tagged -> MemberChange.tagged(state, tagged);
       case LedgerEvent.TaskOrdered ordered -> MemberChange.tasked(state, revision, ordered);
       case LedgerEvent.TaskEnded ended -> MemberChange.ended(state, ended);

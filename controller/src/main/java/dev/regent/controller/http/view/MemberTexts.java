@@ -11,6 +11,8 @@ import java.util.stream.Collectors;
 
 /** Says in plain words who came, who went and who votes. */
 final class MemberTexts {
+  private static final String NO_LONGER_COUNTS = "no longer counts toward a majority";
+
   private MemberTexts() {}
 
   static EventText of(LedgerEvent.OfMembers change) {
@@ -38,11 +40,8 @@ final class MemberTexts {
               "the newest voter now votes and grants leases",
               "it counts toward every majority from now on");
       case LedgerEvent.VoterRemoved(var node) ->
-          about(
-              "voter-removed",
-              node,
-              "its vote was taken away",
-              "no longer counts toward a majority");
+          about("voter-removed", node, "its vote was taken away", NO_LONGER_COUNTS);
+      case LedgerEvent.ClusterRecovered recovered -> of(recovered);
       case LedgerEvent.NodeTagged tagged -> of(tagged);
       case LedgerEvent.TaskOrdered(var nodes, var kind, var source, var by) ->
           EventText.general(
@@ -52,6 +51,15 @@ final class MemberTexts {
       case LedgerEvent.TaskEnded(var node) ->
           about("task-ended", node, "its agent reported completion", "finished its task");
     };
+  }
+
+  private static EventText of(LedgerEvent.ClusterRecovered recovered) {
+    return about(
+        "cluster-recovered",
+        recovered.member().node(),
+        "%s confirmed the permanent loss of %s"
+            .formatted(recovered.by(), Words.list(recovered.gone())),
+        "continues as the only node; transactions that it lacks are lost");
   }
 
   private static EventText of(LedgerEvent.NodeTagged tagged) {

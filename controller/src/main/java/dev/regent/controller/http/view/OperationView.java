@@ -153,6 +153,7 @@ public record OperationView(String operation, String state, List<HistoryView.Ent
           LedgerEvent.MembersRecorded _,
           LedgerEvent.VoterAdded _,
           LedgerEvent.VoterRemoved _,
+          LedgerEvent.ClusterRecovered _,
           LedgerEvent.VotersSettled _ ->
           State.DONE;
     };

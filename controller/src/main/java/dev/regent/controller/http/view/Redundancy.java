@@ -55,7 +55,16 @@ final class Redundancy {
     ofSync(voter, state.get()).ifPresent(missing::add);
     nobodyElse(voter, state.get(), primary.holder().node()).ifPresent(missing::add);
     ofVoters(nodes, voters).forEach(missing::add);
+    tooFewVoters(state.get()).ifPresent(missing::add);
     return List.copyOf(missing);
+  }
+
+  /** A cluster has fewer than three voters only while it grows again after a disaster (L9). */
+  private static Optional<String> tooFewVoters(DatabaseState state) {
+    int count = state.voters().voters().size();
+    return count < 3
+        ? Optional.of("the cluster has only %d of the 3 voters that it needs".formatted(count))
+        : Optional.empty();
   }
 
   private static Stream<String> ofVoters(List<NodeView> nodes, List<VoterHealth> voters) {

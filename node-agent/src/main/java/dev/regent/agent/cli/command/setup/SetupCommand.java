@@ -297,7 +297,7 @@ public final class SetupCommand extends ParsedCommand {
     return ExitCodes.OK;
   }
 
-  private static Optional<String> awaitPrimary(Path file, Terminal terminal) {
+  static Optional<String> awaitPrimary(Path file, Terminal terminal) {
     Optional<String> primary = Optional.empty();
     if (NodeAddresses.configured(file.toString(), file, terminal)
         instanceof NodeAddresses.Found.Good found) {
