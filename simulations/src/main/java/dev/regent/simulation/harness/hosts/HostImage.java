@@ -50,11 +50,11 @@ record HostImage(Path root, PostgresBinaries programs, Path file) {
     return Optional.of(new HostImage(root, programs(root), wanted.file()));
   }
 
-  /** Returns the files of a Debian 13 machine that boots with systemd and has PostgreSQL. */
-  static Path withSystemd(Consumer<String> say) throws IOException {
-    Path root = KEPT.resolve(NEWEST + "-systemd");
-    provide(
-        root, "trixie", "systemd-sysv,dbus,libpam-systemd,sudo,iproute2,procps,postgresql", say);
+  /** Returns the files of a Debian machine with systemd, PostgreSQL and pgBackRest. */
+  static Path withSystemd(String release, Consumer<String> say) throws IOException {
+    Path root = KEPT.resolve(release + "-pgbackrest");
+    String packages = "systemd-sysv,dbus,libpam-systemd,sudo,iproute2,procps,postgresql,pgbackrest";
+    provide(root, release.equals(BEFORE) ? "bookworm" : "trixie", packages, say);
     return root;
   }
 

@@ -102,7 +102,8 @@ public final class SystemdHosts implements Launcher {
   public static SystemdHosts boot(Topology topology, Path directory, Consumer<String> say)
       throws IOException {
     Network.check();
-    SystemdHosts hosts = new SystemdHosts(topology, directory, HostImage.withSystemd(say));
+    Path image = HostImage.withSystemd(HostImage.NEWEST, say);
+    SystemdHosts hosts = new SystemdHosts(topology, directory, image);
     try {
       hosts.remove();
       hosts.network.build();
