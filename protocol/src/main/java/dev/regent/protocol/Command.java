@@ -41,6 +41,10 @@ import java.util.SortedMap;
   @JsonSubTypes.Type(value = Command.StartBackup.class, name = "start-backup"),
   @JsonSubTypes.Type(value = Command.RecordBackup.class, name = "record-backup"),
   @JsonSubTypes.Type(value = Command.RecordRepository.class, name = "record-repository"),
+  @JsonSubTypes.Type(value = Command.StartRestore.class, name = "start-restore"),
+  @JsonSubTypes.Type(value = Command.AcceptRestore.class, name = "accept-restore"),
+  @JsonSubTypes.Type(value = Command.DiscardRestore.class, name = "discard-restore"),
+  @JsonSubTypes.Type(value = Command.RecordRestore.class, name = "record-restore"),
   @JsonSubTypes.Type(value = Command.Once.class, name = "once"),
   @JsonSubTypes.Type(value = Command.Try.class, name = "try")
 })
@@ -57,7 +61,7 @@ public sealed interface Command {
       case SetNode _, RunTask _, OfSettings _ -> Format.SETTINGS;
       case Schedule later -> Math.max(Format.SCHEDULE, later.command().format());
       case Cancel _, RecordHook _, Signed _, RecordSite _ -> Format.SCHEDULE;
-      case OfBackups _ -> Format.BACKUPS;
+      case OfBackups _, OfRestore _ -> Format.BACKUPS;
       case Once once -> once.command().format();
       case Try tried -> Math.max(Format.SETTINGS, tried.command().format());
       case AddNode _, RemoveNode _, SetVote _ -> Format.MEMBERS;
@@ -236,6 +240,27 @@ public sealed interface Command {
 
   /** The primary's daemon reports what is in the repository of the plan {@code id}. */
   record RecordRepository(String id, BackupSummary summary, String by) implements OfBackups {}
+
+  /** Concerns a restore. */
+  sealed interface OfRestore extends Command {}
+
+  /** Restores a copy beside a node's data directory, or moves the target of the current one. */
+  record StartRestore(
+      RestoreTarget target, Optional<NodeId> node, Optional<TimelineId> timeline, String by)
+      implements OfRestore {}
+
+  /**
+   * Makes the copy the primary, and so gives up all writes after its target (S3).
+   *
+   * @param restore the order that the operator has inspected
+   */
+  record AcceptRestore(Optional<Revision> restore, String by) implements OfRestore {}
+
+  /** Ends the restore, and deletes its copy. */
+  record DiscardRestore(String by) implements OfRestore {}
+
+  /** The restoring node reports on the stage that began at the revision {@code stage}. */
+  record RecordRestore(Revision stage, RestoreProgress progress, String by) implements OfRestore {}
 
   /** Is not carried out again while the ledger has a receipt of its key. */
   record Once(Command command, IdempotencyKey key) implements Command {

@@ -9,6 +9,11 @@ import java.util.Optional;
  * @param source whom to copy from; without one the primary
  */
 public record NodeTask(Kind kind, Revision ordered, Optional<NodeId> source) {
+  /** Returns whether a restore has ordered the task, and not an operator. */
+  public boolean isOfRestore() {
+    return kind == Kind.ARCHIVE_LAST_WAL || kind == Kind.USE_RESTORE || kind == Kind.UNDO_RESTORE;
+  }
+
   /** What is to be done. */
   public enum Kind {
     /** Stop and start it; a standby only once nobody counts on it. */
@@ -16,6 +21,12 @@ public record NodeTask(Kind kind, Revision ordered, Optional<NodeId> source) {
     /** Copy it anew; what is there is kept aside (D1). */
     COPY,
     /** Have it read its configuration files. */
-    RELOAD
+    RELOAD,
+    /** As the revoked primary of a history that a restore replaces, archive the last WAL (B3). */
+    ARCHIVE_LAST_WAL,
+    /** Set the data directory aside, and put the restored copy in its place (B3). */
+    USE_RESTORE,
+    /** Put the data directory back that was set aside for a restored copy (B4). */
+    UNDO_RESTORE
   }
 }

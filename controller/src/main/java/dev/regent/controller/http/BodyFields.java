@@ -207,8 +207,13 @@ final class BodyFields {
     return parsed(name, text -> Optional.of(text).filter(allowed.asMatchPredicate()), expected);
   }
 
-  private <T> Optional<T> parsed(
-      String name, Function<String, Optional<T>> parser, String expected) {
+  void require(boolean holds, String problem) {
+    if (!holds) {
+      problems.add(problem);
+    }
+  }
+
+  <T> Optional<T> parsed(String name, Function<String, Optional<T>> parser, String expected) {
     Optional<JsonNode> value = field(name);
     Optional<T> parsed = value.filter(JsonNode::isTextual).map(JsonNode::textValue).flatMap(parser);
     if (value.isPresent() && parsed.isEmpty()) {

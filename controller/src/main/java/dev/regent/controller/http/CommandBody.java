@@ -4,6 +4,7 @@ import dev.regent.controller.http.request.JsonBody;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.NodeTags;
 import dev.regent.protocol.NodeTask;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -43,6 +44,9 @@ final class CommandBody {
     ACCESS_RULES("access-rules"),
     BACKUP("backup"),
     BACKUP_SETUP("backup-setup"),
+    RESTORE("restore"),
+    ACCEPT_RESTORE("accept-restore"),
+    DISCARD_RESTORE("discard-restore"),
     CANCEL("cancel");
 
     private final String path;
@@ -86,6 +90,9 @@ final class CommandBody {
       case RESUME -> new Command.Resume(fields.by());
       case CONFIRM_FENCED -> new Command.ConfirmFenced(fields.node("node"), fields.by());
       case CONFIRM_VOTER_GONE -> new Command.ConfirmVoterGone(fields.node("node"), fields.by());
+      case RESTORE -> RestoreBody.start(fields, Instant.now());
+      case ACCEPT_RESTORE -> RestoreBody.accept(fields);
+      case DISCARD_RESTORE -> new Command.DiscardRestore(fields.by());
       case BACKUP -> BackupBodies.start(fields);
       case BACKUP_SETUP -> BackupBodies.setup(fields);
       case SET_NODE,
@@ -108,12 +115,7 @@ final class CommandBody {
   private static Command change(Verb verb, BodyFields fields) {
     return switch (verb) {
       case SET_NODE -> tags(fields);
-      case RESTART ->
-          new Command.RunTask(
-              Optional.of(fields.node("node")),
-              NodeTask.Kind.RESTART,
-              Optional.empty(),
-              fields.by());
+      case RESTART -> restart(fields);
       case REINIT ->
           new Command.RunTask(
               Optional.of(fields.node("node")),
@@ -141,9 +143,17 @@ final class CommandBody {
           CONFIRM_VOTER_GONE,
           BACKUP,
           BACKUP_SETUP,
+          RESTORE,
+          ACCEPT_RESTORE,
+          DISCARD_RESTORE,
           CANCEL ->
           throw new IllegalArgumentException(verb + " changes no node");
     };
+  }
+
+  private static Command restart(BodyFields fields) {
+    return new Command.RunTask(
+        Optional.of(fields.node("node")), NodeTask.Kind.RESTART, Optional.empty(), fields.by());
   }
 
   private static Command tags(BodyFields fields) {

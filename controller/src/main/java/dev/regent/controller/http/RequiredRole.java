@@ -80,6 +80,7 @@ final class RequiredRole {
           Command.ConfirmVoterGone _,
           Command.RecordFence _,
           Command.RecordHook _,
+          Command.OfRestore _,
           Command.ConfigureBackups _,
           Command.RecordBackup _,
           Command.RecordRepository _,

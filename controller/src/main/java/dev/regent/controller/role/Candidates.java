@@ -7,6 +7,7 @@ import dev.regent.protocol.Lsn;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.SyncSet;
+import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.report.NodeReport;
@@ -118,11 +119,16 @@ final class Candidates {
 
   /**
    * Returns whether a candidate is eligible in performance mode. It must be within the permitted
-   * lag, and have every write that was acknowledged under an earlier synchronous mode (M12).
+   * lag, and have every write that was acknowledged under an earlier synchronous mode (M12). It
+   * must not have a history that a restore has replaced (B5).
    */
   static boolean isNearEnough(RoleView view, NodeReport candidate) {
     Optional<WalPosition> reached = view.state().order().flatMap(ModeOrder::reached);
+    TimelineId timeline = candidate.postgres().rank().timeline();
+    boolean isReplaced =
+        view.state().restores().filter(all -> all.isReplaced(timeline)).isPresent();
     return lag(view, candidate) <= view.settings().maxLagBytes()
+        && !isReplaced
         && reached.filter(from -> candidate.postgres().rank().compareTo(from) < 0).isEmpty();
   }
 

@@ -24,6 +24,10 @@ public final class FailoverDecision {
 
   /** Returns the single next decision for this view. */
   public static RoleDecision decide(RoleView view) {
+    return RestoreDecision.giveUp(view).orElseGet(() -> byPhase(view));
+  }
+
+  private static RoleDecision byPhase(RoleView view) {
     return switch (view.state().phase()) {
       case Phase.Vacant vacant -> FirstGrant.decide(view);
       case Phase.Bootstrapping bootstrapping -> FirstGrant.bootstrapped(view, bootstrapping.node());

@@ -30,6 +30,9 @@ final class GrantDecision {
       return new RoleDecision.AskReports();
     }
     List<NodeReport> answers = answers(view, view.leaderMemory().round().get());
+    if (view.state().isSwitchingToRestore()) {
+      return RestoreDecision.grant(view, answers);
+    }
     if (isWorthWaiting(view, revoked, answers)) {
       return new RoleDecision.Hold(Reason.WAITING_FOR_CANDIDATES);
     }
@@ -42,6 +45,7 @@ final class GrantDecision {
    */
   private static List<NodeReport> answers(RoleView view, LeaderMemory.ReportRound round) {
     return view.dataNodes().stream()
+        .filter(node -> !RestoreDecision.isUndoing(view.state(), node))
         .flatMap(node -> view.fresh(node).stream())
         .filter(report ->
             report
@@ -211,7 +215,7 @@ final class GrantDecision {
     return switch (revoked.reason()) {
       case PROMOTION_FAILED, POSTGRES_DOWN, POSTGRES_UNRESPONSIVE, POSTGRES_STALLED -> true;
       case OPERATOR, SWITCHOVER -> true;
-      case SILENT, LEASE_LOST, SESSION_ENDED, SWITCHOVER_ABORTED -> !promoted;
+      case SILENT, LEASE_LOST, SESSION_ENDED, SWITCHOVER_ABORTED, RESTORE -> !promoted;
     };
   }
 

@@ -86,6 +86,10 @@ public final class Instructions {
    * standbys remain, in which case commits wait.
    */
   public static Optional<NodeTask> task(DatabaseState state, NodeId node) {
+    return RestoreDecision.task(state, node).or(() -> operatorsTask(state, node));
+  }
+
+  private static Optional<NodeTask> operatorsTask(DatabaseState state, NodeId node) {
     long others =
         state.sync().members().stream()
             .filter(other -> !other.equals(node) && state.mayConfirm(other))
@@ -101,6 +105,7 @@ public final class Instructions {
               case RESTART ->
                   !state.countsOn(node) || (isNeeded && state.mode() == ProtectionMode.PROTECTION);
               case COPY -> !state.countsOn(node);
+              case ARCHIVE_LAST_WAL, USE_RESTORE, UNDO_RESTORE -> false;
             });
   }
 
@@ -124,10 +129,10 @@ public final class Instructions {
 
   /**
    * Tells a node to follow the holder. Another session on the holder's own node cannot follow it,
-   * so that session only stands by (H3).
+   * so that session only stands by (H3). So does a node that has yet to undo a restore (B4).
    */
   private static Desired follow(DatabaseState state, Session holder, NodeId node) {
-    if (holder.node().equals(node)) {
+    if (holder.node().equals(node) || RestoreDecision.isUndoing(state, node)) {
       return new Desired.Stand();
     }
     return new Desired.Follow(

@@ -117,6 +117,10 @@ final class PromotionDecision {
    * the mode lets the primary continue alone, k is 0.
    */
   static SyncSet syncAfter(RoleView view, NodeId primary) {
+    if (view.state().isSwitchingToRestore()) {
+      // No standby has the restored history yet (B5).
+      return SyncSet.ALONE;
+    }
     SyncSet next = view.state().sync().without(List.of(primary));
     long there =
         next.members().stream()

@@ -25,6 +25,8 @@ public enum Reason {
   WAITING_FOR_CANDIDATES,
   /** In performance mode, every candidate exceeds the permitted lag. */
   CANDIDATES_LAG,
+  /** The restored copy has not yet started in place of its node's data directory (B3). */
+  WAITING_FOR_RESTORED_COPY,
   /** The old primary has not stopped yet, or the target lacks its last WAL (R3). */
   SWITCHING_OVER,
   /** This site should take over, but no node has the end of the other site's WAL (X2). */

@@ -16,7 +16,8 @@ public final class Survivors {
    * is only for display, and no decision depends on it.
    */
   public static List<NodeId> mayLackWrites(RoleView view) {
-    if (!(view.state().phase() instanceof Phase.Revoked revoked)) {
+    if (!(view.state().phase() instanceof Phase.Revoked revoked)
+        || view.state().isSwitchingToRestore()) {
       return List.of();
     }
     List<NodeReport> running =

@@ -66,6 +66,8 @@ final class TaskRules {
       case RELOAD -> Optional.empty();
       case RESTART -> busy(view, node).or(() -> restart(view, node, primary));
       case COPY -> busy(view, node).or(() -> copy(view, node, primary));
+      case ARCHIVE_LAST_WAL, USE_RESTORE, UNDO_RESTORE ->
+          refuse(Kind.INVALID, "only a restore orders this task");
     };
   }
 

@@ -3,6 +3,7 @@ package dev.regent.controller.serialization;
 import dev.regent.controller.ledger.Replica;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.Format;
+import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
@@ -54,6 +55,9 @@ final class FormatNeeds {
   private static int of(Instruction instruction) {
     if (instruction.profile().isPresent()) {
       return Format.PROFILES;
+    }
+    if (instruction.task().filter(NodeTask::isOfRestore).isPresent()) {
+      return Format.BACKUPS;
     }
     if (instruction.serverSettings().filter(ServerSettings::isLarge).isPresent()) {
       return Format.LARGE_SETTINGS;

@@ -46,6 +46,7 @@ final class EventLog {
           LedgerEvent.SiteChanged _,
           LedgerEvent.OfBackups _,
           LedgerEvent.ProfileChanged _,
+          LedgerEvent.OfRestore _,
           LedgerEvent.HookRan _ ->
           "";
     };

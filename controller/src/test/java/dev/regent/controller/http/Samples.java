@@ -109,6 +109,7 @@ final class Samples {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -172,6 +173,7 @@ final class Samples {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     return voter(A, following(Optional.of(W), 100), then, observations);
   }
@@ -191,6 +193,7 @@ final class Samples {
             now.lastPromoted(),
             now.highestTimeline(),
             now.ttl(),
+            Optional.empty(),
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),

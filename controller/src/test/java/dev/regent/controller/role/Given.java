@@ -138,6 +138,7 @@ public final class Given {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -154,6 +155,7 @@ public final class Given {
         base.lastPromoted(),
         base.highestTimeline(),
         ttl,
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),

@@ -78,6 +78,7 @@ class RoleMatrixTest {
     });
     reached.add(reasonOfAForeignDatabase());
     reached.add(reasonOfAStandbyAlone());
+    reached.add(B1RestoreTest.reasonWhileSwitching());
     assertThat(reached).isEqualTo(EnumSet.allOf(Reason.class));
   }
 

@@ -317,6 +317,7 @@ final class ViewBuilder {
         Optional.empty(),
         site,
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -206,6 +206,7 @@ class V3OpinionTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     return new Replica(
         Given.B,

@@ -7,6 +7,7 @@ import dev.regent.agent.cli.command.change.ChangeCommand;
 import dev.regent.agent.cli.command.change.ChangeCommands;
 import dev.regent.agent.cli.command.change.ChangeDefinition;
 import dev.regent.agent.cli.command.change.RestartCommand;
+import dev.regent.agent.cli.command.change.RestoreCommand;
 import dev.regent.agent.cli.command.change.StartCommand;
 import dev.regent.agent.cli.command.change.StopCommand;
 import dev.regent.agent.cli.command.migrate.AdoptCommand;
@@ -107,7 +108,10 @@ public final class SubCommands {
             change(ChangeCommands.REMOVE_NODE),
             change(ChangeCommands.GIVE_VOTE),
             change(ChangeCommands.TAKE_VOTE)),
-        Section.of("Back up and restore", BackupCommands.group(Confirmation.ofProcess())),
+        Section.of(
+            "Back up and restore",
+            BackupCommands.group(Confirmation.ofProcess()),
+            new RestoreCommand(Confirmation.ofProcess())),
         Section.of(
             "Recover from failures",
             change(ChangeCommands.FAILOVER),

@@ -21,6 +21,7 @@ import dev.regent.agent.opengauss.GaussEngine;
 import dev.regent.agent.postgres.PostgresEngine;
 import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.agent.postgres.settings.SignedSettings;
+import dev.regent.agent.restore.RestoreService;
 import dev.regent.agent.silence.SilenceFile;
 import dev.regent.agent.silence.SilenceLog;
 import dev.regent.agent.systemd.ServiceUnit;
@@ -177,6 +178,9 @@ final class DataNode implements AutoCloseable {
     BackupLink link =
         new BackupLink(cell, database.name(), () -> report().map(Observations.Heard::what));
     backups.ifPresent(service -> service.start(link));
+    postgres()
+        .flatMap(it -> backups.map(service -> new RestoreService(it.server(), cell, service::tool)))
+        .ifPresent(service -> housekeeping.add(service.start()));
   }
 
   /** Empty for an engine that pgBackRest cannot back up. */

@@ -3,6 +3,7 @@ package dev.regent.agent.engine;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.SystemId;
@@ -115,6 +116,9 @@ public sealed interface Job {
 
   /** Has the server read its configuration files. */
   record Reload(Revision ordered) implements Ordered {}
+
+  /** Does a task of a restore (B3, B4). It leaves the server stopped if it changes anything. */
+  record RestoreStep(Revision ordered, NodeTask.Kind kind) implements Ordered {}
 
   /** Kills every process of the data directory through the guard and confirms none is left (V4). */
   record Kill() implements Job {}

@@ -38,6 +38,7 @@ final class AgentLog {
       case Job.Promote promote -> kind + " timeline=" + promote.timeline();
       case Job.Follow follow -> kind + " primary=" + follow.upstream().node();
       case Job.StopForSwitchover stop -> kind + " target=" + stop.target();
+      case Job.RestoreStep step -> MessageText.name(step.kind());
       case Job _ -> kind;
     };
   }

@@ -70,7 +70,7 @@ final class Plan {
             switch (task.kind()) {
               case RESTART -> Optional.of(new Job.Restart(task.ordered()));
               case RELOAD -> Optional.of(new Job.Reload(task.ordered()));
-              case COPY -> Optional.empty();
+              case COPY, ARCHIVE_LAST_WAL, USE_RESTORE, UNDO_RESTORE -> Optional.empty();
             });
   }
 
@@ -84,6 +84,7 @@ final class Plan {
               case RELOAD -> runs ? Optional.of(new Job.Reload(task.ordered())) : Optional.empty();
               case COPY ->
                   Optional.of(new Job.CopyAnew(task.ordered(), follow, source(turn, task, follow)));
+              case ARCHIVE_LAST_WAL, USE_RESTORE, UNDO_RESTORE -> Optional.empty();
             });
   }
 
@@ -260,9 +261,19 @@ final class Plan {
 
   /**
    * Keeps the server in recovery with its WAL receiver durably disconnected (S2). This need not
-   * wait for a report request, because no standby should follow a revoked primary.
+   * wait for a report request, because no standby should follow a revoked primary. A task of a
+   * restore comes first, so that the node reports on the directory that the ledger means (B3, B4).
    */
   private static Optional<Job> stand(AgentTurn turn) {
+    Optional<NodeTask> restore =
+        task(turn)
+            .filter(NodeTask::isOfRestore)
+            .filter(task ->
+                task.kind() != NodeTask.Kind.ARCHIVE_LAST_WAL
+                    || turn.status() == PostgresStatus.PRIMARY);
+    if (restore.isPresent()) {
+      return Optional.of(new Job.RestoreStep(restore.get().ordered(), restore.get().kind()));
+    }
     boolean mayCut = turn.status() == PostgresStatus.STANDBY && !turn.work().promoting();
     return mayCut && !isCut(turn) ? Optional.of(new Job.Cut(turn.obeyed())) : inRecovery(turn);
   }

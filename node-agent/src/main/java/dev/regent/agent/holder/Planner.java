@@ -107,6 +107,7 @@ final class Planner {
       case Job.CopyAnew copy -> isStillWanted(turn, copy.follow());
       case Job.Bootstrap bootstrap -> true;
       case Job.Restart restart -> true;
+      case Job.RestoreStep step -> true;
       case Job.Reload reload -> true;
       case Job.Start start -> true;
       case Job.Cut cut -> true;

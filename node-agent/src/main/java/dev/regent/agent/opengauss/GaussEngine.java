@@ -99,6 +99,7 @@ public final class GaussEngine implements ManagedEngine {
       case Job.Checkpoint() -> done(primary::checkpoint);
       case Job.StopForSwitchover stop -> primary.stop(stop);
       case Job.Restart _ -> done(this::stop);
+      case Job.RestoreStep _ -> done(recovery::kill);
       case Job.Reload _ -> done(this::reload);
       case Job.Kill() -> done(recovery::kill);
     };

@@ -29,6 +29,7 @@ import dev.regent.agent.postgres.recovery.SlowStartWatch;
 import dev.regent.agent.postgres.recovery.Starter;
 import dev.regent.agent.postgres.recovery.SyncControl;
 import dev.regent.agent.postgres.recovery.WalReceiverStop;
+import dev.regent.agent.postgres.restore.RestoreSwap;
 import dev.regent.agent.postgres.server.DataDirectory;
 import dev.regent.agent.postgres.server.FastShutdown;
 import dev.regent.agent.postgres.server.JobRunner;
@@ -46,6 +47,7 @@ import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.postgres.standby.Cascading;
 import dev.regent.agent.postgres.standby.Rejoin;
 import dev.regent.config.settings.DataNodeSettings;
+import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.report.ProblemCode;
@@ -267,6 +269,7 @@ public final class PostgresEngine implements ManagedEngine {
       case Job.StopForSwitchover stop -> new Switchover(server, pgbouncers).run(stop);
       case Job.Restart _ -> done(this::restart);
       case Job.CopyAnew copy -> done(() -> rejoin().reinitialize(copy));
+      case Job.RestoreStep step -> done(() -> restoreStep(step));
       case Job.Reload _ -> done(server::reload);
       case Job.Kill() -> done(server::kill);
     };
@@ -290,6 +293,12 @@ public final class PostgresEngine implements ManagedEngine {
       Waits.pause(SUCCESSOR_FIRST);
     }
     starter().startAlone();
+  }
+
+  private void restoreStep(Job.RestoreStep step) throws JobFailed, IOException {
+    // If the copy is on this node, clients are waiting for its start.
+    hasSuccessor &= step.kind() == NodeTask.Kind.ARCHIVE_LAST_WAL;
+    new RestoreSwap(server).run(step);
   }
 
   private void restart() throws JobFailed, IOException {

@@ -13,6 +13,9 @@ import dev.regent.protocol.NodeTags;
 import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.ProfileName;
 import dev.regent.protocol.ProtectionMode;
+import dev.regent.protocol.RestorePoint;
+import dev.regent.protocol.RestoreProgress;
+import dev.regent.protocol.RestoreTarget;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.Session;
@@ -78,6 +81,15 @@ import java.util.SortedMap;
   @JsonSubTypes.Type(value = LedgerEvent.BackupOrdered.class, name = "backup-ordered"),
   @JsonSubTypes.Type(value = LedgerEvent.BackupEnded.class, name = "backup-ended"),
   @JsonSubTypes.Type(value = LedgerEvent.RepositoryRead.class, name = "repository-read"),
+  @JsonSubTypes.Type(value = LedgerEvent.RestoreOrdered.class, name = "restore-ordered"),
+  @JsonSubTypes.Type(value = LedgerEvent.RestoreReady.class, name = "restore-ready"),
+  @JsonSubTypes.Type(value = LedgerEvent.RestoreAccepted.class, name = "restore-accepted"),
+  @JsonSubTypes.Type(
+      value = LedgerEvent.RestoreSwitchStarted.class,
+      name = "restore-switch-started"),
+  @JsonSubTypes.Type(value = LedgerEvent.RestoreAbandoned.class, name = "restore-abandoned"),
+  @JsonSubTypes.Type(value = LedgerEvent.RestoreFailed.class, name = "restore-failed"),
+  @JsonSubTypes.Type(value = LedgerEvent.RestoreDiscarded.class, name = "restore-discarded"),
   @JsonSubTypes.Type(value = LedgerEvent.HookRan.class, name = "hook-ran")
 })
 public sealed interface LedgerEvent {
@@ -281,6 +293,33 @@ public sealed interface LedgerEvent {
 
   /** The primary found that the repository's backups or gaps have changed. */
   record RepositoryRead(BackupSummary summary, String by) implements OfBackups {}
+
+  /** A restore moves on (B1 to B5). */
+  sealed interface OfRestore extends LedgerEvent {}
+
+  /**
+   * An administrator ordered a copy beside the data directory of this node, or moved its target.
+   */
+  record RestoreOrdered(NodeId node, RestoreTarget target, TimelineId timeline, String by)
+      implements OfRestore {}
+
+  /** The copy has paused at its target and can be inspected. */
+  record RestoreReady(RestoreProgress.Paused paused) implements OfRestore {}
+
+  /** A named administrator accepted the loss of all later writes; reserves a timeline (B2). */
+  record RestoreAccepted(RestorePoint point, TimelineId timeline, String by) implements OfRestore {}
+
+  /** Revokes the primary, and makes the copy the only candidate (B3). */
+  record RestoreSwitchStarted(RestoreProgress.Prepared prepared) implements OfRestore {}
+
+  /** The copy will not be promoted, and the old history's nodes are candidates again (B4). */
+  record RestoreAbandoned(@Limit(bytes = Limit.MESSAGE_BYTES) String why) implements OfRestore {}
+
+  /** The restore has ended, and every node has its own data directory. */
+  record RestoreFailed(@Limit(bytes = Limit.MESSAGE_BYTES) String why) implements OfRestore {}
+
+  /** An administrator ended the restore. */
+  record RestoreDiscarded(String by) implements OfRestore {}
 
   /** A program of the operator's ended; for people, decides nothing. */
   record HookRan(HookResult result) implements LedgerEvent {}

@@ -21,5 +21,7 @@ public enum RevokeReason {
   /** An operator asked for a failover, or said that a resuming primary is off (H6). */
   OPERATOR,
   /** The grantee could not promote, or another node can do so much sooner. */
-  PROMOTION_FAILED
+  PROMOTION_FAILED,
+  /** An accepted restore replaces the database (B3). */
+  RESTORE
 }

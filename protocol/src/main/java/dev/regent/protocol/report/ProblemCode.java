@@ -58,6 +58,7 @@ public enum ProblemCode {
   RECOVERY_TARGET("recovery-target"),
   RELOAD_TIMEOUT("reload-timeout"),
   REPLAY_STANDS_STILL("replay-stands-still"),
+  RESTORE_FAILED("restore-failed"),
   ROLES_FAILED("roles-failed"),
   ROLES_TIMEOUT("roles-timeout"),
   SETTING_FAILED("setting-failed"),

@@ -13,6 +13,8 @@ import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.restore.Restore;
+import dev.regent.protocol.restore.Restores;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -43,6 +45,7 @@ import java.util.function.Consumer;
  * @param site absent without a second site
  * @param backups absent until backups are set up
  * @param profile absent until an operator sets one, while the timings of the files hold (V8)
+ * @param restores absent until a restore is ordered
  */
 public record DatabaseState(
     FormationId formation,
@@ -61,7 +64,8 @@ public record DatabaseState(
     Optional<List<Scheduled>> schedule,
     Optional<SiteState> site,
     Optional<Backups> backups,
-    Optional<ProfileOrder> profile) {
+    Optional<ProfileOrder> profile,
+    Optional<Restores> restores) {
 
   /** The rule that the primary's PostgreSQL is to run at this revision. */
   public SyncRule syncRule() {
@@ -150,6 +154,16 @@ public record DatabaseState(
   /** Commands for later, the next first. */
   public List<Scheduled> scheduled() {
     return schedule.orElse(List.of());
+  }
+
+  /** Returns the restore that is under way, or that failed last. */
+  public Optional<Restore> restore() {
+    return restores.flatMap(Restores::current);
+  }
+
+  /** Returns whether the next primary is to be a restored copy (B3). */
+  public boolean isSwitchingToRestore() {
+    return restore().filter(one -> one.stage() instanceof Restore.Switching).isPresent();
   }
 
   /** The format that whoever is to read this state must know (M17). */
@@ -252,6 +266,10 @@ public record DatabaseState(
     return changed(draft -> draft.profile = Optional.of(next));
   }
 
+  DatabaseState with(Restores next) {
+    return changed(draft -> draft.restores = Optional.of(next));
+  }
+
   DatabaseState neverPromoted() {
     return changed(draft -> draft.lastPromoted = Optional.empty());
   }
@@ -285,6 +303,7 @@ public record DatabaseState(
     private Optional<SiteState> site;
     private Optional<ProfileOrder> profile;
     private Optional<Backups> backups;
+    private Optional<Restores> restores;
 
     Draft(DatabaseState state) {
       formation = state.formation;
@@ -304,6 +323,7 @@ public record DatabaseState(
       site = state.site;
       profile = state.profile;
       backups = state.backups;
+      restores = state.restores;
     }
 
     DatabaseState state() {
@@ -324,7 +344,8 @@ public record DatabaseState(
           schedule,
           site,
           backups,
-          profile);
+          profile,
+          restores);
     }
   }
 }

@@ -28,7 +28,8 @@ public final class StateChange {
       case LedgerEvent.BootstrapStarted started -> bootstrapping(state, started);
       case LedgerEvent.PrimaryGranted granted -> granted(state, revision, granted);
       case LedgerEvent.RestartPlanned planned -> restart(state, planned);
-      case LedgerEvent.Promoted promoted -> promoted(state, promoted);
+      case LedgerEvent.Promoted promoted ->
+          promoted(RestoreChange.promoted(state, revision, promoted), promoted);
       case LedgerEvent.PrimaryRevoked revoked -> revoked(state, revoked);
       case LedgerEvent.PrimaryFenced fenced -> fenced(state, fenced);
       case LedgerEvent.SwitchoverStarted started -> switchover(state, started);
@@ -46,6 +47,7 @@ public final class StateChange {
       case LedgerEvent.OfMembers change -> members(state, revision, change);
       case LedgerEvent.SiteChanged changed -> SiteChange.changed(state, changed);
       case LedgerEvent.OfSchedule change -> ScheduleChange.changed(state, revision, change);
+      case LedgerEvent.OfRestore change -> RestoreChange.changed(state, revision, change);
       case LedgerEvent.OfBackups change -> BackupChange.changed(state, revision, change);
       // The state names the format, and an older release cannot read this event.
       case LedgerEvent.HookRan _ -> state.withSchedule(state.scheduled());
@@ -64,7 +66,8 @@ public final class StateChange {
       case LedgerEvent.VoterAdded added -> MemberChange.joined(state, revision, added);
       case LedgerEvent.VotersSettled() -> MemberChange.settled(state, revision);
       case LedgerEvent.VoterRemoved removed -> MemberChange.left(state, revision, removed);
-      case LedgerEvent.ClusterRecovered event -> MemberChange.recovered(state, revision, event);
+      case LedgerEvent.ClusterRecovered event ->
+          MemberChange.recovered(RestoreChange.forgotten(state), revision, event);
       case LedgerEvent.NodeTagged tagged -> MemberChange.tagged(state, tagged);
       case LedgerEvent.TaskOrdered ordered -> MemberChange.tasked(state, revision, ordered);
       case LedgerEvent.TaskEnded ended -> MemberChange.ended(state, ended);

@@ -25,6 +25,8 @@ public final class NothingLost implements WorldProbe {
 
   private TimelineId newest = TimelineId.NONE;
   private BitSet newestRows = new BitSet();
+  private TimelineId restored = TimelineId.NONE;
+  private BitSet restoredRows = new BitSet();
   private Revision judged = Revision.NONE;
   private int lost;
 
@@ -40,8 +42,14 @@ public final class NothingLost implements WorldProbe {
 
   @Override
   public void promoted(NodeId node, TimelineId timeline, BitSet rows) {
+    completeRestore();
     if (timeline.compareTo(newest) < 0) {
       // A machine woke up in the middle of a promotion that was overtaken: no later primary.
+      return;
+    }
+    if (ledger.restoreGranted(timeline).isPresent()) {
+      restored = timeline;
+      restoredRows = rows;
       return;
     }
     BitSet missing = (BitSet) promised.clone();
@@ -61,6 +69,18 @@ public final class NothingLost implements WorldProbe {
     }
     newest = timeline;
     newestRows = rows;
+  }
+
+  /** A restore gives rows up only when its promotion is committed (B5). */
+  private void completeRestore() {
+    if (restored.compareTo(newest) > 0 && ledger.isRestoredOn(restored)) {
+      lost += promised.cardinality() + loose.cardinality();
+      promised.and(restoredRows);
+      loose.and(restoredRows);
+      lost -= promised.cardinality() + loose.cardinality();
+      newest = restored;
+      newestRows = restoredRows;
+    }
   }
 
   /** A person accepted it by name since the last promotion. */
@@ -85,8 +105,9 @@ public final class NothingLost implements WorldProbe {
 
   @Override
   public void acknowledged(NodeId node, TimelineId timeline, int row) {
+    completeRestore();
     if (timeline.compareTo(newest) < 0 && !newestRows.get(row)) {
-      if (isAsynchronous() || ledger.isAsynchronousOn(timeline)) {
+      if (ledger.isReplaced(timeline) || isAsynchronous() || ledger.isAsynchronousOn(timeline)) {
         lost++;
         return;
       }
@@ -105,13 +126,16 @@ public final class NothingLost implements WorldProbe {
 
   @Override
   public void read(NodeId node, BitSet rows) {
-    if (!isAsynchronous() && !ledger.isAsynchronousOn(world.server(node).timeline())) {
+    completeRestore();
+    TimelineId timeline = world.server(node).timeline();
+    if (!isAsynchronous() && !ledger.isAsynchronousOn(timeline) && !ledger.isReplaced(timeline)) {
       promised.or(rows);
     }
   }
 
   /** At the end: the primary that there is has everything. */
   public void atTheEnd() {
+    completeRestore();
     for (Postgres server : world.servers()) {
       if (server.isWritable() && server.timeline().compareTo(newest) >= 0) {
         BitSet missing = (BitSet) promised.clone();

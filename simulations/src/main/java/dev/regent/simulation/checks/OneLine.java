@@ -7,6 +7,9 @@ import dev.regent.protocol.Revision;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.journal.JournalEvent;
+import dev.regent.protocol.restore.Restore;
+import dev.regent.protocol.restore.Restores;
+import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;
 import dev.regent.simulation.world.base.WorldProbe;
 import java.util.ArrayList;
@@ -112,6 +115,31 @@ public final class OneLine implements WorldProbe {
         .findFirst()
         .filter(state -> !state.isSynchronous())
         .isPresent();
+  }
+
+  /** Returns the restore for whose copy this timeline was granted, if there is one. */
+  Optional<Restore> restoreGranted(TimelineId timeline) {
+    return committed.values().stream()
+        .map(Entry::state)
+        .filter(DatabaseState::isSwitchingToRestore)
+        .filter(
+            state -> state.phase() instanceof Phase.Granted it && it.timeline().equals(timeline))
+        .findFirst()
+        .flatMap(DatabaseState::restore);
+  }
+
+  /** Returns whether the promotion onto this timeline was committed, and completed a restore. */
+  boolean isRestoredOn(TimelineId timeline) {
+    return restores().completed().stream().anyMatch(one -> one.promoted().equals(timeline));
+  }
+
+  /** Returns whether this timeline precedes a completed restore. */
+  boolean isReplaced(TimelineId timeline) {
+    return restores().completed().stream().anyMatch(one -> one.promoted().compareTo(timeline) > 0);
+  }
+
+  private Restores restores() {
+    return newest.flatMap(entry -> entry.state().restores()).orElse(Restores.NONE);
   }
 
   /** The newest that was committed. */

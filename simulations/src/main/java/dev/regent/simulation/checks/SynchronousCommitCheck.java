@@ -8,6 +8,7 @@ import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
+import dev.regent.protocol.restore.Restore;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;
 import dev.regent.simulation.world.World;
@@ -31,6 +32,7 @@ public final class SynchronousCommitCheck implements Inspector {
   private final OneLine ledger;
   private final BitSet acknowledged = new BitSet();
   private final SortedMap<NodeId, TimelineId> opened = new TreeMap<>();
+  private TimelineId acknowledgedOn = TimelineId.NONE;
   private Revision looked = Revision.NONE;
   private Optional<Ruling> kept = Optional.empty();
   private int events;
@@ -45,7 +47,9 @@ public final class SynchronousCommitCheck implements Inspector {
 
   @Override
   public void acknowledged(NodeId node, TimelineId timeline, int row) {
-    if (!ledger.isAsynchronousOn(timeline)) {
+    if (!ledger.isAsynchronousOn(timeline) && !ledger.isReplaced(timeline)) {
+      forgetReplacedRows();
+      acknowledgedOn = TimelineId.max(acknowledgedOn, timeline);
       acknowledged.set(row);
     }
   }
@@ -84,9 +88,12 @@ public final class SynchronousCommitCheck implements Inspector {
 
   private void requireRows(Entry entry) {
     SyncSet sync = entry.state().sync();
-    if (sync.isAlone() || isLossForced()) {
+    // A member's own directory is set aside while a restored copy may be in its place (B4).
+    boolean isSetAside = entry.state().restore().filter(Restore::mayBeInPlace).isPresent();
+    if (sync.isAlone() || isSetAside || isLossForced()) {
       return;
     }
+    forgetReplacedRows();
     List<BitSet> missing =
         sync.members().stream().map(node -> world.server(node).unflushed(acknowledged)).toList();
     int spare = missing.size() - sync.confirmations();
@@ -97,6 +104,12 @@ public final class SynchronousCommitCheck implements Inspector {
         .ifPresent(row -> {
           throw new Violation("S1: row %d is not on %s at %s".formatted(row, sync, entry));
         });
+  }
+
+  private void forgetReplacedRows() {
+    if (ledger.isReplaced(acknowledgedOn)) {
+      acknowledged.clear();
+    }
   }
 
   /** A member's disk was taken away, or a person accepted a loss by name (S3): I2 judges those. */

@@ -10,6 +10,7 @@ public record WorldChecks(OneLine ledger, NothingLost rows) {
     OneToken slots = new OneToken(world);
     world.watch(ledger);
     world.watch(rows);
+    world.watch(new WholeHistory(world, ledger));
     world.watch(new OnePrimary(world));
     world.watch(new OnlyAsAuthorised(world, ledger));
     world.watch(new WithinLease(world));

@@ -58,7 +58,16 @@ final class DumpReader {
     }
     List<Transition> transitions = new ArrayList<>();
     for (int i = root.path("entries").size() - 1; i >= 0; i--) {
-      transitions.add(transition("entries[%d]".formatted(i), root.path("entries").get(i)));
+      JsonNode entry = root.path("entries").get(i);
+      if (entry.path("event").asText().equals("restore-switch-started")) {
+        throw wrong(
+            "entries[%d]".formatted(i),
+            "a restore replaced the database here; export only the entries after its promotion");
+      }
+      // The other events of backups and restores change no role.
+      if (!entry.path("event").asText().matches("(backups?|repository|restore)-.*")) {
+        transitions.add(transition("entries[%d]".formatted(i), entry));
+      }
     }
     if (transitions.isEmpty()) {
       throw wrong("entries", "there are none; expected at least one transition");

@@ -11,7 +11,16 @@ import java.util.List;
 public final class MutantList {
   private static final List<String> LAYERS =
       List.of(
-          "ledger", "voters", "lease", "holder", "guard", "roles", "sync", "members", "postgres");
+          "ledger",
+          "voters",
+          "lease",
+          "holder",
+          "guard",
+          "roles",
+          "sync",
+          "members",
+          "postgres",
+          "restore");
 
   private MutantList() {}
 

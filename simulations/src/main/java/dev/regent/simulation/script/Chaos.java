@@ -99,21 +99,23 @@ public final class Chaos {
   public void begin() {
     next(random.between(Nanos.MILLI, 12 * Nanos.SECOND));
     if (!world.settings().spares().isEmpty()) {
-      orderMembers();
+      keepOrdering(FaultKind.MEMBERS, 9 * Nanos.SECOND);
+    }
+    if (kinds.contains(FaultKind.RESTORE)) {
+      keepOrdering(FaultKind.RESTORE, 4 * Nanos.SECOND);
     }
   }
 
-  /** Where machines wait to be added, somebody adds, removes and changes his mind all the time. */
-  private void orderMembers() {
+  private void keepOrdering(FaultKind kind, long longestPause) {
     world
         .sim()
         .agenda()
         .after(
-            random.between(Nanos.SECOND, 9 * Nanos.SECOND),
+            random.between(Nanos.SECOND, longestPause),
             () -> {
               if (!over) {
-                strike(FaultKind.MEMBERS);
-                orderMembers();
+                strike(kind);
+                keepOrdering(kind, longestPause);
               }
             });
   }
@@ -179,6 +181,15 @@ public final class Chaos {
       case SET_MODE -> act(StepVerb.ASK_MODE, node.id().name(), random.oneOf(MODES));
       case SET_PROFILE -> act(StepVerb.SET_PROFILE, random.oneOf(PROFILES));
       case MEMBERS -> act(random.oneOf(ORDERS), node.id().name());
+      case RESTORE -> restore();
+    }
+  }
+
+  private void restore() {
+    if (random.percent(45)) {
+      act(StepVerb.RESTORE_ON, random.oneOf(world.servers()).node().name());
+    } else {
+      act(random.percent(18) ? StepVerb.DISCARD_RESTORE : StepVerb.ACCEPT_RESTORE);
     }
   }
 

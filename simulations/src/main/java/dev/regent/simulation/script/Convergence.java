@@ -2,6 +2,7 @@ package dev.regent.simulation.script;
 
 import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.restore.Restore;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;
 import dev.regent.simulation.world.World;
@@ -26,7 +27,13 @@ public final class Convergence {
     NodeId holder = primary.holder().node();
     return serving(world, holder)
         .or(() -> redundant(world, holder, state.get()))
-        .or(() -> voting(world, state.get()));
+        .or(() -> voting(world, state.get()))
+        .or(() ->
+            state
+                .get()
+                .restore()
+                .filter(one -> one.mayBeInPlace() || one.stage() instanceof Restore.Accepted)
+                .map(one -> "an accepted restore has not ended: " + one));
   }
 
   private static Optional<String> serving(World world, NodeId holder) {

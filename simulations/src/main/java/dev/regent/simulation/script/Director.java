@@ -51,6 +51,7 @@ public final class Director {
     network();
     processes();
     people();
+    restores(new RestoreServices(world));
   }
 
   /** Does it now. */
@@ -230,6 +231,14 @@ public final class Director {
     actions.put(StepVerb.COPY_ANEW, scene -> ask(task(scene, NodeTask.Kind.COPY)));
     actions.put(StepVerb.BEGIN_MAINTENANCE, scene -> ask(maintenance(scene.node(0), true, BY)));
     actions.put(StepVerb.END_MAINTENANCE, scene -> ask(maintenance(scene.node(0), false, BY)));
+  }
+
+  private void restores(RestoreServices services) {
+    actions.put(
+        StepVerb.RESTORE_ON,
+        scene -> world.leader().ifPresent(leader -> services.order(leader, scene.node(0))));
+    actions.put(StepVerb.ACCEPT_RESTORE, _ -> ask(new Command.AcceptRestore(Optional.empty(), BY)));
+    actions.put(StepVerb.DISCARD_RESTORE, _ -> ask(new Command.DiscardRestore(BY)));
   }
 
   private static Command task(Scene scene, NodeTask.Kind kind) {

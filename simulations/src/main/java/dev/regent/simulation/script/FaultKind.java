@@ -55,5 +55,7 @@ public enum FaultKind {
   /** An operator adds or removes a node, or gives or takes a vote. */
   MEMBERS,
   /** An operator sets another profile. */
-  SET_PROFILE
+  SET_PROFILE,
+  /** An operator starts, accepts or discards a restore. */
+  RESTORE
 }

@@ -7,6 +7,7 @@ import dev.regent.simulation.world.WorldSettings;
 import dev.regent.simulation.world.base.Nanos;
 import dev.regent.simulation.world.base.SplitMix;
 import dev.regent.simulation.world.base.WorldProbe;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -62,14 +63,20 @@ public final class Trial {
    */
   public static Outcome ofSeed(long seed, long trouble) {
     return seed % 2 == 0
-        ? guided(Variants.of(seed), trouble)
+        ? guided(new Trial(Variants.of(seed), List.of()), trouble)
         : run(Variants.of(seed), trouble, false);
   }
 
-  private static Outcome guided(WorldSettings settings, long trouble) {
-    Trial trial = new Trial(settings, List.of());
-    StepFaults ambush =
-        new StepFaults(trial.world, new SplitMix(settings.seed() ^ 0x2545F491L), trial.chaos);
+  /** The cluster and the kinds of trouble of this seed, with an operator who keeps restoring. */
+  public static Outcome withRestores(long seed, long trouble) {
+    List<FaultKind> kinds = new ArrayList<>(new Trial(Variants.of(seed), List.of()).chaos.kinds());
+    kinds.add(FaultKind.RESTORE);
+    return guided(new Trial(Variants.of(seed), kinds), trouble);
+  }
+
+  private static Outcome guided(Trial trial, long trouble) {
+    long seed = trial.world.settings().seed();
+    StepFaults ambush = new StepFaults(trial.world, new SplitMix(seed ^ 0x2545F491L), trial.chaos);
     trial.world.watch(ambush);
     trial.ambush = Optional.of(ambush);
     return trial.run(trouble, false);

@@ -66,6 +66,15 @@ class DumpReaderTest {
   }
 
   @Test
+  void backupsAreLeftOutAndAnAcceptedRestoreIsRefused() throws BadDump {
+    String more = GOOD.replace("[{", "[{\"event\": \"backup-finished\"}, {");
+
+    assertThat(DumpReader.read("history.json", more).transitions()).hasSize(1);
+    assertThat(refusal(more.replace("backup-finished", "restore-switch-started")))
+        .contains("entries[0]: a restore replaced the database");
+  }
+
+  @Test
   void whatIsNoHistoryIsRefused() {
     assertThat(refusal("")).contains("line 1: the file is empty; expected");
     assertThat(refusal("[1, 2]")).contains("not a history");

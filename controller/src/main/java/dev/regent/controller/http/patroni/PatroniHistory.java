@@ -30,7 +30,8 @@ public final class PatroniHistory {
 
   /** A promotion, completed from the entries before it. */
   private static final class Change {
-    private static final List<String> CAUSES = List.of("primary-revoked", "restart-planned");
+    private static final List<String> CAUSES =
+        List.of("primary-revoked", "restart-planned", "restore-switch-started");
 
     private final EntrySummary promoted;
     private Optional<Promotion> ended = Optional.empty();

@@ -44,6 +44,7 @@ final class EventTexts {
       case LedgerEvent.OfMembers change -> MemberTexts.of(change);
       case LedgerEvent.OfSettings change -> SettingsTexts.of(change);
       case LedgerEvent.OfSchedule change -> ScheduleTexts.of(change);
+      case LedgerEvent.OfRestore change -> RestoreView.of(change);
       case LedgerEvent.OfBackups change -> BackupTexts.of(change);
       case LedgerEvent.SiteChanged changed ->
           EventText.general("site-changed", changed.why(), text(changed.site()));

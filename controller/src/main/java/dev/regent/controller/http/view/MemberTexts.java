@@ -83,6 +83,7 @@ final class MemberTexts {
           "is reinitialized from %s; the old data directory is kept"
               .formatted(source.map(NodeId::name).orElse("the primary"));
       case RELOAD -> "reloads its configuration files";
+      case ARCHIVE_LAST_WAL, USE_RESTORE, UNDO_RESTORE -> "takes part in a restore";
     };
   }
 

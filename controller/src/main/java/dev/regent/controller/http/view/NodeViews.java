@@ -86,7 +86,7 @@ public final class NodeViews {
         tagsOf(node).follows().map(NodeId::name),
         tagsOf(node).delay().map(Duration::toMillis),
         task(node),
-        report.copying().map(NodeViews::copy));
+        report.copying().filter(_ -> !RestoreView.isRestoring(voter, node)).map(NodeViews::copy));
   }
 
   private static List<WarningView> warnings(NodeReport report) {
@@ -197,7 +197,7 @@ public final class NodeViews {
         problem.revision().toString(), problem.code(), problem.message(), problem.retry());
   }
 
-  private static CopyView copy(NodeReport.Copying copy) {
+  static CopyView copy(NodeReport.Copying copy) {
     return new CopyView(
         copy.done(), copy.total(), copy.percent(), copy.timeLeft().map(Duration::toMillis));
   }

@@ -9,6 +9,8 @@ import dev.regent.protocol.SiteState;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.ScheduleEnd;
 import dev.regent.protocol.journal.Entry;
+import dev.regent.protocol.restore.Restore;
+import dev.regent.protocol.restore.Restores;
 import dev.regent.protocol.state.Backups;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;
@@ -100,6 +102,7 @@ public record OperationView(String operation, String state, List<HistoryView.Ent
           serves(Optional.empty(), now);
       case LedgerEvent.ModeOrdered order ->
           state(now.wantedMode() == order.mode(), now.mode() == order.mode());
+      case LedgerEvent.OfRestore _ -> ofRestore(begun, now);
       case LedgerEvent.OfMembers change -> ofMembers(change, begun.revision(), now);
       case LedgerEvent.OfBackups _ -> ofBackups(begun, now);
       case LedgerEvent.Paused _,
@@ -133,6 +136,24 @@ public record OperationView(String operation, String state, List<HistoryView.Ent
             .filter(last -> last.order().equals(order) && !last.succeeded())
             .isPresent();
     return state(!failed, backups.filter(known -> known.isOrdered(order)).isEmpty());
+  }
+
+  /** An order is done when the copy is ready, and an acceptance when the copy is promoted. */
+  private static State ofRestore(Entry begun, DatabaseState now) {
+    Optional<Revision> id = begun.state().restore().map(Restore::id);
+    Optional<Restore.Stage> stage =
+        now.restore().filter(one -> id.equals(Optional.of(one.id()))).map(Restore::stage);
+    boolean isPossible =
+        stage
+            .filter(one -> !(one instanceof Restore.Failed || one instanceof Restore.Abandoned))
+            .isPresent();
+    if (begun.event() instanceof LedgerEvent.RestoreAccepted) {
+      boolean isDone = now.restores().flatMap(Restores::lastCompleted).equals(id);
+      return state(isPossible || isDone, isDone);
+    }
+    return begun.event() instanceof LedgerEvent.RestoreOrdered
+        ? state(isPossible, stage.filter(Restore.Ready.class::isInstance).isPresent())
+        : State.DONE;
   }
 
   private static State ofMembers(LedgerEvent.OfMembers change, Revision begun, DatabaseState now) {

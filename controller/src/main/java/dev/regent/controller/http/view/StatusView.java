@@ -1,5 +1,6 @@
 package dev.regent.controller.http.view;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.regent.controller.http.backup.BackupsView;
 import java.util.List;
 import java.util.Optional;
@@ -56,7 +57,8 @@ public record StatusView(
     Optional<BackupsView> backups,
     List<MemberView> membership,
     List<String> plannedChangesWaitFor,
-    LeaseView lease) {
+    LeaseView lease,
+    @JsonUnwrapped RestoreView.Fields restores) {
 
   /**
    * A voter's daemon as a member of Akka Cluster, as the answering node sees it.

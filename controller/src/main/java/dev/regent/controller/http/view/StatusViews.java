@@ -87,7 +87,8 @@ public final class StatusViews {
         backups(state, nodes),
         MembershipViews.members(voter, now),
         MembershipViews.obstacles(voter, now),
-        LeaseView.of(voter));
+        LeaseView.of(voter),
+        RestoreView.of(voter));
   }
 
   private static Optional<BackupsView> backups(

@@ -76,6 +76,7 @@ public record LeaderMemory(
           case LedgerEvent.OfSettings change -> false;
           case LedgerEvent.SiteChanged changed -> !changed.site().isActive();
           case LedgerEvent.OfSchedule _, LedgerEvent.OfBackups _, LedgerEvent.HookRan _ -> false;
+          case LedgerEvent.OfRestore change -> change instanceof LedgerEvent.RestoreSwitchStarted;
           case LedgerEvent.Genesis _,
               LedgerEvent.BootstrapStarted _,
               LedgerEvent.PrimaryGranted _,

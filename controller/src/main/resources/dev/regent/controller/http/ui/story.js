@@ -34,7 +34,7 @@ function order(a, b) {
   return termA - termB || indexA - indexB;
 }
 
-const BEGINS = new Set(['switchover-started', 'restart-planned', 'primary-revoked', 'bootstrap-started', 'primary-granted']);
+const BEGINS = new Set(['switchover-started', 'restart-planned', 'primary-revoked', 'bootstrap-started', 'primary-granted', 'restore-switch-started']);
 
 /**
  * The changes of the primary, newest first.
@@ -66,6 +66,11 @@ export function changes(entries) {
       open.to = entry.node;
       primary = entry.node;
       open = null;
+    } else if (entry.event === 'restore-switch-started') {
+      open.kind = 'restore';
+      open.steps.revoked ??= at;
+    } else if (entry.event === 'restore-abandoned') {
+      open.abandoned = entry.why;
     } else if (entry.event === 'site-changed' && entry.phase === 'standby') {
       all.pop(); // It ends at the other site, whose page tells it.
       open = null;
@@ -109,6 +114,7 @@ export function duration(change, steps) {
   const total = span(steps.reduce((sum, step) => sum + step.millis, 0));
   if (change.aborted) return `The attempt took ${total}.`;
   if (change.kind === 'switchover') return `The switchover took ${total}.`;
+  if (change.kind === 'restore') return `The change took ${total}.`;
   if (change.kind === 'granted') return `The promotion took ${total}.`;
   if (change.reason === 'operator') return `The failover took ${total}.`;
   return `Recovery took ${total} after the failure was detected. The outage began earlier, with the failure itself.`;
@@ -121,6 +127,8 @@ export function told(change) {
   if (kind === 'switchover') {
     return [...(to ? named`${to} took over from ${from} in a switchover, ` : named`${from} is switching over to ${target}, `), sentence(why)];
   }
+  if (change.abandoned) return ['A restore was abandoned: ', sentence(change.abandoned), ...(to ? named` Then ${to} became the primary.` : [])];
+  if (kind === 'restore') return to ? named`A restored copy on ${to} replaced the database.` : ['A restored copy is replacing the database.'];
   if (kind === 'first') return to ? named`${to} became the first primary.` : ['The first primary is being set up.'];
   if (kind === 'granted') return to ? named`${to} became the primary.` : ['A new primary is being promoted.'];
   if (kind === 'restart') return to ? named`PostgreSQL failed on ${from} and was restarted there.` : named`PostgreSQL failed on ${from} and is being restarted.`;

@@ -80,6 +80,29 @@ public record PostgresSettings(
     extraSettings = caseless;
   }
 
+  /** Returns the settings of another server on this node, which logs into its run directory. */
+  public PostgresSettings at(Path data, Path run, int port) {
+    return new PostgresSettings(
+        database,
+        node,
+        new Endpoint(endpoint.host(), port),
+        peers,
+        binDirectory,
+        data,
+        run,
+        run.resolve("postgresql.log"),
+        osUser,
+        secrets,
+        mode,
+        leaseTtl,
+        pgbouncers,
+        copyProgram,
+        extraSettings,
+        security,
+        container,
+        defaultSharedBuffers);
+  }
+
   /** Whether a server there may be told passwords, and be copied. */
   public boolean trusts(Endpoint server) {
     return security.stream().allMatch(known -> known.isDataNode().test(server));

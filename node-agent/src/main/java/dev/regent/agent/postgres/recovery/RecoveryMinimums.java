@@ -45,7 +45,7 @@ public record RecoveryMinimums(ServerContext server) {
           "max_locks_per_transaction", "max_locks_per_xact");
 
   /** The settings to raise, and to what; the configuration files have to be written before. */
-  Map<String, String> raised() throws JobFailed, IOException {
+  public Map<String, String> raised() throws JobFailed, IOException {
     Map<String, Integer> floors = ofWal();
     floors.put("max_replication_slots", slotsOnDisk());
     ServerParameters.least(server.peers().dataNodes())

@@ -61,8 +61,8 @@ public record RecoveryTarget(ServerContext server) {
     return targets.keySet().stream()
         .findFirst()
         .map(target ->
-            ("%s was restored with %s, and Regent would replay past that target; recover it with"
-                    + " plain PostgreSQL and adopt it into a new cluster, or delete its"
+            ("%s was restored with %s, and Regent would replay past that target; use regent"
+                    + " restore for point-in-time recovery, or delete its"
                     + " recovery.signal to replay all WAL")
                 .formatted(layout.data(), target));
   }

@@ -20,6 +20,9 @@ public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFi
 
   public static final String KEPT = "kept";
 
+  /** Begins the name of a data directory that a restore has replaced. */
+  public static final String KEPT_BY_RESTORE = "kept_restore_";
+
   /** Why a directory is not intact in which nothing was changed yet. */
   public static final String TO_BE_REWOUND = "to-be-rewound";
 

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * How long replaced data directories are kept (D1): {@code aside-retention} from the moment when
@@ -23,9 +24,8 @@ record ReplacedDirectories(Layout layout, DataDirectory directory) {
     if (directory.isAbsent() || !directory.isIntact()) {
       return false;
     }
-    for (String name : List.of(DataDirectory.KEPT_BEFORE, DataDirectory.KEPT)) {
-      for (Path place : layout.places()) {
-        Path kept = Layout.beside(place, name);
+    for (Path place : layout.places()) {
+      for (Path kept : keptBeside(place)) {
         Path expired = Layout.beside(place, EXPIRED);
         if (isOver(kept, retention, now) && !layout.files().exists(expired)) {
           layout.files().rename(kept, expired);
@@ -34,6 +34,16 @@ record ReplacedDirectories(Layout layout, DataDirectory directory) {
       }
     }
     return false;
+  }
+
+  private List<Path> keptBeside(Path place) throws IOException {
+    String restored = Layout.beside(place, DataDirectory.KEPT_BY_RESTORE).toString();
+    return Stream.concat(
+            Stream.of(DataDirectory.KEPT_BEFORE, DataDirectory.KEPT)
+                .map(name -> Layout.beside(place, name)),
+            layout.files().siblings(place).stream()
+                .filter(sibling -> sibling.toString().startsWith(restored)))
+        .toList();
   }
 
   private boolean isOver(Path kept, Duration retention, Instant now) throws IOException {

@@ -3,6 +3,7 @@ package dev.regent.agent.postgres.server;
 import com.google.errorprone.annotations.CompileTimeConstant;
 import dev.regent.agent.engine.Warnings;
 import dev.regent.agent.guard.Guard;
+import dev.regent.agent.guard.NoGuard;
 import dev.regent.agent.os.PostgresFiles;
 import dev.regent.agent.postgres.hba.HostAddresses;
 import dev.regent.agent.postgres.job.JobFailed;
@@ -22,6 +23,7 @@ import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.report.ProblemCode;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -86,6 +88,38 @@ public record ServerContext(
         deaths,
         new Warnings(),
         new CopyProgress(files),
+        new StartValues());
+  }
+
+  /** For work outside a daemon, which starts no server that could hold a lease. */
+  public static ServerContext withoutGuard(PostgresSettings settings) throws IOException {
+    return create(settings, new NoGuard(), System::nanoTime);
+  }
+
+  /** Returns the context of another server on this node, with its own directories and port. */
+  public ServerContext beside(Path data, Path run, int port) throws IOException {
+    PostgresSettings other = settings.at(data, run, port);
+    PostgresFiles own = other.files();
+    own.makeDirectory(run);
+    new ServerTls(settings).copyFiles(own, run);
+    Layout place = Layout.of(other);
+    ConfigFiles configuration = new ConfigFiles(other, own, addresses);
+    configuration.writePassfile();
+    return new ServerContext(
+        other,
+        peers,
+        place,
+        own,
+        configuration,
+        addresses,
+        new DataProcesses(place),
+        new ToolRunner(other, own),
+        new Sessions(other),
+        waits,
+        new NoGuard(),
+        new AtomicLong(),
+        new Warnings(),
+        new CopyProgress(own),
         new StartValues());
   }
 

@@ -56,6 +56,15 @@ public record ServerTls(PostgresSettings settings) {
     files.writeIfDifferent(Path.of(file(AUTHORITY)), security.authority().certificate());
   }
 
+  /** Gives another server on this node the same key and certificate. */
+  void copyFiles(PostgresFiles files, Path run) throws IOException {
+    if (settings.security().isPresent()) {
+      for (String name : List.of(OWN, AUTHORITY)) {
+        files.copy(Path.of(file(name)), run.resolve(name));
+      }
+    }
+  }
+
   /** Settings that every other one overrides. */
   public Map<String, String> defaults() {
     return mode() == PostgresTls.OFF || usual().stream().anyMatch(settings.files()::exists)

@@ -23,12 +23,13 @@ import org.slf4j.LoggerFactory;
  * <p>They are saved beside the data directory, and stay there until a rewind or a base backup has
  * ended with them in place. An interrupted rewind therefore loses none of them.
  */
-record NodeFiles(DataDirectory directory) {
+public record NodeFiles(DataDirectory directory) {
   private static final Logger LOG = LoggerFactory.getLogger(NodeFiles.class);
 
   private static final String SAVED = "node_files";
   private static final int MAX_DEPTH = 8;
   private static final Pattern CREDENTIAL = Pattern.compile(".*\\.(crt|key|pem|crl|keytab)");
+  private static final Pattern CONFIGURATION = Pattern.compile(".*\\.conf(\\.regent_good)?");
 
   /** The entries of the data directory that hold the database, and Regent's own link. */
   private static final Pattern DATABASE =
@@ -54,14 +55,38 @@ record NodeFiles(DataDirectory directory) {
     files().makeDirectory(draft);
     List<Path> named = namedBySettings();
     for (Path file : entries(data)) {
-      boolean isCredential = named.contains(file) || CREDENTIAL.matcher(file.toString()).matches();
-      if (files().isSymbolicLink(file)
-          || (isCredential && files().isReadable(file) && files().size(file) > 0)) {
+      if (isOwn(file, named)) {
         transfer(file, draft.resolve(data.relativize(file)));
       }
     }
     discard();
     files().rename(draft, saved());
+  }
+
+  /** Gives a restored copy these files and the current configuration files in place of its own. */
+  public void copyWithConfiguration(Path target) throws IOException {
+    if (directory.isAbsent() || !directory.isWhole()) {
+      return;
+    }
+    Path data = directory.layout().data();
+    for (Path old : entries(target)) {
+      if (CONFIGURATION.matcher(old.toString()).matches()) {
+        files().deleteUnsynced(old);
+      }
+    }
+    List<Path> named = namedBySettings();
+    for (Path file : entries(data)) {
+      boolean isConfiguration = CONFIGURATION.matcher(file.toString()).matches();
+      if (isOwn(file, named) || (isConfiguration && files().isReadable(file))) {
+        transfer(file, target.resolve(data.relativize(file)));
+      }
+    }
+  }
+
+  private boolean isOwn(Path file, List<Path> named) throws IOException {
+    boolean isCredential = named.contains(file) || CREDENTIAL.matcher(file.toString()).matches();
+    return files().isSymbolicLink(file)
+        || (isCredential && files().isReadable(file) && files().size(file) > 0);
   }
 
   /** Removes the links and replaces the read-only files, because pg_rewind fails on both. */

@@ -1,6 +1,9 @@
 package dev.regent.agent.postgres.standby;
 
 import dev.regent.agent.engine.Job.Upstream;
+import dev.regent.agent.postgres.backup.BackupFailed;
+import dev.regent.agent.postgres.backup.PgBackRest;
+import dev.regent.agent.postgres.backup.Repository;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.process.Tool;
 import dev.regent.agent.postgres.server.DataDirectory;
@@ -10,12 +13,15 @@ import dev.regent.agent.postgres.sql.Roles;
 import dev.regent.agent.postgres.wal.FlushPosition;
 import dev.regent.agent.postgres.wal.WalFiles;
 import dev.regent.agent.process.Failure;
+import dev.regent.agent.sql.Quote;
 import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.report.WarningCode;
 import dev.regent.protocol.text.DurationFormat;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -75,7 +81,7 @@ record Rewind(ServerContext server, DataDirectory directory) {
     directory.putPlainStandbySignal();
     try {
       own.prepareForRewind();
-      String output = server.helpers().run(Tool.PG_REWIND, command, LIMIT);
+      String output = runWithArchive(command);
       own.restoreInto(server.layout().data());
       directory.mark(server.layout().data());
       if (output.contains("no rewind required")) {
@@ -92,6 +98,42 @@ record Rewind(ServerContext server, DataDirectory directory) {
     directory.markNotIntact(DONE);
     own.discard();
     return Optional.empty();
+  }
+
+  /**
+   * After a restore the fork can be far back, and its WAL only in the archive. pg_rewind reads that
+   * WAL before it changes anything, so it can be run again with the archive.
+   */
+  private String runWithArchive(List<String> command) throws JobFailed, IOException {
+    try {
+      return server.helpers().run(Tool.PG_REWIND, command, LIMIT);
+    } catch (JobFailed failed) {
+      Optional<String> repository = server.files().read(server.layout().repository());
+      if (repository.isEmpty() || !String.valueOf(failed.getMessage()).contains("WAL record at")) {
+        throw failed;
+      }
+      return runFromArchive(command, repository.get());
+    }
+  }
+
+  private String runFromArchive(List<String> command, String repository)
+      throws JobFailed, IOException {
+    // pg_rewind replaces this file with the source's.
+    Path auto = server.layout().data().resolve("postgresql.auto.conf");
+    try {
+      PgBackRest tool =
+          PgBackRest.beside(server.settings(), Repository.fromStored(repository), "rewind");
+      String fetch = Quote.setting(tool.restoreCommand(server.layout().data()));
+      server
+          .files()
+          .write(
+              auto, server.files().read(auto).orElse("") + "\nrestore_command = " + fetch + "\n");
+    } catch (BackupFailed failed) {
+      throw new IOException(failed.reason(), failed);
+    }
+    List<String> fetching = new ArrayList<>(command);
+    fetching.add("--restore-target-wal");
+    return server.helpers().run(Tool.PG_REWIND, fetching, LIMIT);
   }
 
   /** Whether pg_rewind began and left nothing that can be started. */

@@ -76,6 +76,18 @@ class ReplacedDirectoriesTest {
   }
 
   @Test
+  @DisplayName("D1, B4: what a restore replaced goes too, but not before the ledger has decided")
+  void aRestoresDirectoryGoesOnceItIsKept() throws IOException {
+    Files.move(layout.sibling("kept"), layout.sibling("kept_restore_17"));
+    Files.createDirectory(layout.sibling("before_restore"));
+    Instant later = Instant.now().plus(WEEK).plus(MINUTE);
+    assertThat(copies.expire(WEEK, later)).isTrue();
+    copies.delete();
+    assertThat(copies.expire(WEEK, later)).isFalse();
+    assertThat(root.toFile().list()).containsOnly("data", "data.regent_before_restore");
+  }
+
+  @Test
   @DisplayName("D1: it stays while the directory in place is not whole")
   void itStaysWithoutAWholeOne() throws IOException {
     Files.writeString(layout.notIntactMarker(), "copied\n");

@@ -155,6 +155,11 @@ public final class LabSteps {
     hurt(StepVerb.PAUSE_REPLAY, HostOperation.HOLD_REPLAY);
     hurt(StepVerb.RESUME_REPLAY, HostOperation.GO_ON_WITH_REPLAY);
     cannot(NO_PACE, StepVerb.REPLAY_AT);
+    cannot(
+        "the lab's clusters have no backups",
+        StepVerb.RESTORE_ON,
+        StepVerb.ACCEPT_RESTORE,
+        StepVerb.DISCARD_RESTORE);
     hurt(StepVerb.LOAD, HostOperation.LOAD);
     hurt(StepVerb.END_LOAD, HostOperation.END_LOAD);
     hurt(StepVerb.TAKE_CONNECTIONS, HostOperation.TAKE_CONNECTIONS);

@@ -78,6 +78,6 @@ public final class ByHand {
     Wal wal = new Wal();
     wal.append(new TimelineId(1), Wal.NO_ROW, 1_000);
     wal.flush(wal.insertEnd());
-    postgres.replace(new SimDirectory(postgres.newSystemId(), wal));
+    postgres.replace(new SimDirectory(SimDirectory.newSystemId(postgres.sim()), wal));
   }
 }

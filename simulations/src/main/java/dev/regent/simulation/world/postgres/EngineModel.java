@@ -69,6 +69,7 @@ public final class EngineModel {
       case Job.Kill() -> kill(run, run::done);
       case Job.Restart _ -> stop(run);
       case Job.CopyAnew anew -> follow.copy(anew.follow(), run);
+      case Job.RestoreStep step -> postgres.restore().run(step, run, this);
       case Job.Reload _ -> run.after(sim.delay(2, 20), run::done);
     }
   }
@@ -90,7 +91,7 @@ public final class EngineModel {
             Wal wal = new Wal();
             wal.append(new TimelineId(1), Wal.NO_ROW, 1_000);
             wal.flush(wal.insertEnd());
-            SimDirectory made = new SimDirectory(postgres.newSystemId(), wal);
+            SimDirectory made = new SimDirectory(SimDirectory.newSystemId(sim), wal);
             made.checkpointed = new TimelineId(1);
             postgres.replace(made);
           }

@@ -2,7 +2,6 @@ package dev.regent.simulation.world.postgres;
 
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.SyncRule;
-import dev.regent.protocol.SystemId;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.WalPosition;
 import dev.regent.simulation.world.base.Life;
@@ -29,6 +28,7 @@ public final class Postgres {
   private final Sim sim;
   private final Volume volume;
   private final Strain strain = new Strain(this);
+  private final SimRestore restore = new SimRestore(this);
   private final Function<NodeId, Optional<Postgres>> peers;
   private LongConsumer exited = pid -> {};
   private Optional<SimDirectory> directory = Optional.empty();
@@ -91,8 +91,12 @@ public final class Postgres {
     }
   }
 
-  SystemId newSystemId() {
-    return new SystemId(Long.toUnsignedString(sim.random().next() >>> 1));
+  void put(Optional<SimDirectory> next) {
+    directory = next;
+  }
+
+  public SimRestore restore() {
+    return restore;
   }
 
   /** The server over there, if it can be connected to from here and answers. */
@@ -390,10 +394,5 @@ public final class Postgres {
   /** The last record that no crash takes away. */
   public WalPosition flushed() {
     return directory.map(found -> found.wal.flushedEnd()).orElse(WalPosition.NONE);
-  }
-
-  /** The rule in the settings. */
-  public SyncRule names() {
-    return directory.map(found -> found.names).orElse(SyncRule.BLOCK);
   }
 }

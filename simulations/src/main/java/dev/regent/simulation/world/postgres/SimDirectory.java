@@ -6,6 +6,7 @@ import dev.regent.protocol.Revision;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.TimelineId;
+import dev.regent.simulation.world.base.Sim;
 import java.util.Optional;
 
 /** A data directory, as the disk has it. */
@@ -40,6 +41,10 @@ final class SimDirectory {
     this.systemId = systemId;
     this.wal = wal;
     this.replayed = wal.flushedEnd().lsn();
+  }
+
+  static SystemId newSystemId(Sim sim) {
+    return new SystemId(Long.toUnsignedString(sim.random().next() >>> 1));
   }
 
   /** A rewind brought the pages and the WAL of another. */

@@ -6,6 +6,7 @@ import dev.regent.protocol.WalPosition;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A write-ahead log: records with their timelines, how many of them are flushed, and where the
@@ -175,6 +176,18 @@ public final class Wal {
     records.subList(0, flushed).forEach(copy::add);
     copy.flushFirst(flushed);
     return copy;
+  }
+
+  /** Returns the flushed records that precede a row, or nothing if the row is not among them. */
+  Optional<Wal> before(long row) {
+    for (int count = 0; count < flushed; count++) {
+      if (records.get(count).row() == row) {
+        Wal copy = copy();
+        copy.keep(count);
+        return Optional.of(copy);
+      }
+    }
+    return Optional.empty();
   }
 
   private void flushFirst(int count) {

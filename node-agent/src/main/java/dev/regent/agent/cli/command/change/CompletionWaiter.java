@@ -23,6 +23,7 @@ public final class CompletionWaiter {
   private String phase = "";
   private Duration phaseSince = Duration.ZERO;
   private String told = "";
+  private boolean tellsRestore;
   private Duration copiesToldAt = Duration.ZERO;
 
   /** What only a person can decide, as the nodes say it; empty when there is nothing. */
@@ -32,6 +33,12 @@ public final class CompletionWaiter {
     this.outcome = outcome;
     this.path = path;
     this.timeout = timeout;
+  }
+
+  /** Also reports the stages and the progress of a restore. */
+  CompletionWaiter withRestore() {
+    tellsRestore = true;
+    return this;
   }
 
   /** Polls until the judgement is final or the time is over; gives the exit code. */
@@ -90,6 +97,11 @@ public final class CompletionWaiter {
 
   /** A line for each phase, and one more for what keeps it, if that lasts. */
   private void tell(JsonObject status) {
+    Optional<JsonObject> restore = status.object("restore").filter(_ -> tellsRestore);
+    if (restore.isPresent()) {
+      tellRestore(restore.get());
+      return;
+    }
     if (!status.shown("phaseText").equals(phase)) {
       phase = status.shown("phaseText");
       phaseSince = outcome.elapsed();
@@ -104,6 +116,19 @@ public final class CompletionWaiter {
     if (!text.equals(told)) {
       told = text;
       outcome.step(status.shown("phase"), text);
+    }
+  }
+
+  private void tellRestore(JsonObject restore) {
+    String stage = restore.shown("stage");
+    String text = StatusText.restore(restore);
+    boolean isDue =
+        !stage.equals(phase) || outcome.elapsed().minus(phaseSince).compareTo(LONG) >= 0;
+    if (isDue && !text.equals(told) && stage.matches("restoring|accepted|switching")) {
+      phase = stage;
+      phaseSince = outcome.elapsed();
+      told = text;
+      outcome.step(stage, text);
     }
   }
 

@@ -290,12 +290,19 @@ public final class StatusText {
         text,
         "scheduled",
         status.objects("scheduled").stream().map(StatusText::scheduled).toList());
+    lines(text, "restore", status.object("restore").map(StatusText::restore).stream().toList());
     lines(text, "not redundant", status.texts("notRedundantBecause"));
     lines(
         text,
         "problem",
         Stream.concat(status.texts("problems").stream(), ailing.stream()).toList());
     return text;
+  }
+
+  /** Describes a restore, with its progress while files are being copied. */
+  public static String restore(JsonObject restore) {
+    return restore.shown("text")
+        + restore.object("copy").map(copy -> "; " + copying(copy)).orElse("");
   }
 
   private static String scheduled(JsonObject one) {

@@ -1,0 +1,220 @@
+package dev.regent.controller.role;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.regent.controller.ledger.Ballot;
+import dev.regent.controller.role.CommandRules.Verdict;
+import dev.regent.controller.role.view.LeaderMemory;
+import dev.regent.controller.role.view.RoleView;
+import dev.regent.protocol.Command;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.RestorePoint;
+import dev.regent.protocol.RestoreProgress;
+import dev.regent.protocol.RestoreTarget;
+import dev.regent.protocol.Revision;
+import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.backup.BackupPlan;
+import dev.regent.protocol.backup.BackupSchedule;
+import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.journal.Entry;
+import dev.regent.protocol.restore.Restore;
+import dev.regent.protocol.restore.Restores;
+import dev.regent.protocol.state.Phase;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+@DisplayName("B1 to B5: the commands and the steps of a restore")
+class B1RestoreTest {
+  private static final RestoreTarget TARGET = new RestoreTarget.Time(Given.WALL);
+  private static final RestorePoint POINT =
+      new RestorePoint(Given.at(Given.TL2, 500), Optional.empty(), "full");
+  private static final Command ACCEPT = new Command.AcceptRestore(Optional.empty(), "ann");
+
+  private ViewBuilder reports = ViewBuilder.in(Given.primary()).report(primary()).report(standby());
+  private Entry entry = reports.build().entry();
+
+  private static ReportBuilder primary() {
+    return ReportBuilder.primary(Given.A);
+  }
+
+  private static ReportBuilder standby() {
+    return ReportBuilder.standby(Given.B);
+  }
+
+  @BeforeEach
+  void setUpBackups() {
+    assertThat(refusal(start(Optional.empty()))).contains("regent backup setup");
+    var plan = new BackupPlan("0".repeat(32), "/b", "main", BackupSchedule.standard(Given.WALL));
+    commit(new LedgerEvent.BackupsConfigured(plan, "ann"));
+  }
+
+  @Test
+  @DisplayName("B1: there is one restore at a time, on a standby, and a ready one can be moved")
+  void oneAtATime() {
+    assertThat(refusal(ACCEPT)).contains("no restore is under way");
+    give(start(Optional.empty()));
+    assertThat(restore().node()).isEqualTo(Given.B);
+    assertThat(refusal(start(Optional.empty()))).contains("is under way on b");
+    assertThat(refusal(ACCEPT)).contains("is under way on b");
+
+    Revision first = restore().id();
+    give(report(paused(Given.TL2)));
+    assertThat(refusal(start(Optional.of(Given.A)))).contains("is under way on b");
+    give(start(Optional.empty()));
+    assertThat(refusal(new Command.RecordRestore(first, paused(Given.TL2), "b")))
+        .contains("has moved on");
+    give(report(paused(Given.TL2)));
+    assertThat(refusal(new Command.AcceptRestore(Optional.of(first), "ann")))
+        .contains("the target has been moved");
+  }
+
+  @Test
+  @DisplayName("B1: a restore whose node is lost can be repeated on another node")
+  void onAnotherNode() {
+    give(start(Optional.empty()));
+    loseStandby();
+    give(start(Optional.empty()));
+    assertThat(restore().node()).isEqualTo(Given.A);
+  }
+
+  @Test
+  @DisplayName("B2, S5: the copy's timeline is above all in the archive, and the primary serves on")
+  void aboveTheArchive() {
+    accept(new TimelineId(9));
+    assertThat(restore().stage()).isEqualTo(new Restore.Accepted(POINT, new TimelineId(10), "ann"));
+    assertThat(entry.state().phase()).isInstanceOf(Phase.Primary.class);
+  }
+
+  @Test
+  @DisplayName("B2: an accepted restore fails when its node is lost, or the cluster is paused")
+  void noSurpriseLater() {
+    accept(Given.TL2);
+    Entry accepted = entry;
+    commit(new LedgerEvent.Paused("bob"));
+    give(report(new RestoreProgress.Prepared(Given.WALL)));
+    assertThat(restore().stage()).isInstanceOf(Restore.Failed.class);
+
+    entry = accepted;
+    loseStandby();
+    assertThat(decided()).isInstanceOf(LedgerEvent.RestoreFailed.class);
+  }
+
+  @Test
+  @DisplayName("B3, B4: the switch keeps S, and an abandoned copy is remembered until it is undone")
+  void abandoned() {
+    accept(Given.TL2);
+    give(report(new RestoreProgress.Prepared(Given.WALL)));
+    assertThat(entry.state().phase().leasable()).isEmpty();
+    assertThat(entry.state().sync().members()).containsExactly(Given.B);
+
+    loseStandby();
+    commit(decided());
+    assertThat(restore().stage()).isInstanceOf(Restore.Abandoned.class);
+    assertThat(refusal(new Command.DiscardRestore("ann"))).contains("has yet to undo");
+    assertThat(refusal(start(Optional.empty()))).contains("has yet to undo");
+    assertThatThrownBy(() -> commit(new LedgerEvent.RestoreDiscarded("ann")))
+        .hasMessageContaining("B4");
+  }
+
+  @Test
+  @DisplayName("B3: neither the old primary nor the node's own directory is granted for the copy")
+  void onlyTheCopyIsGranted() {
+    assertThat(reasonWhileSwitching()).isEqualTo(Reason.WAITING_FOR_RESTORED_COPY);
+  }
+
+  /** Both nodes have answered, but neither has reported a task of the restore. */
+  static Reason reasonWhileSwitching() {
+    B1RestoreTest test = new B1RestoreTest();
+    test.setUpBackups();
+    test.accept(Given.TL2);
+    test.give(test.report(new RestoreProgress.Prepared(Given.WALL)));
+    test.commit(new LedgerEvent.PrimaryFenced(Given.primary().token(), "ann"));
+    test.reports =
+        ViewBuilder.in(Given.revoked())
+            .asked(Duration.ofSeconds(1))
+            .report(ReportBuilder.answer(Given.A))
+            .report(ReportBuilder.answer(Given.B));
+    return ((RoleDecision.Hold) FailoverDecision.decide(test.view())).reason();
+  }
+
+  @Test
+  @DisplayName("B5: a time leads to the history that was live then")
+  void theHistoryOfThatTime() {
+    Instant first = Given.WALL;
+    Instant second = first.plusSeconds(60);
+    Restores restores =
+        Restores.NONE
+            .completing(new Restores.Completed(Given.REVISION, Given.TL2, first, new TimelineId(4)))
+            .completing(
+                new Restores.Completed(
+                    Given.REVISION, new TimelineId(5), second, new TimelineId(7)));
+
+    assertThat(restores.replacedAt(new RestoreTarget.Time(first))).contains(Given.TL2);
+    assertThat(restores.replacedAt(new RestoreTarget.Time(first.plusNanos(1))))
+        .contains(new TimelineId(5));
+    assertThat(restores.replacedAt(new RestoreTarget.Time(second.plusNanos(1)))).isEmpty();
+  }
+
+  private void accept(TimelineId archived) {
+    give(start(Optional.empty()));
+    give(report(paused(archived)));
+    give(ACCEPT);
+  }
+
+  private void loseStandby() {
+    LeaderMemory memory = LeaderMemory.since(ViewBuilder.ago(Duration.ofSeconds(10)));
+    reports = ViewBuilder.in(Given.primary()).leaderMemory(memory).report(primary());
+  }
+
+  private static Command start(Optional<NodeId> node) {
+    return new Command.StartRestore(TARGET, node, Optional.empty(), "ann");
+  }
+
+  private static RestoreProgress paused(TimelineId archived) {
+    return new RestoreProgress.Paused(POINT, 15_432, archived);
+  }
+
+  private Command report(RestoreProgress progress) {
+    return new Command.RecordRestore(restore().since(), progress, "b");
+  }
+
+  private Restore restore() {
+    return entry.state().restore().orElseThrow();
+  }
+
+  private void give(Command command) {
+    assertThat(CommandRules.decide(view(), command))
+        .isInstanceOfSatisfying(Verdict.Do.class, verdict -> commit(verdict.event()));
+  }
+
+  private String refusal(Command command) {
+    return ((Verdict.Refuse) CommandRules.decide(view(), command)).refusal().message();
+  }
+
+  private LedgerEvent decided() {
+    return ((RoleDecision.Propose) FailoverDecision.decide(view())).event();
+  }
+
+  private void commit(LedgerEvent event) {
+    entry = Ballot.propose(entry, entry.revision().term(), event, Given.WALL);
+  }
+
+  private RoleView view() {
+    RoleView base = reports.build();
+    return new RoleView(
+        base.self(),
+        base.settings(),
+        base.lease(),
+        base.election(),
+        entry,
+        base.observations(),
+        base.leaderMemory(),
+        base.contacts(),
+        base.now());
+  }
+}

@@ -1,0 +1,242 @@
+package dev.regent.agent.restore;
+
+import dev.regent.agent.postgres.backup.PgBackRest;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.job.Waits;
+import dev.regent.agent.postgres.layout.PostgresSettings;
+import dev.regent.agent.postgres.restore.ArchiveFlush;
+import dev.regent.agent.postgres.restore.RestoreSwap;
+import dev.regent.agent.postgres.restore.RestoredCopy;
+import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.postgres.sql.SqlSession;
+import dev.regent.agent.process.Failure;
+import dev.regent.controller.actor.CellSystem;
+import dev.regent.controller.task.Periodic;
+import dev.regent.protocol.Command;
+import dev.regent.protocol.Endpoint;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.RestorePoint;
+import dev.regent.protocol.RestoreProgress;
+import dev.regent.protocol.message.CommandResult;
+import dev.regent.protocol.report.ProblemCode;
+import dev.regent.protocol.restore.Restore;
+import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.text.DurationFormat;
+import dev.regent.protocol.text.MessageText;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Does the work of each committed stage of a restore on this node, and reports the result to the
+ * leader. It decides nothing, and never touches the data directory. A new stage interrupts the work
+ * of the previous one, and a new daemon starts the current stage again.
+ */
+public final class RestoreService {
+  private static final Logger LOG = LoggerFactory.getLogger(RestoreService.class);
+  private static final Duration INTERVAL = Duration.ofMillis(250);
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
+  private static final Duration ARCHIVE_LIMIT = Duration.ofSeconds(30);
+
+  private final ServerContext live;
+  private final CellSystem cell;
+  private final Supplier<Optional<PgBackRest>> tool;
+  private final RestoreSwap swap;
+
+  /** One thread for all stages, because the copy's server ends with the thread that started it. */
+  private final ExecutorService worker =
+      Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("restore").factory());
+
+  private Future<?> work = CompletableFuture.completedFuture(true);
+  private Optional<Restore> current = Optional.empty();
+  private boolean hasBegun;
+
+  /** Belongs to the worker. */
+  private Optional<RestoredCopy> copy = Optional.empty();
+
+  public RestoreService(ServerContext live, CellSystem cell, Supplier<Optional<PgBackRest>> tool) {
+    this.live = live;
+    this.cell = cell;
+    this.tool = tool;
+    this.swap = new RestoreSwap(live);
+  }
+
+  /** Follows the ledger until the returned thread is interrupted. */
+  public Thread start() {
+    return Thread.ofPlatform()
+        .daemon()
+        .name("restore-watch")
+        .start(() -> {
+          Periodic.repeat(
+              INTERVAL,
+              () -> {
+                committed().ifPresent(this::follow);
+                return INTERVAL;
+              });
+          worker.shutdownNow();
+        });
+  }
+
+  /** Returns the state only if it is known to be committed (L5). */
+  private Optional<DatabaseState> committed() {
+    return cell.view(live.settings().database())
+        .state()
+        .filter(
+            one -> one.observations().upkeep().committed().equals(one.replica().acceptedRevision()))
+        .flatMap(one -> one.replica().state());
+  }
+
+  private void follow(DatabaseState state) {
+    Optional<Restore> own = state.restore().filter(one -> one.node().equals(self()));
+    if (state.restores().isPresent() && (!hasBegun || !own.equals(current))) {
+      hasBegun = true;
+      current = own;
+      work.cancel(true);
+      work = worker.submit(() -> run(own, state));
+    }
+  }
+
+  private void run(Optional<Restore> restore, DatabaseState state) {
+    try {
+      if (restore.isPresent()) {
+        work(restore.get(), state);
+      } else {
+        swap.tidy();
+        discard();
+      }
+    } catch (JobFailed failed) {
+      fail(restore, String.valueOf(failed.getMessage()));
+    } catch (IOException failed) {
+      fail(restore, Failure.describe(failed));
+    } catch (RuntimeException unforeseen) {
+      LOG.error("The restore failed with an internal error", unforeseen);
+      fail(restore, "an internal error occurred; see the daemon's log on " + self());
+    }
+  }
+
+  private void work(Restore restore, DatabaseState state) throws JobFailed, IOException {
+    switch (restore.stage()) {
+      case Restore.Restoring _ -> {
+        swap.tidy();
+        flushArchive(state.lastPromoted().orElseThrow().node());
+        report(restore, open(restore));
+      }
+      case Restore.Ready ready -> keepOpen(restore, ready);
+      case Restore.Accepted accepted -> {
+        swap.prepare(copy(), restore, accepted);
+        report(restore, new RestoreProgress.Prepared(Instant.now()));
+      }
+      case Restore.Switching _, Restore.Abandoned _ -> {}
+      case Restore.Failed _ -> {
+        swap.tidy();
+        // A mistyped target must not cost a copy that took hours to restore.
+        if (copy.isEmpty() || !copy.get().stop()) {
+          discard();
+        }
+      }
+    }
+  }
+
+  /** The restore goes on without this, and says so if the archive then ends before its target. */
+  private void flushArchive(NodeId primary) {
+    Endpoint endpoint =
+        live.peers().now().stream()
+            .filter(peer -> peer.node().equals(primary))
+            .map(PostgresSettings.Peer::endpoint)
+            .findFirst()
+            .orElseGet(live.sessions()::own);
+    try (SqlSession session = live.sessions().in(endpoint, "postgres")) {
+      if (!ArchiveFlush.run(session, live.waits(), ARCHIVE_LIMIT)) {
+        LOG.warn(
+            "{} did not archive its current WAL within {}",
+            primary,
+            DurationFormat.of(ARCHIVE_LIMIT));
+      }
+    } catch (JobFailed | IOException failed) {
+      LOG.warn("{} did not archive its current WAL: {}", primary, failed.getMessage());
+    }
+  }
+
+  private RestoreProgress.Paused open(Restore restore) throws JobFailed, IOException {
+    RestoredCopy opened = copy();
+    RestorePoint point = opened.restore(restore.target(), Optional.of(restore.timeline()));
+    opened.admitClients();
+    int port = opened.server().settings().endpoint().port();
+    return new RestoreProgress.Paused(point, port, opened.highestArchivedTimeline());
+  }
+
+  /** Starts the copy again whenever it has stopped, as it does with its daemon. */
+  private void keepOpen(Restore restore, Restore.Ready ready) throws JobFailed, IOException {
+    while (true) {
+      if (!copy().isRunning()) {
+        RestoreProgress.Paused now = open(restore);
+        if (now.port() != ready.port()
+            || !now.point().position().equals(ready.point().position())) {
+          report(restore, now);
+        }
+      }
+      Waits.pause(INTERVAL);
+    }
+  }
+
+  private RestoredCopy copy() throws JobFailed, IOException {
+    if (copy.isEmpty()) {
+      // A daemon that has just started puts the repository into force a moment later.
+      if (!live.waits().until(() -> tool.get().isPresent(), INTERVAL, ARCHIVE_LIMIT)) {
+        throw JobFailed.stop(
+            ProblemCode.RESTORE_FAILED, self() + " has no access to the repository yet");
+      }
+      copy = Optional.of(RestoredCopy.forOperator(live, tool.get().orElseThrow()));
+    }
+    return copy.get();
+  }
+
+  private void discard() throws JobFailed, IOException {
+    copy = Optional.empty();
+    swap.discardCopy();
+  }
+
+  private void fail(Optional<Restore> restore, String why) {
+    if (Thread.currentThread().isInterrupted()) {
+      return;
+    }
+    LOG.warn("The work on a restored copy failed: {}", why);
+    restore
+        .filter(one -> !(one.stage() instanceof Restore.Failed))
+        .ifPresent(one -> report(one, new RestoreProgress.Failed(MessageText.forReaders(why))));
+  }
+
+  /** Repeats a report until it is committed, or until another stage interrupts this one. */
+  private void report(Restore restore, RestoreProgress progress) {
+    Command command = new Command.RecordRestore(restore.since(), progress, self().name());
+    try {
+      while (!isCommitted(command)) {
+        Thread.sleep(INTERVAL);
+      }
+    } catch (InterruptedException nextStage) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private boolean isCommitted(Command command) throws InterruptedException {
+    try {
+      return cell.ask(live.settings().database(), command, ANSWER_LIMIT).toCompletableFuture().get()
+          instanceof CommandResult.Accepted;
+    } catch (ExecutionException unanswered) {
+      return false;
+    }
+  }
+
+  private NodeId self() {
+    return live.settings().node();
+  }
+}

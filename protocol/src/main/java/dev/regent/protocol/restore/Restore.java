@@ -1,0 +1,72 @@
+package dev.regent.protocol.restore;
+
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.RestorePoint;
+import dev.regent.protocol.RestoreTarget;
+import dev.regent.protocol.Revision;
+import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.text.Limit;
+import java.time.Instant;
+
+/**
+ * A restore that is under way, or that has failed.
+ *
+ * @param id the revision of the order. Moving the target is a new order.
+ * @param node the data node that has the copy
+ * @param timeline the timeline whose history the copy replays
+ * @param since the revision at which the stage began
+ */
+public record Restore(
+    Revision id,
+    NodeId node,
+    RestoreTarget target,
+    TimelineId timeline,
+    Stage stage,
+    Revision since) {
+
+  /** How far a restore has come. */
+  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "stage")
+  @JsonSubTypes({
+    @JsonSubTypes.Type(value = Restoring.class, name = "restoring"),
+    @JsonSubTypes.Type(value = Ready.class, name = "ready"),
+    @JsonSubTypes.Type(value = Accepted.class, name = "accepted"),
+    @JsonSubTypes.Type(value = Switching.class, name = "switching"),
+    @JsonSubTypes.Type(value = Abandoned.class, name = "abandoned"),
+    @JsonSubTypes.Type(value = Failed.class, name = "failed")
+  })
+  public sealed interface Stage {}
+
+  /** The node restores a backup beside its data directory and replays WAL. */
+  public record Restoring() implements Stage {}
+
+  /** The copy has paused at the target, and serves read-only queries on this port. */
+  public record Ready(RestorePoint point, int port) implements Stage {}
+
+  /** The node ends the copy's recovery on the reserved timeline. The primary still serves (B2). */
+  public record Accepted(RestorePoint point, TimelineId reserved, String by) implements Stage {}
+
+  /**
+   * The primary is revoked, and the copy takes the place of the node's data directory (B3).
+   *
+   * @param until when the history that is being replaced ended
+   */
+  public record Switching(RestorePoint point, Instant until) implements Stage {}
+
+  /** The node is no candidate until it has put its own data directory back (B4). */
+  public record Abandoned(@Limit(bytes = Limit.MESSAGE_BYTES) String why) implements Stage {}
+
+  /** The restore has ended without changing the database. */
+  public record Failed(@Limit(bytes = Limit.MESSAGE_BYTES) String why) implements Stage {}
+
+  /** Returns this restore in a stage that begins at {@code revision}. */
+  public Restore in(Stage next, Revision revision) {
+    return new Restore(id, node, target, timeline, next, revision);
+  }
+
+  /** Returns whether the copy may be in the place of the node's data directory. */
+  public boolean mayBeInPlace() {
+    return stage instanceof Switching || stage instanceof Abandoned;
+  }
+}
