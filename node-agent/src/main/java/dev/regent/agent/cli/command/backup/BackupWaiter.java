@@ -86,7 +86,7 @@ final class BackupWaiter {
 
   /** Prints a line when the node or the percentage has changed. */
   private void tell(JsonObject status) {
-    String state = "waiting for a primary";
+    String state = status.shown("phase").equals("primary") ? told : status.shown("phaseText");
     String left = "";
     for (ClusterClient.Read read : nodes.readSoon(path + "/backups")) {
       Optional<JsonObject> progress = read.json().object("progress");
