@@ -138,3 +138,13 @@ groups:
           summary: "The WAL archive of {{ $labels.database }} has a gap"
           description: "The time between the missing segment and the next backup cannot be restored. `regent backup list` names the segment."
           runbook: docs/monitoring.md#regentarchivegap
+
+      - alert: RegentRestoreTestFailed
+        expr: max by (database) (regent_restore_test_failed) == 1
+        for: 5m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "The backups of {{ $labels.database }} failed their restore test"
+          description: "A real restore may fail too. `regent status` shows why, and `regent backup test` repeats the test."
+          runbook: docs/monitoring.md#regentrestoretestfailed

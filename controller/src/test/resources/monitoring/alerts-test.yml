@@ -138,3 +138,20 @@ tests:
               summary: "The WAL archive of orders has a gap"
               description: "The time between the missing segment and the next backup cannot be restored. `regent backup list` names the segment."
               runbook: docs/monitoring.md#regentarchivegap
+
+  - name: a restore test that passes, and one that fails
+    interval: 1m
+    input_series:
+      - series: 'regent_restore_test_failed{database="orders",node="a"}'
+        values: 0x10 1x10
+    alert_rule_test:
+      - alertname: RegentRestoreTestFailed
+        eval_time: 10m
+      - alertname: RegentRestoreTestFailed
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: ticket, database: orders}
+            exp_annotations:
+              summary: "The backups of orders failed their restore test"
+              description: "A real restore may fail too. `regent status` shows why, and `regent backup test` repeats the test."
+              runbook: docs/monitoring.md#regentrestoretestfailed

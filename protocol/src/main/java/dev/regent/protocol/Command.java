@@ -41,6 +41,9 @@ import java.util.SortedMap;
   @JsonSubTypes.Type(value = Command.StartBackup.class, name = "start-backup"),
   @JsonSubTypes.Type(value = Command.RecordBackup.class, name = "record-backup"),
   @JsonSubTypes.Type(value = Command.RecordRepository.class, name = "record-repository"),
+  @JsonSubTypes.Type(value = Command.ScheduleRestoreTests.class, name = "schedule-restore-tests"),
+  @JsonSubTypes.Type(value = Command.StartRestoreTest.class, name = "start-restore-test"),
+  @JsonSubTypes.Type(value = Command.RecordRestoreTest.class, name = "record-restore-test"),
   @JsonSubTypes.Type(value = Command.StartRestore.class, name = "start-restore"),
   @JsonSubTypes.Type(value = Command.AcceptRestore.class, name = "accept-restore"),
   @JsonSubTypes.Type(value = Command.DiscardRestore.class, name = "discard-restore"),
@@ -240,6 +243,23 @@ public sealed interface Command {
 
   /** The primary's daemon reports what is in the repository of the plan {@code id}. */
   record RecordRepository(String id, BackupSummary summary, String by) implements OfBackups {}
+
+  /** Concerns the restore tests. */
+  sealed interface OfRestoreTests extends OfBackups {}
+
+  /** Sets the time between restore tests; zero turns the schedule off. */
+  record ScheduleRestoreTests(Duration every, String by) implements OfRestoreTests {}
+
+  /** Orders a restore test from a standby. */
+  record StartRestoreTest(String by) implements OfRestoreTests {}
+
+  /** The standby's daemon reports the end of a restore test. */
+  record RecordRestoreTest(RestoreTests.Result result) implements OfRestoreTests {
+    @Override
+    public String by() {
+      return result.order().node().name();
+    }
+  }
 
   /** Concerns a restore. */
   sealed interface OfRestore extends Command {}

@@ -5,8 +5,10 @@ import dev.regent.protocol.Command;
 import dev.regent.protocol.backup.BackupPlan;
 import dev.regent.protocol.backup.BackupSchedule;
 import dev.regent.protocol.backup.BackupType;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Reads the bodies of the requests about backups. */
@@ -32,6 +34,13 @@ final class BackupBodies {
             fields.time("retention", BackupSchedule.LONGEST).orElse(usual.retention()));
     return new Command.ConfigureBackups(
         new BackupPlan(id(fields), place(fields), stanza(fields), schedule), fields.by());
+  }
+
+  static Command test(BodyFields fields) {
+    Optional<Duration> every = fields.time("every", BackupSchedule.LONGEST);
+    return every.isPresent()
+        ? new Command.ScheduleRestoreTests(every.get(), fields.by())
+        : new Command.StartRestoreTest(fields.by());
   }
 
   static RepositoryCheck check(BodyFields fields) {

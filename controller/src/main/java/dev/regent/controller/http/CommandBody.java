@@ -44,6 +44,7 @@ final class CommandBody {
     ACCESS_RULES("access-rules"),
     BACKUP("backup"),
     BACKUP_SETUP("backup-setup"),
+    RESTORE_TEST("restore-test"),
     RESTORE("restore"),
     ACCEPT_RESTORE("accept-restore"),
     DISCARD_RESTORE("discard-restore"),
@@ -95,6 +96,7 @@ final class CommandBody {
       case DISCARD_RESTORE -> new Command.DiscardRestore(fields.by());
       case BACKUP -> BackupBodies.start(fields);
       case BACKUP_SETUP -> BackupBodies.setup(fields);
+      case RESTORE_TEST -> BackupBodies.test(fields);
       case SET_NODE,
           RESTART,
           REINIT,
@@ -143,6 +145,7 @@ final class CommandBody {
           CONFIRM_VOTER_GONE,
           BACKUP,
           BACKUP_SETUP,
+          RESTORE_TEST,
           RESTORE,
           ACCEPT_RESTORE,
           DISCARD_RESTORE,

@@ -74,6 +74,7 @@ final class RequiredRole {
           Command.Resume _,
           Command.SetNode _,
           Command.StartBackup _,
+          Command.StartRestoreTest _,
           Command.RunTask _ ->
           AccessRole.OPERATOR;
       case Command.ConfirmFenced _,
@@ -81,9 +82,7 @@ final class RequiredRole {
           Command.RecordFence _,
           Command.RecordHook _,
           Command.OfRestore _,
-          Command.ConfigureBackups _,
-          Command.RecordBackup _,
-          Command.RecordRepository _,
+          Command.OfBackups _,
           Command.SetMode _,
           Command.SetProfile _,
           Command.AddNode _,

@@ -7,12 +7,13 @@ import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.journal.JournalEvent;
 import dev.regent.protocol.state.StateChange;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Builds the entry with which one survivor continues the ledger after a majority of the voters is
- * permanently lost (L9). It is the only entry that no majority decides.
+ * Builds the journal events with which one node becomes the only voter after a disaster (L9). A
+ * command writes them while the daemon is stopped, so no majority decides them.
  */
 public final class SoleVoter {
   /**
@@ -39,5 +40,20 @@ public final class SoleVoter {
             Optional.empty(),
             Optional.empty());
     return List.of(new JournalEvent.EntryAccepted(entry), new JournalEvent.Admitted());
+  }
+
+  /** Returns a new journal that has the genesis of one voter, followed by {@code events}. */
+  public static List<JournalEvent> founding(Entry genesis, List<LedgerEvent> events, Instant wall) {
+    List<JournalEvent> journal = new ArrayList<>();
+    journal.add(
+        new JournalEvent.Created(genesis.state().voters().voters().getFirst().incarnation()));
+    Entry entry = genesis;
+    journal.add(new JournalEvent.EntryAccepted(entry));
+    for (LedgerEvent event : events) {
+      entry = Ballot.propose(entry, Term.ZERO, event, wall);
+      journal.add(new JournalEvent.EntryAccepted(entry));
+    }
+    journal.add(new JournalEvent.Admitted());
+    return List.copyOf(journal);
   }
 }

@@ -39,14 +39,23 @@ final class BackupRules {
               new LedgerEvent.RepositoryRead(summary, by),
               backups -> backups.plan().id().equals(id),
               "the cluster now uses another repository");
+      case Command.OfRestoreTests test ->
+          view.state()
+              .backups()
+              .map(backups -> RestoreTestRules.decide(view, backups, test))
+              .orElseGet(BackupRules::notSetUp);
     };
+  }
+
+  private static Verdict notSetUp() {
+    return CommandRules.refuse(Kind.CONFLICT, "backups are not set up; run regent backup setup");
   }
 
   private static Verdict propose(
       RoleView view, LedgerEvent event, Predicate<Backups> allows, String otherwise) {
     Optional<Backups> backups = view.state().backups();
     if (backups.isEmpty()) {
-      return CommandRules.refuse(Kind.CONFLICT, "backups are not set up; run regent backup setup");
+      return notSetUp();
     }
     return allows.test(backups.get())
         ? ScheduleRules.whenSettled(view, event)

@@ -12,6 +12,7 @@ import dev.regent.controller.actor.metrics.Milestones;
 import dev.regent.controller.http.RunningServer.Answer;
 import dev.regent.protocol.BackupResult;
 import dev.regent.protocol.Milestone;
+import dev.regent.protocol.RestoreTests;
 import dev.regent.protocol.backup.BackupPlan;
 import dev.regent.protocol.backup.BackupSchedule;
 import dev.regent.protocol.backup.BackupSummary;
@@ -22,6 +23,7 @@ import dev.regent.protocol.message.CommandResult;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -175,6 +177,13 @@ class OpenApiTest {
                   new BackupResult(Samples.REVISION, Samples.A, Samples.AT, false, "no room")),
               new LedgerEvent.RepositoryRead(
                   new BackupSummary(1, List.of(finished), Optional.empty(), List.of(period)), "a"),
+              new LedgerEvent.RestoreTestEnded(
+                  new RestoreTests.Result(
+                      new RestoreTests.Order(Samples.REVISION, Samples.B),
+                      Samples.AT,
+                      Duration.ofSeconds(9),
+                      Optional.of(Duration.ofSeconds(7)),
+                      "checked")),
               new LedgerEvent.BackupOrdered(BackupType.FULL, "ann")));
 
       JsonNode status = other.get("/api/v1/databases/orders").json();

@@ -8,6 +8,7 @@ import dev.regent.controller.serialization.WireFormat;
 import dev.regent.protocol.BackupResult;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.Format;
+import dev.regent.protocol.RestoreTests;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.Term;
 import dev.regent.protocol.backup.BackupPlan;
@@ -55,6 +56,38 @@ class BackupLedgerTest {
             .build());
     cell.deliver();
     assertThat(state().phase()).isInstanceOf(Phase.Primary.class);
+  }
+
+  @Test
+  void aRestoreTestRunsOnAStandbyAndAFailureKeepsTheLastRestoreTime() {
+    Command test = new Command.StartRestoreTest("ann");
+    assertThat(refusal(test)).contains("regent backup setup");
+    agree(CONFIGURE);
+    assertThat(refusal(test)).contains("first backup");
+    agree(
+        new Command.RecordBackup(
+            new BackupResult(
+                backups().order().orElseThrow().id(), Given.A, Given.WALL, true, "F")));
+    Duration took = Duration.ofSeconds(7);
+
+    for (Optional<Duration> restoreTime : List.of(Optional.of(took), Optional.<Duration>empty())) {
+      agree(test);
+      RestoreTests.Order order = backups().tests().order().orElseThrow();
+      assertThat(order.node()).isEqualTo(Given.B);
+      assertThat(refusal(test)).contains("already running on b");
+      Command end =
+          new Command.RecordRestoreTest(
+              new RestoreTests.Result(order, Given.WALL, took, restoreTime, ""));
+      agree(end);
+      assertThat(refusal(end)).contains("already ended");
+    }
+
+    RestoreTests tests = backups().tests();
+    assertThat(tests.last().orElseThrow().passed()).isFalse();
+    assertThat(tests.restoreTime()).contains(took);
+    var summary = new BackupSummary(0, List.of(), Optional.empty(), List.of());
+    assertThat(tests.isDue(summary, Given.WALL.plus(Duration.ofDays(6)))).isFalse();
+    assertThat(tests.isDue(summary, Given.WALL.plus(Duration.ofDays(7)))).isTrue();
   }
 
   @Test

@@ -45,6 +45,7 @@ public final class BackupService implements BackupAccess, AutoCloseable {
   private final RepositoryKeeper keeper;
   private final RepositoryChecker checker;
   private final CatalogWatch catalogs;
+  private final RestoreTester tester;
   private final Semaphore checking = new Semaphore(1);
   private volatile Optional<Thread> thread = Optional.empty();
   private volatile Optional<DatabaseState> state = Optional.empty();
@@ -59,6 +60,7 @@ public final class BackupService implements BackupAccess, AutoCloseable {
     this.keeper = new RepositoryKeeper(server, store);
     this.checker = new RepositoryChecker(server, store);
     this.catalogs = new CatalogWatch(server);
+    this.tester = new RestoreTester(server);
     keeper.resume();
   }
 
@@ -92,6 +94,7 @@ public final class BackupService implements BackupAccess, AutoCloseable {
     if (committed.isPresent() && tool.isPresent() && tenure.isPresent()) {
       nextCommand(backups.get(), tenure.get()).ifPresent(cluster::ask);
     }
+    tester.step(state.orElseThrow(), tool).ifPresent(cluster::ask);
     server
         .warnings()
         .set(
@@ -234,6 +237,7 @@ public final class BackupService implements BackupAccess, AutoCloseable {
   public void close() {
     thread.ifPresent(Thread::interrupt);
     run.ifPresent(BackupRun::cancel);
+    tester.cancel();
     catalogs.close();
   }
 }

@@ -13,6 +13,7 @@ import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.NodeSettings;
 import dev.regent.config.settings.local.LocalPostgres;
+import dev.regent.config.settings.local.LocalSettings;
 import dev.regent.controller.actor.CellRefused;
 import dev.regent.controller.actor.CellSetup;
 import dev.regent.controller.actor.CellSystem;
@@ -272,7 +273,7 @@ public final class Daemon implements AutoCloseable {
             settings.local().self(),
             journal,
             Path.of(settings.local().stateDirectory()),
-            machine(),
+            machine(settings.local()),
             clock::now,
             InstantSource.system(),
             new SecureRandom(),
@@ -281,12 +282,12 @@ public final class Daemon implements AutoCloseable {
   }
 
   /** Tells this machine from another (L6); the state directory counts where there is no id. */
-  private String machine() throws Refused {
+  public static String machine(LocalSettings local) throws Refused {
     try {
       Path id = Path.of("/etc/machine-id");
       return Files.exists(id)
           ? Files.readString(id).strip()
-          : Path.of(settings.local().stateDirectory()).toRealPath().toString();
+          : Path.of(local.stateDirectory()).toRealPath().toString();
     } catch (IOException e) {
       throw new Refused("cannot identify this machine: " + e.getMessage(), e);
     }

@@ -20,6 +20,7 @@ import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
+import dev.regent.protocol.restore.Restore;
 import dev.regent.protocol.state.DatabaseState;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -63,8 +64,7 @@ public final class Survivor {
             .read()
             .accepted()
             .orElseThrow(() ->
-                new Refused(
-                    "this node has no ledger; see docs/operations/disaster-recovery.md"));
+                new Refused("this node has no ledger; see docs/operations/disaster-recovery.md"));
     return new Survivor(
         new LocalServer(
             configured.settings(), configured.database(), DataLocation.of(configured.postgres())),
@@ -110,6 +110,15 @@ public final class Survivor {
     }
     if (state().members().isPresent() && state().member(name()).isEmpty()) {
       throw new Refused("this node was removed from the cluster; run the command on a member");
+    }
+    if (state()
+        .restore()
+        .filter(Restore::mayBeInPlace)
+        .map(Restore::node)
+        .equals(Optional.of(name()))) {
+      throw new Refused(
+          "a restore was replacing this node's data directory; use another data node, or regent"
+              + " setup --from-backup");
     }
     requireData();
     for (Member other : otherMembers()) {

@@ -1,6 +1,8 @@
 package dev.regent.agent.setup;
 
-import dev.regent.agent.postgres.layout.RolePasswords;
+import dev.regent.agent.process.Failure;
+import dev.regent.config.load.ConfigLoader;
+import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.NodeRole;
 import dev.regent.controller.tls.Authority;
 import dev.regent.controller.tls.MemberKey;
@@ -9,7 +11,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -32,7 +33,15 @@ public record FirstMachine(
   /** Where machines join: later commands are taken there. */
   public static final int PORT = 7481;
 
-  private static final int PASSWORD_BYTES = 24;
+  /**
+   * Checks that this machine is new, and describes its PostgreSQL.
+   *
+   * @throws SetupRefused naming what is here already
+   */
+  public SetupFiles.Server server() throws SetupRefused, IOException {
+    files.requireNew();
+    return own.server(database);
+  }
 
   /**
    * Runs until all are set up; the services are to be started then.
@@ -41,10 +50,9 @@ public record FirstMachine(
    * @param show takes the tokens, for a person alone
    * @throws SetupRefused when it comes to nothing; nothing is left of it
    */
-  public void run(InetAddress address, Consumer<List<JoinToken>> show)
+  public void run(InetAddress address, Origin origin, Consumer<List<JoinToken>> show)
       throws SetupRefused, IOException, InterruptedException {
-    files.requireNew();
-    SetupFiles.Server server = own.server(database);
+    SetupFiles.Server server = server();
     ClusterMachine self = own.describe(NodeRole.DATA, address, files.state());
     SecureRandom random = new SecureRandom();
     List<JoinToken> tokens =
@@ -60,28 +68,22 @@ public record FirstMachine(
             say)) {
       show.accept(tokens);
       ClusterDraft cell = gathering.await(new ClusterDraft(database, vip, List.of(self)));
-      var passwords = new RolePasswords(password(random), password(random), password(random));
       Authority authority = Authority.make(files.state());
       Offer offer =
           new Offer(
               database,
               SharedFileName.CLUSTER.toOffered(cell.text()),
-              Optional.of(passwords),
+              Optional.of(origin.passwords()),
               Optional.of(authority),
               false);
-      prepare(gathering.guests(), offer, server);
+      prepare(gathering.guests(), offer, server, origin);
     }
   }
 
-  private static String password(SecureRandom random) {
-    byte[] bytes = new byte[PASSWORD_BYTES];
-    random.nextBytes(bytes);
-    return Base64.getEncoder().encodeToString(bytes);
-  }
-
-  private void prepare(List<JoinConnection> guests, Offer offer, SetupFiles.Server server)
+  private void prepare(
+      List<JoinConnection> guests, Offer offer, SetupFiles.Server server, Origin origin)
       throws SetupRefused, IOException {
-    Optional<String> problem = problem(guests, offer, server);
+    Optional<String> problem = problem(guests, offer, server).or(() -> install(origin));
     if (problem.isPresent()) {
       files.undo();
       for (JoinConnection guest : guests) {
@@ -90,6 +92,16 @@ public record FirstMachine(
       throw new SetupRefused(problem.get());
     }
     guests.forEach(this::start);
+  }
+
+  private Optional<String> install(Origin origin) {
+    try {
+      // The files were loaded and examined a moment ago.
+      origin.install((LoadResult.Loaded) ConfigLoader.load(files.node().toAbsolutePath()));
+      return Optional.empty();
+    } catch (IOException failed) {
+      return Optional.of("on %s: %s".formatted(own.name(), Failure.describe(failed)));
+    }
   }
 
   private void start(JoinConnection guest) {

@@ -44,7 +44,7 @@ public record SetupFiles(Path node, Path state, Path root, List<DistributionClus
   private static final FileAttribute<?> OWN_FILE = rights("rw-------");
 
   /** What a data node's own file says of its PostgreSQL. */
-  record Server(Path programs, Path dataDirectory, long memoryBytes) {}
+  public record Server(Path programs, Path dataDirectory, long memoryBytes) {}
 
   private static FileAttribute<?> rights(String text) {
     return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(text));

@@ -62,8 +62,7 @@ class BackupSchedulerTest {
   }
 
   private static Backups newest(int day) {
-    return new Backups(PLAN, Optional.empty(), Optional.empty(), Optional.empty())
-        .with(summary(day, Optional.empty()));
+    return Backups.of(PLAN).with(summary(day, Optional.empty()));
   }
 
   private static BackupSummary summary(int day, Optional<String> missing) {

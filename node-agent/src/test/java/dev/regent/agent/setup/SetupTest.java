@@ -52,7 +52,7 @@ class SetupTest {
     first =
         begin(() -> {
           new FirstMachine(own("a"), files("a"), ORDERS, Optional.empty(), said::add)
-              .run(InetAddress.getByName(FIRST), tokens::complete);
+              .run(InetAddress.getByName(FIRST), Origin.empty(), tokens::complete);
           return true;
         });
   }
@@ -209,7 +209,7 @@ class SetupTest {
     token(NodeRole.DATA);
     FirstMachine another =
         new FirstMachine(own("c"), files("c"), ORDERS, Optional.empty(), said::add);
-    assertThatThrownBy(() -> another.run(InetAddress.getByName(FIRST), made -> {}))
+    assertThatThrownBy(() -> another.run(InetAddress.getByName(FIRST), Origin.empty(), made -> {}))
         .isInstanceOf(SetupRefused.class)
         .hasMessageContaining("cannot join at port 7481");
   }

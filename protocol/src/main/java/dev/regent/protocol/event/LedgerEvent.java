@@ -16,6 +16,7 @@ import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.RestorePoint;
 import dev.regent.protocol.RestoreProgress;
 import dev.regent.protocol.RestoreTarget;
+import dev.regent.protocol.RestoreTests;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.Session;
@@ -81,6 +82,9 @@ import java.util.SortedMap;
   @JsonSubTypes.Type(value = LedgerEvent.BackupOrdered.class, name = "backup-ordered"),
   @JsonSubTypes.Type(value = LedgerEvent.BackupEnded.class, name = "backup-ended"),
   @JsonSubTypes.Type(value = LedgerEvent.RepositoryRead.class, name = "repository-read"),
+  @JsonSubTypes.Type(value = LedgerEvent.RestoreTestsScheduled.class, name = "tests-scheduled"),
+  @JsonSubTypes.Type(value = LedgerEvent.RestoreTestOrdered.class, name = "test-ordered"),
+  @JsonSubTypes.Type(value = LedgerEvent.RestoreTestEnded.class, name = "test-ended"),
   @JsonSubTypes.Type(value = LedgerEvent.RestoreOrdered.class, name = "restore-ordered"),
   @JsonSubTypes.Type(value = LedgerEvent.RestoreReady.class, name = "restore-ready"),
   @JsonSubTypes.Type(value = LedgerEvent.RestoreAccepted.class, name = "restore-accepted"),
@@ -293,6 +297,18 @@ public sealed interface LedgerEvent {
 
   /** The primary found that the repository's backups or gaps have changed. */
   record RepositoryRead(BackupSummary summary, String by) implements OfBackups {}
+
+  /** The state of the restore tests changes. */
+  sealed interface OfRestoreTests extends OfBackups {}
+
+  /** An administrator set the time between restore tests; zero turns the schedule off. */
+  record RestoreTestsScheduled(Duration every, String by) implements OfRestoreTests {}
+
+  /** An operator or the schedule ordered a restore test, which this standby is to run. */
+  record RestoreTestOrdered(NodeId node, String by) implements OfRestoreTests {}
+
+  /** The ordered restore test passed or failed. */
+  record RestoreTestEnded(RestoreTests.Result result) implements OfRestoreTests {}
 
   /** A restore moves on (B1 to B5). */
   sealed interface OfRestore extends LedgerEvent {}

@@ -1,11 +1,11 @@
 package dev.regent.protocol.state;
 
 import dev.regent.protocol.Invariants;
+import dev.regent.protocol.RestoreTests;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.backup.BackupPlan;
 import dev.regent.protocol.backup.BackupType;
 import dev.regent.protocol.event.LedgerEvent;
-import java.util.Optional;
 
 /** How the state of the backups changes. These events change nothing else. */
 final class BackupChange {
@@ -24,6 +24,8 @@ final class BackupChange {
             yield existing(state).with(result);
           }
           case LedgerEvent.RepositoryRead(var summary, var _) -> existing(state).with(summary);
+          case LedgerEvent.OfRestoreTests test ->
+              existing(state).with(tested(existing(state).tests(), revision, test));
         });
   }
 
@@ -34,7 +36,25 @@ final class BackupChange {
         .backups()
         .filter(before -> before.plan().hasRepositoryOf(plan))
         .map(before -> before.with(plan))
-        .orElseGet(() -> new Backups(plan, Optional.of(first), Optional.empty(), Optional.empty()));
+        .orElseGet(() -> Backups.of(plan).with(first).with(untested(state)));
+  }
+
+  /** Earlier results say nothing about a new repository, but the schedule stays. */
+  private static RestoreTests untested(DatabaseState state) {
+    return state
+        .backups()
+        .map(before -> RestoreTests.STANDARD.withInterval(before.tests().every()))
+        .orElse(RestoreTests.STANDARD);
+  }
+
+  private static RestoreTests tested(
+      RestoreTests tests, Revision revision, LedgerEvent.OfRestoreTests event) {
+    return switch (event) {
+      case LedgerEvent.RestoreTestsScheduled(var every, var _) -> tests.withInterval(every);
+      case LedgerEvent.RestoreTestOrdered(var node, var _) ->
+          tests.with(new RestoreTests.Order(revision, node));
+      case LedgerEvent.RestoreTestEnded(var result) -> tests.with(result);
+    };
   }
 
   private static Backups existing(DatabaseState state) {

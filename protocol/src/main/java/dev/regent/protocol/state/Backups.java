@@ -1,6 +1,7 @@
 package dev.regent.protocol.state;
 
 import dev.regent.protocol.BackupResult;
+import dev.regent.protocol.RestoreTests;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.backup.BackupPlan;
 import dev.regent.protocol.backup.BackupSummary;
@@ -12,32 +13,48 @@ import java.util.Optional;
  *
  * @param order the backup to be taken; it names no node, so it passes to each new primary
  * @param last how the last order ended
+ * @param restoreTests if absent, the standard schedule applies
  * @param summary absent until a primary has read the repository
  */
 public record Backups(
     BackupPlan plan,
     Optional<Order> order,
     Optional<BackupResult> last,
-    Optional<BackupSummary> summary) {
+    Optional<BackupSummary> summary,
+    Optional<RestoreTests> restoreTests) {
+
+  /** The backups in a repository about which nothing is known yet. */
+  public static Backups of(BackupPlan plan) {
+    return new Backups(
+        plan, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+  }
 
   /** A backup that the entry {@code id} ordered. */
   public record Order(Revision id, BackupType type) {}
 
   public Backups with(BackupPlan next) {
-    return new Backups(next, order, last, summary);
+    return new Backups(next, order, last, summary, restoreTests);
   }
 
   public Backups with(Order next) {
-    return new Backups(plan, Optional.of(next), last, summary);
+    return new Backups(plan, Optional.of(next), last, summary, restoreTests);
   }
 
   /** The state after the order has ended. */
   public Backups with(BackupResult result) {
-    return new Backups(plan, Optional.empty(), Optional.of(result), summary);
+    return new Backups(plan, Optional.empty(), Optional.of(result), summary, restoreTests);
   }
 
   public Backups with(BackupSummary next) {
-    return new Backups(plan, order, last, Optional.of(next));
+    return new Backups(plan, order, last, Optional.of(next), restoreTests);
+  }
+
+  public Backups with(RestoreTests next) {
+    return new Backups(plan, order, last, summary, Optional.of(next));
+  }
+
+  public RestoreTests tests() {
+    return restoreTests.orElse(RestoreTests.STANDARD);
   }
 
   /** Returns whether that order is still to be carried out. */

@@ -145,6 +145,9 @@ final class MemberChange {
     Invariants.require(
         event.formation().supersedes(state.formation()), "a recovery begins a new formation (L9)");
     return state
+        .restores()
+        .map(restores -> state.with(restores.with(Optional.empty())))
+        .orElse(state)
         .with(event.formation())
         .with(new VoterSet(revision, List.of(event.voter())))
         .with(List.of(event.member()))

@@ -32,7 +32,8 @@ public record BackupsView(
     boolean archiving,
     int count,
     List<Finished> recent,
-    List<Period> periods) {
+    List<Period> periods,
+    RestoreTestView restoreTest) {
 
   /** The backup that is ordered and has not ended. */
   public record Running(String operation, String type) {}
@@ -70,7 +71,8 @@ public record BackupsView(
             .flatMap(known -> known.recent().stream())
             .map(one -> new Finished(word(one.type()), one.at().toString()))
             .toList(),
-        summary.stream().flatMap(known -> known.periods().stream()).map(Period::of).toList());
+        summary.stream().flatMap(known -> known.periods().stream()).map(Period::of).toList(),
+        RestoreTestView.of(backups.tests()));
   }
 
   /** A type as the API writes it. */
@@ -102,6 +104,6 @@ public record BackupsView(
                         ("the archive lacks the WAL segment %s, so the time from %s to the next"
                                 + " backup cannot be restored; see regent backup list")
                             .formatted(segment, period.until())));
-    return Stream.concat(failure, gaps);
+    return Stream.concat(Stream.concat(failure, gaps), restoreTest.problem().stream());
   }
 }

@@ -46,7 +46,19 @@ final class BackupMetrics {
               view ->
                   flag(
                       view.archiving()
-                          && newest(view).filter(one -> one.missing().isEmpty()).isPresent())));
+                          && newest(view).filter(one -> one.missing().isEmpty()).isPresent())),
+          new Gauge(
+              "regent_restore_test_failed",
+              "1 if the last restore test failed.",
+              view -> view.restoreTest().last().flatMap(last -> flag(!last.passed()))),
+          new Gauge(
+              "regent_restore_test_timestamp_seconds",
+              "When the last restore test ended.",
+              view -> view.restoreTest().last().map(last -> seconds(last.at()))),
+          new Gauge(
+              "regent_restore_test_restore_seconds",
+              "How long the restore took in the last test that passed.",
+              view -> view.restoreTest().restoreMs().map(millis -> Math.ceilDiv(millis, 1000))));
 
   private BackupMetrics() {}
 

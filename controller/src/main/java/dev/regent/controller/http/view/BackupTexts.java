@@ -6,6 +6,7 @@ import dev.regent.protocol.backup.BackupPlan;
 import dev.regent.protocol.backup.BackupSchedule;
 import dev.regent.protocol.backup.BackupSummary;
 import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.text.DurationFormat;
 
 /** The history's text for events about backups. */
 final class BackupTexts {
@@ -28,6 +29,28 @@ final class BackupTexts {
               result.error().orElse("the backup %s is complete".formatted(result.detail())));
       case LedgerEvent.RepositoryRead(var summary, var by) ->
           EventText.general("repository-read", by + " found a change", text(summary));
+      case LedgerEvent.OfRestoreTests test -> of(test);
+    };
+  }
+
+  private static EventText of(LedgerEvent.OfRestoreTests event) {
+    return switch (event) {
+      case LedgerEvent.RestoreTestsScheduled(var every, var by) ->
+          EventText.general(
+              "restore-tests-scheduled",
+              "asked by " + by,
+              "restore tests run "
+                  + (every.isZero() ? "on demand" : "every " + DelayText.of(every)));
+      case LedgerEvent.RestoreTestOrdered(var node, var by) ->
+          EventText.about(
+              "restore-test-ordered", node, "asked by " + by, node + " is to test a restore");
+      case LedgerEvent.RestoreTestEnded(var result) ->
+          EventText.about(
+              result.passed() ? "restore-test-passed" : "restore-test-failed",
+              result.order().node(),
+              "ordered at revision %s; it took %s"
+                  .formatted(result.order().id(), DurationFormat.of(result.took())),
+              result.detail());
     };
   }
 

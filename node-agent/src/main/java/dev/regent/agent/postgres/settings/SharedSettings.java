@@ -167,7 +167,8 @@ public final class SharedSettings implements PeriodicChecks.Check {
             .map(text -> text.replaceFirst(".*\n", "").replaceFirst("\n\\z", "")));
   }
 
-  static String text(ServerSettings settings) {
+  /** The file in which a data directory has these settings. */
+  public static String text(ServerSettings settings) {
     return HEAD
         + settings.parameters().entrySet().stream()
             .map(one -> one.getKey() + " = " + Quote.setting(one.getValue()) + "\n")

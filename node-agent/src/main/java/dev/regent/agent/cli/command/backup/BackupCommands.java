@@ -12,7 +12,11 @@ public final class BackupCommands {
   public static SubCommand group(Confirmation consent) {
     return new CommandGroup(
         "backup",
-        "Set up, take and list backups",
-        List.of(new BackupSetupCommand(consent), new BackupNowCommand(), new BackupListCommand()));
+        "Set up, take, list and test backups",
+        List.of(
+            new BackupSetupCommand(consent),
+            new BackupNowCommand(),
+            new BackupListCommand(),
+            new BackupTestCommand()));
   }
 }

@@ -18,6 +18,7 @@ import dev.regent.agent.setup.FirstMachine;
 import dev.regent.agent.setup.JoinToken;
 import dev.regent.agent.setup.JoiningMachine;
 import dev.regent.agent.setup.MachineService;
+import dev.regent.agent.setup.Origin;
 import dev.regent.agent.setup.OwnMachine;
 import dev.regent.agent.setup.SetupFiles;
 import dev.regent.agent.setup.SetupRefused;
@@ -35,6 +36,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** {@code regent setup}: creates a secured cluster of three machines. */
 public final class SetupCommand extends ParsedCommand {
@@ -98,7 +100,7 @@ public final class SetupCommand extends ParsedCommand {
 
                 The command exits with 1 if the setup fails, and then leaves nothing behind.
                 """,
-                List.of(
+                withBackupOptions(
                     DATABASE,
                     VIP_OPTION,
                     JOIN,
@@ -111,15 +113,21 @@ public final class SetupCommand extends ParsedCommand {
                     NodeCommand.CONFIG))
             .withExamples(
                 "regent setup --database orders --vip 10.0.0.100/24",
-                "regent setup --join 10.0.0.1"),
+                "regent setup --join 10.0.0.1",
+                "regent setup --from-backup --repository /mnt/backups --original-gone"),
         "Create a secured cluster of three machines");
     this.answers = answers;
     this.root = root;
   }
 
+  private static List<Option> withBackupOptions(Option... usual) {
+    return Stream.concat(Stream.of(usual), FromBackup.OPTIONS.stream()).toList();
+  }
+
   @Override
   protected int run(Arguments arguments, Terminal terminal) {
     try {
+      FromBackup.requireConsistent(arguments, arguments.has(JOIN.name()));
       MachineService service = new MachineService(root);
       SetupFiles files = files(arguments, terminal);
       OwnMachine own =
@@ -167,8 +175,15 @@ public final class SetupCommand extends ParsedCommand {
     Optional<String> vip = vip(arguments, terminal);
     InetAddress address = address(arguments, terminal);
     List<DistributionCluster> others = displaced(arguments, terminal);
-    new FirstMachine(own, files.displacing(others), database, vip, terminal.out()::println)
-        .run(address, tokens -> show(address, tokens, terminal));
+    var machine =
+        new FirstMachine(own, files.displacing(others), database, vip, terminal.out()::println);
+    FromBackup.Gather gather =
+        origin -> machine.run(address, origin, tokens -> show(address, tokens, terminal));
+    if (arguments.has(FromBackup.FLAG.name())) {
+      new FromBackup(answers, terminal).run(machine, arguments, gather);
+    } else {
+      gather.run(Origin.empty());
+    }
   }
 
   private DatabaseName database(Arguments arguments, Terminal terminal) throws Prompt.Missing {

@@ -2,6 +2,7 @@ package dev.regent.agent.cli.command.status;
 
 import dev.regent.agent.cli.client.JsonObject;
 import dev.regent.agent.cli.terminal.Table;
+import dev.regent.agent.cli.terminal.Units;
 import java.util.Optional;
 
 /** The lines of {@code regent status} about backups. */
@@ -21,6 +22,20 @@ final class BackupFacts {
         newest(backups, "periods")
             .map(period -> "from %s to %s".formatted(period.shown("from"), end(period, backups)))
             .orElse("nothing"));
+    backups.object("restoreTest").ifPresent(tests -> table.row("  restore test", tested(tests)));
+  }
+
+  private static String tested(JsonObject tests) {
+    return tests
+            .object("last")
+            .map(last -> (last.is("passed") ? "passed " : "failed ") + last.shown("at"))
+            .orElse("none yet")
+        + tests
+            .number("restoreMs")
+            .map(Units::time)
+            .map("; a restore takes about "::concat)
+            .orElse("")
+        + tests.text("runningOn").map("; running on "::concat).orElse("");
   }
 
   private static String end(JsonObject period, JsonObject backups) {

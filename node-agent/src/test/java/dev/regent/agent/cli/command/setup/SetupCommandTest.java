@@ -51,6 +51,18 @@ class SetupCommandTest {
   }
 
   @Test
+  void optionsForABackupAreCheckedFirst() {
+    String from = "--from-backup";
+    String place = "--repository=/mnt/backups";
+    assertRefused("--clone needs --from-backup", "", "--clone");
+    assertRefused("needs --repository", "", from, "--clone");
+    assertRefused("either --original-gone", "", from, place);
+    assertRefused("either --original-gone", "", from, place, "--clone", "--original-gone");
+    assertRefused("a time with its zone", "", from, place, "--clone", "--to=2027-01-31T14:04");
+    assertRefused("is for the first machine", "", from, "--join=127.0.0.1");
+  }
+
+  @Test
   void withoutSystemdTheServiceIsLeftToThePerson() throws IOException {
     assertThat(new MachineService(directory).restart()).isFalse();
   }

@@ -1,0 +1,65 @@
+package dev.regent.controller.role;
+
+import dev.regent.controller.role.CommandRules.Verdict;
+import dev.regent.controller.role.view.RoleView;
+import dev.regent.protocol.Command;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.RestoreTests;
+import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.message.CommandResult.Kind;
+import dev.regent.protocol.state.Backups;
+import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.state.Phase;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** Decides commands about restore tests, for a cluster that has backups. */
+final class RestoreTestRules {
+  private RestoreTestRules() {}
+
+  static Verdict decide(RoleView view, Backups backups, Command.OfRestoreTests command) {
+    return switch (command) {
+      case Command.StartRestoreTest(var by) -> start(view, backups, by);
+      case Command.ScheduleRestoreTests(var every, var by) ->
+          ScheduleRules.whenSettled(view, new LedgerEvent.RestoreTestsScheduled(every, by));
+      case Command.RecordRestoreTest(var result) ->
+          backups.tests().order().equals(Optional.of(result.order()))
+              ? ScheduleRules.whenSettled(view, new LedgerEvent.RestoreTestEnded(result))
+              : CommandRules.refuse(Kind.CONFLICT, "that restore test has already ended");
+    };
+  }
+
+  /** A new order replaces one whose node has failed or has become the primary. */
+  private static Verdict start(RoleView view, Backups backups, String by) {
+    if (!(view.state().phase() instanceof Phase.Primary)) {
+      return CommandRules.conflict(view, "a restore test needs a serving primary");
+    }
+    if (backups.last().isEmpty() && backups.summary().filter(it -> it.count() > 0).isEmpty()) {
+      return CommandRules.refuse(Kind.CONFLICT, "the first backup has not finished yet");
+    }
+    List<NodeId> standbys = standbys(view);
+    Optional<NodeId> running =
+        backups.tests().order().map(RestoreTests.Order::node).filter(standbys::contains);
+    if (running.isPresent()) {
+      return CommandRules.refuse(
+          Kind.CONFLICT, "a restore test is already running on " + running.get());
+    }
+    // A standby that commits wait for is the last choice, because the test loads its disk.
+    return standbys.stream()
+        .min(Comparator.comparing(view.state().sync()::contains))
+        .<Verdict>map(node -> new Verdict.Do(new LedgerEvent.RestoreTestOrdered(node, by)))
+        .orElseGet(() ->
+            CommandRules.refuse(
+                Kind.UNFIT, "a restore test needs a running standby; see regent status"));
+  }
+
+  private static List<NodeId> standbys(RoleView view) {
+    DatabaseState state = view.state();
+    return view.dataNodes().stream()
+        .filter(node -> !state.isLastPromoted(node) && !state.isLeaving(node))
+        .filter(node -> !state.tags(node).maintenance())
+        .filter(node -> view.fresh(node).filter(Candidates::isFit).isPresent())
+        .toList();
+  }
+}

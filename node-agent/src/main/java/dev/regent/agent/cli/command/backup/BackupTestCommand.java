@@ -1,0 +1,126 @@
+package dev.regent.agent.cli.command.backup;
+
+import dev.regent.agent.cli.client.ApiRevision;
+import dev.regent.agent.cli.client.ClusterClient;
+import dev.regent.agent.cli.client.DatabaseSelection;
+import dev.regent.agent.cli.client.JsonBuilder;
+import dev.regent.agent.cli.client.JsonObject;
+import dev.regent.agent.cli.command.DatabaseCommand;
+import dev.regent.agent.cli.command.change.ChangeDefinition;
+import dev.regent.agent.cli.command.change.CommandCall;
+import dev.regent.agent.cli.command.change.CompletionWaiter;
+import dev.regent.agent.cli.command.change.OutcomeReporter;
+import dev.regent.agent.cli.command.change.OutcomeReporter.End;
+import dev.regent.agent.cli.syntax.Arguments;
+import dev.regent.agent.cli.syntax.CommonOptions;
+import dev.regent.agent.cli.syntax.Option;
+import dev.regent.agent.cli.syntax.Syntax;
+import dev.regent.agent.cli.terminal.Units;
+import dev.regent.controller.http.view.text.DelayText;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+
+/** {@code regent backup test}. */
+final class BackupTestCommand extends DatabaseCommand {
+  private static final String NEVER = "never";
+  private static final Duration SILENCE_LIMIT = Duration.ofMinutes(1);
+  private static final Option EVERY =
+      Option.value(
+          "--every",
+          "TIME",
+          "Set the time between scheduled tests, such as 1d, or never, instead of running one. The"
+              + " default is 7d.");
+  private static final Option NO_WAIT =
+      Option.flag("--no-wait", "Return as soon as the test is ordered.");
+
+  BackupTestCommand() {
+    super(
+        new Syntax(
+                "backup test",
+                """
+                Restore the newest backup and all later WAL into a temporary directory on a standby,
+                and check it with pg_amcheck. The standby needs free space for a second copy of the
+                database. The command exits with 1 if the test fails.
+                """,
+                CommonOptions.with(EVERY, NO_WAIT, ChangeDefinition.DRY_RUN))
+            .withExamples("regent backup test", "regent backup test --every 1d"),
+        "");
+  }
+
+  @Override
+  protected String problem(Arguments arguments) {
+    return arguments
+        .value(EVERY.name())
+        .filter(time -> !time.equals(NEVER) && DelayText.parse(time).isEmpty())
+        .map("--every must be a time such as 12h or 7d, or never, got: "::concat)
+        .orElse("");
+  }
+
+  @Override
+  protected int run(Request request, DatabaseSelection.Made.One database) {
+    JsonBuilder body =
+        new JsonBuilder()
+            .flag("dryRun", request.arguments().has(ChangeDefinition.DRY_RUN.name()))
+            .text("by", request.terminal().person());
+    Optional<String> every = request.arguments().value(EVERY.name());
+    every.ifPresent(time -> body.text("every", time.equals(NEVER) ? "0" : time));
+    OutcomeReporter outcome = new OutcomeReporter(name(), database.name(), request);
+    return new CommandCall(outcome, database.path() + "/restore-test", body.end())
+        .give(revision -> {
+          if (every.isPresent()) {
+            return outcome.end(End.DONE, "stored at revision " + revision);
+          }
+          return request.arguments().has(NO_WAIT.name())
+              ? outcome.end(End.ACCEPTED, "accepted at revision " + revision)
+              : await(outcome, database.path(), revision);
+        });
+  }
+
+  private static int await(OutcomeReporter outcome, String path, ApiRevision ordered) {
+    LongSupplier clock = outcome.request().terminal().nanoTime();
+    long heardAt = clock.getAsLong();
+    Optional<String> told = Optional.empty();
+    while (clock.getAsLong() - heardAt < SILENCE_LIMIT.toNanos() && CompletionWaiter.pause()) {
+      Optional<JsonObject> tests = tests(outcome.request().nodes(), path, ordered);
+      if (tests.isEmpty()) {
+        continue;
+      }
+      heardAt = clock.getAsLong();
+      Optional<JsonObject> ended =
+          tests
+              .get()
+              .object("last")
+              .filter(last -> ApiRevision.parse(last.shown("operation")).isAtLeast(ordered));
+      if (ended.isPresent()) {
+        return report(outcome, ended.get(), tests.get());
+      }
+      if (!tests.get().text("runningOn").equals(told)) {
+        told = tests.get().text("runningOn");
+        told.ifPresent(node -> outcome.step("restore-test", node + " is restoring the backup"));
+      }
+    }
+    return outcome.end(
+        End.UNKNOWN, "the test is ordered, but no majority answers; see regent status later");
+  }
+
+  private static Optional<JsonObject> tests(ClusterClient nodes, String path, ApiRevision ordered) {
+    return nodes
+        .read(path)
+        .filter(ClusterClient.Read::quorum)
+        .map(ClusterClient.Read::json)
+        .filter(status -> ApiRevision.of(status).isAtLeast(ordered))
+        .flatMap(status -> status.object("backups"))
+        .flatMap(backups -> backups.object("restoreTest"));
+  }
+
+  private static int report(OutcomeReporter outcome, JsonObject ended, JsonObject tests) {
+    return ended.is("passed")
+        ? outcome.end(
+            End.DONE,
+            "%s; the restore took %s"
+                .formatted(
+                    ended.shown("detail"), Units.time(tests.number("restoreMs").orElseThrow())))
+        : outcome.end(End.FAILED, ended.shown("detail"));
+  }
+}

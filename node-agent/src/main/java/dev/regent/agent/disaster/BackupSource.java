@@ -1,0 +1,13 @@
+package dev.regent.agent.disaster;
+
+import dev.regent.agent.postgres.backup.Repository;
+import dev.regent.protocol.RestoreTarget;
+
+/**
+ * The backup that a new cluster is built from.
+ *
+ * @param isClone whether the original cluster lives on, and must not be affected
+ * @param by the operator, for the history
+ */
+public record BackupSource(
+    Repository repository, RestoreTarget target, boolean isClone, String by) {}

@@ -1,0 +1,255 @@
+package dev.regent.agent.disaster;
+
+import dev.regent.agent.daemon.Daemon;
+import dev.regent.agent.daemon.Refused;
+import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.postgres.backup.BackupFailed;
+import dev.regent.agent.postgres.backup.ClusterRecord;
+import dev.regent.agent.postgres.backup.PgBackRest;
+import dev.regent.agent.postgres.backup.Repository;
+import dev.regent.agent.postgres.backup.RepositoryStore;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.layout.Layout;
+import dev.regent.agent.postgres.layout.PgBouncerAccess;
+import dev.regent.agent.postgres.layout.PostgresSettings;
+import dev.regent.agent.postgres.layout.RelocatedDirectories;
+import dev.regent.agent.postgres.layout.RolePasswords;
+import dev.regent.agent.postgres.layout.Versions;
+import dev.regent.agent.postgres.restore.RestoredCopy;
+import dev.regent.agent.postgres.server.DataDirectory;
+import dev.regent.agent.postgres.server.ProgramVersion;
+import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.postgres.server.SettingsFiles;
+import dev.regent.agent.postgres.settings.SharedSettings;
+import dev.regent.agent.process.TraversableDirectories;
+import dev.regent.agent.setup.FirstMachine;
+import dev.regent.agent.setup.Origin;
+import dev.regent.agent.setup.SetupFiles;
+import dev.regent.agent.setup.SetupRefused;
+import dev.regent.agent.sql.Sql;
+import dev.regent.config.load.LoadResult;
+import dev.regent.config.settings.DatabaseSettings;
+import dev.regent.config.settings.local.LocalSettings;
+import dev.regent.config.settings.timing.Profile;
+import dev.regent.controller.journal.JournalRefused;
+import dev.regent.controller.journal.StoredReplica;
+import dev.regent.controller.ledger.Genesis;
+import dev.regent.controller.ledger.SoleVoter;
+import dev.regent.protocol.Endpoint;
+import dev.regent.protocol.Incarnation;
+import dev.regent.protocol.ProtectionMode;
+import dev.regent.protocol.RestorePoint;
+import dev.regent.protocol.Revision;
+import dev.regent.protocol.ServerSettings;
+import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.Voter;
+import dev.regent.protocol.backup.BackupPlan;
+import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.journal.Entry;
+import dev.regent.protocol.journal.JournalEvent;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The database of a new cluster, restored from a repository beside the first machine's data
+ * directory. Nothing here writes to the repository.
+ *
+ * <p>One platform thread must use an instance from beginning to end. Closing it deletes a database
+ * that was not installed.
+ */
+public final class RestoredOrigin implements Origin, AutoCloseable {
+  private static final String NAME = "from_backup";
+
+  /** They would make the new cluster use the archive behind Regent's back. */
+  private static final List<String> ARCHIVE_PROGRAMS =
+      List.of("archive_command", "archive_library", "archive_cleanup_command", "restore_command");
+
+  private static final String ARCHIVE_MODE = "archive_mode";
+  private static final int FIRST_WITH_ARCHIVE_LIBRARY = 15;
+
+  private final BackupSource source;
+  private final ServerContext place;
+  private final PgBackRest tool;
+  private final RestoredCopy copy;
+  private Optional<ClusterRecord> record = Optional.empty();
+  private boolean isRestored;
+
+  /** Prepares a restore for the first machine, without contacting the repository yet. */
+  public RestoredOrigin(FirstMachine machine, BackupSource source)
+      throws SetupRefused, BackupFailed, IOException {
+    PostgresSettings settings = settings(machine);
+    this.source = source;
+    this.place = ServerContext.withoutGuard(settings);
+    this.tool = PgBackRest.beside(settings, source.repository(), NAME);
+    this.copy = RestoredCopy.beside(place, NAME, tool);
+  }
+
+  /** The cluster has no configuration yet. A temporary run directory keeps socket paths short. */
+  private static PostgresSettings settings(FirstMachine machine) throws SetupRefused, IOException {
+    SetupFiles.Server server = machine.server();
+    Path data = server.dataDirectory().toAbsolutePath();
+    boolean isVolume = RelocatedDirectories.isMountPoint(PostgresFiles.of("postgres", data), data);
+    Path run = Path.of("/tmp/regent-setup-%x".formatted(new SecureRandom().nextLong()));
+    return new PostgresSettings(
+        machine.database(),
+        machine.own().name(),
+        new Endpoint("127.0.0.1", 5432),
+        List.of(),
+        server.programs().toAbsolutePath(),
+        isVolume ? data.resolve(machine.database().name()) : data,
+        run,
+        run.resolve("postgresql.log"),
+        "postgres",
+        Origin.newPasswords(),
+        ProtectionMode.AVAILABILITY,
+        Profile.DEFAULT.lease().ttl(),
+        PgBouncerAccess.NONE,
+        Optional.empty(),
+        Map.of("listen_addresses", "127.0.0.1"),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  /** Restores the database, and ends its recovery on a timeline that the old cluster never used. */
+  public RestorePoint restore() throws BackupFailed, JobFailed, IOException {
+    tool.requireFit(ProgramVersion.majorOf(place));
+    if (tool.info().backups().isEmpty()) {
+      throw new BackupFailed(
+          "%s has no backup; check --repository and --stanza".formatted(source.repository()));
+    }
+    place.files().makeParents(place.layout().data());
+    RestorePoint point = copy.restore(source.target(), Optional.empty());
+    record = ClusterRecord.read(place.files(), copy.server().layout().data());
+    TimelineId recorded = new TimelineId(record.map(ClusterRecord::highestTimeline).orElse(0));
+    copy.promote(TimelineId.max(copy.highestArchivedTimeline(), recorded).withUnseen().next());
+    if (source.isClone()) {
+      // Without its slot's name, not even DROP SUBSCRIPTION reaches the publisher.
+      copy.sql()
+          .run(
+              List.of(Sql.of("UPDATE pg_subscription SET subenabled = false, subslotname = NULL")));
+    }
+    forgetArchiving();
+    copy.finish();
+    writeSettings();
+    isRestored = true;
+    return point;
+  }
+
+  /** Removes the old cluster's own archiving from postgresql.auto.conf and postgresql.conf. */
+  private void forgetArchiving() throws IOException {
+    Layout layout = copy.server().layout();
+    List<String> names = new ArrayList<>(ARCHIVE_PROGRAMS);
+    if (Versions.of(layout) < FIRST_WITH_ARCHIVE_LIBRARY) {
+      names.remove("archive_library");
+    }
+    names.add(ARCHIVE_MODE);
+    StringBuilder overrides = new StringBuilder();
+    for (String name : SettingsFiles.values(layout, Set.copyOf(names)).keySet()) {
+      var _ = copy.sql().rows("ALTER SYSTEM RESET ?", Sql.identifier(name));
+      overrides.append(name).append(name.equals(ARCHIVE_MODE) ? " = off" : " = ''");
+      overrides.append("  # regent setup --from-backup\n");
+    }
+    Path file = layout.data().resolve("postgresql.conf");
+    Optional<String> text = place.files().read(file);
+    if (text.isPresent()) {
+      place.files().write(file, text.get() + "\n" + overrides);
+    }
+  }
+
+  private void writeSettings() throws IOException {
+    Layout layout = copy.server().layout();
+    ServerSettings old = SharedSettings.written(layout);
+    SortedMap<String, String> parameters = new TreeMap<>(old.parameters());
+    ARCHIVE_PROGRAMS.forEach(parameters::remove);
+    parameters.remove(ARCHIVE_MODE);
+    if (continuesBackups()) {
+      parameters.put(ARCHIVE_MODE, "on");
+    }
+    var kept = new ServerSettings(Revision.NONE, parameters, old.accessRules());
+    place.files().write(layout.sharedSettings(), SharedSettings.text(kept));
+  }
+
+  /** A backup that Regent did not take has no schedule or retention to continue with. */
+  public boolean continuesBackups() {
+    return !source.isClone() && record.isPresent();
+  }
+
+  @Override
+  public RolePasswords passwords() {
+    return place.settings().secrets();
+  }
+
+  /** The other voters are added one at a time, once this node is the primary (M1). */
+  @Override
+  public void install(LoadResult.Loaded settings) throws IOException {
+    LocalSettings local = settings.local();
+    DatabaseSettings database = settings.cell().databases().getFirst();
+    try {
+      List<JournalEvent> journal =
+          SoleVoter.founding(
+              genesis(settings, database), events(settings, database), Instant.now());
+      if (continuesBackups()) {
+        Path state = Path.of(local.stateDirectory(), database.name().name());
+        TraversableDirectories.make(state);
+        new RepositoryStore(state).makeCurrent(source.repository());
+      }
+      new StoredReplica(local.journal(), database.name(), local.self()).append(_ -> journal);
+    } catch (Refused | BackupFailed | JournalRefused failed) {
+      throw new IOException(failed.getMessage(), failed);
+    }
+    DataDirectory.of(place).replaceAbsent(copy.server().layout().data());
+    var _ = copy.release();
+  }
+
+  private Entry genesis(LoadResult.Loaded settings, DatabaseSettings database) throws Refused {
+    Voter self =
+        new Voter(
+            settings.local().self(),
+            new Incarnation(new SecureRandom().nextLong()),
+            Daemon.machine(settings.local()));
+    return Genesis.of(
+        List.of(self),
+        settings.settingsHash(),
+        record.map(ClusterRecord::mode).orElse(database.mode()),
+        settings.cell().lease().ttl());
+  }
+
+  private List<LedgerEvent> events(LoadResult.Loaded settings, DatabaseSettings database)
+      throws IOException {
+    ServerSettings kept = SharedSettings.written(copy.server().layout());
+    List<LedgerEvent> events = new ArrayList<>();
+    events.add(new LedgerEvent.MembersRecorded(settings.cell().members(database)));
+    if (!kept.parameters().isEmpty()) {
+      events.add(new LedgerEvent.ParametersChanged(kept.parameters(), List.of(), source.by()));
+    }
+    if (kept.accessRules().isPresent()) {
+      events.add(new LedgerEvent.AccessRulesChanged(kept.accessRules(), source.by()));
+    }
+    if (continuesBackups()) {
+      Repository to = source.repository();
+      var plan = new BackupPlan(to.id(), to.place(), to.stanza(), record.orElseThrow().schedule());
+      events.add(new LedgerEvent.BackupsConfigured(plan, source.by()));
+    }
+    return events;
+  }
+
+  /** The log of a failed restore is kept, but not the repository's keys. */
+  @Override
+  public void close() throws BackupFailed, JobFailed, IOException {
+    tool.discard();
+    copy.discard();
+    if (isRestored || place.files().notExists(copy.server().settings().logFile())) {
+      place.files().deleteTree(place.layout().run());
+    }
+  }
+}
