@@ -77,15 +77,35 @@ class RestoreTestTest {
 
   @Test
   @Order(2)
-  void aMissingSegmentFailsTheTest() throws Exception {
+  void aMissingSegmentFailsTheTestAndFiresTheAlert() throws Exception {
     // The primary has just read the repository, so it will not close the gap with a new backup.
     cluster.regent("backup", "now").succeeded();
     cluster.run("INSERT INTO kept VALUES (3)");
     Path segment = WalSegments.archive(cluster);
-    Files.move(segment, directory.resolve("segment"));
+    Path aside = Files.move(segment, directory.resolve("segment"));
 
     assertThat(cluster.regent("backup", "test").failed())
         .contains("lacks the WAL segment " + segment.getFileName().toString().substring(0, 24));
+
+    assertThat(status()).containsPattern("problem: the restore test on [ab] failed");
+    assertAlert(true);
+    Files.move(aside, segment);
+  }
+
+  @Test
+  @Order(3)
+  void aCorruptIndexFailsTheTestUntilItIsGone() throws Exception {
+    assumeTrue(cluster.value("SHOW server_version_num").compareTo("140000") >= 0, "no pg_amcheck");
+    // The index is now said to be in descending order, which its pages are not.
+    cluster.run("UPDATE pg_index SET indoption = '3' WHERE indexrelid = 'kept_pkey'::regclass");
+
+    assertThat(cluster.regent("backup", "test").failed()).contains("pg_amcheck", "kept_pkey");
+
+    cluster.run("DROP TABLE kept");
+    assertThat(cluster.regent("backup", "test").succeeded()).contains("found no corruption");
+    assertThat(cluster.cluster().servers())
+        .noneMatch(
+            server -> Files.exists(Path.of(server.dataDirectory() + ".regent_restore_test")));
   }
 
   private String status() {
