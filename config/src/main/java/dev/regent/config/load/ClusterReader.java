@@ -1,9 +1,9 @@
 package dev.regent.config.load;
 
 import dev.regent.config.settings.AccessToken;
-import dev.regent.config.settings.CellRules;
-import dev.regent.config.settings.CellSecurity;
-import dev.regent.config.settings.CellSettings;
+import dev.regent.config.settings.ClusterRules;
+import dev.regent.config.settings.ClusterSecurity;
+import dev.regent.config.settings.ClusterSettings;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.NodeSettings;
 import dev.regent.config.settings.PostgresTls;
@@ -30,13 +30,13 @@ final class ClusterReader {
   record Draft(
       String name,
       List<NodeSettings> nodes,
-      CellRules.Clockwork clockwork,
+      ClusterRules.Clockwork clockwork,
       List<DatabaseSettings> databases,
-      Optional<CellSecurity> security) {
+      Optional<ClusterSecurity> security) {
 
     /** Only when nothing was found. */
-    CellSettings settings() {
-      return new CellSettings(
+    ClusterSettings settings() {
+      return new ClusterSettings(
           name, nodes, clockwork.lease(), clockwork.election(), databases, security);
     }
 
@@ -63,12 +63,12 @@ final class ClusterReader {
             new TimingsReader(defaults, profile, findings).read(cell),
             databases,
             cell.has("security") ? Optional.of(security(cell)) : Optional.empty());
-    findings.refuseAll(CellRules.violations(nodes, databases, draft.clockwork, draft.security));
+    findings.refuseAll(ClusterRules.violations(nodes, databases, draft.clockwork, draft.security));
     return draft;
   }
 
   /** Also a section in which nothing is written: a cell is not open by an oversight. */
-  private CellSecurity security(Section cell) {
+  private ClusterSecurity security(Section cell) {
     Section section = cell.section("security", Defaults.none(Schema.SECURITY));
     TreeMap<NodeId, KeyDigest> keys = new TreeMap<>();
     named(section, "keys", Forms.KEY, keys::put);
@@ -76,7 +76,7 @@ final class ClusterReader {
     named(section, "tokens", Forms.TOKEN, (name, token) -> tokens.put(name.name(), token));
     TreeMap<String, AccessToken> clients = new TreeMap<>();
     named(section, "clients", Forms.TOKEN, (name, client) -> clients.put(name.name(), client));
-    return new CellSecurity(
+    return new ClusterSecurity(
         keys,
         tokens,
         clients,

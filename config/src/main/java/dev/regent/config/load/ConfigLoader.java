@@ -1,7 +1,7 @@
 package dev.regent.config.load;
 
 import com.typesafe.config.ConfigObject;
-import dev.regent.config.settings.CellSettings;
+import dev.regent.config.settings.ClusterSettings;
 import dev.regent.config.settings.SettingsHash;
 import dev.regent.config.settings.local.LocalRules;
 import dev.regent.config.settings.local.LocalSettings;
@@ -63,7 +63,7 @@ public final class ConfigLoader {
     return problems.isEmpty() ? loaded(cell.settings(), local) : new LoadResult.Invalid(problems);
   }
 
-  private static LoadResult loaded(CellSettings cell, LocalSettings local) {
+  private static LoadResult loaded(ClusterSettings cell, LocalSettings local) {
     return new LoadResult.Loaded(cell, local, SettingsHash.of(cell));
   }
 }

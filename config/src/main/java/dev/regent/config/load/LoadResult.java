@@ -1,6 +1,6 @@
 package dev.regent.config.load;
 
-import dev.regent.config.settings.CellSettings;
+import dev.regent.config.settings.ClusterSettings;
 import dev.regent.config.settings.local.LocalSettings;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -12,7 +12,7 @@ public sealed interface LoadResult {
    *
    * @param settingsHash of the cell; equal on all nodes, or they do not belong together (L6)
    */
-  record Loaded(CellSettings cell, LocalSettings local, String settingsHash)
+  record Loaded(ClusterSettings cell, LocalSettings local, String settingsHash)
       implements LoadResult {}
 
   /**

@@ -1,6 +1,6 @@
 package dev.regent.config.load;
 
-import dev.regent.config.settings.CellRules;
+import dev.regent.config.settings.ClusterRules;
 import dev.regent.config.settings.check.Violation;
 import dev.regent.config.settings.timing.ElectionRules;
 import dev.regent.config.settings.timing.ElectionTimings;
@@ -24,8 +24,8 @@ final class TimingsReader {
   }
 
   /** A clockwork whose own relations do not hold is replaced by that of a profile. */
-  CellRules.Clockwork read(Section cell) {
-    return new CellRules.Clockwork(
+  ClusterRules.Clockwork read(Section cell) {
+    return new ClusterRules.Clockwork(
         lease(cell.section("lease", defaults.profile(profile, Schema.LEASE, "lease"))),
         election(cell.section("election", defaults.profile(profile, Schema.ELECTION, "election"))));
   }

@@ -14,8 +14,9 @@ import java.util.stream.Stream;
  * One primary and its standbys, as all nodes of the cell see them.
  *
  * <p><b>Invariants.</b> Lists are sorted by node, so that the order in a file means nothing. The
- * relations between the fields, and to the cell's nodes and lease, are those of {@link CellRules}:
- * a voter set that is being moved (L7) may be even for a while, one in a {@link CellSettings} not.
+ * relations between the fields, and to the cell's nodes and lease, are those of {@link
+ * ClusterRules}: a voter set that is being moved (L7) may be even for a while, one in a {@link
+ * ClusterSettings} not.
  *
  * @param voters the nodes that hold the ledger and vote; odd
  * @param confirmations the wanted k: how many standbys confirm a commit in the synchronous modes

@@ -22,13 +22,14 @@ final class SecurityRules {
 
   private SecurityRules() {}
 
-  static List<Violation> violations(List<NodeSettings> nodes, CellSecurity security) {
+  static List<Violation> violations(List<NodeSettings> nodes, ClusterSecurity security) {
     List<Violation> found = new ArrayList<>(eachNodeHasAKey(nodes, security));
     found.addAll(eachKeyOnce(security));
     return List.copyOf(found);
   }
 
-  private static List<Violation> eachNodeHasAKey(List<NodeSettings> nodes, CellSecurity security) {
+  private static List<Violation> eachNodeHasAKey(
+      List<NodeSettings> nodes, ClusterSecurity security) {
     List<Violation> found = new ArrayList<>();
     for (NodeSettings node : nodes) {
       if (security.key(node.id()).isEmpty()) {
@@ -51,7 +52,7 @@ final class SecurityRules {
     return found;
   }
 
-  private static List<Violation> eachKeyOnce(CellSecurity security) {
+  private static List<Violation> eachKeyOnce(ClusterSecurity security) {
     Map<String, NodeId> first = new TreeMap<>();
     List<Violation> found = new ArrayList<>();
     for (Map.Entry<NodeId, KeyDigest> entry : security.keys().entrySet()) {

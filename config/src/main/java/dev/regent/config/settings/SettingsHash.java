@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 /**
  * Tells whether two nodes have the same shared settings (L6).
  *
- * <p><b>Invariants.</b> It depends on the values of {@link CellSettings} only: not on the order,
+ * <p><b>Invariants.</b> It depends on the values of {@link ClusterSettings} only: not on the order,
  * format or place of a file, nor on whether a value was written or is a default.
  */
 public final class SettingsHash {
@@ -22,13 +22,13 @@ public final class SettingsHash {
   private SettingsHash() {}
 
   /** SHA-256 of the canonical text, in hexadecimal. */
-  public static String of(CellSettings cell) {
+  public static String of(ClusterSettings cell) {
     byte[] text = canonicalText(cell).getBytes(StandardCharsets.UTF_8);
     return HexFormat.of().formatHex(sha256().digest(text));
   }
 
   /** One setting per line; every value has a form that contains neither line end nor comma. */
-  static String canonicalText(CellSettings cell) {
+  static String canonicalText(ClusterSettings cell) {
     return String.join(
         "\n",
         FORM,
@@ -81,7 +81,7 @@ public final class SettingsHash {
   }
 
   /** An open cell has the text from before there was another kind. Tokens come and go. */
-  private static String text(CellSettings cell, CellSecurity security) {
+  private static String text(ClusterSettings cell, ClusterSecurity security) {
     return cell.nodes().stream()
         .map(node ->
             "\nkey %s,%s,%d".formatted(node.id(), security.keys().get(node.id()), node.httpsPort()))

@@ -32,7 +32,7 @@ final class TimingRules {
   private TimingRules() {}
 
   static List<Violation> violations(
-      CellRules.Clockwork clockwork, List<DatabaseSettings> databases) {
+      ClusterRules.Clockwork clockwork, List<DatabaseSettings> databases) {
     return Stream.concat(
             leaderIsReplacedInTime(clockwork).stream(),
             databases.stream().flatMap(database -> ofDatabase(clockwork, database)))
@@ -40,7 +40,7 @@ final class TimingRules {
   }
 
   private static Stream<Violation> ofDatabase(
-      CellRules.Clockwork clockwork, DatabaseSettings database) {
+      ClusterRules.Clockwork clockwork, DatabaseSettings database) {
     return Stream.of(
             stopEndsBeforeTheLease(clockwork.lease(), database),
             graceIsNoShorterThanABeat(clockwork.election(), database),
@@ -51,7 +51,7 @@ final class TimingRules {
         .flatMap(Optional::stream);
   }
 
-  private static Optional<Violation> leaderIsReplacedInTime(CellRules.Clockwork clockwork) {
+  private static Optional<Violation> leaderIsReplacedInTime(ClusterRules.Clockwork clockwork) {
     Duration timeout = clockwork.election().electionTimeout();
     Duration suspect = clockwork.lease().suspectTime();
     return unless(
@@ -97,7 +97,7 @@ final class TimingRules {
   }
 
   private static Optional<Violation> belowSuspectTime(
-      CellRules.Clockwork clockwork, DatabaseSettings database, String key) {
+      ClusterRules.Clockwork clockwork, DatabaseSettings database, String key) {
     Duration time =
         key.equals("standby-grace")
             ? database.timings().standbyGrace()

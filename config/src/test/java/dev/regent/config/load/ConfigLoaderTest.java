@@ -2,7 +2,7 @@ package dev.regent.config.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.config.settings.CellSettings;
+import dev.regent.config.settings.ClusterSettings;
 import dev.regent.config.settings.VipSettings;
 import dev.regent.config.settings.local.JournalSettings;
 import dev.regent.config.settings.local.LocalPostgres;
@@ -189,7 +189,7 @@ class ConfigLoaderTest {
 
   @Test
   void theRelaxedProfileOfTheReferenceIsTheOneThatSetProfileUses() {
-    CellSettings cell =
+    ClusterSettings cell =
         NodeFile.good(directory)
             .with("profile = default", "profile = relaxed")
             .with("lease { renew-interval = 500 ms }", "")

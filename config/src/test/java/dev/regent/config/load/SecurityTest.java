@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.config.settings.AccessRole;
 import dev.regent.config.settings.AccessToken;
-import dev.regent.config.settings.CellSecurity;
+import dev.regent.config.settings.ClusterSecurity;
 import dev.regent.protocol.KeyDigest;
 import dev.regent.protocol.NodeId;
 import java.nio.file.Path;
@@ -32,7 +32,7 @@ class SecurityTest {
     LoadResult.Loaded loaded = with("a = %s, b = %s, w = \"%s\"".formatted(A, B, W)).loaded();
     assertThat(loaded.cell().security())
         .contains(
-            new CellSecurity(
+            new ClusterSecurity(
                 new TreeMap<>(
                     Map.of(
                         new NodeId("a"), new KeyDigest(A),
@@ -90,7 +90,7 @@ class SecurityTest {
 
   @Test
   void aClientsCertificateIsNoToken() {
-    CellSecurity security =
+    ClusterSecurity security =
         with(ALL + " }, clients { ann = \"admin %s\"".formatted(A))
             .loaded()
             .cell()

@@ -62,8 +62,8 @@ class TimingRulesTest {
     return new RoleTimings(millis(5000), millis(400), millis(30_000), millis(first), millis(250));
   }
 
-  private static CellRules.Clockwork clockwork(int electionTimeout) {
-    return new CellRules.Clockwork(
+  private static ClusterRules.Clockwork clockwork(int electionTimeout) {
+    return new ClusterRules.Clockwork(
         Profile.DEFAULT.lease(),
         new ElectionTimings(millis(200), millis(electionTimeout), millis(150)));
   }

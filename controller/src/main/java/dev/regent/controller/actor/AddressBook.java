@@ -1,6 +1,6 @@
 package dev.regent.controller.actor;
 
-import dev.regent.config.settings.CellSettings;
+import dev.regent.config.settings.ClusterSettings;
 import dev.regent.controller.actor.voter.VoterView;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.Member;
@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 final class AddressBook {
   private final Map<NodeId, Endpoint> known = new ConcurrentHashMap<>();
 
-  AddressBook(CellSettings cell) {
+  AddressBook(ClusterSettings cell) {
     cell.nodes().forEach(node -> known.put(node.id(), node.clusterEndpoint()));
   }
 

@@ -4,7 +4,7 @@ import akka.actor.ActorRef;
 import akka.actor.ActorSelection;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
-import dev.regent.config.settings.CellSettings;
+import dev.regent.config.settings.ClusterSettings;
 import dev.regent.controller.actor.transport.EnvelopeSender;
 import dev.regent.controller.actor.transport.NodeInbox;
 import dev.regent.controller.actor.transport.Router;
@@ -36,12 +36,12 @@ final class ArteryRouter implements Router {
   private static final Duration HOLD = Duration.ofMillis(5);
 
   private final akka.actor.ActorSystem system;
-  private final CellSettings cell;
+  private final ClusterSettings cell;
   private final AddressBook addresses;
   private final Map<Endpoint, EnvelopeSender> senders = new ConcurrentHashMap<>();
   private final Set<NodeId> unknown = ConcurrentHashMap.newKeySet();
 
-  ArteryRouter(ActorSystem<?> system, CellSettings cell, AddressBook addresses) {
+  ArteryRouter(ActorSystem<?> system, ClusterSettings cell, AddressBook addresses) {
     this.system = Adapter.toClassic(system);
     this.cell = cell;
     this.addresses = addresses;

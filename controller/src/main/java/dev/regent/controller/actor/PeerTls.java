@@ -5,7 +5,7 @@ import akka.actor.setup.ActorSystemSetup;
 import akka.remote.artery.tcp.SSLEngineProvider;
 import akka.remote.artery.tcp.SSLEngineProviderSetup;
 import com.typesafe.config.Config;
-import dev.regent.config.settings.CellSettings;
+import dev.regent.config.settings.ClusterSettings;
 import dev.regent.config.settings.NodeSettings;
 import dev.regent.controller.tls.MemberTls;
 import dev.regent.protocol.Endpoint;
@@ -26,9 +26,9 @@ import scala.Option;
 final class PeerTls implements SSLEngineProvider {
   private final MemberTls tls;
   private final AddressBook addresses;
-  private final Supplier<CellSettings> latest;
+  private final Supplier<ClusterSettings> latest;
 
-  private PeerTls(MemberTls tls, Supplier<CellSettings> latest, AddressBook addresses) {
+  private PeerTls(MemberTls tls, Supplier<ClusterSettings> latest, AddressBook addresses) {
     this.tls = tls;
     this.latest = latest;
     this.addresses = addresses;
@@ -39,7 +39,7 @@ final class PeerTls implements SSLEngineProvider {
    *
    * @param config says whether it speaks TLS; one that does and has none here does not start
    */
-  static ActorSystemSetup setup(Config config, CellParts parts) {
+  static ActorSystemSetup setup(Config config, SharedParts parts) {
     ActorSystemSetup plain = ActorSystemSetup.create(BootstrapSetup.create(config));
     return parts
         .given()
@@ -66,11 +66,11 @@ final class PeerTls implements SSLEngineProvider {
   }
 
   private Optional<NodeId> listed(Endpoint called) {
-    CellSettings cell = latest.get();
+    ClusterSettings cell = latest.get();
     return cell.nodes().stream()
         .filter(node ->
             node.clusterEndpoint().equals(called)
-                || CellConfig.membershipEndpoint(cell, node).equals(called))
+                || AkkaConfig.membershipEndpoint(cell, node).equals(called))
         .map(NodeSettings::id)
         .findFirst();
   }

@@ -1,7 +1,7 @@
 package dev.regent.controller.actor;
 
 import akka.actor.Address;
-import dev.regent.config.settings.CellSettings;
+import dev.regent.config.settings.ClusterSettings;
 import dev.regent.controller.role.view.Membership;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
@@ -18,29 +18,29 @@ import java.util.function.Consumer;
  * @param listener receives the state of each member, including this node
  */
 record Peers(
-    CellSettings cell,
+    ClusterSettings cell,
     NodeId self,
     BooleanSupplier mayBegin,
     Consumer<Map<NodeId, Membership.State>> listener) {
   /** The name of the ActorSystem that is a member. */
-  static String systemName(CellSettings cell) {
+  static String systemName(ClusterSettings cell) {
     return cell.name() + "-members";
   }
 
   int quorum() {
-    return CellConfig.quorum(cell);
+    return AkkaConfig.quorum(cell);
   }
 
   List<Address> others() {
     return cell.nodes().stream()
         .filter(node -> !node.id().equals(self))
-        .map(node -> address(CellConfig.membershipEndpoint(cell, node)))
+        .map(node -> address(AkkaConfig.membershipEndpoint(cell, node)))
         .toList();
   }
 
   Optional<NodeId> node(Address address) {
     return cell.nodes().stream()
-        .filter(node -> address(CellConfig.membershipEndpoint(cell, node)).equals(address))
+        .filter(node -> address(AkkaConfig.membershipEndpoint(cell, node)).equals(address))
         .map(node -> node.id())
         .findFirst();
   }

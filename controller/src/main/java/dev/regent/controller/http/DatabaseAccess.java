@@ -3,7 +3,7 @@ package dev.regent.controller.http;
 import dev.regent.controller.actor.metrics.Milestones;
 import dev.regent.controller.actor.metrics.VoterMetrics;
 import dev.regent.controller.http.backup.BackupAccess;
-import dev.regent.controller.http.patroni.Local;
+import dev.regent.controller.http.patroni.LocalNode;
 import dev.regent.controller.journal.History;
 import dev.regent.controller.role.view.Observations;
 import dev.regent.controller.voter.VoterState;
@@ -74,7 +74,7 @@ public interface DatabaseAccess {
   MonotonicTime now();
 
   /** This node as its replica and its agent have it now; empty while the replica is down. */
-  default Optional<Local> local(DatabaseName database) {
-    return view(database).map(voter -> new Local(voter, localReport(database), now()));
+  default Optional<LocalNode> local(DatabaseName database) {
+    return view(database).map(voter -> new LocalNode(voter, localReport(database), now()));
   }
 }

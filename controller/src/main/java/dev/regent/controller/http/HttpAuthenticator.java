@@ -7,8 +7,8 @@ import akka.http.javadsl.model.headers.RawHeader;
 import akka.http.javadsl.model.headers.TlsSessionInfo;
 import dev.regent.config.settings.AccessRole;
 import dev.regent.config.settings.AccessToken;
-import dev.regent.config.settings.CellSecurity;
-import dev.regent.config.settings.CellSettings;
+import dev.regent.config.settings.ClusterSecurity;
+import dev.regent.config.settings.ClusterSettings;
 import dev.regent.config.settings.NodeRole;
 import dev.regent.controller.tls.MemberTls;
 import dev.regent.controller.voter.VoterState;
@@ -45,7 +45,7 @@ public sealed interface HttpAuthenticator {
    * @param cell of the moment: its data nodes' keys may do everything, a witness' key reads, and it
    *     has the tokens
    */
-  record Keyed(MemberTls tls, Supplier<CellSettings> cell) implements HttpAuthenticator {
+  record Keyed(MemberTls tls, Supplier<ClusterSettings> cell) implements HttpAuthenticator {
     private static final String BEARER = "bearer ";
 
     /** By the better of what is shown. */
@@ -75,18 +75,18 @@ public sealed interface HttpAuthenticator {
           .map(HttpHeader::value)
           .filter(value -> value.toLowerCase(Locale.ROOT).startsWith(BEARER))
           .map(value -> AccessToken.digest(value.substring(BEARER.length()).strip()))
-          .flatMap(digest -> listed(CellSecurity::tokens, digest, "the token of "));
+          .flatMap(digest -> listed(ClusterSecurity::tokens, digest, "the token of "));
     }
 
     private Optional<Caller> byCertificate(HttpRequest request) {
       return request
           .getHeader(TlsSessionInfo.class)
           .flatMap(info -> MemberTls.shown(info.getSession()))
-          .flatMap(key -> listed(CellSecurity::clients, key.hex(), "the certificate of "));
+          .flatMap(key -> listed(ClusterSecurity::clients, key.hex(), "the certificate of "));
     }
 
     private Optional<Caller> listed(
-        Function<CellSecurity, Map<String, AccessToken>> list, String digest, String proof) {
+        Function<ClusterSecurity, Map<String, AccessToken>> list, String digest, String proof) {
       return cell.get().security().map(list).orElse(Map.of()).entrySet().stream()
           .filter(known -> known.getValue().digest().equals(digest))
           .findFirst()

@@ -1,6 +1,6 @@
 package dev.regent.controller.http;
 
-import dev.regent.config.settings.CellSettings;
+import dev.regent.config.settings.ClusterSettings;
 import dev.regent.config.settings.NodeSettings;
 import dev.regent.config.settings.local.LocalSettings;
 import dev.regent.config.settings.local.OtherCluster;
@@ -40,7 +40,7 @@ public record HttpOptions(
   }
 
   /** Of the port for plain HTTP. */
-  public static HttpOptions of(CellSettings cell, LocalSettings local) {
+  public static HttpOptions of(ClusterSettings cell, LocalSettings local) {
     NodeSettings self = cell.node(local.self()).orElseThrow();
     HttpAuthenticator door =
         cell.security().isEmpty()
@@ -55,7 +55,7 @@ public record HttpOptions(
    * @param latest the cell of the moment, asked for each request
    */
   public static HttpOptions of(
-      CellSettings cell, LocalSettings local, MemberTls tls, Supplier<CellSettings> latest) {
+      ClusterSettings cell, LocalSettings local, MemberTls tls, Supplier<ClusterSettings> latest) {
     return usual(
         cell.node(local.self()).orElseThrow().httpsEndpoint(),
         new HttpAuthenticator.Keyed(tls, latest),
@@ -64,7 +64,7 @@ public record HttpOptions(
   }
 
   private static HttpOptions usual(
-      Endpoint listen, HttpAuthenticator door, CellSettings cell, LocalSettings local) {
+      Endpoint listen, HttpAuthenticator door, ClusterSettings cell, LocalSettings local) {
     ServedNames names = ServedNames.of(cell, local.httpNames());
     OtherCluster own = new OtherCluster(cell.name(), List.copyOf(names.nodes().values()));
     List<OtherCluster> cells =

@@ -8,7 +8,7 @@ import akka.stream.Materializer;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
 import dev.regent.controller.http.patroni.ConfigView;
-import dev.regent.controller.http.patroni.Local;
+import dev.regent.controller.http.patroni.LocalNode;
 import dev.regent.controller.http.patroni.PatroniRequests;
 import dev.regent.controller.http.patroni.PatroniRequests.Parsed;
 import dev.regent.controller.http.patroni.PatroniRequests.Verb;
@@ -52,7 +52,7 @@ final class PatroniCommands {
 
   /** Any type of body is taken: Patroni's manual gives these commands as curl sends them. */
   CompletionStage<HttpResponse> answer(
-      HttpRequest request, Verb verb, DatabaseName database, Local node) {
+      HttpRequest request, Verb verb, DatabaseName database, LocalNode node) {
     Caller caller = options.door().caller(request);
     return gate.open(
         request,
@@ -70,7 +70,7 @@ final class PatroniCommands {
   }
 
   private CompletionStage<HttpResponse> carryOut(
-      Verb verb, DatabaseName database, Local node, List<Command> commands) {
+      Verb verb, DatabaseName database, LocalNode node, List<Command> commands) {
     boolean isForLater = commands.stream().anyMatch(Command.Schedule.class::isInstance);
     String what = verb == Verb.RESTART ? "Restart" : "Switchover";
     Verb given =
@@ -110,7 +110,7 @@ final class PatroniCommands {
   }
 
   private CompletionStage<HttpResponse> answer(
-      Verb verb, DatabaseName database, Local before, CommandResult result) {
+      Verb verb, DatabaseName database, LocalNode before, CommandResult result) {
     return switch (result) {
       case CommandResult.Refused refused -> done(text(code(verb, refused), refused.message()));
       case CommandResult.Possible _ -> done(text(200, "possible"));
@@ -119,7 +119,7 @@ final class PatroniCommands {
   }
 
   private CompletionStage<HttpResponse> carriedOut(
-      Verb verb, DatabaseName database, Local before, Revision revision) {
+      Verb verb, DatabaseName database, LocalNode before, Revision revision) {
     return switch (verb) {
       case SWITCHOVER, FAILOVER -> until(database, revision, voter -> changed(verb, before, voter));
       case RESTART -> until(database, revision, PatroniCommands::restarted);
@@ -134,12 +134,13 @@ final class PatroniCommands {
               voter ->
                   Optional.of(
                       Reply.json(
-                          200, ConfigView.of(new Local(voter, before.report(), before.now())))));
+                          200,
+                          ConfigView.of(new LocalNode(voter, before.report(), before.now())))));
     };
   }
 
   /** Once somebody serves again: the new primary, or the old one after a switchover that failed. */
-  private static Optional<HttpResponse> changed(Verb verb, Local before, VoterState voter) {
+  private static Optional<HttpResponse> changed(Verb verb, LocalNode before, VoterState voter) {
     String what = verb == Verb.SWITCHOVER ? "switched" : "failed";
     return voter
         .replica()

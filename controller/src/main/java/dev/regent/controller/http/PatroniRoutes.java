@@ -13,7 +13,7 @@ import dev.regent.controller.http.patroni.ClusterView;
 import dev.regent.controller.http.patroni.ConfigView;
 import dev.regent.controller.http.patroni.Filter;
 import dev.regent.controller.http.patroni.Health;
-import dev.regent.controller.http.patroni.Local;
+import dev.regent.controller.http.patroni.LocalNode;
 import dev.regent.controller.http.patroni.PatroniHistory;
 import dev.regent.controller.http.patroni.PatroniRequests.Verb;
 import dev.regent.controller.http.patroni.PatroniView;
@@ -90,7 +90,8 @@ final class PatroniRoutes {
   }
 
   private CompletionStage<HttpResponse> ofDatabase(
-      HttpRequest request, BiFunction<DatabaseName, Local, CompletionStage<HttpResponse>> answer) {
+      HttpRequest request,
+      BiFunction<DatabaseName, LocalNode, CompletionStage<HttpResponse>> answer) {
     Optional<String> wanted = request.getUri().query().get("database");
     Optional<DatabaseName> database =
         access.databases().stream()
@@ -99,7 +100,7 @@ final class PatroniRoutes {
     if (database.isEmpty()) {
       return done(DatabaseRoutes.unknownDatabase(access, wanted.orElse("at all")));
     }
-    Optional<Local> node = access.local(database.get());
+    Optional<LocalNode> node = access.local(database.get());
     if (node.isEmpty()) {
       return done(DatabaseRoutes.down(access, database.get()));
     }
@@ -107,7 +108,7 @@ final class PatroniRoutes {
   }
 
   private CompletionStage<HttpResponse> information(
-      String path, DatabaseName database, Local node) {
+      String path, DatabaseName database, LocalNode node) {
     return switch (path) {
       case "cluster" -> done(cluster(node));
       case "config" -> done(Reply.json(200, ConfigView.of(node)));
@@ -116,7 +117,7 @@ final class PatroniRoutes {
   }
 
   private HttpResponse health(
-      Probe probe, Map<String, String> query, DatabaseName database, Local node) {
+      Probe probe, Map<String, String> query, DatabaseName database, LocalNode node) {
     return switch (Filter.parse(query)) {
       case Filter.Parsed.Bad bad -> Reply.error(400, "invalid", bad.message());
       case Filter.Parsed.Good good ->
@@ -127,14 +128,14 @@ final class PatroniRoutes {
     };
   }
 
-  private HttpResponse cluster(Local node) {
+  private HttpResponse cluster(LocalNode node) {
     return Reply.json(
         200,
         ClusterView.of(
             StatusViews.of(node.voter(), node.now()), options.names().nodes(node.voter())));
   }
 
-  private CompletionStage<HttpResponse> history(DatabaseName database, Local node) {
+  private CompletionStage<HttpResponse> history(DatabaseName database, LocalNode node) {
     Revision newest = node.voter().replica().acceptedRevision();
     return history.query(
         database,
@@ -146,7 +147,7 @@ final class PatroniRoutes {
 
   /** Anyone may ask for metrics, so they come from memory and never from the journal. */
   private HttpResponse metrics() {
-    List<Local> nodes =
+    List<LocalNode> nodes =
         access.databases().stream().flatMap(database -> access.local(database).stream()).toList();
     return Reply.text(PROMETHEUS, Metrics.of(nodes, memory, options.version(), access::measures));
   }

@@ -1,6 +1,6 @@
 package dev.regent.controller.http;
 
-import dev.regent.config.settings.CellSettings;
+import dev.regent.config.settings.ClusterSettings;
 import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.config.settings.NodeSettings;
 import dev.regent.controller.voter.VoterState;
@@ -36,7 +36,7 @@ public record ServedNames(
     Predicate<String> resolved) {
 
   /** Those of a cell, and others. */
-  static ServedNames of(CellSettings cell, Collection<String> others) {
+  static ServedNames of(ClusterSettings cell, Collection<String> others) {
     Map<NodeId, Endpoint> nodes = new TreeMap<>();
     cell.nodes().forEach(node -> nodes.put(node.id(), node.httpEndpoint()));
     Stream<String> servers =

@@ -23,7 +23,7 @@ public final class LeaderPlacement {
    */
   public static Optional<RoleDecision> decide(RoleView view, List<NodeId> order) {
     return replaceVoter(view)
-        .or(() -> MemberUpkeep.decide(view))
+        .or(() -> MemberChangeDecision.decide(view))
         .or(() -> outOfTouch(view))
         .or(() -> preferWitness(view, order));
   }

@@ -18,7 +18,7 @@ public final class WireFormat {
 
   /** The manifest to keep beside the bytes of {@code value}. */
   public static String manifest(Object value) {
-    return shape(value).manifest(FormatNeeds.format(value));
+    return shape(value).manifest(RequiredFormat.format(value));
   }
 
   /** The bytes of {@code value}. */

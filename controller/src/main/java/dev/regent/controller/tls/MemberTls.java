@@ -1,6 +1,6 @@
 package dev.regent.controller.tls;
 
-import dev.regent.config.settings.CellSecurity;
+import dev.regent.config.settings.ClusterSecurity;
 import dev.regent.protocol.KeyDigest;
 import dev.regent.protocol.NodeId;
 import java.io.IOException;
@@ -34,7 +34,7 @@ public final class MemberTls {
 
   private final Refusals refusals;
   private final NodeId self;
-  private final Supplier<CellSecurity> security;
+  private final Supplier<ClusterSecurity> security;
   private final SSLContext called;
   private final MemberKey own;
   private volatile SSLContext https;
@@ -42,7 +42,7 @@ public final class MemberTls {
   private final Map<NodeId, SSLContext> calling = new ConcurrentHashMap<>();
 
   private MemberTls(
-      NodeId self, MemberKey own, Supplier<CellSecurity> security, Refusals refusals) {
+      NodeId self, MemberKey own, Supplier<ClusterSecurity> security, Refusals refusals) {
     this.refusals = refusals;
     this.self = self;
     this.security = security;
@@ -73,7 +73,7 @@ public final class MemberTls {
    *     nodes expect of this one
    */
   public static MemberTls of(
-      NodeId self, MemberKey own, Supplier<CellSecurity> security, Refusals refusals)
+      NodeId self, MemberKey own, Supplier<ClusterSecurity> security, Refusals refusals)
       throws IOException {
     Optional<KeyDigest> expected = security.get().key(self);
     if (!expected.equals(Optional.of(own.digest()))) {

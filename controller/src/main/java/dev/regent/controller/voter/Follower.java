@@ -103,7 +103,7 @@ final class Follower {
     Duration ttl = turn.replica().ttl(lease.ttl());
     turn.become(LeaseSlot.afterRestart(turn.now(), ttl));
     turn.become(
-        new Watch(
+        new RenewalTracker(
             turn.watch().token(),
             turn.now(),
             turn.now().plus(ttl).plus(lease.suspectTime()),

@@ -39,6 +39,6 @@ final class LeaseControl {
         from,
         new Message.ReleaseAck(
             release.token(), release.session(), release.round(), turn.replica().signature()));
-    Clockwork.tellLeader(turn);
+    Timeouts.tellLeader(turn);
   }
 }

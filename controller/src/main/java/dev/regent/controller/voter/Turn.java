@@ -5,7 +5,7 @@ import dev.regent.controller.ledger.Leadership;
 import dev.regent.controller.ledger.Replica;
 import dev.regent.controller.role.view.LeaderMemory;
 import dev.regent.controller.role.view.Observations;
-import dev.regent.controller.role.view.Upkeep;
+import dev.regent.controller.role.view.VoterStatus;
 import dev.regent.protocol.Milestone;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
@@ -38,7 +38,7 @@ final class Turn {
   private Term highestTerm;
   private Leadership leadership;
   private LeaseSlot slot;
-  private Watch watch;
+  private RenewalTracker watch;
   private Observations observations;
   private List<VoterState.Ask> asks;
   private Optional<VoterState.Exchange> formation;
@@ -114,7 +114,7 @@ final class Turn {
     return slot;
   }
 
-  Watch watch() {
+  RenewalTracker watch() {
     return watch;
   }
 
@@ -146,7 +146,7 @@ final class Turn {
     slot = next;
   }
 
-  void become(Watch next) {
+  void become(RenewalTracker next) {
     watch = next;
   }
 
@@ -228,11 +228,11 @@ final class Turn {
     effects.add(effect);
   }
 
-  Upkeep upkeep() {
+  VoterStatus upkeep() {
     return observations.upkeep();
   }
 
-  void keep(Upkeep next) {
+  void keep(VoterStatus next) {
     observations = observations.with(next);
   }
 

@@ -42,7 +42,7 @@ public final class VoterRules {
             now.plus(timeout).plus(stagger),
             MonotonicTime.ZERO),
         recovered.isFormed() ? LeaseSlot.afterRestart(now, ttl) : new LeaseSlot.Empty(),
-        new Watch(
+        new RenewalTracker(
             recovered.state().flatMap(state -> state.phase().leasable()),
             now,
             recovered.isFormed() ? now.plus(ttl).plus(setup.lease().suspectTime()) : now,
@@ -61,7 +61,7 @@ public final class VoterRules {
     switch (input) {
       case VoterInput.Recovered recovered -> Recovery.begin(turn, recovered);
       case VoterInput.Received received -> received(turn, received.envelope());
-      case VoterInput.Wake wake -> Clockwork.wake(turn);
+      case VoterInput.Wake wake -> Timeouts.wake(turn);
       case VoterInput.Asked asked ->
           OperatorCommands.asked(
               turn, VoterState.Ask.of(turn.setup().self(), asked.id(), asked.command()));
@@ -77,7 +77,7 @@ public final class VoterRules {
 
   /** Returns when the voter next needs a {@link VoterInput.Wake}, if no other input comes first. */
   public static MonotonicTime nextWake(VoterState state) {
-    return Clockwork.nextWake(state);
+    return Timeouts.nextWake(state);
   }
 
   private static void received(Turn turn, Envelope envelope) {

@@ -36,7 +36,7 @@ public record VoterState(
     Term highestTerm,
     Leadership leadership,
     LeaseSlot slot,
-    Watch watch,
+    RenewalTracker watch,
     Observations observations,
     List<Ask> asks,
     Optional<Exchange> formation,

@@ -1,7 +1,7 @@
 package dev.regent.controller.actor;
 
-import dev.regent.config.settings.CellSecurity;
-import dev.regent.config.settings.CellSettings;
+import dev.regent.config.settings.ClusterSecurity;
+import dev.regent.config.settings.ClusterSettings;
 import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.NodeRole;
@@ -27,13 +27,13 @@ public final class Cells {
   private Cells() {}
 
   /** An open cell. */
-  static CellSettings three() {
+  static ClusterSettings three() {
     return three(Optional.empty());
   }
 
-  static CellSettings three(Optional<CellSecurity> security) {
+  static ClusterSettings three(Optional<ClusterSecurity> security) {
     List<Integer> ports = List.of(TestPorts.free(), TestPorts.free(), TestPorts.free());
-    return new CellSettings(
+    return new ClusterSettings(
         "test",
         List.of(
             node(A, NodeRole.DATA, "127.0.77.1", ports),

@@ -2,7 +2,7 @@ package dev.regent.controller.actor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.config.settings.CellSettings;
+import dev.regent.config.settings.ClusterSettings;
 import dev.regent.config.settings.local.JournalSettings;
 import dev.regent.controller.journal.Journal;
 import dev.regent.controller.role.view.Membership;
@@ -29,22 +29,22 @@ final class LocalNodes implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(90);
 
   private final Path directory;
-  private final CellSettings cell;
-  private final Supplier<CellSettings> latest;
+  private final ClusterSettings cell;
+  private final Supplier<ClusterSettings> latest;
   private final Function<NodeId, Optional<MemberTls>> tls;
   private final Map<NodeId, Running> running = new TreeMap<>();
 
-  private record Running(CellSystem system, Journal journal) {}
+  private record Running(ClusterSystem system, Journal journal) {}
 
-  LocalNodes(Path directory, CellSettings cell, Function<NodeId, Optional<MemberTls>> tls) {
+  LocalNodes(Path directory, ClusterSettings cell, Function<NodeId, Optional<MemberTls>> tls) {
     this(directory, cell, () -> cell, tls);
   }
 
   /** Of nodes that look at their files again while they run. */
   LocalNodes(
       Path directory,
-      CellSettings cell,
-      Supplier<CellSettings> latest,
+      ClusterSettings cell,
+      Supplier<ClusterSettings> latest,
       Function<NodeId, Optional<MemberTls>> tls) {
     this.directory = directory;
     this.cell = cell;
@@ -60,13 +60,13 @@ final class LocalNodes implements AutoCloseable {
   void start(NodeId node) {
     Path file = directory.resolve(node.name()).resolve("ledger.sqlite");
     Journal journal = Journal.open(new JournalSettings.Sqlite(file.toString()));
-    CellSystem system = CellSystem.start(setup(node, journal));
+    ClusterSystem system = ClusterSystem.start(setup(node, journal));
     system.join();
     running.put(node, new Running(system, journal));
   }
 
-  CellSetup setup(NodeId node, Journal journal) {
-    return new CellSetup(
+  ClusterSetup setup(NodeId node, Journal journal) {
+    return new ClusterSetup(
         cell,
         node,
         journal,
@@ -90,7 +90,7 @@ final class LocalNodes implements AutoCloseable {
     return running.keySet().iterator().next();
   }
 
-  CellSystem system(NodeId node) {
+  ClusterSystem system(NodeId node) {
     return Objects.requireNonNull(running.get(node)).system;
   }
 

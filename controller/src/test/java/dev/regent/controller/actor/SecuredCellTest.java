@@ -3,12 +3,12 @@ package dev.regent.controller.actor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.regent.config.settings.CellSecurity;
-import dev.regent.config.settings.CellSettings;
+import dev.regent.config.settings.ClusterSecurity;
+import dev.regent.config.settings.ClusterSettings;
 import dev.regent.controller.tls.KeyMaker;
 import dev.regent.controller.tls.MemberKey;
 import dev.regent.controller.tls.MemberTls;
-import dev.regent.controller.tls.Strangers;
+import dev.regent.controller.tls.RefusedKeyLog;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.KeyDigest;
 import dev.regent.protocol.NodeId;
@@ -43,9 +43,9 @@ class SecuredCellTest {
 
   @TempDir Path directory;
   private final Map<NodeId, MemberKey> keys = new TreeMap<>();
-  private final AtomicReference<CellSettings> latest = new AtomicReference<>();
+  private final AtomicReference<ClusterSettings> latest = new AtomicReference<>();
   private final Set<KeyDigest> refused = ConcurrentHashMap.newKeySet();
-  private CellSettings cell;
+  private ClusterSettings cell;
   private LocalNodes nodes;
 
   @BeforeEach
@@ -55,7 +55,7 @@ class SecuredCellTest {
       keys.put(node, make(node));
       digests.put(node, key(node).digest());
     }
-    cell = Cells.three(Optional.of(new CellSecurity(digests, new TreeMap<>())));
+    cell = Cells.three(Optional.of(new ClusterSecurity(digests, new TreeMap<>())));
     nodes = new LocalNodes(directory, cell, latest::get, node -> Optional.of(tls(node)));
     latest.set(cell);
   }
@@ -82,7 +82,7 @@ class SecuredCellTest {
   private MemberTls tls(NodeId node) {
     try {
       // Each knows itself, whatever the others know of it.
-      Supplier<CellSecurity> security =
+      Supplier<ClusterSecurity> security =
           () -> (node.equals(Cells.W) ? cell : latest.get()).security().orElseThrow();
       MemberTls tls = MemberTls.of(node, key(node), security, (who, shown) -> refused.add(shown));
       tls.rehearse();
@@ -111,15 +111,15 @@ class SecuredCellTest {
     nodes.stop(Cells.W);
     TreeMap<NodeId, KeyDigest> others = new TreeMap<>(cell.security().orElseThrow().keys());
     others.put(Cells.W, make(Cells.W).digest());
-    latest.set(secured(new CellSecurity(others, new TreeMap<>())));
+    latest.set(secured(new ClusterSecurity(others, new TreeMap<>())));
     nodes.start(Cells.W);
     LocalNodes.await(() -> refused.contains(key(Cells.W).digest()));
     latest.set(cell);
     LocalNodes.await(() -> nodes.leader().isPresent());
   }
 
-  private CellSettings secured(CellSecurity security) {
-    return new CellSettings(
+  private ClusterSettings secured(ClusterSecurity security) {
+    return new ClusterSettings(
         cell.name(),
         cell.nodes(),
         cell.lease(),
@@ -131,7 +131,7 @@ class SecuredCellTest {
   @Test
   void neitherPlainWordsNorAForeignKeyGetAnAnswer() throws Exception {
     nodes.start(Cells.A);
-    for (int port : CellConfig.peerPorts(cell)) {
+    for (int port : AkkaConfig.peerPorts(cell)) {
       Endpoint door = new Endpoint(cell.node(Cells.A).orElseThrow().host(), port);
       LocalNodes.await(() -> isListening(door));
       try (Socket plain = connect(door)) {
@@ -174,7 +174,7 @@ class SecuredCellTest {
 
     TreeMap<NodeId, KeyDigest> others = new TreeMap<>(cell.security().orElseThrow().keys());
     others.put(Cells.W, new KeyDigest("0".repeat(64)));
-    latest.set(secured(new CellSecurity(others, new TreeMap<>())));
+    latest.set(secured(new ClusterSecurity(others, new TreeMap<>())));
 
     assertThatThrownBy(() -> shake(door, remembering, PATIENCE_MILLIS))
         .isInstanceOf(IOException.class);
@@ -185,8 +185,8 @@ class SecuredCellTest {
     MemberKey key = make(node);
     TreeMap<NodeId, KeyDigest> known = new TreeMap<>(cell.security().orElseThrow().keys());
     known.put(node, key.digest());
-    CellSecurity another = new CellSecurity(known, new TreeMap<>());
-    return MemberTls.of(node, key, () -> another, new Strangers()).socketsTo(Cells.A);
+    ClusterSecurity another = new ClusterSecurity(known, new TreeMap<>());
+    return MemberTls.of(node, key, () -> another, new RefusedKeyLog()).socketsTo(Cells.A);
   }
 
   /** From a member's address: others do not get as far. */

@@ -2,7 +2,7 @@ package dev.regent.controller.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.controller.http.view.ReadersSeat;
+import dev.regent.controller.http.view.ReadersAddressOwner;
 import dev.regent.controller.ledger.Leadership;
 import dev.regent.controller.role.view.Observations;
 import dev.regent.controller.voter.VoterState;
@@ -45,6 +45,6 @@ class ReadersSeatTest {
   }
 
   private static Optional<NodeId> seat(VoterState voter) {
-    return ReadersSeat.of(voter, Samples.NOW);
+    return ReadersAddressOwner.of(voter, Samples.NOW);
   }
 }

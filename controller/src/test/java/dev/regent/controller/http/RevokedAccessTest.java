@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.config.settings.AccessRole;
 import dev.regent.config.settings.AccessToken;
-import dev.regent.config.settings.CellSecurity;
+import dev.regent.config.settings.ClusterSecurity;
 import dev.regent.config.settings.PostgresTls;
 import dev.regent.controller.tls.KeyMaker;
 import dev.regent.controller.tls.MemberKey;
@@ -36,8 +36,8 @@ class RevokedAccessTest {
   private static final String CANCEL = "{\"operation\":\"3.17\"}";
 
   @TempDir static Path directory;
-  private static volatile CellSecurity security;
-  private static CellSecurity complete;
+  private static volatile ClusterSecurity security;
+  private static ClusterSecurity complete;
   private static RunningServer server;
   private static SSLSocketFactory anonymous;
   private static SSLSocketFactory withCertificate;
@@ -49,7 +49,7 @@ class RevokedAccessTest {
     MemberKey node = MemberKey.read(directory.resolve("node"));
     MemberKey client = MemberKey.read(directory.resolve("client"));
     complete =
-        new CellSecurity(
+        new ClusterSecurity(
             new TreeMap<>(
                 Map.of(
                     Samples.A,
@@ -71,8 +71,8 @@ class RevokedAccessTest {
         new RunningServer(
             new HttpAuthenticator.Keyed(tls, () -> SecuredDoorsTest.settings(security)));
     anonymous = MemberTls.visiting(node.digest());
-    CellSecurity ofClient =
-        new CellSecurity(
+    ClusterSecurity ofClient =
+        new ClusterSecurity(
             new TreeMap<>(Map.of(Samples.A, node.digest(), Samples.B, client.digest())),
             new TreeMap<>(),
             new TreeMap<>(),
@@ -102,7 +102,7 @@ class RevokedAccessTest {
       assertThat(byCertificate.lines().anyMatch("event: status"::equals)).isTrue();
 
       security =
-          new CellSecurity(complete.keys(), new TreeMap<>(), new TreeMap<>(), PostgresTls.OFF);
+          new ClusterSecurity(complete.keys(), new TreeMap<>(), new TreeMap<>(), PostgresTls.OFF);
 
       // A chunk of length 0 ends the response.
       assertThat(byToken.lines().limit(100).anyMatch("0"::equals)).isTrue();

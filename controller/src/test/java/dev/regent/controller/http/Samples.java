@@ -8,9 +8,9 @@ import dev.regent.controller.ledger.Leadership;
 import dev.regent.controller.ledger.Replica;
 import dev.regent.controller.role.view.LeaderMemory;
 import dev.regent.controller.role.view.Observations;
+import dev.regent.controller.voter.RenewalTracker;
 import dev.regent.controller.voter.VoterSetup;
 import dev.regent.controller.voter.VoterState;
-import dev.regent.controller.voter.Watch;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.Format;
@@ -297,7 +297,7 @@ final class Samples {
         new Term(3),
         leadership,
         new LeaseSlot.Held(TOKEN, SESSION_A, NOW.plus(Duration.ofMillis(3500))),
-        new Watch(Optional.of(TOKEN), ago(500), ago(60_000), false),
+        new RenewalTracker(Optional.of(TOKEN), ago(500), ago(60_000), false),
         observations,
         List.of(),
         Optional.empty(),

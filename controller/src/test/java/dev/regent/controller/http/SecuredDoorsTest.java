@@ -7,8 +7,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.regent.config.settings.AccessRole;
 import dev.regent.config.settings.AccessToken;
-import dev.regent.config.settings.CellSecurity;
-import dev.regent.config.settings.CellSettings;
+import dev.regent.config.settings.ClusterSecurity;
+import dev.regent.config.settings.ClusterSettings;
 import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.NodeRole;
@@ -85,7 +85,7 @@ class SecuredDoorsTest {
 
   @TempDir static Path directory;
   private static final Map<NodeId, MemberKey> KEYS = new TreeMap<>();
-  private static CellSecurity cell;
+  private static ClusterSecurity cell;
   private static RunningServer plain;
   private static RunningServer keyed;
 
@@ -130,7 +130,7 @@ class SecuredDoorsTest {
         new AccessToken(
             AccessRole.OPERATOR, MemberKey.read(directory.resolve("client")).digest().hex());
     cell =
-        new CellSecurity(
+        new ClusterSecurity(
             digests, new TreeMap<>(TOKENS), new TreeMap<>(Map.of("carl", client)), PostgresTls.OFF);
     plain = new RunningServer(new HttpAuthenticator.Plain(new Endpoint("10.0.0.1", 7481)));
     keyed =
@@ -169,12 +169,12 @@ class SecuredDoorsTest {
     return MemberTls.of(
         node,
         key,
-        () -> new CellSecurity(keys, cell.tokens(), cell.clients(), PostgresTls.OFF),
+        () -> new ClusterSecurity(keys, cell.tokens(), cell.clients(), PostgresTls.OFF),
         (who, shown) -> {});
   }
 
-  static CellSettings settings(CellSecurity security) {
-    return new CellSettings(
+  static ClusterSettings settings(ClusterSecurity security) {
+    return new ClusterSettings(
         "test",
         Stream.of(Samples.A, Samples.B, Samples.W).map(SecuredDoorsTest::settings).toList(),
         Profile.DEFAULT.lease(),

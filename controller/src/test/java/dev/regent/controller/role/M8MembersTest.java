@@ -216,7 +216,7 @@ class M8MembersTest {
   }
 
   private static Optional<LedgerEvent> upkeep(ViewBuilder view) {
-    return MemberUpkeep.decide(view.build())
+    return MemberChangeDecision.decide(view.build())
         .map(decision -> ((RoleDecision.Propose) decision).event());
   }
 

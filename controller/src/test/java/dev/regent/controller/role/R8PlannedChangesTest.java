@@ -77,17 +77,17 @@ class R8PlannedChangesTest {
   void aNewVoterWaitsUnlessItMayReplaceADeadMachine() {
     RoleDecision added = new RoleDecision.Propose(new LedgerEvent.VoterAdded(NEW));
     ViewBuilder view = joining();
-    assertThat(MemberUpkeep.decide(view.build())).contains(added);
+    assertThat(MemberChangeDecision.decide(view.build())).contains(added);
     view.membership(Given.B, UNREACHABLE, Duration.ZERO);
-    assertThat(MemberUpkeep.decide(view.build())).isEmpty();
+    assertThat(MemberChangeDecision.decide(view.build())).isEmpty();
     view.leaderMemory(LeaderMemory.since(ViewBuilder.ago(LIMIT)));
-    assertThat(MemberUpkeep.decide(view.build())).contains(added);
+    assertThat(MemberChangeDecision.decide(view.build())).contains(added);
 
     ViewBuilder dead =
         joining()
             .membership(Given.B, UNREACHABLE, Duration.ZERO)
             .slotAged(Given.B, ViewBuilder.free(), seconds(4));
-    assertThat(MemberUpkeep.decide(dead.build())).contains(added);
+    assertThat(MemberChangeDecision.decide(dead.build())).contains(added);
   }
 
   private static ViewBuilder joining() {

@@ -107,9 +107,9 @@ class S1SetAsideTest {
   void theTaskEndsByItsOrder() {
     ViewBuilder view = confirmed().members(A, B.with(Optional.of(RESTART)), W);
     view.report(ReportBuilder.standby(Given.B).sequence(2).taskDone(Given.revision(1, 1)));
-    assertThat(MemberUpkeep.decide(view.build())).isEmpty();
+    assertThat(MemberChangeDecision.decide(view.build())).isEmpty();
     view.report(ReportBuilder.standby(Given.B).sequence(3).taskDone(Given.REVISION));
-    assertThat(MemberUpkeep.decide(view.build()))
+    assertThat(MemberChangeDecision.decide(view.build()))
         .contains(new RoleDecision.Propose(new LedgerEvent.TaskEnded(Given.B)));
   }
 

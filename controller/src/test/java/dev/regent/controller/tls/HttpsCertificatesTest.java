@@ -3,7 +3,7 @@ package dev.regent.controller.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.regent.config.settings.CellSecurity;
+import dev.regent.config.settings.ClusterSecurity;
 import dev.regent.protocol.NodeId;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,7 +41,7 @@ class HttpsCertificatesTest {
   void make() throws IOException {
     KeyMaker.make(directory.resolve("key"), A);
     MemberKey key = MemberKey.read(directory.resolve("key"));
-    var cell = new CellSecurity(new TreeMap<>(Map.of(A, key.digest())), new TreeMap<>());
+    var cell = new ClusterSecurity(new TreeMap<>(Map.of(A, key.digest())), new TreeMap<>());
     tls = MemberTls.of(A, key, () -> cell, (_, _) -> {});
     authority = Authority.make(directory);
   }

@@ -3,7 +3,7 @@ package dev.regent.controller.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.regent.config.settings.CellSecurity;
+import dev.regent.config.settings.ClusterSecurity;
 import dev.regent.protocol.KeyDigest;
 import dev.regent.protocol.NodeId;
 import java.io.IOException;
@@ -34,7 +34,7 @@ class MemberTlsTest {
   private static MemberKey keyOfA;
   private static MemberKey keyOfB;
   private static MemberKey foreign;
-  private static CellSecurity cell;
+  private static ClusterSecurity cell;
 
   @BeforeAll
   static void makeKeys() throws IOException {
@@ -42,7 +42,7 @@ class MemberTlsTest {
     keyOfB = make("b");
     foreign = make("foreign");
     cell =
-        new CellSecurity(
+        new ClusterSecurity(
             new TreeMap<>(Map.of(A, keyOfA.digest(), B, keyOfB.digest())), new TreeMap<>());
   }
 
@@ -52,7 +52,8 @@ class MemberTlsTest {
     return MemberKey.read(file);
   }
 
-  private static MemberTls tls(NodeId self, MemberKey key, CellSecurity cell) throws IOException {
+  private static MemberTls tls(NodeId self, MemberKey key, ClusterSecurity cell)
+      throws IOException {
     return MemberTls.of(self, key, () -> cell, (who, shown) -> REFUSED.add(who + " " + shown));
   }
 
@@ -60,7 +61,7 @@ class MemberTlsTest {
   private static MemberTls with(NodeId self, MemberKey key) throws IOException {
     TreeMap<NodeId, KeyDigest> keys = new TreeMap<>(cell.keys());
     keys.put(self, key.digest());
-    return tls(self, key, new CellSecurity(keys, new TreeMap<>()));
+    return tls(self, key, new ClusterSecurity(keys, new TreeMap<>()));
   }
 
   @Test
@@ -90,8 +91,8 @@ class MemberTlsTest {
     MemberKey ended = ofTheYear2001();
     assertThatThrownBy(() -> ended.certificate().checkValidity())
         .isInstanceOf(CertificateExpiredException.class);
-    CellSecurity old =
-        new CellSecurity(
+    ClusterSecurity old =
+        new ClusterSecurity(
             new TreeMap<>(Map.of(A, ended.digest(), B, keyOfB.digest())), new TreeMap<>());
     SSLEngine server = tls(B, keyOfB, old).called();
     Handshake.between(tls(A, ended, old).calling(B), server);

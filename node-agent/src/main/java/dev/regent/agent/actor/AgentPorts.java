@@ -42,7 +42,7 @@ public record AgentPorts(
     Supplier<MonotonicTime> clock,
     InstantSource wall,
     Consumer<Envelope> network,
-    Supplier<OwnVoter> voter,
+    Supplier<LocalVoter> voter,
     Consumer<NodeReport> reports,
     BiConsumer<Milestone, Token> milestones,
     Consumer<String> lost,

@@ -80,7 +80,7 @@ public final class Adopter implements Takeover {
 
   @Override
   public List<Finding> survey() throws IOException {
-    List<Finding> findings = new ArrayList<>(new Survey(server, facts, settings).findings());
+    List<Finding> findings = new ArrayList<>(new TakeoverCheck(server, facts, settings).findings());
     findings.addAll(TopologyCheck.findings(facts, adoption.neighbours()));
     findings.addAll(managers(guard));
     return findings;

@@ -1,8 +1,8 @@
 package dev.regent.agent.daemon;
 
-import dev.regent.config.settings.CellSettings;
+import dev.regent.config.settings.ClusterSettings;
 import dev.regent.config.settings.NodeSettings;
-import dev.regent.controller.actor.CellSystem;
+import dev.regent.controller.actor.ClusterSystem;
 import dev.regent.controller.task.Periodic;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.DatabaseName;
@@ -26,14 +26,14 @@ final class AddressWatch {
   private static final Logger LOG = LoggerFactory.getLogger(AddressWatch.class);
   private static final Duration INTERVAL = Duration.ofSeconds(10);
 
-  private final CellSettings cell;
+  private final ClusterSettings cell;
   private final NodeId self;
-  private final CellSystem system;
+  private final ClusterSystem system;
   private final Map<DatabaseName, String> warned = new HashMap<>();
   private Optional<String> loopback = Optional.empty();
   private boolean isResolved;
 
-  AddressWatch(CellSettings cell, NodeId self, CellSystem system) {
+  AddressWatch(ClusterSettings cell, NodeId self, ClusterSystem system) {
     this.cell = cell;
     this.self = self;
     this.system = system;

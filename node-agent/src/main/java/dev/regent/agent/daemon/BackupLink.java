@@ -1,7 +1,7 @@
 package dev.regent.agent.daemon;
 
 import dev.regent.agent.backup.ClusterLink;
-import dev.regent.controller.actor.CellSystem;
+import dev.regent.controller.actor.ClusterSystem;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.message.CommandResult;
@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Connects a data node's backups to its replica of the ledger and to its agent's reports. */
-record BackupLink(CellSystem cell, DatabaseName database, Supplier<Optional<NodeReport>> report)
+record BackupLink(ClusterSystem cell, DatabaseName database, Supplier<Optional<NodeReport>> report)
     implements ClusterLink {
   private static final Logger LOG = LoggerFactory.getLogger(BackupLink.class);
   private static final Duration LIMIT = Duration.ofSeconds(2);

@@ -2,7 +2,7 @@ package dev.regent.agent.daemon;
 
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
-import dev.regent.config.settings.CellSettings;
+import dev.regent.config.settings.ClusterSettings;
 import dev.regent.controller.task.Periodic;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,23 +20,23 @@ import org.slf4j.LoggerFactory;
  * <p><b>Failure modes.</b> While the file is invalid or has no security section, the last valid
  * version stays in force.
  */
-final class CredentialReloader implements Supplier<CellSettings> {
+final class CredentialReloader implements Supplier<ClusterSettings> {
 
   private static final Logger LOG = LoggerFactory.getLogger(CredentialReloader.class);
   private static final Duration INTERVAL = Duration.ofSeconds(5);
 
   private final Path file;
-  private volatile CellSettings known;
+  private volatile ClusterSettings known;
   private String complaint = "";
 
   /** Starts with the settings {@code started}, which were read from {@code file}. */
-  CredentialReloader(Path file, CellSettings started) {
+  CredentialReloader(Path file, ClusterSettings started) {
     this.file = file;
     this.known = started;
   }
 
   @Override
-  public CellSettings get() {
+  public ClusterSettings get() {
     return known;
   }
 

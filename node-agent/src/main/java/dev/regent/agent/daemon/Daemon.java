@@ -14,15 +14,15 @@ import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.NodeSettings;
 import dev.regent.config.settings.local.LocalPostgres;
 import dev.regent.config.settings.local.LocalSettings;
-import dev.regent.controller.actor.CellRefused;
-import dev.regent.controller.actor.CellSetup;
-import dev.regent.controller.actor.CellSystem;
+import dev.regent.controller.actor.ClusterSetup;
+import dev.regent.controller.actor.ClusterSystem;
+import dev.regent.controller.actor.StartRefused;
 import dev.regent.controller.http.HttpOptions;
 import dev.regent.controller.http.HttpServer;
 import dev.regent.controller.journal.Journal;
 import dev.regent.controller.journal.JournalRefused;
 import dev.regent.controller.tls.MemberTls;
-import dev.regent.controller.tls.Strangers;
+import dev.regent.controller.tls.RefusedKeyLog;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.report.WarningCode;
 import java.io.IOException;
@@ -72,8 +72,8 @@ public final class Daemon implements AutoCloseable {
   private final DirectoryLock lock;
   private final Journal journal;
   private final Optional<MemberTls> tls;
-  private final CellSystem cell;
-  private final CompletableFuture<CellSystem> started = new CompletableFuture<>();
+  private final ClusterSystem cell;
+  private final CompletableFuture<ClusterSystem> started = new CompletableFuture<>();
   private final NodeAccess access;
   private final List<RootSocket> sockets = new ArrayList<>();
 
@@ -141,7 +141,7 @@ public final class Daemon implements AutoCloseable {
           .ifPresent(SupervisorHeartbeat::start);
       daemon.ended.await();
       return 0;
-    } catch (Refused | JournalRefused | CellRefused | HttpServer.CannotListen refused) {
+    } catch (Refused | JournalRefused | StartRefused | HttpServer.CannotListen refused) {
       System.err.println("regent: " + refused.getMessage());
       LOG.error("refused to start: {}", refused.getMessage());
       return 1;
@@ -241,7 +241,7 @@ public final class Daemon implements AutoCloseable {
   /** The first handshake is made here, before there is a lease that it could delay. */
   private Optional<MemberTls> readyTls() {
     try {
-      Optional<MemberTls> own = NodeKey.tls(settings, latest, new Strangers());
+      Optional<MemberTls> own = NodeKey.tls(settings, latest, new RefusedKeyLog());
       if (own.isPresent()) {
         own.get().rehearse();
       }
@@ -266,9 +266,9 @@ public final class Daemon implements AutoCloseable {
     return Journal.open(settings.local().journal());
   }
 
-  private CellSystem startCell() throws Refused {
-    return CellSystem.start(
-        new CellSetup(
+  private ClusterSystem startCell() throws Refused {
+    return ClusterSystem.start(
+        new ClusterSetup(
             settings.cell(),
             settings.local().self(),
             journal,

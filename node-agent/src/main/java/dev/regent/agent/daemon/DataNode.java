@@ -5,7 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.regent.agent.actor.AgentActor;
 import dev.regent.agent.actor.AgentCommand;
 import dev.regent.agent.actor.AgentPorts;
-import dev.regent.agent.actor.OwnVoter;
+import dev.regent.agent.actor.LocalVoter;
 import dev.regent.agent.actor.Workers;
 import dev.regent.agent.backup.BackupService;
 import dev.regent.agent.clock.BootClock;
@@ -26,12 +26,12 @@ import dev.regent.agent.silence.SilenceFile;
 import dev.regent.agent.silence.SilenceLog;
 import dev.regent.agent.systemd.ServiceUnit;
 import dev.regent.config.load.LoadResult;
-import dev.regent.config.settings.CellSettings;
+import dev.regent.config.settings.ClusterSettings;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.VipSettings;
 import dev.regent.config.settings.local.LocalPostgres;
-import dev.regent.controller.actor.CellSystem;
-import dev.regent.controller.http.view.ReadersSeat;
+import dev.regent.controller.actor.ClusterSystem;
+import dev.regent.controller.http.view.ReadersAddressOwner;
 import dev.regent.controller.role.view.Observations;
 import dev.regent.controller.task.Periodic;
 import dev.regent.protocol.NodeId;
@@ -131,7 +131,8 @@ final class DataNode implements AutoCloseable {
   }
 
   /** Starts the agent; from here on the node takes part. */
-  ActorSystem<AgentCommand> start(CellSystem cell, CellSettings settings, AgentWiring wiring) {
+  ActorSystem<AgentCommand> start(
+      ClusterSystem cell, ClusterSettings settings, AgentWiring wiring) {
     Consumer<NodeReport> hook = wiring.hooks().onRoleChange(engine.warnings());
     AgentPorts ports =
         new AgentPorts(
@@ -143,7 +144,7 @@ final class DataNode implements AutoCloseable {
                 watchdogTtl(settings)),
             engine,
             guard,
-            new OrderFile(
+            new InstructionFile(
                 Path.of(wiring.stateDirectory(), database.name().name()),
                 database.name(),
                 wiring.self()),
@@ -151,7 +152,7 @@ final class DataNode implements AutoCloseable {
             wiring.clock()::now,
             InstantSource.system(),
             envelope -> cell.router().send(envelope),
-            () -> OwnVoter.of(cell.view(database.name()).state()),
+            () -> LocalVoter.of(cell.view(database.name()).state()),
             report -> {
               latest.set(new Observations.Heard<>(report, wiring.clock().now()));
               report.lease().ifPresent(_ -> leased.countDown());
@@ -169,7 +170,7 @@ final class DataNode implements AutoCloseable {
     return startActor(cell, ports);
   }
 
-  private void startServices(CellSystem cell, AgentWiring wiring) {
+  private void startServices(ClusterSystem cell, AgentWiring wiring) {
     database.vip().ifPresent(vip -> watch(vip, wiring.clock()));
     database.vip().ifPresent(vip -> serveReaders(vip, cell, wiring));
     postgres()
@@ -197,7 +198,7 @@ final class DataNode implements AutoCloseable {
     return log;
   }
 
-  private Optional<Duration> watchdogTtl(CellSettings settings) {
+  private Optional<Duration> watchdogTtl(ClusterSettings settings) {
     return guardSettings.watchdog().map(_ -> settings.lease().ttl());
   }
 
@@ -206,7 +207,7 @@ final class DataNode implements AutoCloseable {
     return engine instanceof PostgresEngine postgres ? Optional.of(postgres) : Optional.empty();
   }
 
-  private ActorSystem<AgentCommand> startActor(CellSystem cell, AgentPorts ports) {
+  private ActorSystem<AgentCommand> startActor(ClusterSystem cell, AgentPorts ports) {
     ActorSystem<AgentCommand> agent =
         ActorSystem.create(
             AgentActor.create(ports),
@@ -222,17 +223,17 @@ final class DataNode implements AutoCloseable {
     return agent;
   }
 
-  private void serveReaders(VipSettings vip, CellSystem cell, AgentWiring wiring) {
+  private void serveReaders(VipSettings vip, ClusterSystem cell, AgentWiring wiring) {
     if (!vip.readers().isEmpty()) {
       housekeeping.add(
           new ReadersAddress(vip, () -> isForReaders(cell, wiring), engine.warnings()).start());
     }
   }
 
-  private boolean isForReaders(CellSystem cell, AgentWiring wiring) {
+  private boolean isForReaders(ClusterSystem cell, AgentWiring wiring) {
     return cell.view(database.name())
         .state()
-        .flatMap(voter -> ReadersSeat.of(voter, wiring.clock().now()))
+        .flatMap(voter -> ReadersAddressOwner.of(voter, wiring.clock().now()))
         .equals(Optional.of(wiring.self()));
   }
 
@@ -242,7 +243,7 @@ final class DataNode implements AutoCloseable {
    * @param cell this node's part of it, once that is up
    */
   record Start(
-      CompletableFuture<CellSystem> cell, BootClock clock, Supplier<CellSettings> latest) {}
+      CompletableFuture<ClusterSystem> cell, BootClock clock, Supplier<ClusterSettings> latest) {}
 
   /** What an agent's actor needs of its daemon. */
   record AgentWiring(

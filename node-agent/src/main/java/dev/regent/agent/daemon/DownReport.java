@@ -1,9 +1,9 @@
 package dev.regent.agent.daemon;
 
-import dev.regent.agent.actor.OwnVoter;
+import dev.regent.agent.actor.LocalVoter;
 import dev.regent.agent.guard.client.GuardLauncher;
 import dev.regent.config.settings.DatabaseSettings;
-import dev.regent.controller.actor.CellSystem;
+import dev.regent.controller.actor.ClusterSystem;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.Revision;
@@ -41,12 +41,12 @@ final class DownReport implements GuardLauncher.Replacement {
   private static final Duration BEAT = Duration.ofMillis(20);
 
   private final DatabaseSettings database;
-  private final CompletableFuture<CellSystem> cell;
+  private final CompletableFuture<ClusterSystem> cell;
   private final Supplier<MonotonicTime> clock;
 
   DownReport(
       DatabaseSettings database,
-      CompletableFuture<CellSystem> cell,
+      CompletableFuture<ClusterSystem> cell,
       Supplier<MonotonicTime> clock) {
     this.database = database;
     this.cell = cell;
@@ -57,7 +57,7 @@ final class DownReport implements GuardLauncher.Replacement {
   @Override
   public void begins() {
     try {
-      CellSystem system = cell.get(OWN_START.toMillis(), TimeUnit.MILLISECONDS);
+      ClusterSystem system = cell.get(OWN_START.toMillis(), TimeUnit.MILLISECONDS);
       MonotonicTime end = clock.get().plus(PATIENCE);
       while (clock.get().isBefore(end) && voter(system).flatMap(VoterState::leader).isEmpty()) {
         Thread.sleep(BEAT);
@@ -77,8 +77,8 @@ final class DownReport implements GuardLauncher.Replacement {
     if (!cell.isDone() || cell.isCompletedExceptionally()) {
       return;
     }
-    CellSystem system = cell.join();
-    OwnVoter own = OwnVoter.of(voter(system));
+    ClusterSystem system = cell.join();
+    LocalVoter own = LocalVoter.of(voter(system));
     Message.Report last = new Message.Report(down(ended, clock.get()));
     Stream.concat(database.nodes().stream(), own.nodes().stream())
         .distinct()
@@ -86,7 +86,7 @@ final class DownReport implements GuardLauncher.Replacement {
         .forEach(system.router()::send);
   }
 
-  private Optional<VoterState> voter(CellSystem system) {
+  private Optional<VoterState> voter(ClusterSystem system) {
     return system.view(database.name()).state();
   }
 

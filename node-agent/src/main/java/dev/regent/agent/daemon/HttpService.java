@@ -1,7 +1,7 @@
 package dev.regent.agent.daemon;
 
 import akka.actor.typed.ActorSystem;
-import dev.regent.controller.actor.CellListener;
+import dev.regent.controller.actor.ClusterListener;
 import dev.regent.controller.http.DatabaseAccess;
 import dev.regent.controller.http.HttpOptions;
 import dev.regent.controller.http.HttpServer;
@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The node's HTTP server: bound to each ActorSystem that serves, and tried again while it is not.
  */
-final class HttpService implements CellListener {
+final class HttpService implements ClusterListener {
   private static final Logger LOG = LoggerFactory.getLogger(HttpService.class);
   private static final Duration PAUSE = Duration.ofSeconds(1);
 

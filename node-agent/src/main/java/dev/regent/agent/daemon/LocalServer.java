@@ -12,8 +12,8 @@ import dev.regent.agent.postgres.layout.PgBouncerAccess;
 import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.agent.postgres.layout.ServerSecurity;
 import dev.regent.config.load.LoadResult;
-import dev.regent.config.settings.CellSecurity;
-import dev.regent.config.settings.CellSettings;
+import dev.regent.config.settings.ClusterSecurity;
+import dev.regent.config.settings.ClusterSettings;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.PostgresTls;
 import dev.regent.config.settings.VipSettings;
@@ -85,7 +85,7 @@ public record LocalServer(
   }
 
   /** The same for who outlives changes of the file; {@code latest} must not block. */
-  PostgresSettings engine(Supplier<CellSettings> latest) throws Refused {
+  PostgresSettings engine(Supplier<ClusterSettings> latest) throws Refused {
     requireWithinEngine();
     LocalSettings local = settings.local();
     Map<String, String> extra = new TreeMap<>();
@@ -121,7 +121,7 @@ public record LocalServer(
         settings
             .cell()
             .security()
-            .map(CellSecurity::postgresTls)
+            .map(ClusterSecurity::postgresTls)
             .filter(tls -> tls != PostgresTls.OFF && tls != PostgresTls.OFFER)
             .isPresent();
     if (postgres.engine() == EngineKind.OPENGAUSS
@@ -150,7 +150,7 @@ public record LocalServer(
     return Path.of(settings.local().runDirectory(), database.name().name(), "postgres");
   }
 
-  private ServerSecurity security(Authority authority, Supplier<CellSettings> latest) {
+  private ServerSecurity security(Authority authority, Supplier<ClusterSettings> latest) {
     Stream<String> vips =
         database.vip().stream()
             .flatMap(vip -> Stream.concat(vip.addresses().stream(), vip.readers().stream()))
@@ -164,7 +164,7 @@ public record LocalServer(
         endpoint -> isOfDataNode(latest.get(), endpoint));
   }
 
-  private boolean isOfDataNode(CellSettings cell, Endpoint endpoint) {
+  private boolean isOfDataNode(ClusterSettings cell, Endpoint endpoint) {
     return cell.database(database.name()).stream()
         .flatMap(one -> one.servers().stream())
         .anyMatch(node -> node.endpoint().equals(endpoint));

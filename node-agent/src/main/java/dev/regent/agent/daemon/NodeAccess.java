@@ -2,10 +2,10 @@ package dev.regent.agent.daemon;
 
 import dev.regent.agent.clock.BootClock;
 import dev.regent.config.load.LoadResult;
-import dev.regent.config.settings.CellSecurity;
-import dev.regent.config.settings.CellSettings;
+import dev.regent.config.settings.ClusterSecurity;
+import dev.regent.config.settings.ClusterSettings;
 import dev.regent.config.settings.DatabaseSettings;
-import dev.regent.controller.actor.CellSystem;
+import dev.regent.controller.actor.ClusterSystem;
 import dev.regent.controller.actor.metrics.Milestones;
 import dev.regent.controller.actor.metrics.VoterMetrics;
 import dev.regent.controller.actor.voter.VoterView;
@@ -36,14 +36,14 @@ import java.util.concurrent.Executor;
 /** What the HTTP server sees of this node. */
 final class NodeAccess implements DatabaseAccess {
   private final NodeId self;
-  private final CellSettings cell;
-  private final CellSystem system;
+  private final ClusterSettings cell;
+  private final ClusterSystem system;
   private final List<DataNode> dataNodes;
   private final BootClock clock;
   private final Executor blocking = task -> Thread.startVirtualThread(task);
 
   NodeAccess(
-      LoadResult.Loaded settings, CellSystem system, List<DataNode> dataNodes, BootClock clock) {
+      LoadResult.Loaded settings, ClusterSystem system, List<DataNode> dataNodes, BootClock clock) {
     this.self = settings.local().self();
     this.cell = settings.cell();
     this.system = system;
@@ -106,7 +106,7 @@ final class NodeAccess implements DatabaseAccess {
     if (view(database).isEmpty()) {
       return notTaken(downReason(database));
     }
-    if (cell.security().filter(CellSecurity::hasAuthority).isEmpty()) {
+    if (cell.security().filter(ClusterSecurity::hasAuthority).isEmpty()) {
       return system.ask(database, command, timeout);
     }
     return CompletableFuture.completedFuture(command)

@@ -1,7 +1,7 @@
 package dev.regent.agent.daemon;
 
 import dev.regent.config.load.LoadResult;
-import dev.regent.config.settings.CellSettings;
+import dev.regent.config.settings.ClusterSettings;
 import dev.regent.config.settings.local.LocalSettings;
 import dev.regent.controller.tls.MemberKey;
 import dev.regent.controller.tls.MemberTls;
@@ -35,7 +35,7 @@ public final class NodeKey {
    * @param latest the cell of the moment; must not block
    */
   static Optional<MemberTls> tls(
-      LoadResult.Loaded settings, Supplier<CellSettings> latest, MemberTls.Refusals refusals)
+      LoadResult.Loaded settings, Supplier<ClusterSettings> latest, MemberTls.Refusals refusals)
       throws IOException {
     return settings.cell().security().isEmpty()
         ? Optional.empty()

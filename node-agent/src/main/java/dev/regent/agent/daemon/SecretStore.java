@@ -2,7 +2,7 @@ package dev.regent.agent.daemon;
 
 import dev.regent.agent.postgres.layout.RolePasswords;
 import dev.regent.config.load.LoadResult;
-import dev.regent.config.settings.CellSecurity;
+import dev.regent.config.settings.ClusterSecurity;
 import dev.regent.config.settings.local.SecretFiles;
 import dev.regent.controller.tls.Authority;
 import java.io.IOException;
@@ -63,7 +63,7 @@ public final class SecretStore {
    */
   public static Optional<Authority> authority(LoadResult.Loaded settings) throws Refused {
     if (settings.local().postgres().isEmpty()
-        || settings.cell().security().filter(CellSecurity::hasAuthority).isEmpty()) {
+        || settings.cell().security().filter(ClusterSecurity::hasAuthority).isEmpty()) {
       return Optional.empty();
     }
     try {

@@ -5,7 +5,7 @@ import dev.regent.agent.postgres.SiteChannel;
 import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.SiteSettings;
-import dev.regent.controller.actor.CellSystem;
+import dev.regent.controller.actor.ClusterSystem;
 import dev.regent.controller.http.view.Quorum;
 import dev.regent.controller.task.Periodic;
 import dev.regent.controller.voter.VoterState;
@@ -38,7 +38,7 @@ final class SiteWatch {
   private static final Duration SLOWLY = Duration.ofSeconds(1);
 
   private final DatabaseSettings database;
-  private final CellSystem cell;
+  private final ClusterSystem cell;
   private final PostgresEngine engine;
   private final DataNode.AgentWiring wiring;
 
@@ -52,7 +52,7 @@ final class SiteWatch {
 
   SiteWatch(
       DatabaseSettings database,
-      CellSystem cell,
+      ClusterSystem cell,
       PostgresEngine engine,
       DataNode.AgentWiring wiring) {
     this.database = database;

@@ -5,7 +5,7 @@ import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.engine.Warnings;
 import dev.regent.agent.process.Failure;
 import dev.regent.config.settings.local.LocalSettings;
-import dev.regent.controller.actor.CellSystem;
+import dev.regent.controller.actor.ClusterSystem;
 import dev.regent.controller.actor.voter.VoterView;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.DatabaseName;
@@ -35,10 +35,10 @@ public final class DatabaseHooks {
 
   private final LocalSettings local;
   private final DatabaseName database;
-  private final CellSystem cell;
+  private final ClusterSystem cell;
   private final HookHistory history = new HookHistory(this::ask);
 
-  private DatabaseHooks(LocalSettings local, DatabaseName database, CellSystem cell) {
+  private DatabaseHooks(LocalSettings local, DatabaseName database, ClusterSystem cell) {
     this.local = local;
     this.database = database;
     this.cell = cell;
@@ -46,7 +46,10 @@ public final class DatabaseHooks {
 
   /** Starts what every node has, a witness too; it ends with the process. */
   public static DatabaseHooks start(
-      LocalSettings local, DatabaseName database, CellSystem cell, Supplier<MonotonicTime> clock) {
+      LocalSettings local,
+      DatabaseName database,
+      ClusterSystem cell,
+      Supplier<MonotonicTime> clock) {
     DatabaseHooks hooks = new DatabaseHooks(local, database, cell);
     Thread.ofVirtual().name("hook-history").start(hooks.history);
     local.hooks().fence().ifPresent(file -> hooks.fenceBy(file, clock));

@@ -10,7 +10,7 @@ import dev.regent.agent.postgres.restore.RestoredCopy;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.process.Failure;
-import dev.regent.controller.actor.CellSystem;
+import dev.regent.controller.actor.ClusterSystem;
 import dev.regent.controller.task.Periodic;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.Endpoint;
@@ -48,7 +48,7 @@ public final class RestoreService {
   private static final Duration ARCHIVE_LIMIT = Duration.ofSeconds(30);
 
   private final ServerContext live;
-  private final CellSystem cell;
+  private final ClusterSystem cell;
   private final Supplier<Optional<PgBackRest>> tool;
   private final RestoreSwap swap;
 
@@ -63,7 +63,8 @@ public final class RestoreService {
   /** Belongs to the worker. */
   private Optional<RestoredCopy> copy = Optional.empty();
 
-  public RestoreService(ServerContext live, CellSystem cell, Supplier<Optional<PgBackRest>> tool) {
+  public RestoreService(
+      ServerContext live, ClusterSystem cell, Supplier<Optional<PgBackRest>> tool) {
     this.live = live;
     this.cell = cell;
     this.tool = tool;

@@ -3,7 +3,7 @@ package dev.regent.agent.setup;
 import com.typesafe.config.ConfigUtil;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
-import dev.regent.config.settings.CellSettings;
+import dev.regent.config.settings.ClusterSettings;
 import dev.regent.config.settings.NodeRole;
 import dev.regent.protocol.DatabaseName;
 import java.io.IOException;
@@ -85,8 +85,9 @@ record ClusterFile(Path place, String text) {
   /** Whether it says what it is to say, and no less than before. */
   private boolean has(ClusterMachine machine, DatabaseName database, Path node) throws IOException {
     return load(Files.readString(node), SharedFileName.beside(node), text)
-            instanceof LoadResult.Loaded(CellSettings cell, var _, var _)
-        && ConfigLoader.load(node) instanceof LoadResult.Loaded(CellSettings before, var _, var _)
+            instanceof LoadResult.Loaded(ClusterSettings cell, var _, var _)
+        && ConfigLoader.load(node)
+            instanceof LoadResult.Loaded(ClusterSettings before, var _, var _)
         && cell.nodes().containsAll(before.nodes())
         && cell.node(machine.name()).isPresent()
         && cell.security().flatMap(it -> it.key(machine.name())).isPresent()

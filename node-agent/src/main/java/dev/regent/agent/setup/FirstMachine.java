@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * @param say takes lines for people
  */
 public record FirstMachine(
-    OwnMachine own,
+    MachineDefaults own,
     SetupFiles files,
     DatabaseName database,
     Optional<String> vip,

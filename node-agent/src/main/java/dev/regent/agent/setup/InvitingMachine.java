@@ -5,8 +5,8 @@ import dev.regent.agent.daemon.Refused;
 import dev.regent.agent.daemon.SecretStore;
 import dev.regent.agent.postgres.layout.RolePasswords;
 import dev.regent.config.load.LoadResult;
-import dev.regent.config.settings.CellSecurity;
-import dev.regent.config.settings.CellSettings;
+import dev.regent.config.settings.ClusterSecurity;
+import dev.regent.config.settings.ClusterSettings;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.NodeRole;
 import dev.regent.config.settings.NodeSettings;
@@ -102,11 +102,11 @@ public record InvitingMachine(
 
   /** This machine first, as the others are compared with it. */
   private ClusterDraft cell() throws SetupRefused, IOException {
-    CellSettings cell = settings.cell();
+    ClusterSettings cell = settings.cell();
     Optional<VipSettings> vip = cell.database(database).flatMap(DatabaseSettings::vip);
     int major =
         cell.database(database).orElseThrow().dataNode(self().id()).isPresent() ? major() : 0;
-    CellSecurity security = cell.security().orElseThrow();
+    ClusterSecurity security = cell.security().orElseThrow();
     List<ClusterMachine> machines =
         Stream.concat(Stream.of(self()), cell.nodes().stream().filter(node -> !node.equals(self())))
             .map(node ->
@@ -124,7 +124,7 @@ public record InvitingMachine(
   private int major() throws SetupRefused, IOException {
     Optional<Path> programs =
         settings.local().postgres(database).flatMap(server -> server.binDirectory()).map(Path::of);
-    return new OwnMachine(self().id(), programs, Optional.empty()).major();
+    return new MachineDefaults(self().id(), programs, Optional.empty()).major();
   }
 
   private void take(JoinConnection guest, Function<String, Offer> offer)

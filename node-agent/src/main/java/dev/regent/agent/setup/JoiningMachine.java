@@ -18,7 +18,7 @@ import java.util.function.Consumer;
  *
  * @param say takes lines for people
  */
-public record JoiningMachine(OwnMachine own, SetupFiles files, Consumer<String> say) {
+public record JoiningMachine(MachineDefaults own, SetupFiles files, Consumer<String> say) {
   private static final Duration LOOK_INTERVAL = Duration.ofSeconds(1);
 
   /**

@@ -1,6 +1,6 @@
 package dev.regent.agent.shutdown;
 
-import dev.regent.config.settings.CellSettings;
+import dev.regent.config.settings.ClusterSettings;
 import dev.regent.config.settings.timing.Profile;
 import dev.regent.controller.http.DatabaseAccess;
 import dev.regent.protocol.DatabaseName;
@@ -22,7 +22,7 @@ public final class NodeShutdown {
   /** For a node that has these servers; a witness has none. */
   public NodeShutdown(
       DatabaseAccess access,
-      CellSettings cell,
+      ClusterSettings cell,
       NodeId self,
       Map<DatabaseName, ? extends StoppableServer> servers) {
     this.databases =

@@ -56,7 +56,7 @@ final class Ports {
         () -> MonotonicTime.ZERO,
         InstantSource.system(),
         envelope -> {},
-        () -> OwnVoter.of(Optional.empty()),
+        () -> LocalVoter.of(Optional.empty()),
         report -> {},
         (milestone, token) -> {},
         why -> {},

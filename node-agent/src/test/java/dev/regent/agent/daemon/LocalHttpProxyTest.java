@@ -3,7 +3,7 @@ package dev.regent.agent.daemon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.agent.cli.NodeTls;
-import dev.regent.config.settings.CellSecurity;
+import dev.regent.config.settings.ClusterSecurity;
 import dev.regent.config.settings.NodeRole;
 import dev.regent.config.settings.NodeSettings;
 import dev.regent.controller.tls.KeyMaker;
@@ -35,7 +35,8 @@ class LocalHttpProxyTest {
   void whatRootAsksReachesTheNodeByItsOwnKeyAndTheAnswerComesBack() throws Exception {
     KeyMaker.make(directory.resolve("key"), A);
     MemberKey key = MemberKey.read(directory.resolve("key"));
-    CellSecurity cell = new CellSecurity(new TreeMap<>(Map.of(A, key.digest())), new TreeMap<>());
+    ClusterSecurity cell =
+        new ClusterSecurity(new TreeMap<>(Map.of(A, key.digest())), new TreeMap<>());
     MemberTls tls = MemberTls.of(A, key, () -> cell, (who, shown) -> {});
     try (SSLServerSocket node =
         (SSLServerSocket)

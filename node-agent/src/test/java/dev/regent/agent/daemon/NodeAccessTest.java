@@ -6,8 +6,8 @@ import dev.regent.agent.clock.BootClock;
 import dev.regent.agent.postgres.TestCluster;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
-import dev.regent.controller.actor.CellSetup;
-import dev.regent.controller.actor.CellSystem;
+import dev.regent.controller.actor.ClusterSetup;
+import dev.regent.controller.actor.ClusterSystem;
 import dev.regent.controller.journal.Journal;
 import dev.regent.protocol.Command;
 import dev.regent.protocol.DatabaseName;
@@ -34,7 +34,7 @@ class NodeAccessTest {
   void aNodeWithoutAVoteSaysAtOnceWhomToAsk() throws IOException {
     LoadResult.Loaded settings = settings();
     try (Journal journal = Journal.open(settings.local().journal());
-        CellSystem cell = CellSystem.start(setup(settings, journal))) {
+        ClusterSystem cell = ClusterSystem.start(setup(settings, journal))) {
       NodeAccess access = new NodeAccess(settings, cell, List.of(), CLOCK);
 
       assertThat(access.databases()).containsExactly(ORDERS, ACCOUNTS);
@@ -81,8 +81,8 @@ class NodeAccessTest {
     return (LoadResult.Loaded) result;
   }
 
-  private static CellSetup setup(LoadResult.Loaded settings, Journal journal) {
-    return new CellSetup(
+  private static ClusterSetup setup(LoadResult.Loaded settings, Journal journal) {
+    return new ClusterSetup(
         settings.cell(),
         settings.local().self(),
         journal,

@@ -60,7 +60,7 @@ class InviteTest {
     return new ClusterMachine(role, new NodeId(name), host, "", 0, new KeyDigest(key.repeat(64)));
   }
 
-  private OwnMachine own(String name) {
+  private MachineDefaults own(String name) {
     return new Machines(directory).own(name);
   }
 

@@ -8,8 +8,8 @@ import java.util.Optional;
 
 /** Machines that are directories of this one. */
 record Machines(Path directory) {
-  OwnMachine own(String name) {
-    return new OwnMachine(
+  MachineDefaults own(String name) {
+    return new MachineDefaults(
         new NodeId(name),
         PostgresPrograms.newest(),
         Optional.of(directory.resolve(name + "-data")));

@@ -68,7 +68,7 @@ class SetupTest {
     return task;
   }
 
-  private OwnMachine own(String name) {
+  private MachineDefaults own(String name) {
     return new Machines(directory).own(name);
   }
 

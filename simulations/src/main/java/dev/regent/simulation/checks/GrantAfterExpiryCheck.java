@@ -17,11 +17,11 @@ import dev.regent.simulation.world.postgres.Postgres;
  */
 public final class GrantAfterExpiryCheck implements WorldProbe {
   private final World world;
-  private final OneLine ledger;
+  private final LinearLedgerCheck ledger;
   private final OneToken slots;
   private Revision seen = Revision.NONE;
 
-  public GrantAfterExpiryCheck(World world, OneLine ledger, OneToken slots) {
+  public GrantAfterExpiryCheck(World world, LinearLedgerCheck ledger, OneToken slots) {
     this.world = world;
     this.ledger = ledger;
     this.slots = slots;

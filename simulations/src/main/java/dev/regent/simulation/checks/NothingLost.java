@@ -17,7 +17,7 @@ import java.util.BitSet;
  */
 public final class NothingLost implements WorldProbe {
   private final World world;
-  private final OneLine ledger;
+  private final LinearLedgerCheck ledger;
   private final BitSet promised = new BitSet();
 
   /** Acknowledged in performance; promised from the moment on in which a safer mode is in force. */
@@ -30,7 +30,7 @@ public final class NothingLost implements WorldProbe {
   private Revision judged = Revision.NONE;
   private int lost;
 
-  public NothingLost(World world, OneLine ledger) {
+  public NothingLost(World world, LinearLedgerCheck ledger) {
     this.world = world;
     this.ledger = ledger;
   }

@@ -29,7 +29,7 @@ public final class SynchronousCommitCheck implements Inspector {
   private static final int EVENTS_PER_LOOK = 400;
 
   private final World world;
-  private final OneLine ledger;
+  private final LinearLedgerCheck ledger;
   private final BitSet acknowledged = new BitSet();
   private final SortedMap<NodeId, TimelineId> opened = new TreeMap<>();
   private TimelineId acknowledgedOn = TimelineId.NONE;
@@ -40,7 +40,7 @@ public final class SynchronousCommitCheck implements Inspector {
   /** What the ledger promises, and the rules by which PostgreSQL releases commits. */
   private record Ruling(SyncSet sync, List<SyncRule> rules) {}
 
-  public SynchronousCommitCheck(World world, OneLine ledger) {
+  public SynchronousCommitCheck(World world, LinearLedgerCheck ledger) {
     this.world = world;
     this.ledger = ledger;
   }

@@ -16,7 +16,7 @@ import java.util.Optional;
  */
 final class WholeHistory implements WorldProbe {
   private final World world;
-  private final OneLine ledger;
+  private final LinearLedgerCheck ledger;
   private final BitSet removed = new BitSet();
 
   /** The rows that a promotion removes if it is committed. */
@@ -24,7 +24,7 @@ final class WholeHistory implements WorldProbe {
 
   private TimelineId restored = TimelineId.NONE;
 
-  WholeHistory(World world, OneLine ledger) {
+  WholeHistory(World world, LinearLedgerCheck ledger) {
     this.world = world;
     this.ledger = ledger;
   }

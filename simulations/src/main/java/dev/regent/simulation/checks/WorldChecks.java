@@ -3,16 +3,16 @@ package dev.regent.simulation.checks;
 import dev.regent.simulation.world.World;
 
 /** All checks over one world. */
-public record WorldChecks(OneLine ledger, NothingLost rows) {
+public record WorldChecks(LinearLedgerCheck ledger, NothingLost rows) {
   public static WorldChecks over(World world) {
-    OneLine ledger = new OneLine();
+    LinearLedgerCheck ledger = new LinearLedgerCheck();
     NothingLost rows = new NothingLost(world, ledger);
     OneToken slots = new OneToken(world);
     world.watch(ledger);
     world.watch(rows);
     world.watch(new WholeHistory(world, ledger));
     world.watch(new OnePrimary(world));
-    world.watch(new OnlyAsAuthorised(world, ledger));
+    world.watch(new AuthorizedPromotionCheck(world, ledger));
     world.watch(new WithinLease(world));
     world.watch(slots);
     world.watch(new GrantAfterExpiryCheck(world, ledger, slots));

@@ -7,7 +7,7 @@ import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.journal.Entry;
-import dev.regent.simulation.checks.OneLine;
+import dev.regent.simulation.checks.LinearLedgerCheck;
 import dev.regent.simulation.scenario.NodeSnapshot;
 import dev.regent.simulation.scenario.Recording;
 import dev.regent.simulation.scenario.Recording.Ack;
@@ -32,7 +32,7 @@ import java.util.TreeMap;
 final class Recorder implements Inspector {
   private final Cluster cluster;
   private final World world;
-  private final OneLine ledger;
+  private final LinearLedgerCheck ledger;
   private final SortedMap<NodeId, NodeSnapshot> looks = new TreeMap<>();
   private final List<Change> changes = new ArrayList<>();
   private final List<Mark> marks = new ArrayList<>();
@@ -131,7 +131,7 @@ final class Recorder implements Inspector {
     }
   }
 
-  /** After {@link OneLine}, which knows the entry by then. */
+  /** After {@link LinearLedgerCheck}, which knows the entry by then. */
   @Override
   public void claimed(NodeId from, Revision revision) {
     if (begun && revision.isAbove(told)) {

@@ -8,7 +8,7 @@ import dev.regent.simulation.world.base.Nanos;
 import dev.regent.simulation.world.base.SplitMix;
 import dev.regent.simulation.world.node.Node;
 import dev.regent.simulation.world.postgres.Postgres;
-import dev.regent.simulation.world.postgres.Strain;
+import dev.regent.simulation.world.postgres.ServerLoad;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -303,7 +303,7 @@ public final class Chaos {
   private void slowReplay() {
     String server = random.oneOf(world.servers()).node().name();
     act(StepVerb.REPLAY_AT, String.valueOf(random.oneOf(PACES)), server);
-    heal(() -> act(StepVerb.REPLAY_AT, String.valueOf(Strain.USUAL_REPLAY), server));
+    heal(() -> act(StepVerb.REPLAY_AT, String.valueOf(ServerLoad.USUAL_REPLAY), server));
   }
 
   private List<NodeId> others(Node node) {

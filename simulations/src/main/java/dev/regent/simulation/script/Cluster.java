@@ -6,7 +6,7 @@ import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;
-import dev.regent.simulation.checks.OneLine;
+import dev.regent.simulation.checks.LinearLedgerCheck;
 import dev.regent.simulation.checks.WorldChecks;
 import dev.regent.simulation.world.World;
 import dev.regent.simulation.world.WorldSettings;
@@ -54,7 +54,7 @@ public final class Cluster {
   }
 
   /** What was committed. */
-  public OneLine ledger() {
+  public LinearLedgerCheck ledger() {
     return checks.ledger();
   }
 

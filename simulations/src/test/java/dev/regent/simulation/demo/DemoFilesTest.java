@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
-import dev.regent.config.settings.CellSettings;
+import dev.regent.config.settings.ClusterSettings;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.NodeRole;
 import dev.regent.protocol.NodeId;
@@ -70,7 +70,7 @@ class DemoFilesTest {
     Path file = plan.node(new NodeId("w")).files().configuration();
     LoadResult result = ConfigLoader.load(file);
     assertThat(result).isInstanceOf(LoadResult.Loaded.class);
-    CellSettings cell = ((LoadResult.Loaded) result).cell();
+    ClusterSettings cell = ((LoadResult.Loaded) result).cell();
     assertThat(cell.security().orElseThrow().keys()).hasSize(3);
     assertThat(plan.urls().getFirst()).hasToString("https://127.0.0.11:7481");
   }

@@ -1,6 +1,6 @@
 package dev.regent.config.settings.check;
 
-import dev.regent.config.settings.CellRules;
+import dev.regent.config.settings.ClusterRules;
 import dev.regent.config.settings.local.LocalRules;
 import dev.regent.config.settings.timing.LeaseTimingRules;
 import java.util.List;
@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
  * Settings whose relations do not hold were about to be made.
  *
  * <p>The loader never meets it: it asks the same rules ({@link LeaseTimingRules}, {@link
- * CellRules}, {@link LocalRules}) first and reports every violation at its place in the file.
+ * ClusterRules}, {@link LocalRules}) first and reports every violation at its place in the file.
  * Records check again because tests and the simulator make settings without a loader.
  */
 public final class InvalidSettings extends IllegalArgumentException {

@@ -1,6 +1,6 @@
 package dev.regent.config.settings.timing;
 
-import dev.regent.config.settings.CellRules;
+import dev.regent.config.settings.ClusterRules;
 import dev.regent.protocol.Invariants;
 import java.time.Duration;
 
@@ -8,7 +8,7 @@ import java.time.Duration;
  * The clockwork of one database's roles (R3, R5, S1, S2).
  *
  * <p><b>Invariants.</b> Each is above zero, the first restart excepted; their relations to the
- * lease are those of {@link CellRules}, checked where both are known.
+ * lease are those of {@link ClusterRules}, checked where both are known.
  *
  * @param switchoverStopTimeout how long the orderly stop of a switchover may take before it is
  *     aborted or made immediate (R3); it ends before the stopping primary's lease would

@@ -1,7 +1,7 @@
 package dev.regent.controller.http.metrics;
 
 import dev.regent.controller.actor.metrics.ChangeCounts;
-import dev.regent.controller.http.patroni.Local;
+import dev.regent.controller.http.patroni.LocalNode;
 import dev.regent.controller.http.view.text.Words;
 import dev.regent.protocol.message.SlotReport;
 import java.time.Instant;
@@ -21,7 +21,10 @@ final class ChangeMetrics {
    * @param redundantAt when this node last found it redundant
    */
   record Sample(
-      Local local, String labels, ChangeCounts.Counted counted, Optional<Instant> redundantAt) {}
+      LocalNode local,
+      String labels,
+      ChangeCounts.Counted counted,
+      Optional<Instant> redundantAt) {}
 
   static void write(Exposition text, List<Sample> samples) {
     writeReasons(text, samples);

@@ -2,7 +2,7 @@ package dev.regent.controller.http.metrics;
 
 import dev.regent.controller.actor.metrics.VoterMetrics;
 import dev.regent.controller.http.backup.BackupsView;
-import dev.regent.controller.http.patroni.Local;
+import dev.regent.controller.http.patroni.LocalNode;
 import dev.regent.controller.http.view.StatusView;
 import dev.regent.controller.http.view.StatusView.NodeView;
 import dev.regent.controller.http.view.StatusViews;
@@ -20,7 +20,7 @@ import java.util.function.Function;
 public final class Metrics {
 
   /** A database on this node. */
-  private record Sample(Local local, StatusView status) {
+  private record Sample(LocalNode local, StatusView status) {
     String labels() {
       return "database=\"%s\",node=\"%s\"".formatted(status.name(), status.answeredBy());
     }
@@ -152,7 +152,7 @@ public final class Metrics {
 
   /** The numbers of {@code nodes}: this node, once for each database. */
   public static String of(
-      List<Local> nodes,
+      List<LocalNode> nodes,
       MetricsMemory memory,
       String version,
       Function<DatabaseName, VoterMetrics> measures) {

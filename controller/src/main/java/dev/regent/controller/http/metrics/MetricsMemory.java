@@ -1,6 +1,6 @@
 package dev.regent.controller.http.metrics;
 
-import dev.regent.controller.http.patroni.Local;
+import dev.regent.controller.http.patroni.LocalNode;
 import dev.regent.controller.http.view.Quorum;
 import dev.regent.protocol.DatabaseName;
 import java.time.Instant;
@@ -30,7 +30,7 @@ public final class MetricsMemory {
   }
 
   /** When a request last found this node in a majority; the epoch if none has yet. */
-  public Instant quorumAt(Local node) {
+  public Instant quorumAt(LocalNode node) {
     DatabaseName database = node.voter().setup().database().name();
     if (Quorum.of(node.voter(), node.now()).held()) {
       quorumAt.put(database, wall.instant());

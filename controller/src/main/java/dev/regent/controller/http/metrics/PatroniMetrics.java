@@ -1,6 +1,6 @@
 package dev.regent.controller.http.metrics;
 
-import dev.regent.controller.http.patroni.Local;
+import dev.regent.controller.http.patroni.LocalNode;
 import dev.regent.controller.http.patroni.PatroniView;
 import dev.regent.controller.http.patroni.SyncRole;
 import dev.regent.controller.http.view.Quorum;
@@ -19,7 +19,7 @@ import java.util.function.Predicate;
 final class PatroniMetrics {
 
   private record Gauge(
-      String name, String help, Function<Local, Optional<? extends Number>> value) {}
+      String name, String help, Function<LocalNode, Optional<? extends Number>> value) {}
 
   private static final List<Gauge> GAUGES =
       List.of(
@@ -30,14 +30,14 @@ final class PatroniMetrics {
           flag(
               "patroni_postgres_running",
               "1 if PostgreSQL on this node responds.",
-              Local::isRunning),
-          flag("patroni_primary", "1 if this node is the writable primary.", Local::isPrimary),
-          flag("patroni_master", "The same as patroni_primary.", Local::isPrimary),
+              LocalNode::isRunning),
+          flag("patroni_primary", "1 if this node is the writable primary.", LocalNode::isPrimary),
+          flag("patroni_master", "The same as patroni_primary.", LocalNode::isPrimary),
           flag("patroni_standby_leader", "Always 0.", local -> false),
           flag(
               "patroni_replica",
               "1 if this node is a standby that accepts clients.",
-              Local::isReplica),
+              LocalNode::isReplica),
           flag(
               "patroni_sync_standby",
               "1 if every commit waits for this standby.",
@@ -46,14 +46,20 @@ final class PatroniMetrics {
               "patroni_quorum_standby",
               "1 if this standby is in the synchronous set.",
               local -> local.isReplica() && local.isSynchronous()),
-          flag("patroni_postgres_streaming", "1 if this standby is streaming.", Local::isStreaming),
-          position("patroni_xlog_location", Local::isPrimary, view -> view.flushed().lsn().value()),
+          flag(
+              "patroni_postgres_streaming",
+              "1 if this standby is streaming.",
+              LocalNode::isStreaming),
+          position(
+              "patroni_xlog_location", LocalNode::isPrimary, view -> view.flushed().lsn().value()),
           position(
               "patroni_xlog_received_location",
-              Local::isReplica,
+              LocalNode::isReplica,
               view -> view.rank().lsn().value()),
           position(
-              "patroni_xlog_replayed_location", Local::isReplica, view -> view.replayed().value()),
+              "patroni_xlog_replayed_location",
+              LocalNode::isReplica,
+              view -> view.replayed().value()),
           new Gauge(
               "patroni_postgres_timeline",
               "PostgreSQL's timeline on this node.",
@@ -66,13 +72,13 @@ final class PatroniMetrics {
           flag(
               "patroni_pending_restart",
               "1 if changed settings need a restart of PostgreSQL on this node.",
-              Local::isRestartPending),
-          flag("patroni_is_paused", "1 if automatic failover is paused.", Local::isPaused));
+              LocalNode::isRestartPending),
+          flag("patroni_is_paused", "1 if automatic failover is paused.", LocalNode::isPaused));
 
   private PatroniMetrics() {}
 
-  static void write(Exposition text, List<Local> nodes) {
-    List<Local> dataNodes = nodes.stream().filter(node -> !node.isWitness()).toList();
+  static void write(Exposition text, List<LocalNode> nodes) {
+    List<LocalNode> dataNodes = nodes.stream().filter(node -> !node.isWitness()).toList();
     if (dataNodes.isEmpty()) {
       return;
     }
@@ -82,18 +88,18 @@ final class PatroniMetrics {
     }
   }
 
-  private static String labels(Local node) {
+  private static String labels(LocalNode node) {
     return "scope=\"%s\",name=\"%s\""
         .formatted(node.voter().setup().database().name(), node.self());
   }
 
-  private static Gauge flag(String name, String help, Predicate<Local> set) {
+  private static Gauge flag(String name, String help, Predicate<LocalNode> set) {
     return new Gauge(name, help, local -> Optional.of(set.test(local) ? 1 : 0));
   }
 
   /** Patroni says 0 of a position that a node in its role does not have. */
   private static Gauge position(
-      String name, Predicate<Local> role, Function<PostgresView, Long> position) {
+      String name, Predicate<LocalNode> role, Function<PostgresView, Long> position) {
     return new Gauge(
         name,
         "WAL position in bytes, or 0 if it does not apply to this node's role.",
@@ -104,7 +110,7 @@ final class PatroniMetrics {
                 .or(() -> Optional.of(0L)));
   }
 
-  private static Optional<PostgresView> postgres(Local local) {
+  private static Optional<PostgresView> postgres(LocalNode local) {
     return local.fresh().map(NodeReport::postgres);
   }
 

@@ -33,7 +33,7 @@ public record ConfigView(
     @JsonProperty("postgresql_revision") Optional<String> postgresqlRevision) {
 
   /** The configuration as a node has it. */
-  public static ConfigView of(Local node) {
+  public static ConfigView of(LocalNode node) {
     VoterState voter = node.voter();
     ProtectionMode mode = voter.replica().mode(voter.setup().database().mode());
     return new ConfigView(

@@ -61,11 +61,11 @@ public record Filter(
     return new Filter(lagBytes.or(() -> Optional.of(bytes)), replicationState, written, tags);
   }
 
-  boolean admits(Local node) {
+  boolean admits(LocalNode node) {
     return hasTags(node) && isInState(node) && isWithinLag(node);
   }
 
-  private boolean hasTags(Local node) {
+  private boolean hasTags(LocalNode node) {
     return tags.entrySet().stream()
         .allMatch(asked ->
             node.tags()
@@ -74,13 +74,13 @@ public record Filter(
                 .isPresent());
   }
 
-  private boolean isInState(Local node) {
+  private boolean isInState(LocalNode node) {
     String state = node.isStreaming() ? "streaming" : "in archive recovery";
     return replicationState.isEmpty() || replicationState.get().equals(state);
   }
 
   /** A lag that is not known is not within any bound. */
-  private boolean isWithinLag(Local node) {
+  private boolean isWithinLag(LocalNode node) {
     Optional<Long> lag = written ? node.writeLagBytes() : node.replayLagBytes();
     return lagBytes.isEmpty() || lag.filter(behind -> behind <= lagBytes.get()).isPresent();
   }

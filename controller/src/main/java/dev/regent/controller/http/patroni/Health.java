@@ -8,7 +8,7 @@ public final class Health {
   private Health() {}
 
   /** Whether the path answers 200; otherwise it answers 503. */
-  public static boolean isPassed(Probe probe, Filter filter, Local node) {
+  public static boolean isPassed(Probe probe, Filter filter, LocalNode node) {
     // Who reads old rows is to have said how old they may be.
     boolean current = !node.isDelayed() || filter.lagBytes().isPresent();
     boolean replica = node.isReplica() && node.takesReaders() && current && filter.admits(node);
@@ -28,7 +28,7 @@ public final class Health {
   }
 
   /** The agent worked within the lease's time, twice that on a standby; a witness has no agent. */
-  private static boolean isAlive(Local node) {
+  private static boolean isAlive(LocalNode node) {
     Duration ttl = node.voter().replica().ttl(node.voter().setup().lease().ttl());
     Duration bound = node.isPrimary() ? ttl : ttl.multipliedBy(2);
     return node.isWitness()
@@ -40,7 +40,7 @@ public final class Health {
    * A witness is ready when it is part of a majority, a standby when it is not far behind: by
    * {@code max-lag} unless the question has a bound of its own.
    */
-  private static boolean isReady(Filter filter, Local node) {
+  private static boolean isReady(Filter filter, LocalNode node) {
     if (node.isWitness()) {
       return Quorum.of(node.voter(), node.now()).held();
     }

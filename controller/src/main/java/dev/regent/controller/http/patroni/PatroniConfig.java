@@ -27,20 +27,20 @@ final class PatroniConfig {
   private static final String COUNT = "synchronous_node_count";
 
   private final JsonNode body;
-  private final Local node;
+  private final LocalNode node;
   private final String by;
   private final List<Command> commands = new ArrayList<>();
   private final List<String> unsupported = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
 
-  private PatroniConfig(JsonNode body, Local node, String by) {
+  private PatroniConfig(JsonNode body, LocalNode node, String by) {
     this.body = body;
     this.node = node;
     this.by = by;
   }
 
   /** The commands that apply {@code body}, a JSON object, to the state that {@code node} knows. */
-  static Parsed changes(JsonNode body, Local node, String by) {
+  static Parsed changes(JsonNode body, LocalNode node, String by) {
     return new PatroniConfig(body, node, by).read();
   }
 

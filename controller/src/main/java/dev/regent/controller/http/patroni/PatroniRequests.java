@@ -74,14 +74,14 @@ public final class PatroniRequests {
    *
    * @param by who asks, as the history is to have it
    */
-  public static Parsed parse(Verb verb, byte[] body, Local node, String by) {
+  public static Parsed parse(Verb verb, byte[] body, LocalNode node, String by) {
     return switch (JsonBody.parse(body)) {
       case JsonBody.Valid(var json) -> parse(verb, json, node, by);
       case JsonBody.Invalid(var problem) -> new Parsed.Bad(400, problem);
     };
   }
 
-  private static Parsed parse(Verb verb, JsonNode json, Local node, String by) {
+  private static Parsed parse(Verb verb, JsonNode json, LocalNode node, String by) {
     return switch (verb) {
       case SWITCHOVER, FAILOVER -> changePrimary(verb, json, node, by);
       case RESTART -> restart(json, task(node, NodeTask.Kind.RESTART, by));
@@ -95,7 +95,7 @@ public final class PatroniRequests {
   }
 
   /** As in Patroni, a failover that names the leader is a switchover. */
-  private static Parsed changePrimary(Verb verb, JsonNode json, Local node, String by) {
+  private static Parsed changePrimary(Verb verb, JsonNode json, LocalNode node, String by) {
     Optional<String> leader = text(json, "leader");
     Optional<String> named = text(json, "candidate").or(() -> text(json, "member"));
     if (verb == Verb.FAILOVER && named.isEmpty()) {
@@ -155,7 +155,7 @@ public final class PatroniRequests {
     return json.has("schedule") ? at(json, "schedule", restart) : good(restart);
   }
 
-  private static Command task(Local node, NodeTask.Kind kind, String by) {
+  private static Command task(LocalNode node, NodeTask.Kind kind, String by) {
     return new Command.RunTask(Optional.of(node.self()), kind, Optional.empty(), by);
   }
 
@@ -166,7 +166,7 @@ public final class PatroniRequests {
         .orElseGet(() -> new Parsed.Bad(422, "%s must be %s".formatted(field, TimeText.ALLOWED)));
   }
 
-  private static Parsed cancel(Local node, Predicate<Command> which, String by) {
+  private static Parsed cancel(LocalNode node, Predicate<Command> which, String by) {
     List<Command> all =
         node.voter().replica().state().stream()
             .flatMap(state -> state.scheduled().stream())

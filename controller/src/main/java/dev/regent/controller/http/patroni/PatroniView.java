@@ -82,7 +82,7 @@ public record PatroniView(
 
   /** This node's body. */
   public static PatroniView of(
-      Local node, String version, Optional<ServerInfo> server, Instant quorumAt) {
+      LocalNode node, String version, Optional<ServerInfo> server, Instant quorumAt) {
     Optional<ServerInfo> info = server.filter(_ -> node.isRunning());
     Optional<PostgresView> postgres = node.fresh().map(NodeReport::postgres);
     boolean primary = node.isPrimary();
@@ -115,7 +115,7 @@ public record PatroniView(
     return set ? Optional.of(true) : Optional.empty();
   }
 
-  private static String role(Local node, boolean primary) {
+  private static String role(LocalNode node, boolean primary) {
     if (node.isWitness()) {
       return "witness";
     }
@@ -162,7 +162,7 @@ public record PatroniView(
     return Optional.of(lsn.value()).filter(value -> value != 0);
   }
 
-  private static List<Replication> replication(Local node, PostgresView view) {
+  private static List<Replication> replication(LocalNode node, PostgresView view) {
     var state = node.voter().replica().state();
     return view.walSenders().stream()
         .map(sender ->

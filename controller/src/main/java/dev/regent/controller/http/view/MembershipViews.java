@@ -33,7 +33,7 @@ final class MembershipViews {
     return voter
         .replica()
         .accepted()
-        .map(entry -> PlannedChanges.obstacles(Loss.view(voter, entry, now)))
+        .map(entry -> PlannedChanges.obstacles(PossibleDataLoss.view(voter, entry, now)))
         .orElse(List.of());
   }
 }

@@ -40,7 +40,7 @@ public final class StatusViews {
     this.quorum = Quorum.of(voter, now);
     this.state = voter.replica().state();
     this.phase = phase(state);
-    this.waiting = Holding.of(voter, now).filter(reason -> reason != Reason.STEADY);
+    this.waiting = WaitReason.of(voter, now).filter(reason -> reason != Reason.STEADY);
     this.nodes = NodeViews.of(voter, now);
     this.missing = Redundancy.missing(voter, nodes, VoterHealthReport.of(voter, now));
   }
@@ -70,7 +70,7 @@ public final class StatusViews {
         phase.token().map(Object::toString),
         phase.reason(),
         waiting.map(Words::of),
-        waiting.map(reason -> Holding.text(reason, voter)),
+        waiting.map(reason -> WaitReason.text(reason, voter)),
         state.flatMap(DatabaseState::lastPromoted).map(last -> last.timeline().number()),
         voter.setup().database().vip().map(VipSettings::text),
         missing.isEmpty(),
@@ -79,9 +79,9 @@ public final class StatusViews {
         nodes,
         VoterViews.of(voter, now),
         problems(voter, nodes, now),
-        names(Loss.survivors(voter, now)),
+        names(PossibleDataLoss.survivors(voter, now)),
         readersVip(voter),
-        readersVip(voter).flatMap(_ -> ReadersSeat.of(quorum, nodes)),
+        readersVip(voter).flatMap(_ -> ReadersAddressOwner.of(quorum, nodes)),
         voter.replica().accepted().map(ScheduleTexts::waiting).orElse(List.of()),
         upstream(state),
         backups(state, nodes),
@@ -172,7 +172,7 @@ public final class StatusViews {
 
   private static List<String> problems(VoterState voter, List<NodeView> nodes, MonotonicTime now) {
     return Stream.of(
-            Loss.problem(voter, Loss.survivors(voter, now)).stream(),
+            PossibleDataLoss.problem(voter, PossibleDataLoss.survivors(voter, now)).stream(),
             OtherSettings.of(voter).stream(),
             oddVoters(voter).stream(),
             nodes.stream().flatMap(StatusViews::problems),

@@ -32,7 +32,7 @@ public record Observations(
     SortedMap<NodeId, Heard<ToldSlot>> slots,
     SortedMap<NodeId, Heard<Message.Hello>> hellos,
     SortedMap<NodeId, WalPosition> positions,
-    Upkeep upkeep,
+    VoterStatus upkeep,
     Membership membership) {
 
   /** The observations of a voter that has received nothing yet. */
@@ -42,7 +42,7 @@ public record Observations(
           Collections.emptySortedMap(),
           Collections.emptySortedMap(),
           Collections.emptySortedMap(),
-          Upkeep.NONE,
+          VoterStatus.NONE,
           Membership.NONE);
 
   /** A received value and the time at which it arrived. */
@@ -103,7 +103,7 @@ public record Observations(
         reports, slots, put(hellos, node, new Heard<>(hello, now)), positions, upkeep, membership);
   }
 
-  public Observations with(Upkeep next) {
+  public Observations with(VoterStatus next) {
     return new Observations(reports, slots, hellos, positions, next, membership);
   }
 

@@ -3,8 +3,8 @@ package dev.regent.agent.guard.client;
 import dev.regent.agent.guard.Guard;
 import dev.regent.agent.guard.core.Armed;
 import dev.regent.agent.guard.core.GuardCommand;
+import dev.regent.agent.guard.core.KillMode;
 import dev.regent.agent.guard.core.Launch;
-import dev.regent.agent.guard.core.Manner;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.Token;
@@ -57,7 +57,8 @@ public abstract class CommandedGuard implements Guard {
 
   @Override
   public Answer kill(boolean orderly) {
-    return answer(new GuardCommand.Kill(orderly ? Manner.QUIT_THEN_KILL : Manner.AT_ONCE), DEED);
+    return answer(
+        new GuardCommand.Kill(orderly ? KillMode.QUIT_THEN_KILL : KillMode.AT_ONCE), DEED);
   }
 
   @Override

@@ -22,7 +22,7 @@ public sealed interface GuardCommand {
   record Promote(Token token) implements GuardCommand {}
 
   /** Kills every process of the data directory, and verifies that none is left (V4). */
-  record Kill(Manner manner) implements GuardCommand {}
+  record Kill(KillMode manner) implements GuardCommand {}
 
   /** Adds the VIP or refreshes its lifetime (P1). A lifetime of zero means no limit. */
   record AddVip(Token token, Duration lifetime) implements GuardCommand {}

@@ -11,14 +11,14 @@ final class GuardCommandRules {
   private GuardCommandRules() {}
 
   static GuardStep answer(GuardState state, GuardInput.Asked asked, MonotonicTime now) {
-    Asker asker = asked.asker();
+    RequestId asker = asked.asker();
     return switch (asked.command()) {
       case GuardCommand.Arm(Armed offered) -> arm(state, asker, offered, now);
       case GuardCommand.MarkDead(Token token) -> markDead(state, asker, token, now);
       case GuardCommand.Obey(Revision revision) -> obey(state, asker, revision);
       case GuardCommand.Start(Launch launch) -> start(state, asker, launch);
       case GuardCommand.Promote(Token token) -> promote(state, asker, token, now);
-      case GuardCommand.Kill(Manner manner) -> kill(state, asker, manner);
+      case GuardCommand.Kill(KillMode manner) -> kill(state, asker, manner);
       case GuardCommand.AddVip vip -> addVip(state, asker, vip, now);
       case GuardCommand.DropVip() ->
           GuardStep.to(
@@ -29,17 +29,18 @@ final class GuardCommandRules {
     };
   }
 
-  static GuardStep done(GuardState next, Asker asker) {
+  static GuardStep done(GuardState next, RequestId asker) {
     return GuardStep.to(next, new GuardEffect.Reply(asker, new Answer.Done()));
   }
 
-  static GuardStep refused(GuardState same, Asker asker, String reason) {
+  static GuardStep refused(GuardState same, RequestId asker, String reason) {
     return GuardStep.to(same, new GuardEffect.Reply(asker, new Answer.Refused(reason)));
   }
 
   // Arms the guard, unless the token is dead (V7). During a pause this is a resume, and the end of
   // the pause is stored on disk before the arming counts (H6).
-  private static GuardStep arm(GuardState state, Asker asker, Armed offered, MonotonicTime now) {
+  private static GuardStep arm(
+      GuardState state, RequestId asker, Armed offered, MonotonicTime now) {
     Optional<String> objection = state.rights().objection(offered, now);
     if (objection.isPresent()) {
       return refused(state, asker, objection.get());
@@ -52,7 +53,8 @@ final class GuardCommandRules {
 
   // Marks a token as dead. If it is the armed token, the VIP is removed immediately (P1), even one
   // that an earlier guard left behind during a pause and that the daemon does not know about.
-  private static GuardStep markDead(GuardState state, Asker asker, Token token, MonotonicTime now) {
+  private static GuardStep markDead(
+      GuardState state, RequestId asker, Token token, MonotonicTime now) {
     GuardState marked = state.withRights(state.rights().markDead(token));
     GuardState watched = marked.withWork(marked.work().scanFrom(now));
     if (!watched.rights().isCondemned()) {
@@ -62,13 +64,13 @@ final class GuardCommandRules {
     return dropped.then(done(dropped.next(), asker));
   }
 
-  private static GuardStep obey(GuardState state, Asker asker, Revision revision) {
+  private static GuardStep obey(GuardState state, RequestId asker, Revision revision) {
     return state.obeyed().isAbove(revision)
         ? refused(state, asker, "obeyed " + state.obeyed() + " already, which is newer")
         : done(state.withObeyed(revision), asker);
   }
 
-  private static GuardStep start(GuardState state, Asker asker, Launch launch) {
+  private static GuardStep start(GuardState state, RequestId asker, Launch launch) {
     RunningOperations work = state.work();
     if (work.starting() || work.promoting() || work.kills() > 0) {
       return refused(state, asker, "a start, a promotion or a kill is in progress");
@@ -83,7 +85,8 @@ final class GuardCommandRules {
     };
   }
 
-  private static GuardStep promote(GuardState state, Asker asker, Token token, MonotonicTime now) {
+  private static GuardStep promote(
+      GuardState state, RequestId asker, Token token, MonotonicTime now) {
     if (!state.rights().isLive(token, now)) {
       return refused(state, asker, "token " + token + " is not armed, or dead");
     }
@@ -103,7 +106,7 @@ final class GuardCommandRules {
 
   // Signals the promotion. The server counts as writable from before the signal is sent, because
   // the signal's outcome may remain unknown.
-  private static GuardStep signal(GuardState state, Asker asker, Token token, long pid) {
+  private static GuardStep signal(GuardState state, RequestId asker, Token token, long pid) {
     return GuardStep.to(
         state
             .withServer(new ServerProcess.Promoted(pid))
@@ -112,7 +115,7 @@ final class GuardCommandRules {
   }
 
   // Kills the server, except during a pause, when the guard leaves PostgreSQL alone (H6).
-  private static GuardStep kill(GuardState state, Asker asker, Manner manner) {
+  private static GuardStep kill(GuardState state, RequestId asker, KillMode manner) {
     if (state.paused()) {
       return refused(state, asker, "paused: nothing is killed; resume first");
     }
@@ -123,7 +126,7 @@ final class GuardCommandRules {
 
   // Adds the VIP. A lifetime is capped at the guard's deadline, when the kernel removes it (P1).
   private static GuardStep addVip(
-      GuardState state, Asker asker, GuardCommand.AddVip vip, MonotonicTime now) {
+      GuardState state, RequestId asker, GuardCommand.AddVip vip, MonotonicTime now) {
     Optional<Armed> armed =
         state.rights().armed().filter(it -> state.rights().isLive(vip.token(), now));
     if (armed.isEmpty()) {

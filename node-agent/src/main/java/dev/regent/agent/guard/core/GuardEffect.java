@@ -10,7 +10,7 @@ import java.util.Optional;
  */
 public sealed interface GuardEffect {
   /** Answers a command. The answer is dropped if its connection has closed. */
-  record Reply(Asker asker, Answer answer) implements GuardEffect {}
+  record Reply(RequestId asker, Answer answer) implements GuardEffect {}
 
   /** Sends a new daemon the {@link GuardState} as of the end of the step. */
   record Welcome(long connection) implements GuardEffect {}
@@ -27,20 +27,20 @@ public sealed interface GuardEffect {
    * @param spare a postmaster to leave running with its children, because this guard started it and
    *     it is in recovery (trace T29)
    */
-  record KillAll(Manner manner, Optional<Long> spare, Optional<Asker> asker)
+  record KillAll(KillMode manner, Optional<Long> spare, Optional<RequestId> asker)
       implements GuardEffect {}
 
   /** Starts a server, if {@code standby.signal} exists and the directory has no process left. */
-  record StartPostgres(Asker asker, Launch launch) implements GuardEffect {}
+  record StartPostgres(RequestId asker, Launch launch) implements GuardEffect {}
 
   /**
    * Promotes the server, if {@link GuardRules#mayPromote} still allows it at the moment of the
    * signal (trace T7).
    */
-  record SignalPromote(Asker asker, Token token, long pid) implements GuardEffect {}
+  record SignalPromote(RequestId asker, Token token, long pid) implements GuardEffect {}
 
   /** Stores the paused flag durably, and then arms the guard if a resume requested that. */
-  record Store(Asker asker, boolean paused, Optional<Armed> arm) implements GuardEffect {}
+  record Store(RequestId asker, boolean paused, Optional<Armed> arm) implements GuardEffect {}
 
   /** Finds the processes of the data directory, and checks for {@code standby.signal}. */
   record Scan(long epoch) implements GuardEffect {}
@@ -53,10 +53,10 @@ public sealed interface GuardEffect {
    *
    * @param lifetime in whole seconds, or zero for no limit
    */
-  record AddVip(Asker asker, Token token, Duration lifetime) implements VipChange {}
+  record AddVip(RequestId asker, Token token, Duration lifetime) implements VipChange {}
 
   /** Removes the VIP. */
-  record DropVip(Optional<Asker> asker) implements VipChange {}
+  record DropVip(Optional<RequestId> asker) implements VipChange {}
 
   /**
    * Removes the lifetime from an existing VIP, because nothing refreshes it during a pause (H6).

@@ -16,19 +16,19 @@ public sealed interface GuardInput {
   record ConnectionClosed(long connection) implements GuardInput {}
 
   /** A daemon has sent a command. */
-  record Asked(Asker asker, GuardCommand command) implements GuardInput {}
+  record Asked(RequestId asker, GuardCommand command) implements GuardInput {}
 
   /** {@link GuardEffect.StartPostgres} succeeded. */
-  record PostgresStarted(Asker asker, long pid) implements GuardInput {}
+  record PostgresStarted(RequestId asker, long pid) implements GuardInput {}
 
   /** {@link GuardEffect.StartPostgres} failed, and left no process running. */
-  record StartFailed(Asker asker, String reason) implements GuardInput {}
+  record StartFailed(RequestId asker, String reason) implements GuardInput {}
 
   /** The postmaster has exited and has been reaped. */
   record PostgresExited(long pid) implements GuardInput {}
 
   /** {@link GuardEffect.SignalPromote} has ended. A refusal says why no signal was sent. */
-  record PromoteEnded(Asker asker, Optional<String> refusal) implements GuardInput {}
+  record PromoteEnded(RequestId asker, Optional<String> refusal) implements GuardInput {}
 
   /**
    * {@link GuardEffect.KillAll} has ended.
@@ -36,7 +36,7 @@ public sealed interface GuardInput {
    * @param proof whether no process was spared, so that an empty {@code left} proves that nothing
    *     is running
    */
-  record Killed(Optional<Asker> asker, boolean proof, List<Long> left) implements GuardInput {
+  record Killed(Optional<RequestId> asker, boolean proof, List<Long> left) implements GuardInput {
     public Killed {
       left = List.copyOf(left);
     }

@@ -77,7 +77,7 @@ public final class GuardRules {
             .withWork(work.withKills(work.kills() + 1).nextEpoch())
             .withVip(unwanted(state.vip())),
         new GuardEffect.DropVip(Optional.empty()),
-        new GuardEffect.KillAll(Manner.AT_ONCE, Optional.empty(), Optional.empty()));
+        new GuardEffect.KillAll(KillMode.AT_ONCE, Optional.empty(), Optional.empty()));
   }
 
   static VipState unwanted(VipState vip) {
@@ -101,7 +101,7 @@ public final class GuardRules {
   }
 
   private static GuardStep asked(GuardState state, GuardInput.Asked asked, MonotonicTime now) {
-    Asker asker = asked.asker();
+    RequestId asker = asked.asker();
     if (state.daemon().filter(served -> served == asker.connection()).isEmpty()) {
       return GuardStep.to(
           state,

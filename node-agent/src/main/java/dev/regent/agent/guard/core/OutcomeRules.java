@@ -74,7 +74,7 @@ final class OutcomeRules {
 
   // Enters a pause. The token ends here, so that a late renewal cannot end the pause. The watchdog
   // is stopped too, because the server is now the operator's responsibility (H4).
-  private static GuardStep paused(GuardState state, Asker asker) {
+  private static GuardStep paused(GuardState state, RequestId asker) {
     GuardState disarmed =
         state
             .withRights(state.rights().disarm(false))
@@ -90,7 +90,7 @@ final class OutcomeRules {
   // so that it kills nothing, and the next renewal tries again. The server counts as promoted,
   // because an operator may have promoted it during the pause.
   private static GuardStep resumed(
-      GuardState state, Asker asker, Armed offered, MonotonicTime now) {
+      GuardState state, RequestId asker, Armed offered, MonotonicTime now) {
     return state
         .rights()
         .objection(offered, now)
@@ -125,13 +125,13 @@ final class OutcomeRules {
         .orElse(GuardStep.to(without));
   }
 
-  private static GuardStep answerKill(GuardState state, Asker asker, List<Long> left) {
+  private static GuardStep answerKill(GuardState state, RequestId asker, List<Long> left) {
     return left.isEmpty()
         ? GuardCommandRules.done(state, asker)
         : GuardCommandRules.refused(state, asker, "still alive: processes " + left);
   }
 
-  private static GuardEffect reply(Asker asker, Optional<String> problem) {
+  private static GuardEffect reply(RequestId asker, Optional<String> problem) {
     return new GuardEffect.Reply(
         asker, problem.<Answer>map(Answer.Refused::new).orElse(new Answer.Done()));
   }

@@ -77,7 +77,7 @@ final class WatchRules {
     }
     return GuardStep.to(
         state.withWork(state.work().withKills(state.work().kills() + 1)),
-        new GuardEffect.KillAll(Manner.AT_ONCE, spare, Optional.empty()));
+        new GuardEffect.KillAll(KillMode.AT_ONCE, spare, Optional.empty()));
   }
 
   static GuardStep dropVip(GuardState state) {

@@ -3,7 +3,7 @@ package dev.regent.agent.guard.process;
 import dev.regent.agent.guard.GuardFiles;
 import dev.regent.agent.guard.core.GuardEffect;
 import dev.regent.agent.guard.core.GuardInput;
-import dev.regent.agent.guard.core.Manner;
+import dev.regent.agent.guard.core.KillMode;
 import dev.regent.agent.process.Failure;
 import dev.regent.agent.process.Killer;
 import java.io.IOException;
@@ -74,7 +74,8 @@ final class GuardEffectRunner {
 
   void scan(GuardEffect.Scan effect) {
     looks.begin(() ->
-        loop.post(Look.at(data(), files.settings(), starter.controlAtStart(), effect.epoch())));
+        loop.post(
+            ServerProbe.at(data(), files.settings(), starter.controlAtStart(), effect.epoch())));
   }
 
   void changeVip(GuardEffect.VipChange change) {
@@ -112,7 +113,7 @@ final class GuardEffectRunner {
     return files.settings().dataDirectory();
   }
 
-  private static Killer.Manner manner(Manner manner) {
+  private static Killer.Manner manner(KillMode manner) {
     return switch (manner) {
       case AT_ONCE -> Killer.Manner.AT_ONCE;
       case QUIT_THEN_KILL -> Killer.Manner.QUIT_THEN_KILL;
@@ -122,7 +123,7 @@ final class GuardEffectRunner {
   private static String describe(GuardEffect.KillAll effect) {
     return "killing the processes of the data directory"
         + effect.spare().map(pid -> " except postmaster " + pid).orElse("")
-        + (effect.manner() == Manner.QUIT_THEN_KILL
+        + (effect.manner() == KillMode.QUIT_THEN_KILL
             ? " with SIGQUIT, then SIGKILL"
             : " with SIGKILL")
         + (effect.asker().isPresent() ? ": requested by the daemon" : ": decided by the guard");

@@ -2,12 +2,12 @@ package dev.regent.agent.guard.process;
 
 import dev.regent.agent.clock.BootClock;
 import dev.regent.agent.guard.core.Answer;
-import dev.regent.agent.guard.core.Asker;
 import dev.regent.agent.guard.core.GuardEffect;
 import dev.regent.agent.guard.core.GuardInput;
 import dev.regent.agent.guard.core.GuardRules;
 import dev.regent.agent.guard.core.GuardState;
 import dev.regent.agent.guard.core.GuardStep;
+import dev.regent.agent.guard.core.RequestId;
 import dev.regent.agent.guard.wire.FromGuard;
 import dev.regent.agent.guard.wire.ToGuard;
 import dev.regent.agent.guard.wire.Wire;
@@ -123,7 +123,8 @@ final class GuardLoop {
     switch (word) {
       case ToGuard.Hello(int version) -> hello(pipe, version, runner);
       case ToGuard.Ask ask ->
-          step(new GuardInput.Asked(new Asker(pipe.id(), ask.request()), ask.command()), runner);
+          step(
+              new GuardInput.Asked(new RequestId(pipe.id(), ask.request()), ask.command()), runner);
       case ToGuard.Unknown(long request, int verb) ->
           pipe.send(
               Wire.frame(
@@ -156,7 +157,7 @@ final class GuardLoop {
 
   private void perform(GuardEffect effect, GuardEffectRunner runner) {
     switch (effect) {
-      case GuardEffect.Reply(Asker asker, Answer answer) -> {
+      case GuardEffect.Reply(RequestId asker, Answer answer) -> {
         if (answer instanceof Answer.Refused refused) {
           log.say("refused request=" + asker.request() + " reason=" + refused.reason());
         }

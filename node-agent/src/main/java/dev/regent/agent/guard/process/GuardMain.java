@@ -61,7 +61,7 @@ public final class GuardMain {
     Thread.setDefaultUncaughtExceptionHandler((thread, cause) -> last.breakDown(cause));
     last.atShutdown();
     GuardEffectRunner runner = new GuardEffectRunner(files, loop, machine, log);
-    FireDrill.run(settings, log);
+    FenceWarmUp.run(settings, log);
     ServerSocketChannel server = single.listen();
     log.say(
         "guard started: session="

@@ -2,8 +2,8 @@ package dev.regent.agent.guard.wire;
 
 import dev.regent.agent.guard.core.Armed;
 import dev.regent.agent.guard.core.GuardCommand;
+import dev.regent.agent.guard.core.KillMode;
 import dev.regent.agent.guard.core.Launch;
-import dev.regent.agent.guard.core.Manner;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.Token;
@@ -26,7 +26,8 @@ final class CommandCodec {
       case GuardCommand.Obey(Revision revision) -> Fields.putRevision(out, revision);
       case GuardCommand.Start(Launch launch) -> putLaunch(out, launch);
       case GuardCommand.Promote(Token token) -> Fields.putToken(out, token);
-      case GuardCommand.Kill(Manner manner) -> out.writeBoolean(manner == Manner.QUIT_THEN_KILL);
+      case GuardCommand.Kill(KillMode manner) ->
+          out.writeBoolean(manner == KillMode.QUIT_THEN_KILL);
       case GuardCommand.AddVip(Token token, Duration lifetime) -> {
         Fields.putToken(out, token);
         out.writeLong(lifetime.toMillis());
@@ -61,8 +62,8 @@ final class CommandCodec {
     };
   }
 
-  private static Manner manner(DataInputStream in) throws IOException {
-    return in.readBoolean() ? Manner.QUIT_THEN_KILL : Manner.AT_ONCE;
+  private static KillMode manner(DataInputStream in) throws IOException {
+    return in.readBoolean() ? KillMode.QUIT_THEN_KILL : KillMode.AT_ONCE;
   }
 
   static void putArmed(DataOutputStream out, Armed armed) throws IOException {

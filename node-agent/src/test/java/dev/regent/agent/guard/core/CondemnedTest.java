@@ -32,7 +32,7 @@ class CondemnedTest {
 
   @Test
   void isOverOnceEverythingIsKilledSoThatTheNextStandbyLives() {
-    guard.ask(new GuardCommand.Kill(Manner.QUIT_THEN_KILL));
+    guard.ask(new GuardCommand.Kill(KillMode.QUIT_THEN_KILL));
     guard.input(new GuardInput.Killed(Optional.of(guard.asker()), true, List.of())).done();
 
     guard.started().at(10).tick().killsNothing();
@@ -63,7 +63,7 @@ class CondemnedTest {
 
   @Test
   void isNotOverWhenAKillingLeftSomething() {
-    guard.ask(new GuardCommand.Kill(Manner.QUIT_THEN_KILL));
+    guard.ask(new GuardCommand.Kill(KillMode.QUIT_THEN_KILL));
     guard.input(new GuardInput.Killed(Optional.of(guard.asker()), true, List.of(5L))).refused();
 
     guard.at(10).tick().kills();

@@ -18,7 +18,7 @@ class FiringTest {
     assertThat(guard.effects())
         .startsWith(
             new GuardEffect.DropVip(Optional.empty()),
-            new GuardEffect.KillAll(Manner.AT_ONCE, Optional.empty(), Optional.empty()));
+            new GuardEffect.KillAll(KillMode.AT_ONCE, Optional.empty(), Optional.empty()));
     assertThat(guard.state().rights().dead()).containsExactly(token(1));
     assertThat(guard.state().rights().fired()).isTrue();
   }
@@ -127,7 +127,7 @@ class FiringTest {
 
   @Test
   void startsNothingBeforeEveryKillingEnded() {
-    GuardPlay guard = GuardPlay.primary().ask(new GuardCommand.Kill(Manner.AT_ONCE));
+    GuardPlay guard = GuardPlay.primary().ask(new GuardCommand.Kill(KillMode.AT_ONCE));
     guard.at(10).tick().kills().killed();
 
     guard.ask(new GuardCommand.Start(GuardPlay.LAUNCH)).refused();
@@ -159,7 +159,7 @@ class FiringTest {
     assertThat(guard.state().wakeAt()).contains(GuardPlay.second(0).plus(GuardRules.SCAN_INTERVAL));
     guard.at(1).tick();
     assertThat(guard.state().wakeAt()).as("it scans").isEmpty();
-    GuardPlay killing = GuardPlay.begin().ask(new GuardCommand.Kill(Manner.AT_ONCE));
+    GuardPlay killing = GuardPlay.begin().ask(new GuardCommand.Kill(KillMode.AT_ONCE));
     assertThat(killing.state().wakeAt()).as("it kills").isEmpty();
     assertThat(GuardPlay.primary().state().wakeAt()).contains(GuardPlay.second(10));
   }

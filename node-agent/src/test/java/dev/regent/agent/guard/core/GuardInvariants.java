@@ -36,7 +36,7 @@ final class GuardInvariants {
   }
 
   private void answersExactlyOnce() {
-    if (input instanceof GuardInput.Asked(Asker asker, GuardCommand command)) {
+    if (input instanceof GuardInput.Asked(RequestId asker, GuardCommand command)) {
       long answers =
           step.effects().stream().filter(it -> asker(it).equals(Optional.of(asker))).count();
       assertThat(answers).as("%s", this).isEqualTo(1);
@@ -172,7 +172,7 @@ final class GuardInvariants {
     return now.plus(java.time.Duration.ofSeconds(1));
   }
 
-  private static Optional<Asker> asker(GuardEffect effect) {
+  private static Optional<RequestId> asker(GuardEffect effect) {
     return switch (effect) {
       case GuardEffect.Reply it -> Optional.of(it.asker());
       case GuardEffect.KillAll it -> it.asker();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /** Every input in each state: an answer, and the invariants of H3, H4, V7, H6, L5 and P1 hold. */
 class GuardMatrixTest {
   private static final MonotonicTime NOW = second(100);
-  private static final Asker ASKER = new Asker(1, 7);
+  private static final RequestId ASKER = new RequestId(1, 7);
 
   @Test
   void answersEveryInputInEveryStateAndKeepsItsInvariants() {
@@ -142,7 +142,7 @@ class GuardMatrixTest {
   private static List<GuardInput> inputs(long epoch) {
     List<GuardInput> inputs = new ArrayList<>();
     commands().forEach(command -> inputs.add(new GuardInput.Asked(ASKER, command)));
-    inputs.add(new GuardInput.Asked(new Asker(2, 7), new GuardCommand.DropVip()));
+    inputs.add(new GuardInput.Asked(new RequestId(2, 7), new GuardCommand.DropVip()));
     inputs.addAll(List.of(new GuardInput.TakeOver(1), new GuardInput.TakeOver(2)));
     inputs.addAll(List.of(new GuardInput.ConnectionClosed(1), new GuardInput.Tick()));
     inputs.add(new GuardInput.WatchdogFed(token(5), NOW));
@@ -192,8 +192,8 @@ class GuardMatrixTest {
     }
     commands.add(new GuardCommand.Obey(Revision.NONE));
     commands.add(new GuardCommand.Start(LAUNCH));
-    commands.add(new GuardCommand.Kill(Manner.QUIT_THEN_KILL));
-    commands.add(new GuardCommand.Kill(Manner.AT_ONCE));
+    commands.add(new GuardCommand.Kill(KillMode.QUIT_THEN_KILL));
+    commands.add(new GuardCommand.Kill(KillMode.AT_ONCE));
     commands.add(new GuardCommand.DropVip());
     commands.add(new GuardCommand.Pause(true));
     commands.add(new GuardCommand.Pause(false));

@@ -85,7 +85,7 @@ final class GuardPlay {
   }
 
   GuardPlay ask(GuardCommand command) {
-    return input(new GuardInput.Asked(new Asker(DAEMON, ++requests), command));
+    return input(new GuardInput.Asked(new RequestId(DAEMON, ++requests), command));
   }
 
   /** PostgreSQL is started and runs in recovery. */
@@ -130,8 +130,8 @@ final class GuardPlay {
     return input(new GuardInput.Killed(Optional.empty(), true, List.of()));
   }
 
-  Asker asker() {
-    return new Asker(DAEMON, requests);
+  RequestId asker() {
+    return new RequestId(DAEMON, requests);
   }
 
   GuardState state() {

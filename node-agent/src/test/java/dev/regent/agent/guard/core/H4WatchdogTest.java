@@ -98,7 +98,7 @@ class H4WatchdogTest {
   void restsWhenACondemnedTokenIsSettled() {
     GuardPlay guard = primary(AUTOMATIC).at(1).ask(MARK_DEAD).fed();
 
-    guard.ask(new GuardCommand.Kill(Manner.QUIT_THEN_KILL)).leavesTheWatchdog();
+    guard.ask(new GuardCommand.Kill(KillMode.QUIT_THEN_KILL)).leavesTheWatchdog();
     guard.input(new GuardInput.Killed(Optional.of(guard.asker()), true, List.of())).rested();
   }
 
@@ -113,7 +113,7 @@ class H4WatchdogTest {
   @Test
   @DisplayName("H4: killed in place under a live lease it goes on being fed")
   void isFedThroughARestartInPlace() {
-    GuardPlay guard = primary(AUTOMATIC).ask(new GuardCommand.Kill(Manner.AT_ONCE));
+    GuardPlay guard = primary(AUTOMATIC).ask(new GuardCommand.Kill(KillMode.AT_ONCE));
 
     guard.input(new GuardInput.Killed(Optional.of(guard.asker()), true, List.of()));
     guard.leavesTheWatchdog().at(1).tick().fed();

@@ -44,7 +44,7 @@ class PauseTest {
     GuardPlay.primary()
         .ask(PAUSE)
         .stored()
-        .ask(new GuardCommand.Kill(Manner.QUIT_THEN_KILL))
+        .ask(new GuardCommand.Kill(KillMode.QUIT_THEN_KILL))
         .refused();
   }
 

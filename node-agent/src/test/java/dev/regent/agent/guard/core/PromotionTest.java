@@ -75,7 +75,7 @@ class PromotionTest {
     GuardPlay.begin().started().ask(new GuardCommand.Start(LAUNCH)).refused();
     GuardPlay starting = GuardPlay.begin().ask(new GuardCommand.Start(LAUNCH));
     starting.ask(new GuardCommand.Start(LAUNCH)).refused();
-    GuardPlay killing = GuardPlay.begin().ask(new GuardCommand.Kill(Manner.AT_ONCE));
+    GuardPlay killing = GuardPlay.begin().ask(new GuardCommand.Kill(KillMode.AT_ONCE));
     killing.ask(new GuardCommand.Start(LAUNCH)).refused();
   }
 
@@ -90,7 +90,7 @@ class PromotionTest {
 
   @Test
   void tellsTheDaemonOnceThatItsServerIsGone() {
-    GuardPlay guard = GuardPlay.primary().ask(new GuardCommand.Kill(Manner.AT_ONCE));
+    GuardPlay guard = GuardPlay.primary().ask(new GuardCommand.Kill(KillMode.AT_ONCE));
 
     guard.input(new GuardInput.Killed(Optional.of(guard.asker()), true, List.of())).done();
     guard.only(GuardEffect.ReportGone.class);
@@ -100,7 +100,7 @@ class PromotionTest {
 
   @Test
   void saysWhatAKillingLeft() {
-    GuardPlay guard = GuardPlay.primary().ask(new GuardCommand.Kill(Manner.QUIT_THEN_KILL));
+    GuardPlay guard = GuardPlay.primary().ask(new GuardCommand.Kill(KillMode.QUIT_THEN_KILL));
 
     guard.input(new GuardInput.Killed(Optional.of(guard.asker()), true, List.of(5L))).refused();
   }
@@ -140,7 +140,7 @@ class PromotionTest {
     guard.ask(new GuardCommand.Promote(token(1)));
 
     guard.ask(new GuardCommand.Promote(token(1))).refused("in progress");
-    GuardPlay killing = GuardPlay.primary().ask(new GuardCommand.Kill(Manner.AT_ONCE));
+    GuardPlay killing = GuardPlay.primary().ask(new GuardCommand.Kill(KillMode.AT_ONCE));
     killing.ask(new GuardCommand.Promote(token(1))).refused("in progress");
   }
 }

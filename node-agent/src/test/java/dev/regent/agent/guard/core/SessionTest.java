@@ -54,7 +54,7 @@ class SessionTest {
     guard.input(asked(arm(1, 20)));
 
     assertThat(guard.effects())
-        .containsExactly(new GuardEffect.Reply(new Asker(NEWER, 1), new Answer.Done()));
+        .containsExactly(new GuardEffect.Reply(new RequestId(NEWER, 1), new Answer.Done()));
     guard.at(12).tick().killsNothing();
   }
 
@@ -74,6 +74,6 @@ class SessionTest {
   }
 
   private static GuardInput asked(GuardCommand command) {
-    return new GuardInput.Asked(new Asker(NEWER, 1), command);
+    return new GuardInput.Asked(new RequestId(NEWER, 1), command);
   }
 }

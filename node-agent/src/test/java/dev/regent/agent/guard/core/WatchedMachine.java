@@ -22,7 +22,7 @@ final class WatchedMachine {
   /** A lease's clockwork. */
   record Clockwork(Duration validity, Duration renew, WatchdogPolicy terms) {}
 
-  private static final Asker DAEMON = new Asker(1, 1);
+  private static final RequestId DAEMON = new RequestId(1, 1);
 
   private final Random random;
   private final Clockwork clockwork;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.regent.agent.guard.core.Answer;
 import dev.regent.agent.guard.core.Armed;
 import dev.regent.agent.guard.core.GuardCommand;
+import dev.regent.agent.guard.core.KillMode;
 import dev.regent.agent.guard.core.Launch;
-import dev.regent.agent.guard.core.Manner;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Revision;
@@ -36,8 +36,8 @@ class WireTest {
             new GuardCommand.Start(
                 new Launch(List.of("postgres", "-D"), List.of("A=ä"), "/data", "/log")),
             new GuardCommand.Promote(TOKEN),
-            new GuardCommand.Kill(Manner.QUIT_THEN_KILL),
-            new GuardCommand.Kill(Manner.AT_ONCE),
+            new GuardCommand.Kill(KillMode.QUIT_THEN_KILL),
+            new GuardCommand.Kill(KillMode.AT_ONCE),
             new GuardCommand.AddVip(TOKEN, Duration.ofMillis(1500)),
             new GuardCommand.DropVip(),
             new GuardCommand.Pause(true));

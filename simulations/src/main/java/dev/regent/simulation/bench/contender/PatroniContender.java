@@ -129,8 +129,9 @@ final class PatroniContender implements Contender {
   public void switchover(NodeId from, NodeId to) {
     Map<String, String> request = Map.of("leader", from.name(), "candidate", to.name());
     try {
-      Rest.Answer answer = Rest.post(url(from, "/switchover"), MAPPER.writeValueAsString(request));
-      if (answer.status() != Rest.OK) {
+      RestClient.Answer answer =
+          RestClient.post(url(from, "/switchover"), MAPPER.writeValueAsString(request));
+      if (answer.status() != RestClient.OK) {
         throw new DrillFailed("the switchover was answered %s".formatted(answer));
       }
     } catch (IOException failed) {
@@ -147,7 +148,7 @@ final class PatroniContender implements Contender {
     for (NodeId node : stage.dataNodes()) {
       try {
         List<JsonNode> members = new ArrayList<>();
-        Rest.Answer answer = Rest.get(url(node, "/cluster"));
+        RestClient.Answer answer = RestClient.get(url(node, "/cluster"));
         MAPPER.readTree(answer.body()).path("members").forEach(members::add);
         if (!members.isEmpty()) {
           return members;

@@ -2,7 +2,7 @@ package dev.regent.simulation.bench.fleet;
 
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.DatabaseSettings;
-import dev.regent.controller.actor.CellWire;
+import dev.regent.controller.actor.ClusterWire;
 import dev.regent.controller.actor.transport.Router;
 import dev.regent.controller.role.view.Membership;
 import dev.regent.protocol.DatabaseName;
@@ -40,7 +40,7 @@ final class SimulatedHosts {
   private static final long PAUSE_MICROS = 500;
   private static final long MILLI = 1_000_000;
 
-  private final Map<DatabaseName, Duo> duos = new LinkedHashMap<>();
+  private final Map<DatabaseName, NodePair> duos = new LinkedHashMap<>();
   private final SortedMap<NodeId, Router> wires = new TreeMap<>();
   private final LinkedBlockingQueue<Runnable> asked = new LinkedBlockingQueue<>();
   private final AtomicBoolean leads = new AtomicBoolean(true);
@@ -57,12 +57,12 @@ final class SimulatedHosts {
     SplitMix random = new SplitMix(1);
     this.sim = Sim.of(agenda, random, new WorldProbe() {});
     for (DatabaseSettings database : settings.cell().databases()) {
-      duos.put(database.name(), new Duo(sim, settings, database, this::carry));
+      duos.put(database.name(), new NodePair(sim, settings, database, this::carry));
     }
     for (NodeId node : List.of(PREFERRED, OTHER)) {
-      CellWire wire =
-          CellWire.open(
-              new CellWire.Part(
+      ClusterWire wire =
+          ClusterWire.open(
+              new ClusterWire.Part(
                   settings.cell(),
                   node,
                   () -> node.equals(PREFERRED) && leads.get(),
@@ -83,7 +83,7 @@ final class SimulatedHosts {
   }
 
   private void receive(Envelope envelope) {
-    Duo duo = duos.get(envelope.database());
+    NodePair duo = duos.get(envelope.database());
     if (duo != null) {
       duo.receive(envelope);
     }
@@ -101,13 +101,13 @@ final class SimulatedHosts {
       longestLag = 0;
       sim.network().link(PREFERRED, OTHER).cut(true);
       sim.network().link(OTHER, PREFERRED).cut(true);
-      duos.values().forEach(Duo::strike);
+      duos.values().forEach(NodePair::strike);
     });
   }
 
   /** Lets time pass, for ever. */
   void run() throws InterruptedException {
-    duos.values().forEach(Duo::start);
+    duos.values().forEach(NodePair::start);
     while (true) {
       long now = System.nanoTime() - began;
       longestLag = Math.max(longestLag, now - agenda.now());
@@ -127,7 +127,7 @@ final class SimulatedHosts {
   private void tryToWrite() {
     if (struck && agenda.now() >= tryAt) {
       tryAt = agenda.now() + WRITE_EACH;
-      duos.values().forEach(Duo::tryToWrite);
+      duos.values().forEach(NodePair::tryToWrite);
     }
   }
 
@@ -142,11 +142,11 @@ final class SimulatedHosts {
   }
 
   private boolean isFormed() {
-    return duos.values().stream().anyMatch(Duo::isReady);
+    return duos.values().stream().anyMatch(NodePair::isReady);
   }
 
   private FleetProgress progress() {
-    int ready = struck ? 0 : (int) duos.values().stream().filter(Duo::isReady).count();
+    int ready = struck ? 0 : (int) duos.values().stream().filter(NodePair::isReady).count();
     List<Long> moved = new ArrayList<>();
     duos.values().forEach(duo -> duo.wrote().ifPresent(at -> moved.add((at - struckAt) / MILLI)));
     moved.sort(Long::compare);

@@ -1,6 +1,6 @@
 package dev.regent.simulation.harness.cluster;
 
-import dev.regent.config.settings.CellSecurity;
+import dev.regent.config.settings.ClusterSecurity;
 import dev.regent.controller.tls.Authority;
 import dev.regent.controller.tls.KeyMaker;
 import dev.regent.controller.tls.MemberKey;
@@ -52,7 +52,7 @@ record NodeKeys(ClusterPlan plan) {
   /** To ask that node, as root on the first data node would. */
   SSLSocketFactory way(URI node) throws IOException {
     NodePlan first = plan.dataNodes().getFirst();
-    CellSecurity security = new CellSecurity(digests(), new TreeMap<>());
+    ClusterSecurity security = new ClusterSecurity(digests(), new TreeMap<>());
     NodeId called =
         plan.founders().stream()
             .filter(one -> one.address().equals(node.getHost()))

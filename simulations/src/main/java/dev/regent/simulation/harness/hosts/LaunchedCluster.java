@@ -1,6 +1,6 @@
 package dev.regent.simulation.harness.hosts;
 
-import dev.regent.config.settings.CellSecurity;
+import dev.regent.config.settings.ClusterSecurity;
 import dev.regent.controller.tls.MemberKey;
 import dev.regent.controller.tls.MemberTls;
 import dev.regent.protocol.Endpoint;
@@ -92,7 +92,7 @@ public final class LaunchedCluster implements ManagedCluster {
     for (NodeId node : nodes) {
       digests.put(node, key(hosts, node).digest());
     }
-    CellSecurity security = new CellSecurity(digests, new TreeMap<>());
+    ClusterSecurity security = new ClusterSecurity(digests, new TreeMap<>());
     NodeId first = nodes.getFirst();
     MemberTls tls = MemberTls.of(first, key(hosts, first), () -> security, (_, _) -> {});
     Map<String, SSLSocketFactory> sockets = new TreeMap<>();

@@ -5,14 +5,14 @@ import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.engine.Observation;
 import dev.regent.agent.guard.core.Answer;
 import dev.regent.agent.guard.core.Armed;
-import dev.regent.agent.guard.core.Asker;
 import dev.regent.agent.guard.core.GuardCommand;
 import dev.regent.agent.guard.core.GuardEffect;
 import dev.regent.agent.guard.core.GuardInput;
 import dev.regent.agent.guard.core.GuardRules;
 import dev.regent.agent.guard.core.GuardState;
+import dev.regent.agent.guard.core.KillMode;
 import dev.regent.agent.guard.core.Launch;
-import dev.regent.agent.guard.core.Manner;
+import dev.regent.agent.guard.core.RequestId;
 import dev.regent.agent.guard.core.VipState;
 import dev.regent.agent.guard.core.Watchdog;
 import dev.regent.agent.holder.Agent;
@@ -51,7 +51,7 @@ import java.util.Optional;
 final class NodeTurn {
   private static final long PIPE = 1;
   private static final long PID = 1;
-  private static final Asker ASKER = new Asker(PIPE, 1);
+  private static final RequestId ASKER = new RequestId(PIPE, 1);
 
   private final DecisionFunctions core;
   private final MonotonicTime now;
@@ -177,7 +177,7 @@ final class NodeTurn {
 
   private void fence() {
     if (agent.work().fencing()) {
-      inbox.add(new AgentInput.Fenced(ask(new GuardCommand.Kill(Manner.AT_ONCE))));
+      inbox.add(new AgentInput.Fenced(ask(new GuardCommand.Kill(KillMode.AT_ONCE))));
     }
   }
 
@@ -196,7 +196,7 @@ final class NodeTurn {
         yield new JobResult.Done();
       }
       case Job.Kill kill -> {
-        ask(new GuardCommand.Kill(Manner.AT_ONCE));
+        ask(new GuardCommand.Kill(KillMode.AT_ONCE));
         yield new JobResult.Done();
       }
       case Job.ApplySync apply ->

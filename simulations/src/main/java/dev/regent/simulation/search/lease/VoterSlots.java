@@ -3,8 +3,8 @@ package dev.regent.simulation.search.lease;
 import dev.regent.controller.ledger.Leadership;
 import dev.regent.controller.role.view.LeaderMemory;
 import dev.regent.controller.role.view.Observations;
+import dev.regent.controller.voter.RenewalTracker;
 import dev.regent.controller.voter.VoterState;
-import dev.regent.controller.voter.Watch;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.Term;
 import dev.regent.simulation.search.model.VoterSteps;
@@ -28,7 +28,7 @@ final class VoterSlots implements VoterSteps.Forgetting {
         new Leadership.Following(
             Optional.empty(), Term.ZERO, MonotonicTime.ZERO, NEVER, MonotonicTime.ZERO),
         state.slot(),
-        new Watch(Optional.empty(), NEVER, NEVER, true),
+        new RenewalTracker(Optional.empty(), NEVER, NEVER, true),
         Observations.EMPTY,
         List.of(),
         Optional.empty(),

@@ -5,9 +5,9 @@ import dev.regent.controller.ledger.Leadership;
 import dev.regent.controller.role.view.LeaderMemory;
 import dev.regent.controller.role.view.Membership;
 import dev.regent.controller.role.view.Observations;
-import dev.regent.controller.role.view.Upkeep;
+import dev.regent.controller.role.view.VoterStatus;
+import dev.regent.controller.voter.RenewalTracker;
 import dev.regent.controller.voter.VoterState;
-import dev.regent.controller.voter.Watch;
 import dev.regent.protocol.Format;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
@@ -49,7 +49,7 @@ final class ClocklessVoterState implements VoterSteps.Forgetting {
         state.highestTerm(),
         leadership(state),
         new LeaseSlot.Empty(),
-        new Watch(Optional.empty(), NOW, NOW, true),
+        new RenewalTracker(Optional.empty(), NOW, NOW, true),
         observations(state.observations()),
         state.asks(),
         Optional.empty(),
@@ -114,7 +114,7 @@ final class ClocklessVoterState implements VoterSteps.Forgetting {
         newcomer,
         observations.hellos(),
         Collections.emptySortedMap(),
-        Upkeep.NONE,
+        VoterStatus.NONE,
         Membership.NONE);
   }
 

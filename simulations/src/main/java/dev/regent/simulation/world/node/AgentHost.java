@@ -1,6 +1,6 @@
 package dev.regent.simulation.world.node;
 
-import dev.regent.agent.actor.OwnVoter;
+import dev.regent.agent.actor.LocalVoter;
 import dev.regent.agent.holder.AgentState;
 import dev.regent.protocol.message.Envelope;
 import dev.regent.simulation.world.postgres.Postgres;
@@ -32,6 +32,6 @@ public interface AgentHost {
       GuardHost guard,
       Postgres postgres,
       Consumer<Envelope> network,
-      Supplier<OwnVoter> voter,
+      Supplier<LocalVoter> voter,
       Runnable lost) {}
 }

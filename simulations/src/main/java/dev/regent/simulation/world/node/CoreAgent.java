@@ -6,7 +6,7 @@ import dev.regent.agent.guard.core.Answer;
 import dev.regent.agent.guard.core.Armed;
 import dev.regent.agent.guard.core.GuardCommand;
 import dev.regent.agent.guard.core.GuardState;
-import dev.regent.agent.guard.core.Manner;
+import dev.regent.agent.guard.core.KillMode;
 import dev.regent.agent.holder.Agent;
 import dev.regent.agent.holder.AgentEffect;
 import dev.regent.agent.holder.AgentInput;
@@ -244,7 +244,7 @@ final class CoreAgent implements AgentHost {
   private void fence() {
     ask(new GuardCommand.DropVip(), CoreAgent::ignore);
     ask(
-        new GuardCommand.Kill(Manner.AT_ONCE),
+        new GuardCommand.Kill(KillMode.AT_ONCE),
         answer -> later(new AgentInput.Fenced(isDone(answer))));
   }
 

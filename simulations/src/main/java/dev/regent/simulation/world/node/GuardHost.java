@@ -1,14 +1,14 @@
 package dev.regent.simulation.world.node;
 
 import dev.regent.agent.guard.core.Answer;
-import dev.regent.agent.guard.core.Asker;
 import dev.regent.agent.guard.core.GuardCommand;
 import dev.regent.agent.guard.core.GuardEffect;
 import dev.regent.agent.guard.core.GuardInput;
 import dev.regent.agent.guard.core.GuardRules;
 import dev.regent.agent.guard.core.GuardState;
 import dev.regent.agent.guard.core.GuardStep;
-import dev.regent.agent.guard.core.Manner;
+import dev.regent.agent.guard.core.KillMode;
+import dev.regent.agent.guard.core.RequestId;
 import dev.regent.agent.guard.core.VipState;
 import dev.regent.agent.guard.core.Watchdog;
 import dev.regent.protocol.Session;
@@ -95,7 +95,7 @@ public final class GuardHost {
   public void ask(long connection, GuardCommand command, Consumer<Answer> then) {
     requests++;
     askers.put(requests, then);
-    input(new GuardInput.Asked(new Asker(connection, requests), command));
+    input(new GuardInput.Asked(new RequestId(connection, requests), command));
   }
 
   void input(GuardInput input) {
@@ -112,7 +112,7 @@ public final class GuardHost {
 
   private void carryOut(GuardEffect effect) {
     switch (effect) {
-      case GuardEffect.Reply(Asker asker, Answer answer) -> {
+      case GuardEffect.Reply(RequestId asker, Answer answer) -> {
         Consumer<Answer> then = askers.remove(asker.request());
         if (then != null) {
           then.accept(answer);
@@ -134,7 +134,7 @@ public final class GuardHost {
 
   private void kill(GuardEffect.KillAll kill) {
     sim.trace().news(state.session(), "kills", kill);
-    boolean orderly = kill.manner() == Manner.QUIT_THEN_KILL;
+    boolean orderly = kill.manner() == KillMode.QUIT_THEN_KILL;
     boolean isAnythingLeft = postgres.isAnythingLeft();
     if (orderly) {
       // Only what runs now is asked: a server that starts right after is none of it.

@@ -1,6 +1,6 @@
 package dev.regent.simulation.world.node;
 
-import dev.regent.agent.actor.OwnVoter;
+import dev.regent.agent.actor.LocalVoter;
 import dev.regent.agent.holder.AgentSetup;
 import dev.regent.config.settings.timing.LeaseTimings;
 import dev.regent.config.settings.timing.Profile;
@@ -121,7 +121,7 @@ public final class Node {
                 guard.orElseThrow(),
                 own,
                 network,
-                () -> OwnVoter.of(voter.flatMap(VoterHost::state)),
+                () -> LocalVoter.of(voter.flatMap(VoterHost::state)),
                 () -> endAndRestart(parts.life())));
     agent = Optional.of(host);
     host.begin();

@@ -4,8 +4,8 @@ import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.guard.core.Answer;
 import dev.regent.agent.guard.core.GuardCommand;
+import dev.regent.agent.guard.core.KillMode;
 import dev.regent.agent.guard.core.Launch;
-import dev.regent.agent.guard.core.Manner;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.SyncRule;
@@ -167,7 +167,7 @@ public final class EngineModel {
   }
 
   void kill(JobRun run, Runnable then) {
-    ask(run, new GuardCommand.Kill(Manner.QUIT_THEN_KILL), then);
+    ask(run, new GuardCommand.Kill(KillMode.QUIT_THEN_KILL), then);
   }
 
   private void cut(JobRun run, Revision revision) {

@@ -27,7 +27,7 @@ public final class Postgres {
   private final NodeId node;
   private final Sim sim;
   private final Volume volume;
-  private final Strain strain = new Strain(this);
+  private final ServerLoad strain = new ServerLoad(this);
   private final SimRestore restore = new SimRestore(this);
   private final Function<NodeId, Optional<Postgres>> peers;
   private LongConsumer exited = pid -> {};
@@ -65,7 +65,7 @@ public final class Postgres {
     return volume;
   }
 
-  public Strain strain() {
+  public ServerLoad strain() {
     return strain;
   }
 

@@ -8,7 +8,7 @@ import dev.regent.agent.cli.client.NodeAddresses;
 import dev.regent.agent.cli.command.change.CompletionWaiter;
 import dev.regent.agent.setup.Securing;
 import dev.regent.agent.setup.SetupRefused;
-import dev.regent.config.settings.CellSettings;
+import dev.regent.config.settings.ClusterSettings;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.protocol.DatabaseName;
 import java.nio.file.Path;
@@ -24,12 +24,12 @@ final class ClusterPause implements Securing.Pause {
   private static final Duration LIMIT = Duration.ofMinutes(10);
 
   private final Path file;
-  private final CellSettings cell;
+  private final ClusterSettings cell;
   private final Terminal terminal;
   private final List<DatabaseName> held = new ArrayList<>();
   private final List<DatabaseName> paused = new ArrayList<>();
 
-  ClusterPause(Path file, CellSettings cell, Terminal terminal) {
+  ClusterPause(Path file, ClusterSettings cell, Terminal terminal) {
     this.file = file;
     this.cell = cell;
     this.terminal = terminal;

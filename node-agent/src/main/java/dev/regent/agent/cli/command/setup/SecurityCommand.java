@@ -15,7 +15,7 @@ import dev.regent.agent.setup.Securing;
 import dev.regent.agent.setup.SetupRefused;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
-import dev.regent.config.settings.CellSettings;
+import dev.regent.config.settings.ClusterSettings;
 import dev.regent.config.settings.local.LocalSettings;
 import dev.regent.controller.tls.Authority;
 import java.io.IOException;
@@ -109,7 +109,7 @@ public final class SecurityCommand extends ParsedCommand {
       restart(arguments, terminal);
       return;
     }
-    CellSettings cell = securing.settings().cell();
+    ClusterSettings cell = securing.settings().cell();
     String host = cell.node(securing.settings().local().self()).orElseThrow().host();
     ClusterPause pause = new ClusterPause(securing.node(), cell, terminal);
     terminal.out().println("Keep the tokens of data nodes secret: they grant access to all data.");

@@ -17,9 +17,9 @@ import dev.regent.agent.process.Failure;
 import dev.regent.agent.setup.FirstMachine;
 import dev.regent.agent.setup.JoinToken;
 import dev.regent.agent.setup.JoiningMachine;
+import dev.regent.agent.setup.MachineDefaults;
 import dev.regent.agent.setup.MachineService;
 import dev.regent.agent.setup.Origin;
-import dev.regent.agent.setup.OwnMachine;
 import dev.regent.agent.setup.SetupFiles;
 import dev.regent.agent.setup.SetupRefused;
 import dev.regent.config.settings.NodeRole;
@@ -130,9 +130,9 @@ public final class SetupCommand extends ParsedCommand {
       FromBackup.requireConsistent(arguments, arguments.has(JOIN.name()));
       MachineService service = new MachineService(root);
       SetupFiles files = files(arguments, terminal);
-      OwnMachine own =
-          new OwnMachine(
-              OwnMachine.name(arguments.value(NAME.name())),
+      MachineDefaults own =
+          new MachineDefaults(
+              MachineDefaults.name(arguments.value(NAME.name())),
               arguments.value(PROGRAMS.name()).map(Path::of),
               arguments.value(DATA.name()).map(Path::of));
       if (arguments.has(JOIN.name())) {
@@ -169,7 +169,7 @@ public final class SetupCommand extends ParsedCommand {
     return new SetupFiles(node, state, root, List.of());
   }
 
-  private void first(OwnMachine own, SetupFiles files, Arguments arguments, Terminal terminal)
+  private void first(MachineDefaults own, SetupFiles files, Arguments arguments, Terminal terminal)
       throws SetupRefused, IOException, InterruptedException, Prompt.Missing {
     DatabaseName database = database(arguments, terminal);
     Optional<String> vip = vip(arguments, terminal);
@@ -212,7 +212,7 @@ public final class SetupCommand extends ParsedCommand {
 
   private InetAddress address(Arguments arguments, Terminal terminal)
       throws IOException, Prompt.Missing {
-    List<InetAddress> own = OwnMachine.addresses();
+    List<InetAddress> own = MachineDefaults.addresses();
     if (own.size() == 1 && !arguments.has(HOST.name())) {
       return own.getFirst();
     }
@@ -233,7 +233,7 @@ public final class SetupCommand extends ParsedCommand {
     return address;
   }
 
-  private void join(OwnMachine own, SetupFiles files, Arguments arguments, Terminal terminal)
+  private void join(MachineDefaults own, SetupFiles files, Arguments arguments, Terminal terminal)
       throws SetupRefused, IOException, Prompt.Missing {
     String first = arguments.value(JOIN.name()).orElseThrow();
     JoinToken token = token(first, answers, arguments, terminal);

@@ -1,0 +1,70 @@
+package dev.regent.config.settings;
+
+import dev.regent.config.settings.check.InvalidSettings;
+import dev.regent.config.settings.check.ValueFormats;
+import dev.regent.config.settings.timing.ElectionTimings;
+import dev.regent.config.settings.timing.LeaseTimings;
+import dev.regent.protocol.DatabaseName;
+import dev.regent.protocol.Invariants;
+import dev.regent.protocol.Member;
+import dev.regent.protocol.NodeId;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The shared part of the settings: equal on all nodes, and so is its {@link SettingsHash}.
+ *
+ * <p><b>Invariants.</b> Those of {@link ClusterRules}. Lists are sorted by name.
+ *
+ * @param name also the name of the Akka cluster
+ * @param security empty in an open cell, which whoever reaches its ports commands
+ */
+public record ClusterSettings(
+    String name,
+    List<NodeSettings> nodes,
+    LeaseTimings lease,
+    ElectionTimings election,
+    List<DatabaseSettings> databases,
+    Optional<ClusterSecurity> security) {
+  public ClusterSettings {
+    Invariants.require(
+        ValueFormats.isCellName(name),
+        "the cluster's name is " + ValueFormats.CELL_NAME_ALLOWED + ", got: " + name);
+    nodes = nodes.stream().sorted(Comparator.comparing(NodeSettings::id)).toList();
+    databases =
+        databases.stream()
+            .sorted(Comparator.comparing(database -> database.name().name()))
+            .toList();
+    InvalidSettings.throwIfAny(
+        ClusterRules.violations(
+            nodes, databases, new ClusterRules.Clockwork(lease, election), security));
+  }
+
+  public Optional<NodeSettings> node(NodeId id) {
+    return nodes.stream().filter(node -> node.id().equals(id)).findFirst();
+  }
+
+  public Optional<DatabaseSettings> database(DatabaseName wanted) {
+    return databases.stream().filter(database -> database.name().equals(wanted)).findFirst();
+  }
+
+  /** Returns the nodes of a database as this configuration describes them. */
+  public List<Member> members(DatabaseSettings database) {
+    return nodes.stream()
+        .filter(node -> database.nodes().contains(node.id()))
+        .map(node ->
+            new Member(
+                node.id(),
+                node.clusterEndpoint(),
+                node.httpEndpoint(),
+                database
+                    .dataNode(node.id())
+                    .map(copy -> new Member.Copy(copy.endpoint(), copy.priority())),
+                database.isVoter(node.id()),
+                false,
+                Optional.empty(),
+                Optional.empty()))
+        .toList();
+  }
+}

@@ -1,0 +1,126 @@
+package dev.regent.controller.actor;
+
+import akka.actor.typed.ActorSystem;
+import dev.regent.protocol.text.DurationFormat;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * An ActorSystem that is replaced by a new one, in the same JVM, whenever it ends by itself:
+ * downed, quarantined or failed. It never rejoins anything with the old one.
+ */
+final class RestartingSystem<T> implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(RestartingSystem.class);
+  private static final Duration PAUSE = Duration.ofMillis(200);
+  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
+  private static final Duration END_LIMIT = Duration.ofSeconds(5);
+
+  private final Supplier<ActorSystem<T>> maker;
+  private final List<ClusterListener> listeners = new CopyOnWriteArrayList<>();
+  private volatile ActorSystem<T> current;
+  private volatile boolean closed;
+
+  /** Starts the first one; what prevents that is thrown, and tried no more. */
+  RestartingSystem(Supplier<ActorSystem<T>> maker) {
+    this.maker = maker;
+    this.current = maker.get();
+    watch(current);
+  }
+
+  /** Starts the first one, and tries again until that succeeds or the thread is interrupted. */
+  static <T> RestartingSystem<T> eventually(Supplier<ActorSystem<T>> maker)
+      throws InterruptedException {
+    Duration pause = PAUSE;
+    while (true) {
+      try {
+        return new RestartingSystem<>(maker);
+      } catch (RuntimeException | Error e) {
+        LOG.error("The network layer could not start: {}", e.getMessage());
+        Thread.sleep(pause);
+        pause = min(pause.multipliedBy(2), LONGEST_PAUSE);
+      }
+    }
+  }
+
+  /** The newest one; it may be about to be replaced. */
+  ActorSystem<T> current() {
+    return current;
+  }
+
+  /** Is told of the present one at once. */
+  void listen(ClusterListener listener) {
+    listeners.add(listener);
+    listener.up(current);
+  }
+
+  private void watch(ActorSystem<T> system) {
+    var _ =
+        system
+            .getWhenTerminated()
+            .whenComplete((done, failure) -> Thread.startVirtualThread(() -> renew(system)));
+  }
+
+  private void renew(ActorSystem<T> ended) {
+    if (closed) {
+      return;
+    }
+    LOG.warn("The network layer {} stopped, and is restarted", ended.name());
+    listeners.forEach(listener -> listener.down(ended.name()));
+    Duration pause = PAUSE;
+    while (!closed && !start(pause)) {
+      pause = min(pause.multipliedBy(2), LONGEST_PAUSE);
+    }
+  }
+
+  private boolean start(Duration pause) {
+    try {
+      Thread.sleep(pause);
+      ActorSystem<T> next = maker.get();
+      current = next;
+      if (closed) {
+        next.terminate();
+      }
+      watch(next);
+      listeners.forEach(listener -> listener.up(next));
+      LOG.info("The network layer {} is up again", next.name());
+      return true;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return true;
+    } catch (RuntimeException | Error e) {
+      // Also for want of threads or memory: given up, this node would have no voter and no HTTP.
+      LOG.error("The network layer could not restart, and is tried again: {}", e.getMessage());
+      return false;
+    }
+  }
+
+  private static Duration min(Duration a, Duration b) {
+    return a.compareTo(b) <= 0 ? a : b;
+  }
+
+  /** Ends it for good and waits a little; one that will not end is left behind. */
+  @Override
+  public void close() {
+    closed = true;
+    current.terminate();
+    try {
+      current
+          .getWhenTerminated()
+          .toCompletableFuture()
+          .get(END_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (TimeoutException | java.util.concurrent.ExecutionException e) {
+      LOG.warn(
+          "The network layer {} did not" + " stop within {}",
+          current.name(),
+          DurationFormat.of(END_LIMIT));
+    }
+  }
+}

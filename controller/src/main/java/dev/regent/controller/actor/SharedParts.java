@@ -1,0 +1,60 @@
+package dev.regent.controller.actor;
+
+import dev.regent.config.settings.ClusterSettings;
+import dev.regent.config.settings.DatabaseSettings;
+import dev.regent.config.settings.SettingsHash;
+import dev.regent.controller.actor.voter.DatabaseSetup;
+import dev.regent.controller.actor.voter.VoterLogic;
+import dev.regent.controller.journal.MarkFile;
+import dev.regent.controller.voter.VoterSetup;
+import dev.regent.protocol.NodeId;
+import java.util.Optional;
+
+/**
+ * What outlives the ActorSystems of a cell, and each new one is built from.
+ *
+ * @param settingsHash worked out once: it reads the settings of all databases
+ */
+record SharedParts(
+    ClusterSetup given, String settingsHash, Agents agents, Views views, AddressBook addresses) {
+  static SharedParts of(ClusterSetup given) {
+    Views views = new Views();
+    AddressBook addresses = new AddressBook(given.cell());
+    Agents agents = new Agents();
+    for (DatabaseSettings database : given.cell().databases()) {
+      views.of(database.name()).subscribe(addresses.reader());
+      views.of(database.name()).subscribe(snapshot -> agents.observe(database.name(), snapshot));
+    }
+    return new SharedParts(given, SettingsHash.of(given.cell()), agents, views, addresses);
+  }
+
+  ClusterSettings cell() {
+    return given.cell();
+  }
+
+  NodeId self() {
+    return given.self();
+  }
+
+  DatabaseSetup setup(DatabaseSettings database) {
+    VoterSetup voter =
+        new VoterSetup(
+            self(),
+            database,
+            cell().lease(),
+            cell().election(),
+            database.votersInOrder(),
+            settingsHash,
+            given.machine(),
+            cell().members(database),
+            Optional.empty());
+    return new DatabaseSetup(
+        VoterLogic.core(),
+        voter,
+        given.clock(),
+        given.wall(),
+        given.random(),
+        given.journal()::diagnosis,
+        new MarkFile(given.state().resolve(database.name().name())));
+  }
+}

@@ -1,0 +1,73 @@
+package dev.regent.controller.http.view;
+
+import dev.regent.controller.ledger.Leadership;
+import dev.regent.controller.role.FailoverDecision;
+import dev.regent.controller.role.Reason;
+import dev.regent.controller.role.RoleDecision;
+import dev.regent.controller.role.view.Backlog;
+import dev.regent.controller.role.view.Observations;
+import dev.regent.controller.voter.VoterState;
+import dev.regent.protocol.MonotonicTime;
+import dev.regent.protocol.report.NodeReport;
+import java.util.Optional;
+
+/** Why a leader does nothing at the moment: its own decision, asked once more for people. */
+final class WaitReason {
+  private WaitReason() {}
+
+  /** Empty when it is not the leader, or about to do something. */
+  static Optional<Reason> of(VoterState voter, MonotonicTime now) {
+    if (!(voter.leadership() instanceof Leadership.Leading leading)
+        || !leading.active()
+        || leading.pending().isPresent()) {
+      return Optional.empty();
+    }
+    return FailoverDecision.decide(voter.roleView(leading, now)) instanceof RoleDecision.Hold hold
+        ? Optional.of(hold.reason())
+        : Optional.empty();
+  }
+
+  /** The reason as a sentence; how long a promotion takes is told as far as it is known. */
+  static String text(Reason reason, VoterState voter) {
+    Optional<NodeReport> replaying =
+        Optional.of(reason)
+            .filter(Reason.PROMOTING::equals)
+            .flatMap(promoting -> voter.replica().state())
+            .flatMap(state -> state.phase().lastHolder())
+            .flatMap(holder -> voter.observations().report(holder.node()))
+            .map(Observations.Heard::what)
+            .filter(Backlog::isLong);
+    return replaying
+        .map(report ->
+            "%s has %s before it is promoted"
+                .formatted(report.session().node(), Backlog.text(report)))
+        .orElseGet(() -> text(reason));
+  }
+
+  private static String text(Reason reason) {
+    return switch (reason) {
+      case STEADY -> "there is nothing to do";
+      case WAITING_FOR_ALL_DATA_NODES ->
+          "the first primary is chosen when every data node has reported";
+      case SYSTEM_IDS_DIFFER ->
+          "the data nodes have different system identifiers; move the wrong data"
+              + " directories away";
+      case WAITING_FOR_RECOVERY -> "a data directory has not recovered to a consistent state yet";
+      case WAITING_FOR_RUNNING_PRIMARY ->
+          "to adopt a running database, exactly one PostgreSQL server must be writable;"
+              + " start the primary as before, and stop any second one";
+      case BOOTSTRAPPING -> "the database is being created";
+      case PROMOTING -> "the new primary has not reported its promotion yet";
+      case WAITING_FOR_SLOTS -> "the old primary may still be writable until its lease has expired";
+      case WAITING_FOR_CANDIDATES ->
+          "too few synchronous standbys responded to find one that has every acknowledged write";
+      case CANDIDATES_LAG -> "the replication lag of every standby exceeds max-lag";
+      case WAITING_FOR_RESTORED_COPY -> "the restored copy has not started yet";
+      case SWITCHING_OVER ->
+          "the old primary has not stopped yet, or the target has not received its last WAL";
+      case WAITING_FOR_LAST_WAL -> "no node at this site has received all WAL of the other site";
+      case PAUSED -> "automatic failover is paused; run regent resume to continue";
+      case RESUMING -> "the primary has not taken its lease and armed its guard yet";
+    };
+  }
+}

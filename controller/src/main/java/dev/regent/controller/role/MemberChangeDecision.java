@@ -1,0 +1,153 @@
+package dev.regent.controller.role;
+
+import dev.regent.controller.role.view.Observations;
+import dev.regent.controller.role.view.RoleView;
+import dev.regent.protocol.Member;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.NodeTask;
+import dev.regent.protocol.Voter;
+import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.message.Message;
+import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.report.PostgresStatus;
+import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.state.Phase;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Carries out requested changes to the voters and data nodes, one at a time, while the database
+ * needs no other action (M1 to M4, M9).
+ */
+final class MemberChangeDecision {
+  private MemberChangeDecision() {}
+
+  static Optional<RoleDecision> decide(RoleView view) {
+    DatabaseState state = view.state();
+    if (!(state.phase() instanceof Phase.Primary primary) || state.members().isEmpty()) {
+      return Optional.empty();
+    }
+    List<Member> members = state.members().get();
+    return endTask(view, members)
+        .or(() -> settle(view))
+        .or(() -> takeBack(view))
+        .or(() -> changeVoters(view, members))
+        .or(() -> removeNode(view, primary, members))
+        .map(RoleDecision.Propose::new);
+  }
+
+  private static Optional<LedgerEvent> endTask(RoleView view, List<Member> members) {
+    return members.stream()
+        .filter(member -> member.task().isPresent())
+        .filter(member ->
+            view.fresh(member.node())
+                .flatMap(NodeReport::taskDone)
+                .equals(member.task().map(NodeTask::ordered)))
+        .findFirst()
+        .map(member -> new LedgerEvent.TaskEnded(member.node()));
+  }
+
+  /**
+   * Closes an open change once the new voter is voting and its lease slot is no longer unknown. The
+   * former voter set is then no longer needed (M2).
+   */
+  private static Optional<LedgerEvent> settle(RoleView view) {
+    List<Voter> former = view.state().voters().former().orElse(List.of());
+    return view.state().voters().voters().stream()
+        .filter(voter -> view.state().voters().isOpen())
+        .filter(voter -> former.stream().noneMatch(voter::isSame))
+        .filter(voter -> told(view, voter).filter(slot -> slot.slot().opinion()).isPresent())
+        .findFirst()
+        .map(votes -> new LedgerEvent.VotersSettled());
+  }
+
+  /** Removes a new voter that lost its journal before it voted, and so can never arrive (M2). */
+  private static Optional<LedgerEvent> takeBack(RoleView view) {
+    return view.state().voters().voters().stream()
+        .filter(voter -> view.state().voters().isOpen() && LeaderPlacement.isLongSince(view))
+        .filter(voter -> view.state().voters().mayLeave(voter.node()))
+        .filter(voter -> hello(view, voter.node()).filter(now -> !now.isSame(voter)).isPresent())
+        .findFirst()
+        .map(voter -> new LedgerEvent.VoterRemoved(voter.node()));
+  }
+
+  private static Optional<LedgerEvent> changeVoters(RoleView view, List<Member> members) {
+    return addVoter(view, members)
+        .or(() -> removeVoter(view, members))
+        .filter(_ -> !PlannedChanges.delaysVoterChange(view));
+  }
+
+  /** Adds a voter whose announced incarnation has stored the newest entry (M3). */
+  private static Optional<LedgerEvent> addVoter(RoleView view, List<Member> members) {
+    if (!LeaderPlacement.mayChangeVoters(view)) {
+      return Optional.empty();
+    }
+    return members.stream()
+        .filter(member -> member.votes() && view.state().voters().of(member.node()).isEmpty())
+        .flatMap(member -> hello(view, member.node()).stream())
+        .filter(voter -> told(view, voter).isPresent() && !view.state().voters().hasLeft(voter))
+        .findFirst()
+        .map(LedgerEvent.VoterAdded::new);
+  }
+
+  private static Optional<Voter> hello(RoleView view, NodeId node) {
+    return Optional.ofNullable(view.observations().hellos().get(node))
+        .map(Observations.Heard::what)
+        .map((Message.Hello said) -> new Voter(node, said.incarnation(), said.machine()));
+  }
+
+  /** Returns this incarnation's recent slot report, if it has stored the newest entry. */
+  private static Optional<Observations.ToldSlot> told(RoleView view, Voter voter) {
+    return view.observations()
+        .slot(voter.node())
+        .filter(heard -> heard.isWithin(view.election().electionTimeout(), view.now()))
+        .map(Observations.Heard::what)
+        .filter(told -> told.voter().isSame(voter) && told.accepted().equals(view.revision()));
+  }
+
+  /**
+   * Removes a voter. A new voter that never arrived may be removed while its own change is open.
+   */
+  private static Optional<LedgerEvent> removeVoter(RoleView view, List<Member> members) {
+    if (!LeaderPlacement.isLongSince(view)
+        || view.state().voters().voters().size() <= MemberRules.FEWEST_VOTERS) {
+      return Optional.empty();
+    }
+    return members.stream()
+        .filter(member -> !member.votes() && view.state().voters().mayLeave(member.node()))
+        .findFirst()
+        .map(member -> new LedgerEvent.VoterRemoved(member.node()));
+  }
+
+  /**
+   * Removes a leaving node once the primary's PostgreSQL no longer relies on it and its own server
+   * has stopped (M9).
+   */
+  private static Optional<LedgerEvent> removeNode(
+      RoleView view, Phase.Primary primary, List<Member> members) {
+    boolean obeyed =
+        !view.state().isSynchronous()
+            || view.fresh(primary.holder())
+                .flatMap(NodeReport::sync)
+                .filter(sync -> sync.rule().equals(view.state().syncRule()))
+                .isPresent();
+    return members.stream()
+        .filter(Member::leaving)
+        .map(Member::node)
+        .filter(node -> obeyed && view.state().voters().of(node).isEmpty())
+        .filter(node -> !view.state().countsOn(node) && hasLetGo(view, node))
+        .findFirst()
+        .map(LedgerEvent.NodeRemoved::new);
+  }
+
+  /**
+   * Returns whether the node's server has stopped. A silent node counts as stopped, and is retired
+   * when it is next heard from (M10).
+   */
+  private static boolean hasLetGo(RoleView view, NodeId node) {
+    return view.fresh(node)
+        .map(report -> report.postgres().status())
+        .filter(status -> status != PostgresStatus.STOPPED && status != PostgresStatus.ABSENT)
+        .isEmpty();
+  }
+}

@@ -1,0 +1,84 @@
+package dev.regent.controller.serialization;
+
+import dev.regent.controller.ledger.Replica;
+import dev.regent.protocol.Command;
+import dev.regent.protocol.Format;
+import dev.regent.protocol.NodeTask;
+import dev.regent.protocol.ServerSettings;
+import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.journal.Entry;
+import dev.regent.protocol.journal.JournalEvent;
+import dev.regent.protocol.message.Bundle;
+import dev.regent.protocol.message.CommandResult;
+import dev.regent.protocol.message.Desired;
+import dev.regent.protocol.message.Envelope;
+import dev.regent.protocol.message.Instruction;
+import dev.regent.protocol.message.Message;
+
+/** The lowest {@link Format} whose releases read a value whole (M17). */
+final class RequiredFormat {
+  private RequiredFormat() {}
+
+  static int format(Object value) {
+    if (value instanceof Bundle bundle) {
+      return bundle.envelopes().stream()
+          .mapToInt(RequiredFormat::format)
+          .max()
+          .orElse(Format.FIRST);
+    }
+    if (value instanceof Envelope envelope) {
+      return of(envelope.message());
+    }
+    if (value instanceof JournalEvent.EntryAccepted accepted) {
+      return of(accepted.entry());
+    }
+    return value instanceof Replica replica
+        ? replica.accepted().map(RequiredFormat::of).orElse(Format.FIRST)
+        : Format.FIRST;
+  }
+
+  private static int of(Message message) {
+    return switch (message) {
+      case Message.Accept accept -> of(accept.entry());
+      case Message.Form form -> of(form.genesis());
+      case Message.Promise promise ->
+          promise.accepted().map(RequiredFormat::of).orElse(Format.FIRST);
+      case Message.CommandRequest request when request.command() instanceof Command.RecordFence ->
+          Format.SCHEDULE;
+      case Message.CommandRequest request -> request.command().format();
+      case Instruction instruction -> of(instruction);
+      case Message.CommandReply reply when reply.result() instanceof CommandResult.Possible ->
+          Format.SETTINGS;
+      case Message.TrySettings trial when trial.settings().isLarge() -> Format.LARGE_SETTINGS;
+      case Message.EntryWanted _ -> Format.LARGE_SETTINGS;
+      case Message.TrySettings _, Message.SettingsTried _ -> Format.SETTINGS;
+      case Message _ -> Format.FIRST;
+    };
+  }
+
+  private static int of(Instruction instruction) {
+    if (instruction.profile().isPresent()) {
+      return Format.PROFILES;
+    }
+    if (instruction.task().filter(NodeTask::isOfRestore).isPresent()) {
+      return Format.BACKUPS;
+    }
+    if (instruction.serverSettings().filter(ServerSettings::isLarge).isPresent()) {
+      return Format.LARGE_SETTINGS;
+    }
+    if (instruction.task().isPresent()
+        || instruction.serverSettings().isPresent()
+        || instruction.desired() instanceof Desired.Rest) {
+      return Format.SETTINGS;
+    }
+    boolean isOfMembers =
+        instruction.members().isPresent() || instruction.desired() instanceof Desired.Retire;
+    return isOfMembers ? Format.MEMBERS : Format.FIRST;
+  }
+
+  private static int of(Entry entry) {
+    return entry.event() instanceof LedgerEvent.ClusterRecovered
+        ? Math.max(Format.BACKUPS, entry.state().format())
+        : entry.state().format();
+  }
+}

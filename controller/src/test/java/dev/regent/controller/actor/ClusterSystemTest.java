@@ -1,0 +1,173 @@
+package dev.regent.controller.actor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import akka.actor.typed.ActorSystem;
+import akka.cluster.typed.Cluster;
+import akka.cluster.typed.Down;
+import dev.regent.config.settings.ClusterSettings;
+import dev.regent.config.settings.local.JournalSettings;
+import dev.regent.controller.actor.transport.Router;
+import dev.regent.controller.journal.Journal;
+import dev.regent.controller.role.view.Membership;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.message.Envelope;
+import dev.regent.protocol.message.Message;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three nodes in one JVM, over real sockets and real journals. */
+class ClusterSystemTest {
+  @TempDir Path directory;
+  private final ClusterSettings cell = Cells.three();
+  private LocalNodes nodes;
+
+  @BeforeEach
+  void prepare() {
+    nodes = new LocalNodes(directory, cell, node -> Optional.empty());
+  }
+
+  @AfterEach
+  void stopAll() {
+    nodes.close();
+  }
+
+  @Test
+  void threeNodesFormOneLedgerAndAgreeOnALeader() {
+    nodes.startAll();
+    assertThat(nodes.state(Cells.A).replica().state().orElseThrow().formation())
+        .isEqualTo(nodes.state(Cells.W).replica().state().orElseThrow().formation());
+  }
+
+  @Test
+  void anotherVoterLeadsAfterTheLeaderIsGone() {
+    nodes.startAll();
+    LocalNodes.await(() -> Stream.of(Cells.A, Cells.B, Cells.W).allMatch(nodes::areAllUp));
+    NodeId gone = nodes.leader().orElseThrow();
+    nodes.stop(gone);
+    LocalNodes.await(() -> nodes.leader().filter(leader -> !leader.equals(gone)).isPresent());
+
+    NodeId left = nodes.any();
+    // Nothing here downs the member, so this is the verdict of the split-brain resolver.
+    LocalNodes.await(() -> nodes.membership(left).state(gone) == Membership.State.DOWNED);
+  }
+
+  @Test
+  void aDownedMemberComesBackByItselfAndNoVoterNotices() {
+    nodes.startAll();
+    LocalNodes.await(() -> nodes.areAllUp(Cells.W));
+    List<ActorSystem<?>> members = new ArrayList<>();
+    List<ActorSystem<?>> voters = new ArrayList<>();
+    nodes.system(Cells.A).listenToMembership(collecting(members));
+    nodes.system(Cells.A).listen(collecting(voters));
+    Cluster cluster = Cluster.get(members.getFirst());
+    cluster.manager().tell(new Down(cluster.selfMember().address()));
+    LocalNodes.await(() -> members.size() == 2);
+    LocalNodes.await(() -> nodes.membership(Cells.W).of(Cells.A).orElseThrow().downings() > 0);
+    LocalNodes.await(() -> nodes.areAllUp(Cells.W));
+    assertThat(voters).hasSize(1);
+    assertThat(voters.getFirst().getWhenTerminated().toCompletableFuture()).isNotDone();
+    assertThat(nodes.leader()).isPresent();
+  }
+
+  @Test
+  void aVotersSystemThatEndsIsReplacedAndTheAgentsRouterStillWorks() throws Exception {
+    nodes.startAll();
+    BlockingQueue<Envelope> agent = new LinkedBlockingQueue<>();
+    nodes.system(Cells.A).registerAgent(Cells.ORDERS, agent::add);
+    Router router = nodes.system(Cells.B).router();
+    nodes.system(Cells.A).system().terminate();
+    nodes.system(Cells.B).system().terminate();
+    LocalNodes.await(() -> nodes.system(Cells.A).view(Cells.ORDERS).state().isPresent());
+    long sequence = 0;
+    Envelope got = null;
+    while (got == null) {
+      router.send(toAgentOfA(sequence++));
+      got = agent.poll(100, TimeUnit.MILLISECONDS);
+    }
+    assertThat(got.to()).isEqualTo(Cells.A);
+  }
+
+  @Test
+  void aReturningPeerIsReachedAgain() throws Exception {
+    timeToReachAReturningPeer(1);
+  }
+
+  @Test
+  @Tag("benchmark")
+  void aReturningPeerIsReachedSoon() throws Exception {
+    assertThat(timeToReachAReturningPeer(60)).isLessThan(Duration.ofSeconds(3));
+  }
+
+  /** The peer stays away while that many messages are sent to it, ten in each second. */
+  private Duration timeToReachAReturningPeer(int lostMessages) throws Exception {
+    nodes.startAll();
+    nodes.stop(Cells.A);
+    Router router = nodes.system(Cells.W).router();
+    for (int i = 0; i < lostMessages; i++) {
+      router.send(toAgentOfA(i));
+      Thread.sleep(100);
+    }
+    BlockingQueue<Envelope> agent = new LinkedBlockingQueue<>();
+    nodes.start(Cells.A);
+    long up = System.nanoTime();
+    nodes.system(Cells.A).registerAgent(Cells.ORDERS, agent::add);
+    Envelope got = null;
+    for (int i = 0; got == null; i++) {
+      router.send(toAgentOfA(i));
+      got = agent.poll(10, TimeUnit.MILLISECONDS);
+    }
+    Duration took = Duration.ofNanos(System.nanoTime() - up);
+    System.out.printf("MEASURED a returning peer is reached after %d ms%n", took.toMillis());
+    assertThat(got.to()).isEqualTo(Cells.A);
+    return took;
+  }
+
+  @Test
+  void aPortThatIsTakenIsRefusedByName() {
+    nodes.start(Cells.A);
+    Journal other =
+        Journal.open(new JournalSettings.Sqlite(directory.resolve("other.sqlite").toString()));
+    assertThatThrownBy(() -> ClusterSystem.start(nodes.setup(Cells.A, other)))
+        .isInstanceOf(StartRefused.class)
+        .hasMessageContaining(
+            "Cannot listen on " + cell.node(Cells.A).orElseThrow().clusterEndpoint());
+    other.close();
+  }
+
+  private static Envelope toAgentOfA(long request) {
+    Message any =
+        new Message.ReportRequest(
+            new dev.regent.protocol.Session(Cells.A, 1, 1),
+            dev.regent.protocol.Revision.NONE,
+            request);
+    return new Envelope(Cells.ORDERS, Optional.empty(), Cells.B, Cells.A, any);
+  }
+
+  private static ClusterListener collecting(List<ActorSystem<?>> systems) {
+    return new ClusterListener() {
+      @Override
+      public void up(ActorSystem<?> system) {
+        systems.add(system);
+      }
+
+      @Override
+      public void down(String name) {
+        // Whoever waits looks at the next one.
+      }
+    };
+  }
+}

@@ -1,0 +1,99 @@
+package dev.regent.agent.daemon;
+
+import dev.regent.agent.actor.InstructionStore;
+import dev.regent.controller.journal.PrivateFiles;
+import dev.regent.controller.serialization.Shape;
+import dev.regent.controller.serialization.WireFormat;
+import dev.regent.protocol.DatabaseName;
+import dev.regent.protocol.Format;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.ServerSettings;
+import dev.regent.protocol.message.Envelope;
+import dev.regent.protocol.message.Instruction;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the last Instruction in a file of the state directory. The file is replaced atomically and
+ * never forced to disk, because a session and its Instruction do not survive a reboot.
+ *
+ * <p>Large settings go to a second file, and only when they change (M18). Writing them with every
+ * Instruction would compete with the journal for the disk during a failover.
+ *
+ * <p><b>Failure modes.</b> A file that cannot be written or read is logged and treated as missing.
+ * The agent then waits for its leader.
+ */
+final class InstructionFile implements InstructionStore {
+  private static final Logger LOG = LoggerFactory.getLogger(InstructionFile.class);
+
+  private final Path file;
+  private final Path settingsFile;
+  private final DatabaseName database;
+  private final NodeId self;
+  private volatile Optional<ServerSettings> keptSettings = Optional.empty();
+
+  InstructionFile(Path directory, DatabaseName database, NodeId self) {
+    this.file = directory.resolve("agent.order");
+    this.settingsFile = directory.resolve("agent.settings");
+    this.database = database;
+    this.self = self;
+  }
+
+  @Override
+  public Optional<Instruction> read() {
+    keptSettings = read(settingsFile).flatMap(Instruction::serverSettings);
+    return read(file).flatMap(last -> last.restored(keptSettings));
+  }
+
+  private static Optional<Instruction> read(Path source) {
+    if (!Files.exists(source)) {
+      return Optional.empty();
+    }
+    try {
+      Object kept =
+          WireFormat.decode(Files.readAllBytes(source), Shape.ENVELOPE.manifest(Format.FIRST));
+      return kept instanceof Envelope envelope && envelope.message() instanceof Instruction last
+          ? Optional.of(last)
+          : Optional.empty();
+    } catch (IOException | WireFormat.Unreadable unreadable) {
+      LOG.info(
+          "{} cannot be read, so this node waits for the coordinator: {}",
+          source,
+          unreadable.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public void keep(Instruction instruction) {
+    Optional<ServerSettings> large = instruction.serverSettings().filter(ServerSettings::isLarge);
+    try {
+      if (!large.equals(keptSettings)) {
+        if (large.isPresent()) {
+          write(settingsFile, instruction);
+        } else {
+          Files.deleteIfExists(settingsFile);
+        }
+        keptSettings = large;
+      }
+      write(file, instruction.abridged());
+    } catch (IOException full) {
+      LOG.warn("The last instruction could not be saved in {}: {}", file, full.getMessage());
+    }
+  }
+
+  private void write(Path target, Instruction instruction) throws IOException {
+    Path draft = target.resolveSibling(target.getFileName() + ".new");
+    // Another user may still have a draft of an older release open.
+    Files.deleteIfExists(draft);
+    Files.write(
+        PrivateFiles.create(draft),
+        WireFormat.encode(new Envelope(database, Optional.empty(), self, self, instruction)));
+    Files.move(draft, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+  }
+}

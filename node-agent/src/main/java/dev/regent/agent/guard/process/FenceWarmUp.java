@@ -1,0 +1,41 @@
+package dev.regent.agent.guard.process;
+
+import dev.regent.agent.guard.GuardSettings;
+import dev.regent.agent.process.Failure;
+import dev.regent.agent.process.Killer;
+import dev.regent.agent.process.ProcessStat;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/**
+ * Goes through a fence once, against a process made for it.
+ *
+ * <p>So that in a real one every class is loaded already: loading takes longer than killing, and
+ * cannot be done at all once an upgrade replaced the files they come from.
+ */
+final class FenceWarmUp {
+  private static final Duration BOUND = Duration.ofSeconds(1);
+
+  private FenceWarmUp() {}
+
+  static void run(GuardSettings settings, GuardLog log) throws IOException {
+    Path nobodyElse = Files.createDirectories(settings.runDirectory().resolve("drill"));
+    try {
+      Process victim =
+          new ProcessBuilder("sleep", "60")
+              .directory(nobodyElse.toFile())
+              .redirectInput(new File("/dev/null"))
+              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+              .start();
+      settings.account().killAllBut(nobodyElse, victim.pid(), BOUND);
+      var _ = ProcessStat.realUid(victim.pid());
+      ServerProbe.at(nobodyElse, settings, new byte[0], 0);
+    } catch (IOException noSleep) {
+      log.say("cannot start a process to rehearse fencing on: " + Failure.describe(noSleep));
+    }
+    settings.account().killAll(nobodyElse, Killer.Manner.QUIT_THEN_KILL, BOUND);
+  }
+}

@@ -1,0 +1,128 @@
+package dev.regent.agent.setup;
+
+import dev.regent.agent.daemon.PostgresPrograms;
+import dev.regent.agent.process.Memory;
+import dev.regent.config.settings.NodeRole;
+import dev.regent.controller.tls.KeyMaker;
+import dev.regent.controller.tls.MemberKey;
+import dev.regent.protocol.DatabaseName;
+import dev.regent.protocol.Invariants;
+import dev.regent.protocol.NodeId;
+import java.io.IOException;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What this machine is like, as far as nobody said otherwise.
+ *
+ * @param name of its node
+ * @param programs PostgreSQL's; empty: the newest that is installed
+ * @param data its data directory; empty: the usual place
+ */
+public record MachineDefaults(NodeId name, Optional<Path> programs, Optional<Path> data) {
+  private static final Path DATABASES = Path.of("/var/lib/postgresql/regent");
+
+  /**
+   * A node's name from what was said, or from the host's.
+   *
+   * @throws SetupRefused when it cannot be one
+   */
+  public static NodeId name(Optional<String> given) throws SetupRefused {
+    try {
+      String name =
+          given.isPresent()
+              ? given.get()
+              : Files.readString(Path.of("/proc/sys/kernel/hostname"))
+                  .strip()
+                  .replaceFirst("\\..*", "");
+      return new NodeId(name);
+    } catch (Invariants.InvariantViolation notOne) {
+      throw new SetupRefused(notOne.getMessage() + "; give a name with --name", notOne);
+    } catch (IOException unreadable) {
+      throw new SetupRefused("this host has no name; give one with --name", unreadable);
+    }
+  }
+
+  /** By which others may reach this machine. */
+  public static List<InetAddress> addresses() throws IOException {
+    List<InetAddress> found = new ArrayList<>();
+    for (NetworkInterface device : Collections.list(NetworkInterface.getNetworkInterfaces())) {
+      if (device.isUp() && !device.isLoopback()) {
+        device
+            .inetAddresses()
+            .filter(address -> address instanceof Inet4Address && !address.isLinkLocalAddress())
+            .forEach(found::add);
+      }
+    }
+    return List.copyOf(found);
+  }
+
+  /** Gives its key, which is made where there is none; that takes a second, or many. */
+  MemberKey key(Path state) throws IOException {
+    Path file = state.resolve(MemberKey.FILE);
+    Files.createDirectories(state);
+    KeyMaker.make(file, name);
+    return MemberKey.read(file);
+  }
+
+  /** Its description. */
+  ClusterMachine describe(NodeRole role, InetAddress address, Path state)
+      throws SetupRefused, IOException {
+    Optional<NetworkInterface> device =
+        Optional.ofNullable(NetworkInterface.getByInetAddress(address));
+    return new ClusterMachine(
+        role,
+        name,
+        address.getHostAddress(),
+        device.map(NetworkInterface::getName).orElse(""),
+        role == NodeRole.DATA ? major() : 0,
+        key(state).digest());
+  }
+
+  private Path bin() throws SetupRefused {
+    return programs
+        .or(PostgresPrograms::newest)
+        .orElseThrow(() ->
+            new SetupRefused(
+                "no PostgreSQL is installed here; install it (Debian, Ubuntu: apt-get install"
+                    + " postgresql), or name the directory of its binaries with --bin-directory"));
+  }
+
+  /** The major version of its PostgreSQL. */
+  int major() throws SetupRefused, IOException {
+    Path directory = bin();
+    String version = PostgresPrograms.version(directory, "postgres");
+    return PostgresPrograms.major(version)
+        .orElseThrow(
+            () -> new SetupRefused("%s in %s is not PostgreSQL".formatted(version, directory)));
+  }
+
+  /** Of a data node. */
+  SetupFiles.Server server(DatabaseName database) throws SetupRefused, IOException {
+    Path directory = data.orElse(DATABASES.resolve(database.name()));
+    if (Files.exists(directory) && !isEmpty(directory)) {
+      throw new SetupRefused(
+          "%s is not empty; choose another with --data-directory. To keep an existing database, see"
+                  .formatted(directory)
+              + " regent help adopt");
+    }
+    return new SetupFiles.Server(bin(), directory, Memory.read().totalBytes());
+  }
+
+  private static boolean isEmpty(Path directory) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      return false;
+    }
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.findAny().isEmpty();
+    }
+  }
+}
