@@ -1,0 +1,295 @@
+package dev.regent.simulation.backup;
+
+import static dev.regent.simulation.backup.BackedUpCluster.LIMIT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.regent.protocol.NodeId;
+import dev.regent.simulation.demo.ArchivedClasses;
+import dev.regent.simulation.harness.os.Await;
+import dev.regent.simulation.harness.os.Shell;
+import dev.regent.simulation.harness.postgres.Server;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/** {@code regent restore} on a real cluster. Each test continues where the previous one ended. */
+@Tag("process")
+@Tag("restore")
+@ResourceLock("real nodes")
+@ExtendWith(ArchivedClasses.class)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class PointInTimeTest {
+  private static final String COUNT = "SELECT count(*) FROM orders";
+
+  private BackedUpCluster cluster;
+  private RestoreClient client;
+  private Path directory;
+  private String twoRows;
+  private String threeRows;
+  private String deletion;
+  private String replaced;
+
+  @BeforeAll
+  void deleteRows(@TempDir Path temporary) throws IOException, SQLException {
+    directory = temporary;
+    cluster = BackedUpCluster.start(directory);
+    client = new RestoreClient(cluster);
+    cluster.run("CREATE TABLE orders (id int PRIMARY KEY); INSERT INTO orders VALUES (1), (2)");
+    twoRows = client.now();
+    cluster.run("INSERT INTO orders VALUES (3)");
+    cluster.run("SELECT pg_create_restore_point('it''s 100% fine')");
+    threeRows = client.now();
+    deletion = cluster.value("WITH gone AS (DELETE FROM orders) SELECT txid_current()");
+    cluster.run("INSERT INTO orders VALUES (4)");
+  }
+
+  @AfterAll
+  void stop() throws IOException {
+    if (cluster != null) {
+      cluster.close();
+    }
+  }
+
+  @Test
+  @Order(1)
+  void badInputIsRefusedBeforeAnyFileIsRestored() throws Exception {
+    assertThat(refusal("--to", "2025-01-31 14:05")).contains("a time with its zone");
+    assertThat(refusal("--to", "2999-01-31 14:05+01")).contains("is in the future");
+    assertThat(refusal("--to", "2020-01-31 14:05+01")).contains("before the end of the first");
+    assertThat(refusal("--to", twoRows, "--node", "w")).contains("not a data node");
+    assertThat(refusal("--to", twoRows, "--timeline", "99")).contains("no usable backup");
+    assertThat(refusal("--to-name", "x".repeat(64))).contains("1 to 63 bytes");
+    assertThat(refusal("--to", twoRows, "--discard")).contains("exactly one of");
+    assertThat(refusal("--accept")).contains("needs --accept-data-loss");
+    assertThat(refusal("--accept", "--accept-data-loss")).contains("the restore has failed");
+
+    Path away = Files.move(cluster.repository(), directory.resolve("away"));
+    try {
+      Files.createDirectory(cluster.repository());
+      assertThat(refusal("--to", twoRows)).contains("has no backups of this database");
+    } finally {
+      Files.delete(cluster.repository());
+      Files.move(away, cluster.repository());
+    }
+    assertThat(client.siblings("regent_restore")).isEmpty();
+    assertThat(cluster.value(COUNT)).isEqualTo("1");
+  }
+
+  @Test
+  @Order(2)
+  void thePagesProcedureCopiesTheRowsBack() throws Exception {
+    Page page = new Page();
+    page.lookForTheRows();
+    page.next();
+    page.next();
+
+    assertThat(cluster.value(COUNT)).isEqualTo("4");
+    Await.until(LIMIT, "the copy is deleted", () -> client.siblings("regent_restore").isEmpty());
+  }
+
+  @Test
+  @Order(3)
+  void aTransactionOrANameBeforeTheNewestBackupIsFound() throws Exception {
+    cluster.regent("backup", "now").succeeded();
+
+    client.restore("--before-xid", deletion);
+    assertThat(client.inCopy(COUNT)).isEqualTo("3");
+    assertThat(refusal("--to", twoRows, "--node", cluster.primary().node().name()))
+        .contains("is under way");
+    client.restore("--to", "latest");
+    assertThat(client.inCopy(COUNT)).isEqualTo("4");
+    assertThat(refusal("--to-name", "unknown")).contains("did not reach the restore point");
+    client.restore("--to-name", "it's 100% fine");
+    assertThat(client.inCopy(COUNT)).isEqualTo("3");
+  }
+
+  @Test
+  @Order(4)
+  void theCopyCannotBeMadeWritable() throws Exception {
+    assertThat(client.inCopy("SHOW archive_mode")).isEqualTo("off");
+    assertThat(client.inCopy("SHOW max_logical_replication_workers")).isEqualTo("0");
+    assertThatThrownBy(() -> client.inCopy("DELETE FROM orders RETURNING id"))
+        .hasMessageContaining("read-only");
+    String started = client.inCopy("SELECT pg_postmaster_start_time()");
+
+    client.tryInCopy("SELECT pg_wal_replay_resume()");
+
+    String again =
+        "SELECT pg_postmaster_start_time() > '%s' AND pg_is_wal_replay_paused()".formatted(started);
+    Await.until(
+        LIMIT, "it is restored again", () -> client.tryInCopy(again).orElse("").equals("t"));
+    assertThat(client.inCopy(COUNT)).isEqualTo("3");
+  }
+
+  @Test
+  @Order(5)
+  void thePagesProcedureAcceptsTheCopy() throws Exception {
+    NodeId old = cluster.primary().node();
+    cluster.regent("settings", "set", "work_mem=9MB").succeeded();
+    Page page = new Page();
+    page.lookForTheRows();
+    page.skip(2);
+    // Without the old WAL in pg_wal, the old primary can only be rewound from the archive.
+    cluster.run("INSERT INTO orders VALUES (5)");
+    replaced = client.now();
+    client.removeOldWal();
+    cluster.run("INSERT INTO orders VALUES (6)");
+
+    assertThat(page.next()).contains("is the primary of the restored database");
+    cluster.awaitRedundant();
+    assertThat(page.next()).contains("redundant").doesNotContain("rewind failed");
+
+    assertThat(page.commands).as("commands of the page that were not run").isEmpty();
+    assertThat(cluster.primary().node()).isNotEqualTo(old);
+    assertThat(client.everywhere("SELECT sum(id) FROM orders", "6")).isTrue();
+    assertThat(cluster.value("SHOW work_mem")).isEqualTo("9MB");
+    Await.until(LIMIT, "the old one is kept", () -> client.siblings("kept_restore_").size() == 1);
+    Await.until(
+        LIMIT,
+        "a backup follows the restore",
+        () -> cluster.regent("history").out().matches("(?s).*backup-finished.*restore-switch.*"));
+  }
+
+  @Test
+  @Order(6)
+  void bothHistoriesCanBeRestoredAfterwards() throws Exception {
+    cluster.run("INSERT INTO orders VALUES (100)");
+    client.restore("--to", client.now());
+    assertThat(client.inCopy("SELECT sum(id) FROM orders")).isEqualTo("106");
+
+    client.restore("--to", replaced);
+    assertThat(client.inCopy("SELECT sum(id) FROM orders")).isEqualTo("15");
+    String timeline = client.status("timeline");
+    client.restore("--to", "latest", "--timeline", timeline);
+    assertThat(client.inCopy("SELECT sum(id) FROM orders")).as("the last write").isEqualTo("21");
+    cluster.regent("restore", "--discard").succeeded();
+    Await.until(LIMIT, "the copy is deleted", () -> client.siblings("regent_restore").isEmpty());
+  }
+
+  @Test
+  @Order(7)
+  void aCopyOnThePrimaryKeepsOutOfItsTablespacesAndCanBeAccepted() throws Exception {
+    String before = client.now();
+    Server primary = cluster.primary();
+    Path space = cluster.makeDirectory("space");
+    // On one machine, a standby would share the tablespace's directory with the primary.
+    client.killStandby();
+    cluster.run("CREATE TABLESPACE space LOCATION '%s'".formatted(space));
+    cluster.run("CREATE TABLE far TABLESPACE space AS SELECT 7 AS id");
+    assertThat(refusal("--to", before)).contains("a tablespace was created after the backup");
+    cluster.regent("backup", "now").succeeded();
+    cluster.run("SELECT pg_create_restore_point('far')");
+    cluster.run("DROP TABLE far");
+
+    client.restore("--to-name", "far");
+    assertThat(client.inCopy("SELECT id FROM far")).isEqualTo("7");
+    cluster.regent("restore", "--accept", "--accept-data-loss").succeeded();
+
+    assertThat(cluster.primary()).isEqualTo(primary);
+    Await.until(LIMIT, "it is tidy", () -> client.siblings("regent_restore").isEmpty());
+    assertThat(cluster.value("SELECT id FROM far")).isEqualTo("7");
+  }
+
+  @Test
+  @Order(8)
+  void aTargetInAGapIsRefused() throws Exception {
+    Await.until(LIMIT, "no other backup runs", () -> cluster.regent("backup", "now").code() == 0);
+    String segment =
+        cluster.value("SELECT pg_walfile_name(pg_switch_wal()) FROM (SELECT txid_current()) t");
+    cluster.run("INSERT INTO orders VALUES (200)");
+    client.restore("--to", client.now());
+    try (Stream<Path> files = Files.walk(cluster.repository().resolve("archive"))) {
+      for (Path file : files.filter(it -> it.toString().contains(segment + "-")).toList()) {
+        Files.delete(file);
+      }
+    }
+    cluster.regent("restore", "--discard").succeeded();
+
+    assertThat(refusal("--to", client.now())).contains("lacks the WAL segment " + segment);
+    assertThat(refusal("--to", "latest")).contains("lacks the WAL segment " + segment);
+  }
+
+  private String refusal(String... arguments) {
+    return client.run(arguments).failed();
+  }
+
+  /** The commands of the manual's procedure, with this cluster's times, hosts and database. */
+  private final class Page {
+    private final Deque<String> commands;
+
+    Page() throws IOException {
+      String text = Files.readString(Path.of("../docs/operations/restore.md"));
+      commands =
+          new ArrayDeque<>(
+              Pattern.compile("(?m)^ *\\$ (.+)$")
+                  .matcher(text)
+                  .results()
+                  .map(it -> it.group(1))
+                  .toList());
+    }
+
+    void lookForTheRows() {
+      assertThat(next()).contains("serves read-only", "psql -h");
+      assertThat(next()).containsPattern("\\s2\\n");
+      next();
+      assertThat(next()).containsPattern("\\s3\\n");
+    }
+
+    void skip(int count) {
+      for (int i = 0; i < count; i++) {
+        commands.removeFirst();
+      }
+    }
+
+    String next() {
+      String command =
+          commands
+              .removeFirst()
+              .replace("2027-01-31 14:04:00+01", twoRows)
+              .replace("2027-01-31 14:04:59+01", threeRows);
+      if (command.startsWith("regent ")) {
+        String[] words =
+            Pattern.compile("'([^']*)'|(\\S+)")
+                .matcher(command)
+                .results()
+                .skip(1)
+                .map(it -> it.group(1) == null ? it.group(2) : it.group(1))
+                .toArray(String[]::new);
+        return cluster.regent(words).succeeded();
+      }
+      var live = cluster.primary().endpoint();
+      var login = cluster.cluster().superuser();
+      String script =
+          "set -o pipefail; export PATH=%s:$PATH PGUSER=%s PGPASSWORD='%s'; %s"
+              .formatted(
+                  cluster.cluster().programs().directory(),
+                  login.user(),
+                  login.password(),
+                  command
+                      .replace(
+                          "db-b -p 15432", client.status("host") + " -p " + client.status("port"))
+                      .replace("db-a -p 5432", live.host() + " -p " + live.port())
+                      .replace("shop", login.database()));
+      return Shell.run(command, List.of("bash"), script, LIMIT);
+    }
+  }
+}
