@@ -14,6 +14,11 @@
   <name>Regent: controller</name>
   <description>the ledger, the lease's slots, the role decisions and the actors that carry them out</description>
 
+  <properties>
+    <!-- The TLS tests need the optimizing compiler, which alone has fast cryptography. -->
+    <regent.test.jit/>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.regent</groupId>

@@ -91,7 +91,7 @@ class M14SettingsTest {
     cell.now = cell.now.plus(Duration.ofSeconds(4));
     report(primary.token(), primary.timeline(), 3);
     assertThat(cell.steps.stream().flatMap(step -> refusals(step).stream()))
-        .anySatisfy(refused -> assertThat(refused.message()).contains("[b] did not say"));
+        .anySatisfy(refused -> assertThat(refused.message()).contains("[b] did not report"));
   }
 
   @Test

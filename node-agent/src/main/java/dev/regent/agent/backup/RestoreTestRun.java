@@ -55,9 +55,10 @@ record RestoreTestRun(
       RestorePoint point =
           copy.restore(new RestoreTarget.Name(name), Optional.of(primary.timeline()));
       Duration restoreTime = since(restoring);
-      String detail = "the backup %s and all later WAL were restored; %s";
-      return ended(
-          started, Optional.of(restoreTime), detail.formatted(point.backup(), check(copy)));
+      String detail =
+          "the backup %s and all later WAL were restored; %s"
+              .formatted(point.backup(), check(copy));
+      return ended(started, Optional.of(restoreTime), detail);
     } catch (JobFailed | IOException | RuntimeException failed) {
       return ended(started, Optional.empty(), MessageText.forReaders(Failure.describe(failed)));
     }

@@ -99,8 +99,8 @@ public final class OneToken implements Inspector {
       throw new Violation("V1: %s gives %s over %s".formatted(node, token, before));
     }
     long until = virtual(node, promisedUntil(state, decided));
-    boolean renews = before != null && before.token().equals(token);
-    given.put(node, new Given(token, renews ? Math.max(until, before.until()) : until));
+    long earlier = before != null && before.token().equals(token) ? before.until() : until;
+    given.put(node, new Given(token, Math.max(until, earlier)));
   }
 
   /** Under a profile the holder chooses the TTL, and no renewal takes an earlier promise back. */

@@ -90,14 +90,15 @@ record RestoreClient(BackedUpCluster cluster) {
     String segment = cluster.value("SELECT pg_walfile_name(pg_current_wal_lsn())");
     String step = "SELECT txid_current(); SELECT pg_switch_wal(); CHECKPOINT";
     String older =
-        "SELECT count(*) FROM pg_ls_waldir() WHERE name ~ '^[0-9A-F]{24}$' AND name <= '%s'";
+        "SELECT count(*) FROM pg_ls_waldir() WHERE name ~ '^[0-9A-F]{24}$' AND name <= '%s'"
+            .formatted(segment);
     Await.until(
         LIMIT,
         "the old WAL is removed",
         () -> {
           try {
             cluster.run(step);
-            return cluster.value(older.formatted(segment)).equals("0");
+            return cluster.value(older).equals("0");
           } catch (SQLException failed) {
             throw new IllegalStateException(failed);
           }
