@@ -58,7 +58,7 @@ class R5RetryTest {
   void theFailureIsReported() {
     Node node = standing().ends(FAILED);
     assertThat(node.report().problem())
-        .contains(new NodeReport.Problem(Node.revision(11), "code", "message", true));
+        .contains(new NodeReport.Problem(Node.revision(11), "sql-failed", "message", true));
     node.after(Duration.ofMillis(250)).sees(PostgresStatus.STOPPED).ends(new JobResult.Done());
     assertThat(node.report().problem()).isEmpty();
     assertThat(node.state.work().failures()).isZero();
@@ -146,7 +146,7 @@ class R5RetryTest {
     Node node = standing();
     assertThat(notes(node)).contains("start job=start");
     assertThat(notes(node.ends(FAILED)))
-        .anyMatch(note -> note.startsWith("job failed job=start code=code: message"));
+        .anyMatch(note -> note.startsWith("job failed job=start code=sql-failed: message"));
     Node stopping = Node.serving().told(12, new Desired.HandOff(Node.T1, Node.B, true));
     assertThat(notes(stopping.ends(new JobResult.Stopped(Node.END))))
         .contains("stopped for switchover revision=" + Node.revision(12));

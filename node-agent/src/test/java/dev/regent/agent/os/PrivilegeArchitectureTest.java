@@ -50,6 +50,7 @@ class PrivilegeArchitectureTest {
           "GuardJvm",
           "GuardLauncher",
           "SessionStore",
+          "SilenceFile",
           "SingleGuard",
           "FenceWarmUp",
           "ServerSecurity",
@@ -73,7 +74,7 @@ class PrivilegeArchitectureTest {
           "DistributionCluster",
           "PostgresPrograms",
           "ServerChecks",
-          "Survey");
+          "TakeoverCheck");
 
   @Test
   void onlyTheGatewayTouchesPostgresFiles() {
