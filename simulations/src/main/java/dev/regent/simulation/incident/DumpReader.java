@@ -64,6 +64,11 @@ final class DumpReader {
             "entries[%d]".formatted(i),
             "a restore replaced the database here; export only the entries after its promotion");
       }
+      if (entry.path("event").asText().equals("cluster-recovered")) {
+        throw wrong(
+            "entries[%d]".formatted(i),
+            "regent recover replaced the cluster here; export only the entries after it");
+      }
       // The other events of backups and restores change no role.
       if (!entry.path("event").asText().matches("(backups?|repository|restore)-.*")) {
         transitions.add(transition("entries[%d]".formatted(i), entry));

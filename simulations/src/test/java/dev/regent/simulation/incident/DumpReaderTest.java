@@ -47,6 +47,8 @@ class DumpReaderTest {
       value = {
         "silent\" | bored\" | entries[0].reason: this version does not know bored; expected one of",
         "primary-revoked | primary-praised | entries[0].event: this version does not know primary-",
+        "primary-revoked | cluster-recovered | entries[0]: regent recover replaced the cluster",
+        "primary-revoked | restore-switch-started | entries[0]: a restore replaced the database",
         "\"node\": \"a\" | \"node\": \"A!\" | entries[0].node: expected a node's name",
         "\"node\": \"a\" | \"node\": \"leader\" | entries[0].node: a scenario cannot have a node",
         "2026-01-02T | last Tuesday | entries[0].at: expected a time",
@@ -105,6 +107,8 @@ class DumpReaderTest {
             .filter(Class::isRecord)
             // The history names the change that it carries.
             .filter(type -> type != LedgerEvent.SettingsSigned.class)
+            // A history that has it is refused, because the simulator does not model a recovery.
+            .filter(type -> type != LedgerEvent.ClusterRecovered.class)
             .map(type -> type.getSimpleName().replaceAll("(?<!^)([A-Z])", "-$1"))
             .map(name -> name.toLowerCase(Locale.ROOT))
             .toList();
