@@ -59,7 +59,7 @@ class GaussEngineTest extends EngineContract {
       a.await(() -> GaussStatus.ask(sql).role().equals("Primary"));
     }
     skipped.set(Duration.ofMinutes(1).toNanos());
-    assertThat(refusal.get()).contains("no writable primary", "local_role: Primary");
+    assertThat(refusal.get()).contains("still not writable", "local_role: Primary");
     assertThat(a.as(PostgresStatus.STANDBY).acceptsClients()).isFalse();
   }
 
@@ -71,7 +71,7 @@ class GaussEngineTest extends EngineContract {
     fault(b, "build-fails");
     assertThat(b.refuses(a.followed(Remedy.COPY), "gs_ctl-failed")).contains("build failed");
     fault(b, "build-lies");
-    assertThat(b.refuses(a.followed(Remedy.COPY), "gs_ctl-failed")).contains("no whole copy");
+    assertThat(b.refuses(a.followed(Remedy.COPY), "gs_ctl-failed")).contains("not a complete copy");
     assertThat(b.settings.dataDirectory()).doesNotExist();
     fault(b, "none");
     b.must(a.followed(Remedy.COPY));
