@@ -170,7 +170,7 @@ public final class RestoredOrigin implements Origin, AutoCloseable {
     Layout layout = copy.server().layout();
     ServerSettings old = SharedSettings.written(layout);
     SortedMap<String, String> parameters = new TreeMap<>(old.parameters());
-    ARCHIVE_PROGRAMS.forEach(parameters::remove);
+    parameters.keySet().removeAll(ARCHIVE_PROGRAMS);
     parameters.remove(ARCHIVE_MODE);
     if (continuesBackups()) {
       parameters.put(ARCHIVE_MODE, "on");

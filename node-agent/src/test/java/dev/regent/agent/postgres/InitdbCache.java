@@ -45,7 +45,9 @@ final class InitdbCache {
   private static Path bootstrapAndKeep(TestNode node) {
     node.must(new Job.Bootstrap());
     try {
-      Path kept = Files.createTempDirectory("regent-initdb-").resolve("data");
+      Path kept = Files.createTempDirectory("regent-initdb-");
+      Files.delete(kept); // cp creates it again, with the owner and mode of the original.
+
       copy(node.latest.dataDirectory(), kept);
       return kept;
     } catch (IOException failed) {
@@ -65,7 +67,7 @@ final class InitdbCache {
   private static void clear() {
     try {
       for (Path data : COPIES.values()) {
-        TestFiles.deleteTree(data.getParent());
+        TestFiles.deleteTree(data);
       }
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);

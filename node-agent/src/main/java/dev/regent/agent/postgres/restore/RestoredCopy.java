@@ -164,7 +164,7 @@ public final class RestoredCopy {
   }
 
   private static boolean isNotBefore(RestoreTarget target, String reached) {
-    return target instanceof RestoreTarget.Time(Instant at) && reached.matches("[\\d:.TZ-]+")
+    return (target instanceof RestoreTarget.Time(Instant at) && reached.matches("[\\d:.TZ-]+"))
         ? !at.isBefore(Instant.parse(reached))
         : target.text().equals(reached);
   }
