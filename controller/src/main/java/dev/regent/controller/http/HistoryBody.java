@@ -10,7 +10,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.regent.controller.http.history.EntrySummary;
 import dev.regent.controller.http.history.HistoryPage;
 import dev.regent.controller.http.history.HistoryService;
-import dev.regent.controller.http.view.HistoryView;
+import dev.regent.controller.http.view.history.HistoryView;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Revision;
 import java.util.List;

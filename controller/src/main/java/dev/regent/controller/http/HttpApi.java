@@ -7,6 +7,7 @@ import akka.stream.Materializer;
 import dev.regent.config.settings.AccessRole;
 import dev.regent.controller.http.history.HistoryService;
 import dev.regent.controller.http.patroni.PatroniRequests;
+import dev.regent.controller.http.request.Caller;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

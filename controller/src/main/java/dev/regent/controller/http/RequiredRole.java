@@ -4,7 +4,7 @@ import akka.http.javadsl.model.HttpRequest;
 import dev.regent.config.settings.AccessRole;
 import dev.regent.controller.http.patroni.Probe;
 import dev.regent.controller.http.view.SettingsView;
-import dev.regent.protocol.Command;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.state.Scheduled;
 import java.util.Arrays;
 import java.util.List;

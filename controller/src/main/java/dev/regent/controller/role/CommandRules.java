@@ -2,13 +2,13 @@ package dev.regent.controller.role;
 
 import dev.regent.controller.role.view.Backlog;
 import dev.regent.controller.role.view.RoleView;
-import dev.regent.protocol.Command;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.Voter;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.RevokeReason;
 import dev.regent.protocol.message.CommandResult;

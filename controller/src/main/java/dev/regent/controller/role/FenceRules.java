@@ -2,8 +2,8 @@ package dev.regent.controller.role;
 
 import dev.regent.controller.role.CommandRules.Verdict;
 import dev.regent.controller.role.view.RoleView;
-import dev.regent.protocol.Command;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.RevokeReason;
 import dev.regent.protocol.state.Phase;

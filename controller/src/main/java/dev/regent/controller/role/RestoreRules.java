@@ -2,13 +2,13 @@ package dev.regent.controller.role;
 
 import dev.regent.controller.role.CommandRules.Verdict;
 import dev.regent.controller.role.view.RoleView;
-import dev.regent.protocol.Command;
 import dev.regent.protocol.NodeId;
-import dev.regent.protocol.RestoreProgress;
 import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.message.CommandResult.Kind;
 import dev.regent.protocol.restore.Restore;
+import dev.regent.protocol.restore.RestoreProgress;
 import dev.regent.protocol.state.Phase;
 import dev.regent.protocol.state.Promotion;
 import java.util.Comparator;

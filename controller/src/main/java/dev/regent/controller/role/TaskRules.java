@@ -2,11 +2,11 @@ package dev.regent.controller.role;
 
 import dev.regent.controller.role.CommandRules.Verdict;
 import dev.regent.controller.role.view.RoleView;
-import dev.regent.protocol.Command;
 import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.ProtectionMode;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.message.CommandResult.Kind;
 import dev.regent.protocol.state.DatabaseState;

@@ -1,10 +1,10 @@
 package dev.regent.controller.serialization;
 
 import dev.regent.controller.ledger.Replica;
-import dev.regent.protocol.Command;
 import dev.regent.protocol.Format;
 import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.ServerSettings;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.journal.JournalEvent;

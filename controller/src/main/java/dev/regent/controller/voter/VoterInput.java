@@ -1,9 +1,9 @@
 package dev.regent.controller.voter;
 
 import dev.regent.controller.role.view.Membership;
-import dev.regent.protocol.Command;
 import dev.regent.protocol.Incarnation;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.journal.HighWaterMark;
 import dev.regent.protocol.message.Envelope;
 import dev.regent.protocol.report.WarningCode;

@@ -3,8 +3,8 @@ package dev.regent.controller.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.controller.http.RunningServer.Answer;
-import dev.regent.protocol.Command;
 import dev.regent.protocol.NodeTask;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.message.CommandResult;
 import java.util.List;
 import java.util.Map;

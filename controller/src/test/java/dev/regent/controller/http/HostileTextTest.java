@@ -14,7 +14,7 @@ import dev.regent.controller.role.CommandRules;
 import dev.regent.controller.role.view.Observations;
 import dev.regent.controller.serialization.WireFormat;
 import dev.regent.controller.voter.VoterState;
-import dev.regent.protocol.Command;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.journal.JournalEvent;

@@ -2,8 +2,8 @@ package dev.regent.controller.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.protocol.Command;
 import dev.regent.protocol.IdempotencyKey;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.message.CommandResult;
 import java.util.List;
 import java.util.Map;

@@ -3,12 +3,12 @@ package dev.regent.controller.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.controller.http.RunningServer.Answer;
-import dev.regent.protocol.Command;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.Session;
 import dev.regent.protocol.Token;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.message.CommandResult;
 import dev.regent.protocol.state.Phase;
 import java.util.List;

@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.controller.role.view.LeaderMemory;
 import dev.regent.controller.role.view.RoleView;
-import dev.regent.protocol.Command;
 import dev.regent.protocol.Invariants;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.Session;
@@ -17,6 +16,7 @@ import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.WalPosition;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.RevokeReason;
 import dev.regent.protocol.message.CommandResult.Kind;

@@ -6,12 +6,12 @@ import static dev.regent.controller.role.Outcome.proposed;
 import static dev.regent.controller.role.Outcome.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.protocol.Command;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.WalPosition;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.message.CommandResult.Kind;
 import dev.regent.protocol.report.NodeReport;

@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.controller.role.view.LeaderMemory;
 import dev.regent.controller.role.view.RoleView;
-import dev.regent.protocol.Command;
 import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.Voter;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.message.CommandResult.Kind;
 import dev.regent.protocol.message.Message;

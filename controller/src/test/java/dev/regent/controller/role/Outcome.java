@@ -3,7 +3,7 @@ package dev.regent.controller.role;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.controller.role.view.RoleView;
-import dev.regent.protocol.Command;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.RevokeReason;
 import dev.regent.protocol.message.CommandResult;

@@ -6,8 +6,8 @@ import static dev.regent.controller.role.Outcome.proposed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.controller.role.view.LeaderMemory;
-import dev.regent.protocol.Command;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.RevokeReason;
 import dev.regent.protocol.message.CommandResult;

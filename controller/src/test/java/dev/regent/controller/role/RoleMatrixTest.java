@@ -3,16 +3,16 @@ package dev.regent.controller.role;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.controller.role.view.RoleView;
-import dev.regent.protocol.Command;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.Session;
-import dev.regent.protocol.SiteState;
 import dev.regent.protocol.SyncSet;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.message.SlotReport;
 import dev.regent.protocol.report.PostgresStatus;
+import dev.regent.protocol.site.SiteState;
 import dev.regent.protocol.state.Phase;
 import dev.regent.protocol.state.StateChange;
 import java.time.Duration;

@@ -5,13 +5,13 @@ import static dev.regent.controller.role.Outcome.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.controller.role.view.RoleView;
-import dev.regent.protocol.Command;
 import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTags;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.SyncSet;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.SyncReason;
 import dev.regent.protocol.message.CommandResult.Kind;

@@ -4,7 +4,6 @@ import static dev.regent.controller.role.Outcome.accepted;
 import static dev.regent.controller.role.Outcome.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.protocol.Command;
 import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTags;
@@ -12,6 +11,7 @@ import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.SyncSet;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.SyncReason;
 import dev.regent.protocol.message.CommandResult.Kind;

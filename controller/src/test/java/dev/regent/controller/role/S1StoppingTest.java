@@ -2,9 +2,9 @@ package dev.regent.controller.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.protocol.Command;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.SyncSet;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.SyncReason;
 import dev.regent.protocol.message.CommandResult;

@@ -3,11 +3,11 @@ package dev.regent.controller.role;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.controller.role.view.LeaderMemory;
-import dev.regent.protocol.Command;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.Term;
 import dev.regent.protocol.Token;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.RevokeReason;
 import dev.regent.protocol.state.Phase;

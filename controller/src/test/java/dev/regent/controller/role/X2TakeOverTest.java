@@ -2,16 +2,16 @@ package dev.regent.controller.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.controller.http.view.OperationView;
+import dev.regent.controller.http.view.history.OperationView;
 import dev.regent.controller.role.view.RoleView;
-import dev.regent.protocol.Command;
 import dev.regent.protocol.NodeId;
-import dev.regent.protocol.SiteReport;
-import dev.regent.protocol.SiteState;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.WalPosition;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
+import dev.regent.protocol.site.SiteReport;
+import dev.regent.protocol.site.SiteState;
 import dev.regent.protocol.state.Phase;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,6 @@ package dev.regent.controller.serialization;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
-import dev.regent.protocol.Command;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeId;
@@ -12,6 +11,7 @@ import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.Voter;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.journal.JournalEvent;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.controller.role.Given;
-import dev.regent.protocol.Command;
 import dev.regent.protocol.Invariants;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.Term;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.message.CommandResult;
 import dev.regent.protocol.message.Message;
 import java.time.Duration;

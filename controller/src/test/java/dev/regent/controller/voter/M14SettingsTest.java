@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.controller.role.Given;
 import dev.regent.controller.role.ReportBuilder;
-import dev.regent.protocol.Command;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.Term;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.Token;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.message.CommandResult;
 import dev.regent.protocol.message.CommandResult.Kind;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.controller.role.Given;
 import dev.regent.controller.role.ReportBuilder;
-import dev.regent.protocol.Command;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.Term;
 import dev.regent.protocol.Token;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.message.Message;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.state.Phase;

@@ -2,10 +2,9 @@ package dev.regent.controller.voter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.controller.http.view.OperationView;
+import dev.regent.controller.http.view.history.OperationView;
 import dev.regent.controller.role.Given;
 import dev.regent.controller.role.ReportBuilder;
-import dev.regent.protocol.Command;
 import dev.regent.protocol.Format;
 import dev.regent.protocol.IdempotencyKey;
 import dev.regent.protocol.NodeId;
@@ -13,6 +12,7 @@ import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.Round;
 import dev.regent.protocol.Term;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.message.CommandResult;

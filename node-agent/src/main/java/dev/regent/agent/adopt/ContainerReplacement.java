@@ -2,7 +2,7 @@ package dev.regent.agent.adopt;
 
 import dev.regent.agent.container.Container;
 import dev.regent.agent.daemon.LocalServer;
-import dev.regent.agent.daemon.Refused;
+import dev.regent.agent.daemon.startup.Refused;
 import dev.regent.agent.os.Account;
 import dev.regent.agent.postgres.Adoption;
 import dev.regent.agent.postgres.layout.PostgresSettings;

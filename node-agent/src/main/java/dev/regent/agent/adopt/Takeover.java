@@ -1,7 +1,7 @@
 package dev.regent.agent.adopt;
 
 import dev.regent.agent.daemon.LocalServer;
-import dev.regent.agent.daemon.Refused;
+import dev.regent.agent.daemon.startup.Refused;
 import dev.regent.agent.guard.GuardFiles;
 import dev.regent.agent.opengauss.GaussAdoption;
 import java.io.IOException;

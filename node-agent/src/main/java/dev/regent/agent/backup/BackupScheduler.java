@@ -1,6 +1,6 @@
 package dev.regent.agent.backup;
 
-import dev.regent.protocol.BackupResult;
+import dev.regent.protocol.backup.BackupResult;
 import dev.regent.protocol.backup.BackupSchedule;
 import dev.regent.protocol.backup.BackupSummary;
 import dev.regent.protocol.backup.BackupType;

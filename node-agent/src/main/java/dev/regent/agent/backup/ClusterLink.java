@@ -1,6 +1,6 @@
 package dev.regent.agent.backup;
 
-import dev.regent.protocol.Command;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.report.PostgresView;
 import dev.regent.protocol.state.DatabaseState;
 import java.util.Optional;

@@ -2,8 +2,8 @@ package dev.regent.agent.daemon;
 
 import dev.regent.agent.backup.ClusterLink;
 import dev.regent.controller.actor.ClusterSystem;
-import dev.regent.protocol.Command;
 import dev.regent.protocol.DatabaseName;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.message.CommandResult;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresView;

@@ -2,6 +2,14 @@ package dev.regent.agent.daemon;
 
 import akka.actor.typed.ActorSystem;
 import dev.regent.agent.clock.BootClock;
+import dev.regent.agent.daemon.security.CertificateWatch;
+import dev.regent.agent.daemon.security.CredentialReloader;
+import dev.regent.agent.daemon.security.LocalHttpProxy;
+import dev.regent.agent.daemon.security.NodeKey;
+import dev.regent.agent.daemon.security.RootSocket;
+import dev.regent.agent.daemon.startup.DirectoryLock;
+import dev.regent.agent.daemon.startup.NodeDirectories;
+import dev.regent.agent.daemon.startup.Refused;
 import dev.regent.agent.guard.GuardFiles;
 import dev.regent.agent.hook.DatabaseHooks;
 import dev.regent.agent.postgres.layout.DataLocation;
@@ -60,7 +68,7 @@ public final class Daemon implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Daemon.class);
 
-  /** For so long HTTP and the membership leave the processors to a lease that is running out. */
+  /** How long HTTP and Akka Cluster wait at startup, to leave the CPU to an expiring lease. */
   private static final Duration LEASE_FIRST = Duration.ofMillis(1500);
 
   private final CredentialReloader latest;
@@ -90,16 +98,16 @@ public final class Daemon implements AutoCloseable {
         CompletableFuture.supplyAsync(this::openDataNodes, Thread::startVirtualThread);
     CompletableFuture<Optional<MemberTls>> readying =
         CompletableFuture.supplyAsync(this::readyTls, Thread::startVirtualThread);
-    this.journal = openJournal();
+    this.journal = Journal.open(settings.local().journal());
     this.tls = await(readying);
-    this.cell = startCell();
+    this.cell = startCluster();
     started.complete(cell);
     await(opening).forEach(dataNodes::add);
     startAgents();
     dataNodes.forEach(node -> node.awaitLease(LEASE_FIRST));
     this.access = new NodeAccess(settings, cell, List.copyOf(dataNodes), clock);
     serveHttp();
-    // Who only follows would change the others' idea of a majority there (M8).
+    // A node without a vote would change the majority that Akka Cluster counts (M8).
     if (settings.cell().databases().stream()
         .anyMatch(one -> one.isVoter(settings.local().self()))) {
       cell.join();
@@ -262,11 +270,7 @@ public final class Daemon implements AutoCloseable {
     }
   }
 
-  private Journal openJournal() {
-    return Journal.open(settings.local().journal());
-  }
-
-  private ClusterSystem startCell() throws Refused {
+  private ClusterSystem startCluster() throws Refused {
     return ClusterSystem.start(
         new ClusterSetup(
             settings.cell(),
@@ -352,7 +356,7 @@ public final class Daemon implements AutoCloseable {
     }
   }
 
-  /** A node does its work without, too. */
+  /** Opens a socket for root. The node keeps running if that fails. */
   private void listen(Opening socket) {
     Path run = Path.of(settings.local().runDirectory());
     try {

@@ -1,6 +1,10 @@
 package dev.regent.agent.daemon;
 
 import dev.regent.agent.container.Container;
+import dev.regent.agent.daemon.security.SecretStore;
+import dev.regent.agent.daemon.startup.DirectoryLock;
+import dev.regent.agent.daemon.startup.PostgresPrograms;
+import dev.regent.agent.daemon.startup.Refused;
 import dev.regent.agent.guard.GuardFiles;
 import dev.regent.agent.guard.GuardSettings;
 import dev.regent.agent.guard.ServerKind;

@@ -1,7 +1,7 @@
 package dev.regent.agent.disaster;
 
 import dev.regent.agent.postgres.backup.Repository;
-import dev.regent.protocol.RestoreTarget;
+import dev.regent.protocol.restore.RestoreTarget;
 
 /**
  * The backup that a new cluster is built from.

@@ -1,7 +1,7 @@
 package dev.regent.agent.disaster;
 
 import dev.regent.agent.daemon.Daemon;
-import dev.regent.agent.daemon.Refused;
+import dev.regent.agent.daemon.startup.Refused;
 import dev.regent.agent.os.PostgresFiles;
 import dev.regent.agent.postgres.backup.BackupFailed;
 import dev.regent.agent.postgres.backup.ClusterRecord;
@@ -38,7 +38,6 @@ import dev.regent.controller.ledger.SoleVoter;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.Incarnation;
 import dev.regent.protocol.ProtectionMode;
-import dev.regent.protocol.RestorePoint;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.TimelineId;
@@ -47,6 +46,7 @@ import dev.regent.protocol.backup.BackupPlan;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.journal.JournalEvent;
+import dev.regent.protocol.restore.RestorePoint;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;

@@ -1,7 +1,7 @@
 package dev.regent.agent.disaster;
 
 import dev.regent.agent.daemon.LocalServer;
-import dev.regent.agent.daemon.Refused;
+import dev.regent.agent.daemon.startup.Refused;
 import dev.regent.agent.guard.GuardFiles;
 import dev.regent.agent.guard.client.GuardStopper;
 import dev.regent.agent.postgres.layout.DataLocation;

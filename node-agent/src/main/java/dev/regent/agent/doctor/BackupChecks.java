@@ -1,7 +1,7 @@
 package dev.regent.agent.doctor;
 
-import dev.regent.agent.daemon.PostgresPrograms;
-import dev.regent.agent.daemon.Refused;
+import dev.regent.agent.daemon.startup.PostgresPrograms;
+import dev.regent.agent.daemon.startup.Refused;
 import dev.regent.agent.postgres.backup.BackupFailed;
 import dev.regent.agent.postgres.backup.PgBackRestVersion;
 import dev.regent.agent.postgres.backup.RepositoryStore;

@@ -2,9 +2,9 @@ package dev.regent.agent.doctor;
 
 import dev.regent.agent.container.Container;
 import dev.regent.agent.daemon.LocalServer;
-import dev.regent.agent.daemon.PostgresPrograms;
-import dev.regent.agent.daemon.Refused;
-import dev.regent.agent.daemon.SecretStore;
+import dev.regent.agent.daemon.security.SecretStore;
+import dev.regent.agent.daemon.startup.PostgresPrograms;
+import dev.regent.agent.daemon.startup.Refused;
 import dev.regent.agent.postgres.layout.Versions;
 import dev.regent.config.settings.VipSettings;
 import dev.regent.config.settings.local.EngineKind;

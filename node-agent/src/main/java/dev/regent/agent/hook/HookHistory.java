@@ -1,7 +1,7 @@
 package dev.regent.agent.hook;
 
-import dev.regent.protocol.Command;
 import dev.regent.protocol.HookResult;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.message.CommandResult;
 import java.time.Duration;
 import java.util.Optional;

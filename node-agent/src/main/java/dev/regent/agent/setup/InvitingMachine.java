@@ -1,8 +1,8 @@
 package dev.regent.agent.setup;
 
-import dev.regent.agent.daemon.NodeKey;
-import dev.regent.agent.daemon.Refused;
-import dev.regent.agent.daemon.SecretStore;
+import dev.regent.agent.daemon.security.NodeKey;
+import dev.regent.agent.daemon.security.SecretStore;
+import dev.regent.agent.daemon.startup.Refused;
 import dev.regent.agent.postgres.layout.RolePasswords;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.ClusterSecurity;

@@ -1,6 +1,6 @@
 package dev.regent.agent.setup;
 
-import dev.regent.agent.daemon.PostgresPrograms;
+import dev.regent.agent.daemon.startup.PostgresPrograms;
 import dev.regent.agent.process.Memory;
 import dev.regent.config.settings.NodeRole;
 import dev.regent.controller.tls.KeyMaker;

@@ -1,6 +1,6 @@
 package dev.regent.agent.setup;
 
-import dev.regent.agent.daemon.NodeKey;
+import dev.regent.agent.daemon.security.NodeKey;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.load.TextFile;

@@ -1,10 +1,10 @@
 package dev.regent.agent.shutdown;
 
-import dev.regent.protocol.Command;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Revision;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.message.CommandResult;
 import dev.regent.protocol.state.Phase;
 import java.time.Duration;

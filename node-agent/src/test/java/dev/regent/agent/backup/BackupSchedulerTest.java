@@ -2,10 +2,10 @@ package dev.regent.agent.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.protocol.BackupResult;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.backup.BackupPlan;
+import dev.regent.protocol.backup.BackupResult;
 import dev.regent.protocol.backup.BackupSchedule;
 import dev.regent.protocol.backup.BackupSummary;
 import dev.regent.protocol.backup.BackupType;

@@ -1,6 +1,6 @@
 package dev.regent.agent.setup;
 
-import dev.regent.agent.daemon.PostgresPrograms;
+import dev.regent.agent.daemon.startup.PostgresPrograms;
 import dev.regent.protocol.NodeId;
 import java.nio.file.Path;
 import java.util.List;

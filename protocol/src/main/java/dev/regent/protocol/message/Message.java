@@ -2,7 +2,6 @@ package dev.regent.protocol.message;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import dev.regent.protocol.Command;
 import dev.regent.protocol.FormationId;
 import dev.regent.protocol.IdempotencyKey;
 import dev.regent.protocol.Incarnation;
@@ -15,6 +14,7 @@ import dev.regent.protocol.Session;
 import dev.regent.protocol.Term;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.Voter;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.report.NodeReport;

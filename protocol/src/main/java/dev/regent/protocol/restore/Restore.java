@@ -3,8 +3,6 @@ package dev.regent.protocol.restore;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.regent.protocol.NodeId;
-import dev.regent.protocol.RestorePoint;
-import dev.regent.protocol.RestoreTarget;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.text.Limit;

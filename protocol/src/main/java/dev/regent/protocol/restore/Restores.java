@@ -1,6 +1,5 @@
 package dev.regent.protocol.restore;
 
-import dev.regent.protocol.RestoreTarget;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.text.Limit;

@@ -1,11 +1,11 @@
 package dev.regent.protocol.state;
 
 import dev.regent.protocol.Invariants;
-import dev.regent.protocol.RestoreTests;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.backup.BackupPlan;
 import dev.regent.protocol.backup.BackupType;
 import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.restore.RestoreTests;
 
 /** How the state of the backups changes. These events change nothing else. */
 final class BackupChange {

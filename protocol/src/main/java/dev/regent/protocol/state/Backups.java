@@ -1,11 +1,11 @@
 package dev.regent.protocol.state;
 
-import dev.regent.protocol.BackupResult;
-import dev.regent.protocol.RestoreTests;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.backup.BackupPlan;
+import dev.regent.protocol.backup.BackupResult;
 import dev.regent.protocol.backup.BackupSummary;
 import dev.regent.protocol.backup.BackupType;
+import dev.regent.protocol.restore.RestoreTests;
 import java.util.Optional;
 
 /**

@@ -1,9 +1,9 @@
 package dev.regent.protocol.state;
 
-import dev.regent.protocol.Command;
 import dev.regent.protocol.IdempotencyKey;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Revision;
+import dev.regent.protocol.command.Command;
 import java.time.Instant;
 import java.util.Optional;
 

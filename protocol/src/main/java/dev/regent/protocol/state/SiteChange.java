@@ -2,10 +2,10 @@ package dev.regent.protocol.state;
 
 import dev.regent.protocol.Invariants;
 import dev.regent.protocol.Session;
-import dev.regent.protocol.SiteState;
 import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.site.SiteState;
 import java.util.Optional;
 
 /** How a cell becomes the standby of another site, and stops being one. */

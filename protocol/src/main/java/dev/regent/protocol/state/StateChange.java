@@ -3,12 +3,12 @@ package dev.regent.protocol.state;
 import dev.regent.protocol.Invariants;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.Session;
-import dev.regent.protocol.SiteState;
 import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.RevokeReason;
+import dev.regent.protocol.site.SiteState;
 import java.util.Optional;
 
 /** The only place where a ledger event changes a database's state. */

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.NodeId;
-import dev.regent.protocol.SiteReport;
-import dev.regent.protocol.SiteState;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.WalPosition;
+import dev.regent.protocol.site.SiteReport;
+import dev.regent.protocol.site.SiteState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -1,9 +1,9 @@
 package dev.regent.simulation.checks;
 
 import dev.regent.protocol.NodeId;
-import dev.regent.protocol.RestoreTarget;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.restore.Restore;
+import dev.regent.protocol.restore.RestoreTarget;
 import dev.regent.simulation.world.World;
 import dev.regent.simulation.world.base.WorldProbe;
 import java.util.BitSet;

@@ -1,8 +1,8 @@
 package dev.regent.simulation.liveness;
 
 import dev.regent.controller.voter.VoterState;
-import dev.regent.protocol.Command;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.message.Envelope;
 import dev.regent.protocol.message.Message;
 import dev.regent.protocol.state.Phase;

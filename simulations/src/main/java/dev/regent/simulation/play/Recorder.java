@@ -1,8 +1,8 @@
 package dev.regent.simulation.play;
 
 import dev.regent.agent.guard.core.Armed;
-import dev.regent.controller.http.view.HistoryView;
-import dev.regent.controller.http.view.HistoryViews;
+import dev.regent.controller.http.view.history.HistoryView;
+import dev.regent.controller.http.view.history.HistoryViews;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.TimelineId;

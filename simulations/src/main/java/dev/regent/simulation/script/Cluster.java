@@ -1,7 +1,7 @@
 package dev.regent.simulation.script;
 
-import dev.regent.protocol.Command;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.state.DatabaseState;

@@ -5,11 +5,11 @@ import static dev.regent.controller.role.view.Membership.State.UNREACHABLE;
 import static dev.regent.controller.role.view.Membership.State.UP;
 
 import dev.regent.controller.role.view.Membership;
-import dev.regent.protocol.Command;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.ProfileName;
 import dev.regent.protocol.ProtectionMode;
+import dev.regent.protocol.command.Command;
 import dev.regent.simulation.scenario.Step;
 import dev.regent.simulation.scenario.StepVerb;
 import dev.regent.simulation.scenario.Times;

@@ -1,8 +1,8 @@
 package dev.regent.simulation.script;
 
-import dev.regent.protocol.Command;
 import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;
 import dev.regent.simulation.world.World;

@@ -1,14 +1,14 @@
 package dev.regent.simulation.script;
 
-import dev.regent.protocol.Command;
 import dev.regent.protocol.NodeId;
-import dev.regent.protocol.RestorePoint;
-import dev.regent.protocol.RestoreProgress;
-import dev.regent.protocol.RestoreTarget;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.backup.BackupPlan;
 import dev.regent.protocol.backup.BackupSchedule;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.restore.Restore;
+import dev.regent.protocol.restore.RestorePoint;
+import dev.regent.protocol.restore.RestoreProgress;
+import dev.regent.protocol.restore.RestoreTarget;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.simulation.world.World;
 import dev.regent.simulation.world.base.Nanos;

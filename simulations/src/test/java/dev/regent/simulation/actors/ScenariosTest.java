@@ -2,8 +2,8 @@ package dev.regent.simulation.actors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.protocol.Command;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.state.Phase;
 import dev.regent.simulation.script.Cluster;

@@ -3,8 +3,8 @@ package dev.regent.simulation.script;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.regent.protocol.Command;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.command.Command;
 import dev.regent.simulation.world.postgres.ByHand;
 import java.time.Duration;
 import java.util.Optional;

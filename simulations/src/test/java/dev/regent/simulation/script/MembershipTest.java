@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.controller.role.PlannedChanges;
 import dev.regent.controller.role.view.Membership;
-import dev.regent.protocol.Command;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import java.time.Duration;
 import java.time.Instant;

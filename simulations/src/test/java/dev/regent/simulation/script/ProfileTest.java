@@ -5,9 +5,9 @@ import static dev.regent.protocol.ProfileName.FAST;
 import static dev.regent.protocol.ProfileName.RELAXED;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.protocol.Command;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProfileName;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import java.time.Duration;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.regent.controller.actor.voter;
 
 import akka.actor.typed.ActorRef;
 import dev.regent.controller.voter.VoterInput;
-import dev.regent.protocol.Command;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.message.CommandResult;
 
 /** What a {@link DatabaseActor} is told; never leaves the process. */

@@ -1,7 +1,7 @@
 package dev.regent.controller.http.backup;
 
-import dev.regent.protocol.BackupResult;
 import dev.regent.protocol.backup.BackupPlan;
+import dev.regent.protocol.backup.BackupResult;
 import dev.regent.protocol.backup.BackupSummary;
 import dev.regent.protocol.backup.BackupType;
 import dev.regent.protocol.backup.RestorablePeriod;

@@ -1,6 +1,6 @@
 package dev.regent.controller.http.backup;
 
-import dev.regent.protocol.RestoreTests;
+import dev.regent.protocol.restore.RestoreTests;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -1,7 +1,7 @@
 package dev.regent.controller.http.history;
 
-import dev.regent.controller.http.view.HistoryView;
-import dev.regent.controller.http.view.HistoryViews;
+import dev.regent.controller.http.view.history.HistoryView;
+import dev.regent.controller.http.view.history.HistoryViews;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.state.Promotion;

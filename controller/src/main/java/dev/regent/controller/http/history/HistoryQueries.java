@@ -1,6 +1,6 @@
 package dev.regent.controller.http.history;
 
-import dev.regent.controller.http.view.OperationView;
+import dev.regent.controller.http.view.history.OperationView;
 import dev.regent.controller.journal.History;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Revision;

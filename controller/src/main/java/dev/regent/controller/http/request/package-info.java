@@ -1,4 +1,4 @@
-/** Parsing that Regent's own API and the Patroni-compatible API share. */
+/** Reads the bodies of requests, for the native and the Patroni-compatible API. */
 @NullMarked
 package dev.regent.controller.http.request;
 

@@ -3,9 +3,9 @@ package dev.regent.controller.http.view;
 import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.NodeId;
-import dev.regent.protocol.RestorePoint;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.restore.Restore;
+import dev.regent.protocol.restore.RestorePoint;
 import dev.regent.protocol.restore.Restores;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.text.MessageText;
@@ -42,7 +42,7 @@ public record RestoreView(
    */
   public record Fields(Optional<RestoreView> restore, Optional<String> lastRestore) {}
 
-  static Fields of(VoterState voter) {
+  public static Fields of(VoterState voter) {
     Restores all = voter.replica().state().flatMap(DatabaseState::restores).orElse(Restores.NONE);
     return new Fields(
         all.current().map(one -> of(voter, one)), all.lastCompleted().map(Object::toString));
@@ -120,7 +120,7 @@ public record RestoreView(
   }
 
   /** Describes an event for the history. */
-  static EventText of(LedgerEvent.OfRestore event) {
+  public static EventText of(LedgerEvent.OfRestore event) {
     return switch (event) {
       case LedgerEvent.RestoreOrdered order ->
           EventText.about(

@@ -1,9 +1,9 @@
 package dev.regent.controller.http.view;
 
 import dev.regent.controller.http.view.text.Words;
-import dev.regent.protocol.Command;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTask;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.text.MessageText;
@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Optional;
 
 /** Scheduled commands in words. */
-final class ScheduleTexts {
+public final class ScheduleTexts {
   private ScheduleTexts() {}
 
-  static EventText of(LedgerEvent.OfSchedule event) {
+  public static EventText of(LedgerEvent.OfSchedule event) {
     return switch (event) {
       case LedgerEvent.CommandScheduled(var command, var at) ->
           EventText.general(

@@ -11,11 +11,11 @@ import dev.regent.controller.voter.VoterHealthReport;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
-import dev.regent.protocol.SiteState;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.message.VoterHealth;
 import dev.regent.protocol.report.WarningCode;
+import dev.regent.protocol.site.SiteState;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;
 import dev.regent.protocol.state.SyncPlan;
@@ -159,7 +159,7 @@ public final class StatusViews {
   }
 
   /** As in {@code synchronous_standby_names}; empty means asynchronous. */
-  static String rule(SyncRule rule) {
+  public static String rule(SyncRule rule) {
     if (rule.required() == 0) {
       return "";
     }

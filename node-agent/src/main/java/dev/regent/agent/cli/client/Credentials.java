@@ -2,7 +2,7 @@ package dev.regent.agent.cli.client;
 
 import dev.regent.agent.cli.Terminal;
 import dev.regent.agent.cli.syntax.InputFile;
-import dev.regent.agent.daemon.NodeKey;
+import dev.regent.agent.daemon.security.NodeKey;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.NodeRole;
 import dev.regent.config.settings.NodeSettings;

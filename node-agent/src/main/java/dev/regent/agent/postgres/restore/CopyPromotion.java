@@ -13,8 +13,8 @@ import dev.regent.agent.postgres.wal.ArchiveStatus;
 import dev.regent.agent.postgres.wal.TimelineHistory;
 import dev.regent.agent.postgres.wal.WalFiles;
 import dev.regent.protocol.Lsn;
-import dev.regent.protocol.RestoreTarget;
 import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.restore.RestoreTarget;
 import java.io.IOException;
 import java.nio.file.Path;
 

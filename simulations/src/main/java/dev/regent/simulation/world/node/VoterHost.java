@@ -2,9 +2,9 @@ package dev.regent.simulation.world.node;
 
 import dev.regent.controller.role.view.Membership;
 import dev.regent.controller.voter.VoterState;
-import dev.regent.protocol.Command;
 import dev.regent.protocol.FormationId;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.message.Envelope;
 import java.util.Map;
 import java.util.Optional;

@@ -11,7 +11,7 @@ import dev.regent.agent.cli.syntax.CommonOptions;
 import dev.regent.agent.cli.syntax.Option;
 import dev.regent.agent.cli.syntax.Syntax;
 import dev.regent.agent.daemon.LocalServer;
-import dev.regent.agent.daemon.Refused;
+import dev.regent.agent.daemon.startup.Refused;
 import dev.regent.agent.process.Failure;
 import java.io.IOException;
 import java.util.List;

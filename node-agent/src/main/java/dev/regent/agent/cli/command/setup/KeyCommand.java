@@ -7,7 +7,7 @@ import dev.regent.agent.cli.command.node.NodeCommand;
 import dev.regent.agent.cli.syntax.Arguments;
 import dev.regent.agent.cli.syntax.CommonOptions;
 import dev.regent.agent.cli.syntax.Syntax;
-import dev.regent.agent.daemon.NodeKey;
+import dev.regent.agent.daemon.security.NodeKey;
 import dev.regent.agent.process.Failure;
 import dev.regent.agent.process.TraversableDirectories;
 import dev.regent.config.load.ConfigLoader;

@@ -10,7 +10,7 @@ import dev.regent.agent.cli.syntax.CommonOptions;
 import dev.regent.agent.cli.syntax.Option;
 import dev.regent.agent.cli.syntax.Syntax;
 import dev.regent.agent.daemon.LocalServer;
-import dev.regent.agent.daemon.Refused;
+import dev.regent.agent.daemon.startup.Refused;
 import dev.regent.agent.disaster.Survivor;
 import dev.regent.agent.process.Failure;
 import dev.regent.agent.setup.MachineService;

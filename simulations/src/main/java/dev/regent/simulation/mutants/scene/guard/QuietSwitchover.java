@@ -1,6 +1,6 @@
 package dev.regent.simulation.mutants.scene.guard;
 
-import dev.regent.protocol.Command;
+import dev.regent.protocol.command.Command;
 import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;

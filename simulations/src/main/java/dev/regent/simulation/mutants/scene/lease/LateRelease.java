@@ -1,10 +1,10 @@
 package dev.regent.simulation.mutants.scene.lease;
 
 import dev.regent.controller.lease.LeaseSlot;
-import dev.regent.protocol.Command;
 import dev.regent.protocol.Round;
 import dev.regent.protocol.Session;
 import dev.regent.protocol.Token;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.message.Message;
 import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;

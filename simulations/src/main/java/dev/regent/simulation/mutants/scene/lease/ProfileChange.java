@@ -1,7 +1,7 @@
 package dev.regent.simulation.mutants.scene.lease;
 
-import dev.regent.protocol.Command;
 import dev.regent.protocol.ProfileName;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.message.Instruction;
 import dev.regent.protocol.message.Message;
 import dev.regent.protocol.state.ProfileOrder;

@@ -2,8 +2,8 @@ package dev.regent.simulation.mutants.scene.lease;
 
 import dev.regent.config.settings.timing.LeaseTimings;
 import dev.regent.config.settings.timing.Profile;
-import dev.regent.protocol.Command;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.state.Phase;
 import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;

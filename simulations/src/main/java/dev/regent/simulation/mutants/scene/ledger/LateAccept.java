@@ -1,7 +1,7 @@
 package dev.regent.simulation.mutants.scene.ledger;
 
-import dev.regent.protocol.Command;
 import dev.regent.protocol.Term;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.message.Message;
 import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;

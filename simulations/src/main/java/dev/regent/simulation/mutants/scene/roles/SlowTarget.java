@@ -1,6 +1,6 @@
 package dev.regent.simulation.mutants.scene.roles;
 
-import dev.regent.protocol.Command;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.state.Phase;
 import dev.regent.simulation.mutants.Directed;

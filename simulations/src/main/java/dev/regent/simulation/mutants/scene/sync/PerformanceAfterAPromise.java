@@ -1,7 +1,7 @@
 package dev.regent.simulation.mutants.scene.sync;
 
-import dev.regent.protocol.Command;
 import dev.regent.protocol.ProtectionMode;
+import dev.regent.protocol.command.Command;
 import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;

@@ -1,0 +1,173 @@
+package dev.regent.controller.http.request;
+
+import dev.regent.protocol.NodeTags;
+import dev.regent.protocol.NodeTask;
+import dev.regent.protocol.command.Command;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/** Reads the body of a command; a field that is not known is refused, not ignored. */
+public final class CommandBody {
+  private CommandBody() {}
+
+  /** A command, or everything that is wrong with the body. */
+  public sealed interface Parsed {
+    /** Well formed; whether it can be carried out is the leader's to say. */
+    record Good(Command command) implements Parsed {}
+
+    /** One sentence for each problem. */
+    record Bad(List<String> problems) implements Parsed {}
+  }
+
+  /** The commands by their path. */
+  public enum Verb {
+    SWITCHOVER("switchover"),
+    FAILOVER("failover"),
+    PAUSE("pause"),
+    RESUME("resume"),
+    CONFIRM_FENCED("confirm-fenced"),
+    CONFIRM_VOTER_GONE("confirm-voter-gone"),
+    SET_MODE("set-mode"),
+    SET_PROFILE("set-profile"),
+    ADD_NODE("add-node"),
+    REMOVE_NODE("remove-node"),
+    GIVE_VOTE("give-vote"),
+    TAKE_VOTE("take-vote"),
+    SET_NODE("set-node"),
+    RESTART("restart"),
+    REINIT("reinit"),
+    RELOAD("reload"),
+    SETTINGS("settings"),
+    ACCESS_RULES("access-rules"),
+    BACKUP("backup"),
+    BACKUP_SETUP("backup-setup"),
+    RESTORE_TEST("restore-test"),
+    RESTORE("restore"),
+    ACCEPT_RESTORE("accept-restore"),
+    DISCARD_RESTORE("discard-restore"),
+    CANCEL("cancel");
+
+    private final String path;
+
+    Verb(String path) {
+      this.path = path;
+    }
+
+    public static Optional<Verb> of(String path) {
+      return Arrays.stream(values()).filter(verb -> verb.path.equals(path)).findFirst();
+    }
+  }
+
+  /** {@code caller} is in the command with what it is known by. */
+  public static Parsed parse(Verb verb, byte[] body, Caller caller) {
+    return switch (JsonBody.parse(body)) {
+      case JsonBody.Valid(var fields) -> read(verb, new BodyFields(fields, caller));
+      case JsonBody.Invalid(var problem) -> new Parsed.Bad(List.of(problem));
+    };
+  }
+
+  private static Parsed read(Verb verb, BodyFields fields) {
+    Command now = command(verb, fields);
+    Command wanted =
+        fields.instant("at").<Command>map(at -> new Command.Schedule(now, at)).orElse(now);
+    Command command = fields.flag("dryRun") ? new Command.Try(wanted) : wanted;
+    List<String> problems = fields.problems();
+    return problems.isEmpty() ? new Parsed.Good(command) : new Parsed.Bad(problems);
+  }
+
+  private static Command command(Verb verb, BodyFields fields) {
+    return switch (verb) {
+      case SWITCHOVER ->
+          new Command.Switchover(
+              fields.optionalNode("target"), fields.flag("immediate"), fields.by());
+      case FAILOVER ->
+          new Command.Failover(
+              fields.optionalNode("target"), fields.flag("acceptDataLoss"), fields.by());
+      case PAUSE -> new Command.Pause(fields.by());
+      case CANCEL -> new Command.Cancel(fields.revision("operation"), fields.by());
+      case RESUME -> new Command.Resume(fields.by());
+      case CONFIRM_FENCED -> new Command.ConfirmFenced(fields.node("node"), fields.by());
+      case CONFIRM_VOTER_GONE -> new Command.ConfirmVoterGone(fields.node("node"), fields.by());
+      case RESTORE -> RestoreBody.start(fields, Instant.now());
+      case ACCEPT_RESTORE -> RestoreBody.accept(fields);
+      case DISCARD_RESTORE -> new Command.DiscardRestore(fields.by());
+      case BACKUP -> BackupBodies.start(fields);
+      case BACKUP_SETUP -> BackupBodies.setup(fields);
+      case RESTORE_TEST -> BackupBodies.test(fields);
+      case SET_NODE,
+          RESTART,
+          REINIT,
+          RELOAD,
+          SETTINGS,
+          ACCESS_RULES,
+          SET_MODE,
+          SET_PROFILE,
+          ADD_NODE,
+          REMOVE_NODE,
+          GIVE_VOTE,
+          TAKE_VOTE ->
+          change(verb, fields);
+    };
+  }
+
+  /** What changes the nodes or their PostgreSQL, and not who is primary. */
+  private static Command change(Verb verb, BodyFields fields) {
+    return switch (verb) {
+      case SET_NODE -> tags(fields);
+      case RESTART -> restart(fields);
+      case REINIT ->
+          new Command.RunTask(
+              Optional.of(fields.node("node")),
+              NodeTask.Kind.COPY,
+              fields.optionalNode("from"),
+              fields.by());
+      case RELOAD ->
+          new Command.RunTask(
+              fields.optionalNode("node"), NodeTask.Kind.RELOAD, Optional.empty(), fields.by());
+      case SETTINGS ->
+          new Command.SetParameters(fields.texts("set"), fields.names("reset"), fields.by());
+      case ACCESS_RULES -> new Command.SetAccessRules(fields.lines("rules"), fields.by());
+      case SET_MODE ->
+          new Command.SetMode(fields.mode("mode"), fields.number("confirmations"), fields.by());
+      case SET_PROFILE -> new Command.SetProfile(fields.profile("profile"), fields.by());
+      case ADD_NODE -> new Command.AddNode(fields.node("node"), fields.flag("vote"), fields.by());
+      case REMOVE_NODE -> new Command.RemoveNode(fields.node("node"), fields.by());
+      case GIVE_VOTE -> new Command.SetVote(fields.node("node"), true, fields.by());
+      case TAKE_VOTE -> new Command.SetVote(fields.node("node"), false, fields.by());
+      case SWITCHOVER,
+          FAILOVER,
+          PAUSE,
+          RESUME,
+          CONFIRM_FENCED,
+          CONFIRM_VOTER_GONE,
+          BACKUP,
+          BACKUP_SETUP,
+          RESTORE_TEST,
+          RESTORE,
+          ACCEPT_RESTORE,
+          DISCARD_RESTORE,
+          CANCEL ->
+          throw new IllegalArgumentException(verb + " changes no node");
+    };
+  }
+
+  private static Command restart(BodyFields fields) {
+    return new Command.RunTask(
+        Optional.of(fields.node("node")), NodeTask.Kind.RESTART, Optional.empty(), fields.by());
+  }
+
+  private static Command tags(BodyFields fields) {
+    return new Command.SetNode(
+        fields.node("node"),
+        fields.number("priority"),
+        fields.optionalFlag("neverPrimary"),
+        fields.optionalFlag("neverSynchronous"),
+        fields.optionalFlag("noReaders"),
+        fields.optionalFlag("maintenance"),
+        fields.optionalNode("follows"),
+        fields.time("delay", NodeTags.LONGEST_DELAY),
+        fields.by());
+  }
+}

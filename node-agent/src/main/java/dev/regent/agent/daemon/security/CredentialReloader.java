@@ -1,0 +1,85 @@
+package dev.regent.agent.daemon.security;
+
+import dev.regent.config.load.ConfigLoader;
+import dev.regent.config.load.LoadResult;
+import dev.regent.config.settings.ClusterSettings;
+import dev.regent.controller.task.Periodic;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The keys and tokens of a secured cluster as the configuration file lists them now, so that access
+ * can be granted and revoked without a restart. All other settings are read only at start-up.
+ * Thread-safe; {@link #get} reads no file.
+ *
+ * <p><b>Failure modes.</b> While the file is invalid or has no security section, the last valid
+ * version stays in force.
+ */
+public final class CredentialReloader implements Supplier<ClusterSettings> {
+
+  private static final Logger LOG = LoggerFactory.getLogger(CredentialReloader.class);
+  private static final Duration INTERVAL = Duration.ofSeconds(5);
+
+  private final Path file;
+  private volatile ClusterSettings known;
+  private String complaint = "";
+
+  /** Starts with the settings {@code started}, which were read from {@code file}. */
+  public CredentialReloader(Path file, ClusterSettings started) {
+    this.file = file;
+    this.known = started;
+  }
+
+  @Override
+  public ClusterSettings get() {
+    return known;
+  }
+
+  /**
+   * Rereads the file every few seconds until interrupted, and passes any problem to {@code found}.
+   */
+  public Thread watch(Consumer<Optional<String>> found) {
+    return Periodic.start(
+        "live-cell",
+        INTERVAL,
+        () -> {
+          look();
+          found.accept(
+              Optional.of(complaint)
+                  .filter(why -> !why.isEmpty())
+                  .map("the previous keys and tokens remain in force: "::concat));
+        });
+  }
+
+  /** Reads the file now. */
+  void look() {
+    switch (ConfigLoader.load(file)) {
+      case LoadResult.Invalid invalid -> complain(invalid.message());
+      case LoadResult.Loaded(var cell, var _, var _) -> {
+        if (cell.security().isPresent()) {
+          known = cell;
+          complaint = "";
+        } else {
+          complain(
+              "regent.cluster.security was removed, which takes effect only after a"
+                  + " restart of all daemons");
+        }
+      }
+    }
+  }
+
+  private void complain(String why) {
+    if (!why.equals(complaint)) {
+      complaint = why;
+      LOG.warn(
+          "The configuration file cannot be used, so the previous keys and tokens"
+              + " remain in force: {}",
+          why);
+    }
+  }
+}

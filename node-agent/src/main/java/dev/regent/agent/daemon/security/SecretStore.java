@@ -1,0 +1,88 @@
+package dev.regent.agent.daemon.security;
+
+import dev.regent.agent.daemon.startup.Refused;
+import dev.regent.agent.postgres.layout.RolePasswords;
+import dev.regent.config.load.LoadResult;
+import dev.regent.config.settings.ClusterSecurity;
+import dev.regent.config.settings.local.SecretFiles;
+import dev.regent.controller.tls.Authority;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Reads the passwords of Regent's roles; equal on all data nodes, so never invented here. */
+public final class SecretStore {
+  private SecretStore() {}
+
+  /**
+   * Reads all three.
+   *
+   * @throws Refused naming every file that is missing or empty, and how to make them
+   */
+  public static RolePasswords read(SecretFiles files) throws Refused {
+    List<String> missing = new ArrayList<>();
+    List<String> values = new ArrayList<>();
+    Stream.of(
+            files.agentPasswordFile(), files.replicationPasswordFile(), files.rewindPasswordFile())
+        .forEach(file -> readOne(file, values, missing));
+    if (!missing.isEmpty()) {
+      throw new Refused(
+          "password files are missing or empty: %s; create them once (for example with: umask 077;"
+                  .formatted(missing)
+              + " head -c 24 /dev/urandom | base64 > FILE) and copy them, the same on all data"
+              + " nodes");
+    }
+    return new RolePasswords(values.get(0), values.get(1), values.get(2));
+  }
+
+  /**
+   * Reads the one that commands PgBouncers.
+   *
+   * @throws Refused when it is missing or empty, saying where else it belongs
+   */
+  public static String pgbouncer(SecretFiles files) throws Refused {
+    List<String> missing = new ArrayList<>();
+    List<String> values = new ArrayList<>();
+    readOne(files.pgbouncerPasswordFile(), values, missing);
+    if (!missing.isEmpty()) {
+      throw new Refused(
+          "pgbouncer is set, and the file with its password is missing or empty: %s; it is what"
+                  .formatted(missing.getFirst())
+              + " PgBouncer's auth_file has for the user regent_pgbouncer");
+    }
+    return values.getFirst();
+  }
+
+  /**
+   * The cell's authority; empty on a witness, and in a cell without one.
+   *
+   * @throws Refused when a data node lacks it
+   */
+  public static Optional<Authority> authority(LoadResult.Loaded settings) throws Refused {
+    if (settings.local().postgres().isEmpty()
+        || settings.cell().security().filter(ClusterSecurity::hasAuthority).isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(Authority.read(Path.of(settings.local().secrets().directory())));
+    } catch (IOException unusable) {
+      throw new Refused(String.valueOf(unusable.getMessage()), unusable);
+    }
+  }
+
+  private static void readOne(String file, List<String> values, List<String> missing) {
+    try {
+      String value = Files.readString(Path.of(file)).strip();
+      if (value.isEmpty()) {
+        missing.add(file);
+      }
+      values.add(value);
+    } catch (IOException unreadable) {
+      missing.add(file);
+    }
+  }
+}

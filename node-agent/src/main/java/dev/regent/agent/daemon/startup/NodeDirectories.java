@@ -1,0 +1,68 @@
+package dev.regent.agent.daemon.startup;
+
+import dev.regent.agent.process.TraversableDirectories;
+import dev.regent.controller.journal.PrivateFiles;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Prepares the state, run and log directories when the daemon starts. */
+public record NodeDirectories(Path state, Path run, Path log) {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeDirectories.class);
+
+  /** The files that may hold secrets, with the copies and drafts that lie beside them. */
+  private static final String PRIVATE = "{journal.sqlite,agent.order,agent.settings,guard.log}*";
+
+  /** Creates what is missing, and closes the files that an older release left open to all users. */
+  public void prepare() throws Refused {
+    try {
+      TraversableDirectories.make(state);
+      TraversableDirectories.makeOwn(run);
+      TraversableDirectories.make(log);
+    } catch (IOException e) {
+      throw new Refused("cannot create a directory: " + e.getMessage(), e);
+    }
+    try {
+      restrictTree(state);
+      restrictTree(run);
+    } catch (IOException e) {
+      LOG.error(
+          "Other users may be able to read passwords in {} or {}; run chmod 600 on the journal and"
+              + " on agent.order. Regent could not do it: {}",
+          state,
+          run,
+          e.getMessage());
+    }
+  }
+
+  /** Each database has a subdirectory. Directories of other users are skipped. */
+  private static void restrictTree(Path top) throws IOException {
+    restrictFiles(top);
+    try (DirectoryStream<Path> entries = Files.newDirectoryStream(top)) {
+      for (Path entry : entries) {
+        if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS) && isOwn(entry)) {
+          restrictFiles(entry);
+        }
+      }
+    }
+  }
+
+  private static void restrictFiles(Path directory) throws IOException {
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, PRIVATE)) {
+      for (Path file : files) {
+        if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) && isOwn(file)) {
+          PrivateFiles.restrict(file);
+        }
+      }
+    }
+  }
+
+  private static boolean isOwn(Path entry) throws IOException {
+    return Files.getOwner(entry, LinkOption.NOFOLLOW_LINKS)
+        .equals(Files.getOwner(Path.of("/proc/self")));
+  }
+}

@@ -1,0 +1,25 @@
+package dev.regent.protocol.backup;
+
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.Revision;
+import dev.regent.protocol.text.Limit;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * How a backup ended.
+ *
+ * @param order the entry that ordered it
+ * @param detail pgBackRest's label of the backup, or why it failed
+ */
+public record BackupResult(
+    Revision order,
+    NodeId node,
+    Instant at,
+    boolean succeeded,
+    @Limit(bytes = Limit.MESSAGE_BYTES) String detail) {
+  /** Why the backup failed, if it did. */
+  public Optional<String> error() {
+    return succeeded ? Optional.empty() : Optional.of(detail);
+  }
+}

@@ -1,0 +1,316 @@
+package dev.regent.protocol.command;
+
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import dev.regent.protocol.Format;
+import dev.regent.protocol.HookResult;
+import dev.regent.protocol.IdempotencyKey;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.NodeTask;
+import dev.regent.protocol.ProfileName;
+import dev.regent.protocol.ProtectionMode;
+import dev.regent.protocol.Revision;
+import dev.regent.protocol.ServerSettings;
+import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.Token;
+import dev.regent.protocol.backup.BackupPlan;
+import dev.regent.protocol.backup.BackupResult;
+import dev.regent.protocol.backup.BackupSummary;
+import dev.regent.protocol.backup.BackupType;
+import dev.regent.protocol.restore.RestoreProgress;
+import dev.regent.protocol.restore.RestoreTarget;
+import dev.regent.protocol.restore.RestoreTests;
+import dev.regent.protocol.site.SiteReport;
+import dev.regent.protocol.text.Limit;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/** What an operator asks of a database. {@code by} names the person in the ledger. */
+@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "command")
+@JsonSubTypes({
+  @JsonSubTypes.Type(value = Command.Switchover.class, name = "switchover"),
+  @JsonSubTypes.Type(value = Command.Failover.class, name = "failover"),
+  @JsonSubTypes.Type(value = Command.Pause.class, name = "pause"),
+  @JsonSubTypes.Type(value = Command.Resume.class, name = "resume"),
+  @JsonSubTypes.Type(value = Command.ConfirmFenced.class, name = "confirm-fenced"),
+  @JsonSubTypes.Type(value = Command.ConfirmVoterGone.class, name = "confirm-voter-gone"),
+  @JsonSubTypes.Type(value = Command.SetMode.class, name = "set-mode"),
+  @JsonSubTypes.Type(value = Command.SetProfile.class, name = "set-profile"),
+  @JsonSubTypes.Type(value = Command.AddNode.class, name = "add-node"),
+  @JsonSubTypes.Type(value = Command.RemoveNode.class, name = "remove-node"),
+  @JsonSubTypes.Type(value = Command.SetVote.class, name = "set-vote"),
+  @JsonSubTypes.Type(value = Command.SetNode.class, name = "set-node"),
+  @JsonSubTypes.Type(value = Command.RunTask.class, name = "run-task"),
+  @JsonSubTypes.Type(value = Command.SetParameters.class, name = "set-parameters"),
+  @JsonSubTypes.Type(value = Command.SetAccessRules.class, name = "set-access-rules"),
+  @JsonSubTypes.Type(value = Command.Schedule.class, name = "schedule"),
+  @JsonSubTypes.Type(value = Command.Cancel.class, name = "cancel"),
+  @JsonSubTypes.Type(value = Command.RecordHook.class, name = "record-hook"),
+  @JsonSubTypes.Type(value = Command.RecordFence.class, name = "record-fence"),
+  @JsonSubTypes.Type(value = Command.Signed.class, name = "signed"),
+  @JsonSubTypes.Type(value = Command.RecordSite.class, name = "record-site"),
+  @JsonSubTypes.Type(value = Command.ConfigureBackups.class, name = "configure-backups"),
+  @JsonSubTypes.Type(value = Command.StartBackup.class, name = "start-backup"),
+  @JsonSubTypes.Type(value = Command.RecordBackup.class, name = "record-backup"),
+  @JsonSubTypes.Type(value = Command.RecordRepository.class, name = "record-repository"),
+  @JsonSubTypes.Type(value = Command.ScheduleRestoreTests.class, name = "schedule-restore-tests"),
+  @JsonSubTypes.Type(value = Command.StartRestoreTest.class, name = "start-restore-test"),
+  @JsonSubTypes.Type(value = Command.RecordRestoreTest.class, name = "record-restore-test"),
+  @JsonSubTypes.Type(value = Command.StartRestore.class, name = "start-restore"),
+  @JsonSubTypes.Type(value = Command.AcceptRestore.class, name = "accept-restore"),
+  @JsonSubTypes.Type(value = Command.DiscardRestore.class, name = "discard-restore"),
+  @JsonSubTypes.Type(value = Command.RecordRestore.class, name = "record-restore"),
+  @JsonSubTypes.Type(value = Command.Once.class, name = "once"),
+  @JsonSubTypes.Type(value = Command.Try.class, name = "try")
+})
+public sealed interface Command {
+  String by();
+
+  /** The format that whoever is to read its event must know (M17). */
+  default int format() {
+    return switch (this) {
+      case SetNode set when set.follows().isPresent() || set.delay().isPresent() -> Format.CASCADES;
+      case OfSettings change when change.isLarge() -> Format.LARGE_SETTINGS;
+      case Signed signed when signed.change().isLarge() || signed.after().isLarge() ->
+          Format.LARGE_SETTINGS;
+      case SetNode _, RunTask _, OfSettings _ -> Format.SETTINGS;
+      case Schedule later -> Math.max(Format.SCHEDULE, later.command().format());
+      case Cancel _, RecordHook _, Signed _, RecordSite _ -> Format.SCHEDULE;
+      case OfBackups _, OfRestore _ -> Format.BACKUPS;
+      case Once once -> once.command().format();
+      case Try tried -> Math.max(Format.SETTINGS, tried.command().format());
+      case AddNode _, RemoveNode _, SetVote _ -> Format.MEMBERS;
+      case SetProfile _ -> Format.PROFILES;
+      case SetMode _ -> Format.MODE_ORDERS;
+      case Switchover _, Failover _, Pause _, Resume _ -> Format.FIRST;
+      case ConfirmFenced _, ConfirmVoterGone _, RecordFence _ -> Format.FIRST;
+    };
+  }
+
+  /** Planned change of the primary, nothing lost (R3). */
+  record Switchover(Optional<NodeId> target, boolean immediateOnBound, String by)
+      implements Command {}
+
+  /** Give up the present primary now; loses an acknowledged write only if accepted (S3). */
+  record Failover(Optional<NodeId> target, boolean acceptDataLoss, String by) implements Command {}
+
+  /** No automatic role change from here on (H6). */
+  record Pause(String by) implements Command {}
+
+  /** Ends the pause (H6). */
+  record Resume(String by) implements Command {}
+
+  /** A person confirms that the revoked or resuming primary's machine is off (V1, H6). */
+  record ConfirmFenced(NodeId node, String by) implements Command {}
+
+  /** A person confirms that a voter's old journal is gone for good (L6). */
+  record ConfirmVoterGone(NodeId node, String by) implements Command {}
+
+  /** Another protection for the running database (M12); what is absent stays as it is. */
+  record SetMode(Optional<ProtectionMode> mode, Optional<Integer> confirmations, String by)
+      implements Command {}
+
+  /** Other timings for the running database (V8). */
+  record SetProfile(ProfileName profile, String by) implements Command {}
+
+  /** Changes who belongs to the database, or who votes. */
+  sealed interface OfMembers extends Command {
+    NodeId node();
+  }
+
+  /**
+   * A node that says hello becomes a member (M8).
+   *
+   * @param votes whether it is to have a vote, too; a witness always has one
+   */
+  record AddNode(NodeId node, boolean votes, String by) implements OfMembers {}
+
+  /** A standby or a witness leaves the database for good (M9). */
+  record RemoveNode(NodeId node, String by) implements OfMembers {}
+
+  /** A member gets a vote, or loses it and stays a plain standby (M1). */
+  record SetVote(NodeId node, boolean votes, String by) implements OfMembers {}
+
+  /**
+   * A data node's priority, and what it may do; what is absent stays as it is.
+   *
+   * @param follows {@link #PRIMARY} for the primary, whoever that is
+   * @param delay zero for none
+   */
+  record SetNode(
+      NodeId node,
+      Optional<Integer> priority,
+      Optional<Boolean> neverPrimary,
+      Optional<Boolean> neverSynchronous,
+      Optional<Boolean> noReaders,
+      Optional<Boolean> maintenance,
+      Optional<NodeId> follows,
+      Optional<Duration> delay,
+      String by)
+      implements OfMembers {
+    /** Stands for the primary, so a standby of this name cannot be followed. */
+    public static final NodeId PRIMARY = new NodeId("primary");
+  }
+
+  /**
+   * Something is done once to the PostgreSQL of a data node; of all where none is named.
+   *
+   * @param source whom to copy from; without one the primary
+   */
+  record RunTask(Optional<NodeId> node, NodeTask.Kind kind, Optional<NodeId> source, String by)
+      implements Command {}
+
+  /** Changes PostgreSQL's settings on all data nodes (M14). */
+  sealed interface OfSettings extends Command {
+    /** What the command sets, as if nothing had been set before. */
+    default ServerSettings content() {
+      return switch (this) {
+        case SetParameters order ->
+            new ServerSettings(Revision.NONE, order.set(), Optional.empty());
+        case SetAccessRules order ->
+            new ServerSettings(Revision.NONE, Collections.emptySortedMap(), order.rules());
+      };
+    }
+
+    /** Whether the command alone is too large for a release before format 7. */
+    default boolean isLarge() {
+      return content().isLarge();
+    }
+  }
+
+  /** Sets parameters, and takes others back. */
+  record SetParameters(
+      SortedMap<String, String> set, @Limit(bytes = Limit.NONE) List<String> reset, String by)
+      implements OfSettings {
+    /** Without what may hold passwords. */
+    @Override
+    public String toString() {
+      return "SetParameters[%s, reset=%s, by=%s]".formatted(set.keySet(), reset, by);
+    }
+  }
+
+  /** Writes the access rules for all data nodes; without any, each node's own file counts. */
+  record SetAccessRules(@Limit(bytes = Limit.NONE) Optional<String> rules, String by)
+      implements OfSettings {
+    /** Without what may hold passwords. */
+    @Override
+    public String toString() {
+      return "SetAccessRules[by=%s]".formatted(by);
+    }
+  }
+
+  /**
+   * A change of settings, with all of them as a data node signed them.
+   *
+   * @param after its {@code since} is that of the ledger's settings which that node saw
+   */
+  record Signed(OfSettings change, ServerSettings after) implements Command {
+    @Override
+    public String by() {
+      return change.by();
+    }
+  }
+
+  /** Has {@code command} given at that time, by the clock of whoever leads then. */
+  record Schedule(Command command, Instant at) implements Command {
+    @Override
+    public String by() {
+      return command.by();
+    }
+  }
+
+  /** Takes back what was scheduled by that entry. */
+  record Cancel(Revision operation, String by) implements Command {}
+
+  /** A daemon tells how a program of the operator's ended, for the history. */
+  record RecordHook(HookResult result) implements Command {
+    @Override
+    public String by() {
+      return result.node().name();
+    }
+  }
+
+  /** The fence program turned off the machine that held this token, and no later one (V1). */
+  record RecordFence(Token token, String by) implements Command {}
+
+  /** A daemon whose file names a second site tells what it heard from there, if anything. */
+  record RecordSite(Optional<SiteReport> report, String by) implements Command {}
+
+  /** Concerns the backups. */
+  sealed interface OfBackups extends Command {}
+
+  /** Sets the repository and the schedule. */
+  record ConfigureBackups(BackupPlan plan, String by) implements OfBackups {}
+
+  /** Orders a backup from the primary. */
+  record StartBackup(BackupType type, String by) implements OfBackups {}
+
+  /** The primary's daemon reports the end of a backup. */
+  record RecordBackup(BackupResult result) implements OfBackups {
+    @Override
+    public String by() {
+      return result.node().name();
+    }
+  }
+
+  /** The primary's daemon reports what is in the repository of the plan {@code id}. */
+  record RecordRepository(String id, BackupSummary summary, String by) implements OfBackups {}
+
+  /** Concerns the restore tests. */
+  sealed interface OfRestoreTests extends OfBackups {}
+
+  /** Sets the time between restore tests; zero turns the schedule off. */
+  record ScheduleRestoreTests(Duration every, String by) implements OfRestoreTests {}
+
+  /** Orders a restore test from a standby. */
+  record StartRestoreTest(String by) implements OfRestoreTests {}
+
+  /** The standby's daemon reports the end of a restore test. */
+  record RecordRestoreTest(RestoreTests.Result result) implements OfRestoreTests {
+    @Override
+    public String by() {
+      return result.order().node().name();
+    }
+  }
+
+  /** Concerns a restore. */
+  sealed interface OfRestore extends Command {}
+
+  /** Restores a copy beside a node's data directory, or moves the target of the current one. */
+  record StartRestore(
+      RestoreTarget target, Optional<NodeId> node, Optional<TimelineId> timeline, String by)
+      implements OfRestore {}
+
+  /**
+   * Makes the copy the primary, and so gives up all writes after its target (S3).
+   *
+   * @param restore the order that the operator has inspected
+   */
+  record AcceptRestore(Optional<Revision> restore, String by) implements OfRestore {}
+
+  /** Ends the restore, and deletes its copy. */
+  record DiscardRestore(String by) implements OfRestore {}
+
+  /** The restoring node reports on the stage that began at the revision {@code stage}. */
+  record RecordRestore(Revision stage, RestoreProgress progress, String by) implements OfRestore {}
+
+  /** Is not carried out again while the ledger has a receipt of its key. */
+  record Once(Command command, IdempotencyKey key) implements Command {
+    @Override
+    public String by() {
+      return command.by();
+    }
+  }
+
+  /** Says what the command would do, or why it would be refused, and changes nothing. */
+  record Try(Command command) implements Command {
+    @Override
+    public String by() {
+      return command.by();
+    }
+  }
+}
