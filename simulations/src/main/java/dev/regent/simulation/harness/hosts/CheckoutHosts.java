@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -33,10 +34,23 @@ public final class CheckoutHosts implements Launcher {
               + " LANG=C.UTF-8 REGENT_CONFIG=%1$s/node.conf")
           .formatted(DISK);
 
-  /** Prepares the mounts, and then restarts the daemon as a service manager would. */
+  /**
+   * Prepares the mounts, and then restarts the daemon as a service manager would. The arguments are
+   * the JDK and, optionally, an image whose /usr and /etc hide this machine's.
+   */
   private static final String INIT =
       """
       set -e
+      if [ "$1" ]; then
+        mkdir -p image/usr image/usr.work image/etc image/etc.work
+        mount -t overlay -o "lowerdir=$1/usr,upperdir=image/usr,workdir=image/usr.work" \
+        overlay image/usr
+        mount -t overlay -o "lowerdir=$1/etc:/etc,upperdir=image/etc,workdir=image/etc.work" \
+        overlay /etc
+        mkdir -p "image$0"
+        mount --bind "$0" "image$0"
+        mount --rbind image/usr /usr
+      fi
       mount -t tmpfs -o mode=755 tmpfs /run
       mount -t tmpfs -o mode=1777 tmpfs /dev/shm
       install -d -o postgres /run/postgresql
@@ -54,11 +68,13 @@ public final class CheckoutHosts implements Launcher {
 
   private final Network network;
   private final Path directory;
+  private final Optional<Path> image;
   private final Map<NodeId, Process> machines = new ConcurrentHashMap<>();
   private final ShutdownHook hook;
 
-  private CheckoutHosts(Topology topology, Path directory) {
+  private CheckoutHosts(Topology topology, Path directory, Optional<Path> image) {
     this.network = new Network(topology);
+    this.image = image;
     this.directory = directory;
     this.hook = ShutdownHook.watch(() -> Network.remove(topology.id()));
   }
@@ -70,9 +86,20 @@ public final class CheckoutHosts implements Launcher {
    * @throws CannotStart if this machine lacks something that is needed
    */
   public static CheckoutHosts boot(Topology topology, Path directory) throws IOException {
+    return boot(topology, directory, Optional.empty());
+  }
+
+  /** Boots machines that have the programs of Debian 13 instead, with Patroni and its tools. */
+  public static CheckoutHosts bootWithPatroni(
+      Topology topology, Path directory, Consumer<String> say) throws IOException {
+    return boot(topology, directory, Optional.of(HostImage.withPatroni(say)));
+  }
+
+  private static CheckoutHosts boot(Topology topology, Path directory, Optional<Path> image)
+      throws IOException {
     Network.check();
     Network.remove(topology.id());
-    CheckoutHosts hosts = new CheckoutHosts(topology, directory);
+    CheckoutHosts hosts = new CheckoutHosts(topology, directory, image);
     try {
       hosts.network.build();
       for (Host host : topology.hosts()) {
@@ -108,7 +135,8 @@ public final class CheckoutHosts implements Launcher {
     List<String> command =
         new ArrayList<>(List.of("setsid", "nsenter", "--net=/run/netns/" + namespace));
     command.addAll(Topology.words("unshare --pid --fork --mount-proc --ipc sh -c"));
-    command.add(INIT);
+    command.addAll(
+        List.of(INIT, System.getProperty("java.home"), image.map(Path::toString).orElse("")));
     Process machine =
         new ProcessBuilder(command)
             .directory(disk(node).toFile())

@@ -58,6 +58,23 @@ record HostImage(Path root, PostgresBinaries programs, Path file) {
     return root;
   }
 
+  /** Returns the files of a Debian 13 container that has PostgreSQL, TimescaleDB and repmgr. */
+  static Path forContainers(Consumer<String> say) throws IOException {
+    Path root = KEPT.resolve(NEWEST + "-containers");
+    provide(root, "trixie", "postgresql-17,postgresql-17-timescaledb,postgresql-17-repmgr", say);
+    return root;
+  }
+
+  /** Returns the files of Debian 13 with PostgreSQL, Patroni, etcd and tools for Patroni. */
+  static Path withPatroni(Consumer<String> say) throws IOException {
+    Path root = KEPT.resolve(NEWEST + "-patroni");
+    String packages =
+        "iproute2,procps,curl,postgresql,patroni,python3-etcd,etcd-server,"
+            + "vip-manager2,check-patroni,prometheus";
+    provide(root, "trixie", packages, say);
+    return root;
+  }
+
   /** Builds a missing image under another name first, so that an existing one is complete. */
   private static void provide(Path root, String suite, String packages, Consumer<String> say)
       throws IOException {

@@ -16,8 +16,8 @@ import java.util.concurrent.ThreadFactory;
 import java.util.regex.Pattern;
 
 /**
- * Machines on the lab's network that run Regent: from the checkout ({@link CheckoutHosts}), or from
- * the package under systemd ({@link SystemdHosts}).
+ * Machines on the lab's network that run Regent: from the checkout ({@link CheckoutHosts}), from
+ * the package under systemd ({@link SystemdHosts}), or from the image ({@link ContainerHosts}).
  *
  * <p>Each machine has its own processes and mounts. Its process 1 restarts the daemon. {@link
  * LaunchedCluster} lets the lab's faults run on any of them.

@@ -1,0 +1,158 @@
+package dev.regent.simulation.containers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.protocol.NodeId;
+import dev.regent.simulation.harness.hosts.ContainerHosts;
+import dev.regent.simulation.harness.hosts.LaunchedCluster;
+import dev.regent.simulation.harness.hosts.Podman;
+import dev.regent.simulation.harness.hosts.Topology;
+import dev.regent.simulation.suite.FaultRunner;
+import dev.regent.simulation.suite.OrderedSteps;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Builds Regent's image and runs a cluster of three containers while a client writes to a
+ * hypertable. The primary's container is stopped, killed and paused, and the lab's faults follow.
+ */
+@Tag("containers")
+class ContainersTest extends OrderedSteps {
+  private static final NodeId A = new NodeId("a");
+  private static final NodeId B = new NodeId("b");
+  private static final NodeId W = new NodeId("w");
+
+  private static final String CLUSTER =
+      """
+      regent.cluster {
+        name = shop
+        nodes = [
+          { name = a, role = data, host = 192.0.2.11 }
+          { name = b, role = data, host = 192.0.2.12 }
+          { name = w, role = witness, host = 192.0.2.31 }
+        ]
+        databases = [ {
+          name = orders, voters = [a, b, w], data-nodes = [ { node = a }, { node = b } ]
+          vip { address = "192.0.2.100/24", device = eth0 }
+        } ]
+      }
+      """;
+  private static final String SERVER =
+      """
+      regent.node.postgres = [ {
+        database = orders, data-directory = /var/lib/postgresql/regent/orders
+        settings { shared_preload_libraries = timescaledb, "timescaledb.telemetry_level" = "off" }
+      } ]
+      """;
+
+  private ContainerHosts hosts;
+  private FaultRunner faults;
+  private TimescaleJobs jobs;
+
+  @Override
+  protected void start(Path directory) throws IOException {
+    require("podman", "podman");
+    require("runc", "runc");
+    require("debootstrap", "debootstrap");
+    Podman.install(directory, directory.toString());
+    closeLater(() -> Podman.uninstall(directory));
+    Podman.run(directory, Podman.importDebian(System.out::println));
+    Podman.run(
+        directory,
+        "REGENT_SKIP_BUILD=1 REGENT_BASE_IMAGE=localhost/debian JAVA_HOME='%s' '%s' package image"
+            .formatted(System.getProperty("java.home"), ROOT.resolve("regent")));
+    Topology topology = Topology.of("containers", List.of(A, B), List.of(W));
+    hosts = closeLater(ContainerHosts.create(topology, directory));
+    String password = UUID.randomUUID().toString();
+    for (NodeId node : List.of(A, B, W)) {
+      configure(node, password);
+      hosts.powerOn(node);
+    }
+  }
+
+  private void configure(NodeId node, String password) throws IOException {
+    Path secrets = Files.createDirectories(hosts.disk(node).resolve("state/secrets"));
+    for (String role : List.of("regent", "regent_repl", "regent_rewind")) {
+      Path file = Files.writeString(secrets.resolve(role + ".password"), password);
+      Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+    }
+    Files.writeString(
+        hosts.disk(node).resolve("etc/node.conf"),
+        "regent.self = %s\n%s%s".formatted(node, CLUSTER, node.equals(W) ? "" : SERVER));
+  }
+
+  @Test
+  @Order(1)
+  void theContainersFormARedundantCluster() {
+    hosts.awaitOutput(A, "regent status", "is the primary, redundant");
+    hosts.run(A, "cat >/tmp/rules; regent hba set /tmp/rules", LaunchedCluster.RULES);
+    faults =
+        closeLater(
+            new FaultRunner(LaunchedCluster.open(hosts, LaunchedCluster.Layout.INSTALLED, 7480)));
+  }
+
+  @Test
+  @Order(2)
+  void onlyRootCanChangeTheGuardsFiles() {
+    assertThat(hosts.run(A, "stat -c '%U %a' /run/regent").strip()).isEqualTo("root 755");
+  }
+
+  @Test
+  @Order(3)
+  void timescaleDbRunsItsJobs() {
+    jobs = new TimescaleJobs(faults);
+    jobs.awaitRun();
+  }
+
+  @Test
+  @Order(4)
+  void survivesAStoppedContainer() {
+    faults.failOver("podman stop", node -> hosts.podman("stop", node), hosts::powerOn);
+    jobs.awaitRun();
+  }
+
+  @Test
+  @Order(5)
+  void survivesAKilledContainer() {
+    faults.failOver("podman kill", node -> hosts.podman("kill", node), hosts::powerOn);
+    jobs.awaitRun();
+  }
+
+  @Test
+  @Order(6)
+  void survivesAPausedContainer() {
+    faults.failOver(
+        "podman pause", node -> hosts.podman("pause", node), node -> hosts.podman("unpause", node));
+    jobs.awaitRun();
+  }
+
+  @Test
+  @Order(7)
+  void switchesOver() {
+    faults.failOver("regent switchover", node -> hosts.run(node, "regent switchover"), _ -> {});
+    jobs.awaitRun();
+    jobs.printErrors();
+  }
+
+  @ParameterizedTest
+  @MethodSource("dev.regent.simulation.suite.FaultRunner#labFaults")
+  @Order(8)
+  void survives(String fault) {
+    faults.run(fault);
+  }
+
+  @Test
+  @Order(9)
+  void noRowInTheHypertableIsLost() {
+    faults.assertNoRowIsLost();
+  }
+}
