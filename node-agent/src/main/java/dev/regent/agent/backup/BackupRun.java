@@ -145,7 +145,7 @@ final class BackupRun {
   }
 
   /** Returns the backup's label. */
-  private String backUp(DatabaseState state) throws BackupFailed, IOException {
+  private String backUp(DatabaseState state) throws BackupFailed, JobFailed, IOException {
     Optional<Tenure> primary = Optional.of(task.primary());
     archiveHistories(catalogs.read(task.tool(), primary));
     ClusterRecord.of(server.settings().database(), state, SharedSettings.written(server.layout()))
@@ -156,6 +156,9 @@ final class BackupRun {
     if (usable.isEmpty()) {
       throw new BackupFailed("pgBackRest succeeded, but the archive lacks the backup's WAL");
     }
+    // The end is rounded up to a second, and a restore to "now" must find the completed backup.
+    long early = Duration.between(Instant.now(), usable.getLast().finished()).toMillis();
+    Waits.pause(Duration.ofMillis(Math.clamp(early, 0, 1000)));
     return usable.getLast().label();
   }
 

@@ -128,6 +128,8 @@ public final class RestoreService {
     switch (restore.stage()) {
       case Restore.Restoring _ -> {
         swap.tidy();
+        // The primary would otherwise try in vain to archive into it, and delay the error.
+        copy().requireRepository();
         flushArchive(state.lastPromoted().orElseThrow().node());
         report(restore, open(restore));
       }
@@ -170,6 +172,7 @@ public final class RestoreService {
   private RestoreProgress.Paused open(Restore restore) throws JobFailed, IOException {
     RestoredCopy opened = copy();
     RestorePoint point = opened.restore(restore.target(), Optional.of(restore.timeline()));
+    opened.releaseLocks();
     opened.admitClients();
     int port = opened.server().settings().endpoint().port();
     return new RestoreProgress.Paused(point, port, opened.highestArchivedTimeline());

@@ -26,10 +26,26 @@ record CopyPromotion(Layout live, PgBackRest tool, CopyReplay replay) {
 
   void promote(TimelineId timeline) throws JobFailed, IOException {
     CopyServer process = replay.process();
-    process.admit("");
     for (int number = 2; number < timeline.number(); number++) {
       provideHistory(new TimelineId(number));
     }
+    endRecovery();
+    String segment =
+        process.sql().rows("SELECT pg_walfile_name(pg_current_wal_lsn())").getFirst().getFirst();
+    int actual = Integer.parseInt(segment, 0, 8, 16);
+    if (actual != timeline.number()) {
+      throw RestoredCopy.failed(
+          "the copy took timeline %d instead of %s; another server may be archiving into the"
+                  .formatted(actual, timeline)
+              + " repository");
+    }
+    process.sql().run(new Roles(server().settings().secrets()).ensured());
+  }
+
+  /** Makes the copy writable on any timeline, and closes it to clients first. */
+  void endRecovery() throws JobFailed, IOException {
+    CopyServer process = replay.process();
+    process.admit("");
     var _ =
         process
             .sql()
@@ -43,16 +59,6 @@ record CopyPromotion(Layout live, PgBackRest tool, CopyReplay replay) {
       throw RestoredCopy.failed(
           "the copy's promotion failed: %s; see %s".formatted(process.lastErrors(), process.log()));
     }
-    String segment =
-        process.sql().rows("SELECT pg_walfile_name(pg_current_wal_lsn())").getFirst().getFirst();
-    int actual = Integer.parseInt(segment, 0, 8, 16);
-    if (actual != timeline.number()) {
-      throw RestoredCopy.failed(
-          "the copy took timeline %d instead of %s; another server may be archiving into the"
-                  .formatted(actual, timeline)
-              + " repository");
-    }
-    process.sql().run(new Roles(server().settings().secrets()).ensured());
   }
 
   /**

@@ -109,6 +109,30 @@ public final class RestoredCopy {
     }
   }
 
+  /** Fails unless the repository can be read and belongs to this database. This is quick. */
+  public void requireRepository() throws JobFailed, IOException {
+    try {
+      requireOwn(tool.info().systemId());
+    } catch (BackupFailed failed) {
+      throw failed(failed.reason());
+    }
+  }
+
+  private void requireOwn(Optional<SystemId> stanza) throws JobFailed, IOException {
+    String place = tool.repository().place();
+    if (stanza.isEmpty()) {
+      throw failed(
+          "the repository %s has no backups of this database; check that it is mounted"
+              .formatted(place));
+    }
+    Optional<SystemId> own = ControlFile.systemIdOf(live.files(), live.layout().data());
+    if (own.isPresent() && !own.equals(stanza)) {
+      throw failed(
+          "the repository %s belongs to another database cluster; check what is mounted there"
+              .formatted(place));
+    }
+  }
+
   private record Order(RestoreTarget target, TimelineId timeline, Catalog catalog) {}
 
   /**
@@ -117,12 +141,7 @@ public final class RestoredCopy {
    */
   private List<Backup> candidates(Order order) throws JobFailed, IOException, BackupFailed {
     Catalog catalog = order.catalog();
-    Optional<SystemId> own = ControlFile.systemIdOf(live.files(), live.layout().data());
-    if (catalog.systemId().isEmpty() || (own.isPresent() && !own.equals(catalog.systemId()))) {
-      throw failed(
-          "the repository %s has no backups of this database; check that it is mounted"
-              .formatted(tool.repository().place()));
-    }
+    requireOwn(catalog.systemId());
     List<Backup> usable = catalog.usableOn(order.timeline()).reversed();
     if (usable.isEmpty()) {
       throw failed("the repository has no usable backup for timeline " + order.timeline());
@@ -228,6 +247,21 @@ public final class RestoredCopy {
 
   public boolean isRunning() {
     return process.isRunning();
+  }
+
+  /**
+   * Lets clients read the tables that were locked exclusively at the target, as a table is just
+   * before it is dropped. Only the end of recovery releases such a lock. The copy then runs as a
+   * standby of a timeline that is never used, so the next {@link #restore} begins at a backup.
+   */
+  public void releaseLocks() throws JobFailed, IOException {
+    if (process.sql().rows("SELECT 1 FROM pg_locks WHERE mode = 'AccessExclusiveLock'").isEmpty()) {
+      return;
+    }
+    live.files().write(files.targetNote(), "recovery has ended");
+    promotion().endRecovery();
+    process.stop();
+    promotion().restart();
   }
 
   /** Admits the clients that the live server admits. */
