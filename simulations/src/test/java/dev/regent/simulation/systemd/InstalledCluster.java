@@ -68,6 +68,12 @@ final class InstalledCluster implements AutoCloseable {
     this.hosts = SystemdHosts.boot(topology, directory, System.out::println);
   }
 
+  /** Machines of another release of Debian. */
+  InstalledCluster(String id, Path directory, String release) throws IOException {
+    this.topology = Topology.of(id, DATA_NODES, List.of(W));
+    this.hosts = SystemdHosts.boot(topology, directory, release, System.out::println);
+  }
+
   /** Something that an operator does. */
   interface Step {
     void run() throws IOException;
@@ -105,6 +111,31 @@ final class InstalledCluster implements AutoCloseable {
 
   SystemdHosts hosts() {
     return hosts;
+  }
+
+  Topology topology() {
+    return topology;
+  }
+
+  /** Installs a package that is on all machines, and creates the cluster and the clients' table. */
+  void create(String file) {
+    onAll("systemctl disable --now postgresql && dpkg --install " + file);
+    setUp(
+        "regent setup --database orders --yes --vip " + Topology.vip(),
+        "regent setup --yes --join 192.0.2.11");
+    awaitRedundant();
+    hosts.run(
+        A,
+        "cat >rules; regent hba set rules",
+        "local all postgres peer\nhost app app 192.0.2.0/24 scram-sha-256\n");
+    hosts.await(
+        primary(),
+        """
+        sudo -u postgres psql -h /run/regent/orders/postgres \
+        -c "CREATE ROLE app LOGIN PASSWORD '%s'" -c 'CREATE DATABASE app OWNER app'
+        """
+            .formatted(APP.password()));
+    createTable();
   }
 
   /** Runs one setup command on a, and the other on b and w with the tokens that a prints. */
@@ -162,7 +193,7 @@ final class InstalledCluster implements AutoCloseable {
     return hosts
         .await(
             W,
-            "PGCONNECT_TIMEOUT=2 PGPASSWORD=%s psql -XAtq -U app -d '%s' -c '%s'"
+            "PGCONNECT_TIMEOUT=2 PGPORT=5432 PGPASSWORD=%s psql -XAtq -U app -d '%s' -c '%s'"
                 .formatted(APP.password(), connection, sql))
         .strip();
   }

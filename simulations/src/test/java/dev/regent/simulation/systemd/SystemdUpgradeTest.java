@@ -1,13 +1,11 @@
 package dev.regent.simulation.systemd;
 
-import static dev.regent.simulation.systemd.InstalledCluster.A;
 import static dev.regent.simulation.systemd.InstalledCluster.ALL;
 import static dev.regent.simulation.systemd.InstalledCluster.W;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.harness.hosts.SystemdHosts;
-import dev.regent.simulation.harness.hosts.Topology;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -34,7 +32,7 @@ class SystemdUpgradeTest {
         cluster.hosts().copy(previous, node, "previous.deb");
         cluster.hosts().copy(current, node, "current.deb");
       }
-      create(cluster);
+      cluster.create("previous.deb");
       // systemd complains about the previous release's guard, which runs in the service's group.
       var observed = cluster.observe("upgrade the package", () -> upgrade(cluster)).withoutCrash();
       String release = cluster.hosts().run(W, "cat /usr/lib/regent/current/version").strip();
@@ -44,27 +42,6 @@ class SystemdUpgradeTest {
           .allMatch(line -> line.contains(release) && line.endsWith("nothing"));
       observed.withShortGap();
     }
-  }
-
-  private static void create(InstalledCluster cluster) {
-    cluster.onAll("systemctl disable --now postgresql && dpkg --install previous.deb");
-    cluster.setUp(
-        "regent setup --database orders --yes --vip " + Topology.vip(),
-        "regent setup --yes --join 192.0.2.11");
-    cluster.awaitRedundant();
-    SystemdHosts hosts = cluster.hosts();
-    hosts.run(
-        A,
-        "cat >rules; regent hba set rules",
-        "local all postgres peer\nhost app app 192.0.2.0/24 scram-sha-256\n");
-    hosts.await(
-        cluster.primary(),
-        """
-        sudo -u postgres psql -h /run/regent/orders/postgres \
-        -c "CREATE ROLE app LOGIN PASSWORD '%s'" -c 'CREATE DATABASE app OWNER app'
-        """
-            .formatted(InstalledCluster.APP.password()));
-    cluster.createTable();
   }
 
   /** Follows the steps of docs/operations/upgrades.md. */

@@ -22,11 +22,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * Debian 13 machines that boot with a real systemd as process 1, on the lab's network.
+ * Debian machines that boot with a real systemd as process 1, on the lab's network.
  *
  * <p>Each machine has its own namespaces and control group, and its disk is an overlay of a {@link
  * HostImage}. The network has no route to anywhere else. All machines share this machine's kernel,
- * so a power cut kills their processes but does not empty the page cache.
+ * so a power cut kills their processes but does not empty the page cache. They also share the
+ * directory {@code /srv/shared}, as if it were mounted from a file server.
  */
 public final class SystemdHosts implements Launcher {
   /** Drops the capabilities with which a machine could affect the shared kernel. */
@@ -58,6 +59,8 @@ public final class SystemdHosts implements Launcher {
       ln -s pts/ptmx dev/ptmx
       cat /proc/sys/kernel/random/uuid >run/boot_id
       mount --bind -o ro run/boot_id proc/sys/kernel/random/boot_id
+      mkdir -p srv/shared ../../shared
+      mount --bind ../../shared srv/shared
       hostname "$0"
       pivot_root . .
       umount -l .
@@ -101,9 +104,14 @@ public final class SystemdHosts implements Launcher {
    */
   public static SystemdHosts boot(Topology topology, Path directory, Consumer<String> say)
       throws IOException {
+    return boot(topology, directory, HostImage.NEWEST, say);
+  }
+
+  /** The same with a release of Debian, 12 or 13, and therefore with its PostgreSQL. */
+  public static SystemdHosts boot(
+      Topology topology, Path directory, String release, Consumer<String> say) throws IOException {
     Network.check();
-    Path image = HostImage.withSystemd(HostImage.NEWEST, say);
-    SystemdHosts hosts = new SystemdHosts(topology, directory, image);
+    SystemdHosts hosts = new SystemdHosts(topology, directory, HostImage.withSystemd(release, say));
     try {
       hosts.remove();
       hosts.network.build();
