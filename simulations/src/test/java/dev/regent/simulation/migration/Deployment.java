@@ -53,6 +53,17 @@ abstract class Deployment extends OrderedSteps {
     usePorts(5432, 7480);
   }
 
+  /** Boots the data nodes a and b and the witness w with Debian 13's Patroni and its tools. */
+  final void bootWithPatroni(Path directory) throws IOException {
+    require("nft", "nftables");
+    require("debootstrap", "debootstrap");
+    dataNodes = List.of(A, B);
+    Topology topology = Topology.of("moving", dataNodes, List.of(W));
+    hosts = closeLater(CheckoutHosts.bootWithPatroni(topology, directory, System.out::println));
+    bin = hosts.run(A, "ls -d /usr/lib/postgresql/*/bin").strip();
+    usePorts(5432, 7480);
+  }
+
   final void usePorts(int postgres, int http) {
     cluster = LaunchedCluster.open(hosts, new LaunchedCluster.Layout(DATA, postgres), http);
   }
