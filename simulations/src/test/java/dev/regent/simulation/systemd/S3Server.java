@@ -22,11 +22,6 @@ final class S3Server implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofMinutes(10);
   private static final int PORT = 8333;
   private static final String KEY = "test-key";
-  private static final String IDENTITIES =
-      """
-      {"identities": [{"name": "test", "actions": ["Admin", "Read", "List", "Write"],
-                       "credentials": [{"accessKey": "%s", "secretKey": "%s"}]}]}
-      """;
 
   private final String secret = UUID.randomUUID().toString();
   private final String namespace;
@@ -38,7 +33,13 @@ final class S3Server implements AutoCloseable {
     this.namespace = topology.namespace(Topology.CLIENT_BY_HOSTS);
     this.address = topology.host(Topology.CLIENT_BY_HOSTS).address();
     this.directory = directory;
-    Files.writeString(directory.resolve("s3.json"), IDENTITIES.formatted(KEY, secret));
+    Files.writeString(
+        directory.resolve("s3.json"),
+        """
+        {"identities": [{"name": "test", "actions": ["Admin", "Read", "List", "Write"],
+                         "credentials": [{"accessKey": "%s", "secretKey": "%s"}]}]}
+        """
+            .formatted(KEY, secret));
     Shell.run(
         Topology.words(
             "openssl req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN=%1$s -addext"
