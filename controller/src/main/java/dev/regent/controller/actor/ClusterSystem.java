@@ -84,6 +84,11 @@ public final class ClusterSystem implements AutoCloseable {
     return cell;
   }
 
+  /** Returns where a node takes part in Akka Cluster. */
+  public static Endpoint membershipEndpoint(ClusterSettings cluster, NodeSettings node) {
+    return AkkaConfig.membershipEndpoint(cluster, node);
+  }
+
   /** Begins to take part in the Akka cluster; called once, returns at once. */
   public void join() {
     Thread.ofPlatform().daemon().name("membership").start(this::startMembership);

@@ -14,6 +14,7 @@ import dev.regent.agent.cli.command.migrate.AdoptCommand;
 import dev.regent.agent.cli.command.migrate.ImportCommand;
 import dev.regent.agent.cli.command.migrate.ReleaseCommand;
 import dev.regent.agent.cli.command.node.DoctorCommand;
+import dev.regent.agent.cli.command.node.DrillCommand;
 import dev.regent.agent.cli.command.node.NodeCommand;
 import dev.regent.agent.cli.command.node.UpgradeCommand;
 import dev.regent.agent.cli.command.node.VersionCommand;
@@ -68,6 +69,7 @@ public final class SubCommands {
             "Set up and run",
             new SetupCommand(Prompt.ofProcess(), Path.of("/")),
             new DoctorCommand(),
+            new DrillCommand(Prompt.ofProcess()),
             new NodeCommand(),
             new UpgradeCommand(),
             new VersionCommand()),

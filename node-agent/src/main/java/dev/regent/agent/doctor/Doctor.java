@@ -33,6 +33,8 @@ public final class Doctor {
   /** All findings, in the order in which they are best mended. */
   public List<Diagnosis> examine() {
     List<Diagnosis> findings = new ArrayList<>(examineMachine());
+    HostSecurityChecks.selinux(root).ifPresent(findings::add);
+    HostSecurityChecks.firewalld(PortChecks.needed(settings)).ifPresent(findings::add);
     findings.addAll(PortChecks.others(settings));
     findings.addAll(KeyChecks.all(settings));
     OtherNodes others = OtherNodes.ask(settings);

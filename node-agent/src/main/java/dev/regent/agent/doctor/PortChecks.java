@@ -1,7 +1,9 @@
 package dev.regent.agent.doctor;
 
 import dev.regent.config.load.LoadResult;
+import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.config.settings.NodeSettings;
+import dev.regent.controller.actor.ClusterSystem;
 import dev.regent.protocol.Endpoint;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -16,6 +18,8 @@ import java.util.stream.Stream;
 /** Whether this node can listen where it has to, and reach the others. */
 final class PortChecks {
   private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+  /** Java binds this address for both IP versions. */
   private static final String ANY = "0.0.0.0";
 
   private PortChecks() {}
@@ -30,6 +34,23 @@ final class PortChecks {
     return Stream.concat(
         Stream.of(node.clusterEndpoint(), node.httpEndpoint()),
         settings.cell().security().stream().map(_ -> node.httpsEndpoint()));
+  }
+
+  /** Returns the ports that other machines must reach on this node, such as {@code 7400/tcp}. */
+  static List<String> needed(LoadResult.Loaded settings) {
+    NodeSettings self = settings.cell().node(settings.local().self()).orElseThrow();
+    Stream<Endpoint> servers =
+        settings.cell().databases().stream()
+            .flatMap(database -> database.dataNode(self.id()).stream())
+            .map(DataNodeSettings::endpoint);
+    return Stream.of(
+            ports(settings, self),
+            Stream.of(ClusterSystem.membershipEndpoint(settings.cell(), self)),
+            servers)
+        .flatMap(all -> all.map(Endpoint::port))
+        .sorted()
+        .map(port -> port + "/tcp")
+        .toList();
   }
 
   private static Diagnosis listen(Endpoint at) {

@@ -5,9 +5,10 @@ import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /** Whether a daemon has a state directory at the moment. */
-final class RunningNode {
+public final class RunningNode {
   private static final Path LOCK = Path.of(".regent-lock");
 
   private RunningNode() {}
@@ -16,19 +17,23 @@ final class RunningNode {
    * Looks for the process that has the daemon's lock open: to try the lock would be in the way of a
    * daemon that starts.
    */
-  static boolean manages(Path state, Path root) {
+  public static Optional<Long> daemon(Path state, Path root) {
     Path lock = state.resolve(LOCK);
     try (DirectoryStream<Path> processes =
         Files.newDirectoryStream(root.resolve("proc"), "[0-9]*")) {
       for (Path process : processes) {
         if (isJava(process) && hasOpen(process, lock)) {
-          return true;
+          return Optional.of(Long.valueOf(process.getFileName().toString()));
         }
       }
-      return false;
+      return Optional.empty();
     } catch (IOException | DirectoryIteratorException unreadable) {
-      return false;
+      return Optional.empty();
     }
+  }
+
+  static boolean manages(Path state, Path root) {
+    return daemon(state, root).isPresent();
   }
 
   private static boolean isJava(Path process) {

@@ -107,7 +107,8 @@ final class ServerChecks {
                 "postgresql's port",
                 "the distribution starts its own cluster %s on port %d, too; switch it off:"
                         .formatted(cluster.configuration(), port)
-                    + " systemctl disable --now postgresql"))
+                    + " systemctl disable --now "
+                    + cluster.service()))
         .forEach(findings::add);
     return findings.isEmpty()
         ? List.of(Diagnosis.ok("postgresql's port", port + " is this server's alone"))

@@ -1,5 +1,6 @@
 package dev.regent.agent.setup;
 
+import dev.regent.agent.daemon.startup.InstalledServers;
 import dev.regent.agent.daemon.startup.PostgresPrograms;
 import dev.regent.agent.process.Memory;
 import dev.regent.config.settings.NodeRole;
@@ -28,7 +29,8 @@ import java.util.stream.Stream;
  * @param data its data directory; empty: the usual place
  */
 public record MachineDefaults(NodeId name, Optional<Path> programs, Optional<Path> data) {
-  private static final Path DATABASES = Path.of("/var/lib/postgresql/regent");
+  private static final Path DEBIAN_HOME = Path.of("/var/lib/postgresql");
+  private static final Path RED_HAT_HOME = Path.of("/var/lib/pgsql");
 
   /**
    * A node's name from what was said, or from the host's.
@@ -89,11 +91,12 @@ public record MachineDefaults(NodeId name, Optional<Path> programs, Optional<Pat
 
   private Path bin() throws SetupRefused {
     return programs
-        .or(PostgresPrograms::newest)
+        .or(InstalledServers.LOCAL::newest)
         .orElseThrow(() ->
             new SetupRefused(
-                "no PostgreSQL is installed here; install it (Debian, Ubuntu: apt-get install"
-                    + " postgresql), or name the directory of its binaries with --bin-directory"));
+                "no PostgreSQL is installed here; install it (%s), or name the directory of its"
+                        .formatted(PostgresPrograms.HOW_TO_INSTALL)
+                    + " binaries with --bin-directory"));
   }
 
   /** The major version of its PostgreSQL. */
@@ -107,7 +110,9 @@ public record MachineDefaults(NodeId name, Optional<Path> programs, Optional<Pat
 
   /** Of a data node. */
   SetupFiles.Server server(DatabaseName database) throws SetupRefused, IOException {
-    Path directory = data.orElse(DATABASES.resolve(database.name()));
+    Path home =
+        Files.exists(RED_HAT_HOME) && !Files.exists(DEBIAN_HOME) ? RED_HAT_HOME : DEBIAN_HOME;
+    Path directory = data.orElse(home.resolve("regent", database.name()));
     if (Files.exists(directory) && !isEmpty(directory)) {
       throw new SetupRefused(
           "%s is not empty; choose another with --data-directory. To keep an existing database, see"

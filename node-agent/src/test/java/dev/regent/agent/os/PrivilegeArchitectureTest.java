@@ -58,6 +58,7 @@ class PrivilegeArchitectureTest {
           // /proc, /sys and /dev:
           "Cgroups",
           "GuardMain",
+          "HostSecurityChecks",
           "JournalAppender",
           "LinuxWatchdog",
           "MemoryProtection",
@@ -68,10 +69,12 @@ class PrivilegeArchitectureTest {
           // Root's files in /etc:
           "Keepalived",
           "MachineChecks",
+          "RedHatCluster",
           "Unit",
           // They check that a path exists, and open nothing:
           "Container",
-          "DistributionCluster",
+          "DebianCluster",
+          "InstalledServers",
           "PostgresPrograms",
           "ServerChecks",
           "TakeoverCheck");
@@ -95,7 +98,9 @@ class PrivilegeArchitectureTest {
             "ToolRunner",
             "HookProgram",
             // A guard, after checking that it is one:
-            "OldGuard");
+            "OldGuard",
+            // The daemon, which only root's lock file identifies:
+            "LocalFaults");
   }
 
   @Test
@@ -115,12 +120,14 @@ class PrivilegeArchitectureTest {
             "PgCtl",
             "PlainSql",
             "PostgresPrograms",
-            // Root's own programs: java, sleep, systemctl, systemd-run, docker and podman.
+            // Root's own programs: java, sleep, systemctl, firewall-cmd, docker and the like.
             "Container",
             "ContainerReplacement",
-            "DistributionCluster",
+            "DebianCluster",
             "FenceWarmUp",
             "GuardJvm",
+            "HostSecurityChecks",
+            "RedHatCluster",
             "Releaser",
             "ServiceUnit",
             "Unit");

@@ -1,6 +1,6 @@
 package dev.regent.agent.setup;
 
-import dev.regent.agent.daemon.startup.PostgresPrograms;
+import dev.regent.agent.daemon.startup.InstalledServers;
 import dev.regent.protocol.NodeId;
 import java.nio.file.Path;
 import java.util.List;
@@ -11,7 +11,7 @@ record Machines(Path directory) {
   MachineDefaults own(String name) {
     return new MachineDefaults(
         new NodeId(name),
-        PostgresPrograms.newest(),
+        InstalledServers.LOCAL.newest(),
         Optional.of(directory.resolve(name + "-data")));
   }
 

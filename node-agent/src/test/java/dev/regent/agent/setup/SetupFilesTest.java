@@ -2,7 +2,7 @@ package dev.regent.agent.setup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.agent.doctor.DistributionCluster;
+import dev.regent.agent.doctor.DebianCluster;
 import dev.regent.config.settings.local.LocalPostgres;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.NodeId;
@@ -62,7 +62,7 @@ class SetupFilesTest {
     SetupFiles files =
         new Machines(directory)
             .files("a")
-            .displacing(List.of(new DistributionCluster(cluster, systemctl.toString())));
+            .displacing(List.of(new DebianCluster(cluster, systemctl.toString())));
     Offer unusable =
         new Offer(new DatabaseName("orders"), "", Optional.empty(), Optional.empty(), false);
 

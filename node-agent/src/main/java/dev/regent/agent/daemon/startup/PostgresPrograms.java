@@ -1,7 +1,6 @@
 package dev.regent.agent.daemon.startup;
 
 import dev.regent.agent.os.Account;
-import dev.regent.agent.postgres.layout.Versions;
 import dev.regent.agent.process.Commands;
 import dev.regent.config.settings.local.EngineKind;
 import dev.regent.config.settings.local.LocalPostgres;
@@ -10,17 +9,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Finds the programs of PostgreSQL. */
 public final class PostgresPrograms {
   private static final Pattern MAJOR = Pattern.compile("PostgreSQL\\) (\\d{1,4})");
-  private static final Path DEBIAN = Path.of("/usr/lib/postgresql");
+
+  /** How to get a server on the usual distributions. */
+  public static final String HOW_TO_INSTALL =
+      "Debian and Ubuntu: apt-get install postgresql; Red Hat: dnf install postgresql-server";
 
   private static final Duration VERSION_LIMIT = Duration.ofSeconds(30);
 
@@ -32,7 +32,8 @@ public final class PostgresPrograms {
    * @throws Refused when there is no postgres in it
    */
   public static Path find(LocalPostgres postgres) throws Refused {
-    Optional<Path> directory = postgres.binDirectory().map(Path::of).or(PostgresPrograms::newest);
+    Optional<Path> directory =
+        postgres.binDirectory().map(Path::of).or(InstalledServers.LOCAL::newest);
     if (postgres.container().isPresent()) {
       return directory.orElseThrow();
     }
@@ -46,11 +47,31 @@ public final class PostgresPrograms {
     }
     if (directory.isEmpty() || !Files.isExecutable(directory.get().resolve("postgres"))) {
       throw new Refused(
-          "no PostgreSQL server is installed at %s; install versions 13 to 18 (Debian, Ubuntu:"
-                  .formatted(directory.orElse(DEBIAN))
-              + " apt-get install postgresql) or set bin-directory");
+          "no PostgreSQL server is installed %s; install one of the versions 13 to 18 (%s) or set"
+                  .formatted(directory.map(bin -> "at " + bin).orElse("here"), HOW_TO_INSTALL)
+              + " bin-directory");
     }
+    requireParentDeathSignal("setpriv");
     return directory.get();
+  }
+
+  /** The server must not outlive its guard (H3), and setpriv arranges that. */
+  static void requireParentDeathSignal(String setpriv) throws Refused {
+    String help;
+    try {
+      help = Commands.output(List.of(setpriv, "--help"), VERSION_LIMIT);
+    } catch (IOException missing) {
+      if (Account.isRoot()) {
+        throw new Refused("setpriv cannot be run; install util-linux 2.33 or later", missing);
+      }
+      return;
+    }
+    if (!help.contains("--pdeathsig")) {
+      throw new Refused(
+          "setpriv lacks the option --pdeathsig, without which PostgreSQL could outlive its guard;"
+              + " install setpriv of util-linux 2.33 or later in /usr/local/bin, as described in"
+              + " docs/platforms.md");
+    }
   }
 
   /**
@@ -82,34 +103,5 @@ public final class PostgresPrograms {
   public static Optional<Integer> major(String version) {
     Matcher major = MAJOR.matcher(version);
     return major.find() ? Optional.of(Integer.valueOf(major.group(1))) : Optional.empty();
-  }
-
-  /**
-   * The newest supported server that Debian's or Ubuntu's packages installed. Without one, the
-   * newest of the others, so that the error can name its version.
-   */
-  public static Optional<Path> newest() {
-    return newestIn(DEBIAN);
-  }
-
-  static Optional<Path> newestIn(Path installed) {
-    try (Stream<Path> versions = Files.list(installed)) {
-      return versions
-          .map(version -> version.getFileName().toString())
-          .filter(version -> version.matches("[0-9]{2}"))
-          // A client package makes such a directory, too.
-          .filter(version -> Files.isExecutable(installed.resolve(version, "bin", "postgres")))
-          .max(
-              Comparator.comparing(PostgresPrograms::isSupported)
-                  .thenComparing(Comparator.naturalOrder()))
-          .map(version -> installed.resolve(version, "bin"));
-    } catch (IOException none) {
-      return Optional.empty();
-    }
-  }
-
-  private static boolean isSupported(String version) {
-    int major = Integer.parseInt(version);
-    return major >= Versions.OLDEST && major <= Versions.NEWEST;
   }
 }

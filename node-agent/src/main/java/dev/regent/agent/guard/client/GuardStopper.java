@@ -48,4 +48,9 @@ public final class GuardStopper {
       LockSupport.parkNanos(POLL.toNanos());
     }
   }
+
+  /** Kills the guard without a warning, for a drill. PostgreSQL dies with it. */
+  public static void kill(GuardFiles files) throws IOException {
+    OldGuard.living(files).orElseThrow(() -> new IOException("it is not running")).killAndConfirm();
+  }
 }

@@ -74,13 +74,15 @@ public final class SetupCommand extends ParsedCommand {
           "--data-directory",
           "DIRECTORY",
           "Store the data in this directory, which must be empty or missing."
-              + " The default is /var/lib/postgresql/regent/DATABASE.");
+              + " The default is /var/lib/postgresql/regent/DATABASE, or"
+              + " /var/lib/pgsql/regent/DATABASE"
+              + " on Red Hat systems.");
   private static final Option PROGRAMS =
       Option.value(
           "--bin-directory",
           "DIRECTORY",
           "Use the PostgreSQL binaries in this directory. The default"
-              + " is the newest version from Debian's packages.");
+              + " is the newest version that is installed.");
   private static final Option YES =
       Option.flag("--yes", "Disable the distribution's own PostgreSQL server without asking.");
 

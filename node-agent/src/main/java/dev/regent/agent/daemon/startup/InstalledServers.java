@@ -1,0 +1,92 @@
+package dev.regent.agent.daemon.startup;
+
+import dev.regent.agent.postgres.layout.Versions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Searches the places where distributions and source builds put PostgreSQL's binaries.
+ *
+ * @param root the root of the machine's file system
+ */
+public record InstalledServers(Path root) {
+  /** Those of this machine. */
+  public static final InstalledServers LOCAL = new InstalledServers(Path.of("/"));
+
+  private static final String SOURCE_BUILD = "(?i)(pg|postgres).*";
+
+  private record Server(Path bin, int major) {
+    boolean isSupported() {
+      return major >= Versions.OLDEST && major <= Versions.NEWEST;
+    }
+  }
+
+  /**
+   * Returns the directory of the newest supported server. Versioned packages come first, so that a
+   * source build never displaces them. Without a supported server, returns the newest of the
+   * others, so that an error can name its version.
+   */
+  public Optional<Path> newest() {
+    Stream<Path> packages =
+        Stream.concat(
+            children(root.resolve("usr/lib/postgresql"), "\\d\\d"),
+            children(root.resolve("usr"), "pgsql-\\d\\d"));
+    List<Server> packaged = servers(packages, InstalledServers::majorInName);
+    Stream<Server> others =
+        packaged.stream().anyMatch(Server::isSupported)
+            ? Stream.empty()
+            : servers(otherPrefixes(), InstalledServers::reportedMajor).stream();
+    return Stream.concat(packaged.stream(), others)
+        .max(Comparator.comparing(Server::isSupported).thenComparingInt(Server::major))
+        .map(Server::bin);
+  }
+
+  /** Red Hat's own package uses /usr. A source build may have a directory for each version. */
+  private Stream<Path> otherPrefixes() {
+    Stream<Path> builds =
+        Stream.of("usr/local", "opt")
+            .flatMap(parent -> children(root.resolve(parent), SOURCE_BUILD))
+            .flatMap(build -> Stream.concat(Stream.of(build), children(build, ".*\\d.*")));
+    return Stream.concat(Stream.of(root.resolve("usr"), root.resolve("usr/local")), builds);
+  }
+
+  /** A client package also creates a bin directory, but without the server. */
+  private static List<Server> servers(
+      Stream<Path> prefixes, Function<Path, Optional<Integer>> version) {
+    return prefixes
+        .filter(prefix -> Files.isExecutable(prefix.resolve("bin/postgres")))
+        .flatMap(prefix ->
+            version.apply(prefix).map(major -> new Server(prefix.resolve("bin"), major)).stream())
+        .toList();
+  }
+
+  private static Optional<Integer> majorInName(Path prefix) {
+    return Optional.of(Integer.valueOf(prefix.getFileName().toString().replace("pgsql-", "")));
+  }
+
+  private static Optional<Integer> reportedMajor(Path prefix) {
+    try {
+      return PostgresPrograms.major(PostgresPrograms.version(prefix.resolve("bin"), "postgres"));
+    } catch (IOException cannotRun) {
+      return Optional.empty();
+    }
+  }
+
+  private static Stream<Path> children(Path parent, String pattern) {
+    try (Stream<Path> all = Files.list(parent)) {
+      return all
+          .filter(one -> one.getFileName().toString().matches(pattern))
+          .sorted()
+          .toList()
+          .stream();
+    } catch (IOException missing) {
+      return Stream.empty();
+    }
+  }
+}

@@ -1,0 +1,96 @@
+package dev.regent.agent.drill;
+
+import dev.regent.protocol.NodeId;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Runs three faults, each on a redundant cluster, and then moves the primary back to where it was.
+ *
+ * @param self the data node on this machine, which is made the primary before it is hurt
+ */
+public record Drill(NodeId self, Cluster cluster, DrillClient client, LocalFaults faults) {
+  private static final Duration LIMIT = Duration.ofMinutes(10);
+  private static final Duration STEP = Duration.ofMillis(200);
+
+  /** What the drill needs from the cluster's API. */
+  public interface Cluster {
+    /** Returns the primary, if the cluster is redundant. */
+    Optional<NodeId> redundantPrimary();
+
+    /** Returns when the switchover has ended. Without a target, Regent chooses one. */
+    void switchOver(Optional<NodeId> target) throws DrillFailed;
+  }
+
+  /**
+   * What the client saw of one fault.
+   *
+   * @param outage the longest time between two commits
+   * @param errors failed statements and failed attempts to connect
+   */
+  public record Result(String fault, Duration outage, int errors, int lostRows, NodeId primary) {}
+
+  private interface Injection {
+    void run() throws DrillFailed;
+  }
+
+  /** Reports each result as soon as it is known. */
+  public void run(Consumer<Result> report) throws DrillFailed {
+    NodeId original = awaitRedundancy();
+    Optional<NodeId> target = Optional.of(self).filter(node -> !node.equals(original));
+    report.accept(measure("switchover", () -> cluster.switchOver(target)));
+    makePrimary(self);
+    report.accept(measure("postmaster-killed", faults::killPostmaster));
+    makePrimary(self);
+    report.accept(measure("node-lost", faults::loseDaemonAndGuard));
+    makePrimary(original);
+  }
+
+  private Result measure(String fault, Injection injection) throws DrillFailed {
+    CommitLog log = client.log();
+    log.reset();
+    try (LocalFaults _ = faults) {
+      injection.run();
+      await("the client could not write again after the fault " + fault, log::hasRecovered);
+    }
+    NodeId primary = awaitRedundancy();
+    return new Result(fault, log.outage(), log.errors(), client.countLostRows(), primary);
+  }
+
+  private void makePrimary(NodeId node) throws DrillFailed {
+    if (!awaitRedundancy().equals(node)) {
+      client.log().reset();
+      cluster.switchOver(Optional.of(node));
+      await("the client could not write on " + node, client.log()::hasRecovered);
+      awaitRedundancy();
+    }
+  }
+
+  private NodeId awaitRedundancy() throws DrillFailed {
+    long end = System.nanoTime() + LIMIT.toNanos();
+    Optional<NodeId> primary = cluster.redundantPrimary();
+    while (primary.isEmpty()) {
+      pause("the cluster did not become redundant", end);
+      primary = cluster.redundantPrimary();
+    }
+    return primary.get();
+  }
+
+  private static void await(String failure, BooleanSupplier condition) throws DrillFailed {
+    long end = System.nanoTime() + LIMIT.toNanos();
+    while (!condition.getAsBoolean()) {
+      pause(failure, end);
+    }
+  }
+
+  private static void pause(String failure, long end) throws DrillFailed {
+    if (System.nanoTime() - end > 0) {
+      throw new DrillFailed(
+          "%s within %d minutes; see regent explain".formatted(failure, LIMIT.toMinutes()));
+    }
+    LockSupport.parkNanos(STEP.toNanos());
+  }
+}
