@@ -38,10 +38,14 @@ abstract class PackagedCluster extends OrderedSteps {
   final void boot(String id, List<NodeId> dataNodes, Path directory) throws IOException {
     require("debootstrap", "debootstrap");
     Topology topology = Topology.of(id, dataNodes, List.of(W));
-    hosts = closeLater(SystemdHosts.boot(topology, directory, System.out::println));
+    hosts = closeLater(bootHosts(topology, directory));
     StringBuilder names = new StringBuilder("127.0.0.1 localhost\n");
     topology.nodes().forEach(host -> names.append(host.address() + " " + host.name() + "\n"));
     machines().forEach(node -> hosts.write(node, "/etc/hosts", names.toString()));
+  }
+
+  SystemdHosts bootHosts(Topology topology, Path directory) throws IOException {
+    return SystemdHosts.boot(topology, directory, System.out::println);
   }
 
   final List<NodeId> machines() {
@@ -55,20 +59,25 @@ abstract class PackagedCluster extends OrderedSteps {
   final void install() throws IOException {
     Path file = Packages.current();
     for (NodeId node : machines().reversed()) {
-      if (!node.equals(W)) {
-        hosts.run(node, "mkdir /usr/lib/regent");
-        String releases = hosts.file(W, "/usr/lib/regent/releases").toString();
-        List<String> copy =
-            List.of("cp", "-a", releases, hosts.file(node, "/usr/lib/regent").toString());
-        Shell.run("copying the archive", copy, "", Launcher.COMMAND_LIMIT);
-      }
+      copyClassArchiveOfTheWitness(node);
       hosts.copy(file, node, "regent.deb");
       hosts.run(node, "dpkg --install regent.deb && rm regent.deb");
     }
   }
 
+  final void copyClassArchiveOfTheWitness(NodeId node) {
+    if (!node.equals(W)) {
+      hosts.run(node, "mkdir /usr/lib/regent");
+      String releases = hosts.file(W, "/usr/lib/regent/releases").toString();
+      List<String> copy =
+          List.of("cp", "-a", releases, hosts.file(node, "/usr/lib/regent").toString());
+      Shell.run("copying the archive", copy, "", Launcher.COMMAND_LIMIT);
+    }
+  }
+
   /** Makes a cluster of a, b and w. Debian's own PostgreSQL is still running when this starts. */
   final void setUp() {
+
     var first = inBackground(A, "regent setup --database orders --yes --vip " + Topology.vip(), "");
     String printed = awaitPrinted(A, first, "Waiting for");
     var second = inBackground(B, "regent setup --join a --yes", token("data", printed));

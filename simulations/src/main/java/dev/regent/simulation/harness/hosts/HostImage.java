@@ -75,6 +75,16 @@ record HostImage(Path root, PostgresBinaries programs, Path file) {
     return root;
   }
 
+  /** Returns the files of a Debian 13 machine that also has Ansible, SSH, rpm and firewalld. */
+  static Path withAdministrationTools(Consumer<String> say) throws IOException {
+    Path root = KEPT.resolve(NEWEST + "-administration");
+    String packages =
+        "systemd-sysv,dbus,libpam-systemd,iproute2,procps,postgresql,ansible-core,python3-apt,"
+            + "python3-cffi-backend,openssh-server,rpm,firewalld";
+    provide(root, "trixie", packages, say);
+    return root;
+  }
+
   /** Builds a missing image under another name first, so that an existing one is complete. */
   private static void provide(Path root, String suite, String packages, Consumer<String> say)
       throws IOException {

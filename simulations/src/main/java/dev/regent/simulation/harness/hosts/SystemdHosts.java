@@ -111,7 +111,19 @@ public final class SystemdHosts implements Launcher {
   public static SystemdHosts boot(
       Topology topology, Path directory, String release, Consumer<String> say) throws IOException {
     Network.check();
-    SystemdHosts hosts = new SystemdHosts(topology, directory, HostImage.withSystemd(release, say));
+    return boot(topology, directory, HostImage.withSystemd(release, say));
+  }
+
+  /** The same with Ansible, SSH, rpm and firewalld installed. SSH and firewalld are running. */
+  public static SystemdHosts bootWithAdministrationTools(
+      Topology topology, Path directory, Consumer<String> say) throws IOException {
+    Network.check();
+    return boot(topology, directory, HostImage.withAdministrationTools(say));
+  }
+
+  private static SystemdHosts boot(Topology topology, Path directory, Path image)
+      throws IOException {
+    SystemdHosts hosts = new SystemdHosts(topology, directory, image);
     try {
       hosts.remove();
       hosts.network.build();
