@@ -12,7 +12,9 @@ import dev.regent.simulation.harness.cluster.ClusterFiles;
 import dev.regent.simulation.harness.cluster.DaemonCommand;
 import dev.regent.simulation.harness.cluster.LocalCluster;
 import dev.regent.simulation.harness.control.ClusterStatus;
+import dev.regent.simulation.harness.control.Signals;
 import dev.regent.simulation.harness.os.Await;
+import dev.regent.simulation.harness.os.FreePorts;
 import dev.regent.simulation.harness.os.Shell;
 import dev.regent.simulation.harness.postgres.PostgresBinaries;
 import dev.regent.simulation.harness.postgres.Server;
@@ -95,6 +97,35 @@ public final class BackedUpCluster implements AutoCloseable {
   public void asPostgres(String... command) {
     new PostgresBinaries(Path.of("/usr/bin"), cluster.programs().osUser())
         .run(directory.resolve("programs.log"), "env", List.of(command));
+  }
+
+  /** Makes a repository whose stanza belongs to another database cluster. */
+  public Path foreignRepository(String name, String... variables) throws IOException {
+    Path foreign = makeDirectory(name);
+    Path data = makeDirectory(name + "-data");
+    asPostgres("" + cluster.programs().directory().resolve("initdb"), "--no-sync", "-D", "" + data);
+    List<String> command = new ArrayList<>(List.of(variables));
+    command.addAll(List.of("pgbackrest", "--no-config", "--stanza=demo"));
+    command.addAll(List.of("--repo1-path=" + foreign, "--pg1-path=" + data, "--no-online"));
+    command.addAll(List.of("--lock-path=" + foreign.resolve("lock"), "--log-level-file=off"));
+    command.add("stanza-create");
+    asPostgres(command.toArray(String[]::new));
+    return foreign;
+  }
+
+  /** Returns the options of an S3 server on this machine that is not running. */
+  public static String stoppedS3Server() {
+    return "repo1-s3-endpoint=127.0.0.1\nrepo1-storage-port=%d\nrepo1-s3-uri-style=path\n"
+            .formatted(new FreePorts().find(9400, List.of("127.0.0.1")))
+        + "repo1-s3-region=here\nrepo1-s3-key=key-id\nrepo1-s3-key-secret=hush\nio-timeout=1";
+  }
+
+  /** Stops the primary's archiver with a signal, and returns its process ID. */
+  public long freezeArchiver() throws SQLException {
+    long archiver =
+        Long.parseLong(value("SELECT pid FROM pg_stat_activity WHERE backend_type = 'archiver'"));
+    Signals.freeze(archiver);
+    return archiver;
   }
 
   public LocalCluster cluster() {

@@ -14,7 +14,6 @@ import dev.regent.simulation.harness.cluster.LocalCluster;
 import dev.regent.simulation.harness.cluster.NodePlan;
 import dev.regent.simulation.harness.control.Signals;
 import dev.regent.simulation.harness.os.Await;
-import dev.regent.simulation.harness.os.FreePorts;
 import dev.regent.simulation.harness.os.Shell;
 import dev.regent.simulation.harness.postgres.PostgresBinaries;
 import dev.regent.simulation.harness.postgres.Server;
@@ -84,10 +83,7 @@ class BackupTest {
     Files.setPosixFilePermissions(closed, PosixFilePermissions.fromString("r-x------"));
     assertThat(refusal(closed)).contains("lacks a permission");
 
-    String keys =
-        "repo1-s3-endpoint=127.0.0.1\nrepo1-storage-port=%d\nrepo1-s3-uri-style=path\n"
-                .formatted(new FreePorts().find(9400, List.of("127.0.0.1")))
-            + "repo1-s3-region=here\nrepo1-s3-key=key-id\nrepo1-s3-key-secret=hush\nio-timeout=1";
+    String keys = BackedUpCluster.stoppedS3Server();
     assertThat(refusal("s3://backups", "--options-file", file("s3", keys)))
         .contains("cannot be reached");
 
@@ -148,20 +144,7 @@ class BackupTest {
         .contains("another passphrase");
     assertThat(refusal(backedUp.repository())).contains("another passphrase");
 
-    Path foreign = backedUp.makeDirectory("foreign");
-    Path data = backedUp.makeDirectory("foreign-data");
-    backedUp.asPostgres(
-        "" + cluster.programs().directory().resolve("initdb"), "--no-sync", "-D", "" + data);
-    backedUp.asPostgres(
-        "pgbackrest",
-        "--no-config",
-        "--stanza=demo",
-        "--repo1-path=" + foreign,
-        "--pg1-path=" + data,
-        "--lock-path=" + foreign.resolve("lock"),
-        "--log-level-file=off",
-        "--no-online",
-        "stanza-create");
+    Path foreign = backedUp.foreignRepository("foreign");
     assertThat(refusal(foreign)).contains("belongs to another database cluster");
   }
 
@@ -182,8 +165,7 @@ class BackupTest {
   void aRunningBackupPassesToTheNextPrimaryAndLeavesNoGap() throws Exception {
     backedUp.awaitRedundant();
     Server old = backedUp.primary();
-    String archiver = "SELECT pid FROM pg_stat_activity WHERE backend_type = 'archiver'";
-    Signals.freeze(Long.parseLong(backedUp.value(archiver)));
+    backedUp.freezeArchiver();
     backedUp.switchWal();
     var waiting = CompletableFuture.supplyAsync(() -> backedUp.regent("backup", "now"));
     backedUp.awaitTrue("SELECT bool_or(application_name ~ 'pgBackRest') FROM pg_stat_activity");

@@ -3,11 +3,15 @@ package dev.regent.simulation.backup;
 import static dev.regent.simulation.backup.BackedUpCluster.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.demo.ArchivedClasses;
+import dev.regent.simulation.harness.control.Scene;
+import dev.regent.simulation.harness.control.Signals;
 import dev.regent.simulation.harness.os.Await;
 import dev.regent.simulation.harness.os.Shell;
+import dev.regent.simulation.harness.postgres.PostgresBinaries;
 import dev.regent.simulation.harness.postgres.Server;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -71,6 +75,22 @@ class PointInTimeTest {
 
   @Test
   @Order(1)
+  void aCopyThatDoesNotFitOnTheDiskIsRefused() throws Exception {
+    assumeTrue(PostgresBinaries.isRoot(), "mounting needs root");
+    Path data = Scene.of(cluster.cluster()).standby().dataDirectory();
+    Path volume = cluster.makeDirectory(data + ".regent_restore");
+    Shell.run(List.of("mount", "-t", "tmpfs", "-o", "size=100m", "tmpfs", "" + volume));
+    try {
+      assertThat(refusal("--to", twoRows)).contains("the copy needs", "only 100 MB are free");
+      assertThat(volume).isEmptyDirectory();
+    } finally {
+      Shell.run(List.of("umount", "--lazy", "" + volume));
+    }
+    discard();
+  }
+
+  @Test
+  @Order(2)
   void badInputIsRefusedBeforeAnyFileIsRestored() throws Exception {
     assertThat(refusal("--to", "2025-01-31 14:05")).contains("a time with its zone");
     assertThat(refusal("--to", "2999-01-31 14:05+01")).contains("is in the future");
@@ -81,21 +101,45 @@ class PointInTimeTest {
     assertThat(refusal("--to", twoRows, "--discard")).contains("exactly one of");
     assertThat(refusal("--accept")).contains("needs --accept-data-loss");
     assertThat(refusal("--accept", "--accept-data-loss")).contains("the restore has failed");
+  }
 
-    Path away = Files.move(cluster.repository(), directory.resolve("away"));
-    try {
-      Files.createDirectory(cluster.repository());
-      assertThat(refusal("--to", twoRows)).contains("has no backups of this database");
-    } finally {
-      Files.delete(cluster.repository());
-      Files.move(away, cluster.repository());
-    }
+  @Test
+  @Order(3)
+  void aRepositoryThatHasBeenReplacedIsRefused() throws Exception {
+    assertThat(refusalWith(cluster.makeDirectory("unmounted")))
+        .contains("check that it is mounted");
+    assertThat(refusalWith(cluster.foreignRepository("foreign")))
+        .contains("belongs to another database cluster");
+    Path encrypted =
+        cluster.foreignRepository(
+            "encrypted",
+            "PGBACKREST_REPO1_CIPHER_TYPE=aes-256-cbc",
+            "PGBACKREST_REPO1_CIPHER_PASS=unknown");
+    assertThat(refusalWith(encrypted)).contains("another passphrase");
+
     assertThat(client.siblings("regent_restore")).isEmpty();
     assertThat(cluster.value(COUNT)).isEqualTo("1");
   }
 
+  /** The first restore waits for the primary's archiver, which is frozen. */
   @Test
-  @Order(2)
+  @Order(4)
+  void aSecondRestoreIsRefusedWhileTheFirstRuns() throws Exception {
+    long archiver = cluster.freezeArchiver();
+    try {
+      client.restore("--to", twoRows, "--no-wait");
+      assertThat(refusal("--to", threeRows)).contains("is under way");
+      assertThat(refusal("--accept", "--accept-data-loss")).contains("is under way");
+    } finally {
+      Signals.thaw(archiver);
+    }
+    Await.until(LIMIT, "the first one is ready", () -> client.status("stage").equals("ready"));
+    assertThat(client.inCopy(COUNT)).isEqualTo("2");
+    client.restore("--discard");
+  }
+
+  @Test
+  @Order(5)
   void thePagesProcedureCopiesTheRowsBack() throws Exception {
     Page page = new Page();
     page.lookForTheRows();
@@ -107,7 +151,7 @@ class PointInTimeTest {
   }
 
   @Test
-  @Order(3)
+  @Order(6)
   void aTransactionOrANameBeforeTheNewestBackupIsFound() throws Exception {
     cluster.regent("backup", "now").succeeded();
 
@@ -123,7 +167,7 @@ class PointInTimeTest {
   }
 
   @Test
-  @Order(4)
+  @Order(7)
   void theCopyCannotBeMadeWritable() throws Exception {
     assertThat(client.inCopy("SHOW archive_mode")).isEqualTo("off");
     assertThat(client.inCopy("SHOW max_logical_replication_workers")).isEqualTo("0");
@@ -141,7 +185,7 @@ class PointInTimeTest {
   }
 
   @Test
-  @Order(5)
+  @Order(8)
   void thePagesProcedureAcceptsTheCopy() throws Exception {
     NodeId old = cluster.primary().node();
     cluster.regent("settings", "set", "work_mem=9MB").succeeded();
@@ -170,7 +214,7 @@ class PointInTimeTest {
   }
 
   @Test
-  @Order(6)
+  @Order(9)
   void bothHistoriesCanBeRestoredAfterwards() throws Exception {
     cluster.run("INSERT INTO orders VALUES (100)");
     client.restore("--to", client.now());
@@ -181,12 +225,29 @@ class PointInTimeTest {
     String timeline = client.status("timeline");
     client.restore("--to", "latest", "--timeline", timeline);
     assertThat(client.inCopy("SELECT sum(id) FROM orders")).as("the last write").isEqualTo("21");
-    cluster.regent("restore", "--discard").succeeded();
-    Await.until(LIMIT, "the copy is deleted", () -> client.siblings("regent_restore").isEmpty());
+    discard();
+  }
+
+  /** The copy has replayed the lock that the statement took, but not its commit. */
+  @Test
+  @Order(10)
+  void aTableCanBeReadJustBeforeItIsDropped() throws Exception {
+    cluster.run("CREATE TABLE dropped AS SELECT 7 AS id");
+    cluster.run("DROP TABLE dropped; CREATE TABLE culprit AS SELECT txid_current() AS xid");
+
+    client.restore("--before-xid", cluster.value("SELECT xid FROM culprit"));
+
+    assertThat(client.inCopy("SELECT count(*) FROM pg_locks WHERE mode ~ 'AccessEx'"))
+        .isEqualTo("0");
+    assertThat(client.inCopy("SELECT id FROM dropped")).isEqualTo("7");
+    assertThat(client.inCopy("SELECT pg_is_in_recovery()")).isEqualTo("t");
+    client.restore("--to", client.now());
+    assertThat(client.inCopy("SELECT count(*) FROM culprit")).isEqualTo("1");
+    discard();
   }
 
   @Test
-  @Order(7)
+  @Order(11)
   void aCopyOnThePrimaryKeepsOutOfItsTablespacesAndCanBeAccepted() throws Exception {
     String before = client.now();
     Server primary = cluster.primary();
@@ -197,8 +258,7 @@ class PointInTimeTest {
     cluster.run("CREATE TABLE far TABLESPACE space AS SELECT 7 AS id");
     assertThat(refusal("--to", before)).contains("a tablespace was created after the backup");
     cluster.regent("backup", "now").succeeded();
-    cluster.run("SELECT pg_create_restore_point('far')");
-    cluster.run("DROP TABLE far");
+    cluster.run("DROP TABLE far; SELECT pg_create_restore_point('far')");
 
     client.restore("--to-name", "far");
     assertThat(client.inCopy("SELECT id FROM far")).isEqualTo("7");
@@ -210,7 +270,7 @@ class PointInTimeTest {
   }
 
   @Test
-  @Order(8)
+  @Order(12)
   void aTargetInAGapIsRefused() throws Exception {
     Await.until(LIMIT, "no other backup runs", () -> cluster.regent("backup", "now").code() == 0);
     String segment =
@@ -228,8 +288,25 @@ class PointInTimeTest {
     assertThat(refusal("--to", "latest")).contains("lacks the WAL segment " + segment);
   }
 
+  private void discard() {
+    client.restore("--discard");
+    Await.until(LIMIT, "the copy is deleted", () -> client.siblings("regent_restore").isEmpty());
+  }
+
   private String refusal(String... arguments) {
     return client.run(arguments).failed();
+  }
+
+  /** Returns the error of a restore while another directory is in the repository's place. */
+  private String refusalWith(Path other) throws IOException {
+    Path away = Files.move(cluster.repository(), directory.resolve("away"));
+    Files.move(other, cluster.repository());
+    try {
+      return refusal("--to", twoRows);
+    } finally {
+      Files.move(cluster.repository(), other);
+      Files.move(away, cluster.repository());
+    }
   }
 
   /** The commands of the manual's procedure, with this cluster's times, hosts and database. */
