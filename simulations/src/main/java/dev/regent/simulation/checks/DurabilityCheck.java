@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
  * L1 and L2: nothing is answered that is not on disk. L3 and L6: what a leader takes for committed
  * is on the disks of a majority of the voters that decide it, which for a change of voters is the
  * old set; a genesis is confirmed on the disk of every voter that it names. L7: two changes of
- * voters are one maximum TTL apart.
+ * voters are one maximum TTL apart. L9: the survivor alone decides a recovery.
  */
 public final class DurabilityCheck implements WorldProbe {
   private final World world;
@@ -124,7 +124,8 @@ public final class DurabilityCheck implements WorldProbe {
 
   private void requireVotes(NodeId leader, Entry entry) {
     Entry before = entries.getOrDefault(entry.previous(), entry);
-    VoterSet electorate = before.state().voters();
+    boolean isRecovery = entry.event() instanceof LedgerEvent.ClusterRecovered;
+    VoterSet electorate = (isRecovery ? entry : before).state().voters();
     List<Voter> have = stored.getOrDefault(entry.revision(), List.of());
     if (!Majority.of(electorate, one -> have.stream().anyMatch(one::isSame))) {
       throw new Violation(
