@@ -45,6 +45,8 @@ class FromBackupTest {
   private Path directory;
   private BackedUpCluster original;
   private int lastTimeline;
+  private String passphrase;
+  private String beforeLastRow;
 
   @BeforeAll
   void start(@TempDir Path temporary) throws IOException, SQLException {
@@ -58,7 +60,10 @@ class FromBackupTest {
         "CREATE SUBSCRIPTION feed CONNECTION 'host=%s' PUBLICATION none WITH (connect = false)"
             .formatted(directory.resolve("no-publisher")));
     original.run("ALTER SUBSCRIPTION feed ENABLE");
-    original.regent("backup", "setup", repository(), "--retention=90d").succeeded();
+    passphrase = options("right", "repo1-cipher-pass=a passphrase for this test");
+    original.regent("backup", "setup", repository(), passphrase, "--retention=90d").succeeded();
+    original.run("INSERT INTO kept VALUES ('early')");
+    beforeLastRow = original.value("SELECT clock_timestamp()::text");
     original.run("INSERT INTO kept VALUES ('wal')");
     WalSegments.archive(original);
     lastTimeline = Integer.parseInt(original.value(TIMELINE));
@@ -75,6 +80,10 @@ class FromBackupTest {
     return "--repository=" + original.repository();
   }
 
+  private String options(String name, String text) throws IOException {
+    return "--options-file=" + Files.writeString(directory.resolve(name), text);
+  }
+
   private String[] from(String... more) {
     return Stream.concat(Stream.of("--from-backup", "--database=demo"), Stream.of(more))
         .toArray(String[]::new);
@@ -84,22 +93,35 @@ class FromBackupTest {
   @Order(1)
   void whatCannotBeRestoredIsRefusedAndLeavesNothing() throws IOException {
     try (NewMachines machines = new NewMachines(directory.resolve("refused"))) {
-      assertThat(machines.refusal(from("--clone", repository(), "--stanza=other")))
+      assertThat(machines.refusal(from("--clone", repository(), passphrase, "--stanza=other")))
           .contains("has no backup");
-      assertThat(machines.refusal(from("--clone", repository(), "--to=2001-01-01T00:00Z")))
+      assertThat(
+              machines.refusal(from("--clone", repository(), passphrase, "--to=2001-01-01T00:00Z")))
           .contains("before the end of the first backup");
+      assertThat(
+              machines.refusal(from("--clone", repository(), passphrase, "--to=2999-01-01T00:00Z")))
+          .contains("after the end of the archive");
+      assertThat(machines.refusal(from("--clone", repository()))).contains("another passphrase");
+      String wrong = options("wrong", "repo1-cipher-pass=something else");
+      assertThat(machines.refusal(from("--clone", repository(), wrong)))
+          .contains("another passphrase");
+      String keys = options("s3", BackedUpCluster.stoppedS3Server());
+      assertThat(machines.refusal(from("--clone", "--repository=s3://backups", keys)))
+          .contains("cannot be reached");
     }
   }
 
   @Test
   @Order(2)
-  void aCloneLeavesTheRepositoryAloneAndItsSubscriptionsOff() throws IOException, SQLException {
+  void aCloneOfAnEarlierMomentLeavesTheRepositoryAloneAndItsSubscriptionsOff()
+      throws IOException, SQLException {
     List<String> before = repositoryFiles();
     try (NewMachines clone = new NewMachines(directory.resolve("clone"))) {
-      assertThat(clone.setUp(from("--clone", repository()))).contains("has no backups until");
+      assertThat(clone.setUp(from("--clone", repository(), passphrase, "--to=" + beforeLastRow)))
+          .contains("has no backups until");
       clone.awaitRedundant();
 
-      assertThat(clone.value(NewMachines.A, NOTES)).isEqualTo("backup,wal");
+      assertThat(clone.value(NewMachines.A, NOTES)).isEqualTo("backup,early");
       assertThat(clone.value(NewMachines.A, SUBSCRIPTION)).isEqualTo("false none");
       assertThat(clone.value(NewMachines.A, "SHOW archive_mode")).isEqualTo("off");
       assertThat(clone.value(NewMachines.B, "SHOW archive_mode")).isEqualTo("off");
@@ -112,10 +134,11 @@ class FromBackupTest {
   @Order(3)
   void aNewClusterContinuesWithTheRowsSettingsRulesAndBackups() throws IOException, SQLException {
     try (NewMachines rebuilt = new NewMachines(directory.resolve("rebuilt"))) {
-      assertThat(rebuilt.setUp(from("--original-gone", repository()))).contains("Backups continue");
+      assertThat(rebuilt.setUp(from("--original-gone", repository(), passphrase)))
+          .contains("Backups continue");
       rebuilt.awaitRedundant();
 
-      assertThat(rebuilt.value(NewMachines.B, NOTES)).isEqualTo("backup,wal");
+      assertThat(rebuilt.value(NewMachines.B, NOTES)).isEqualTo("backup,early,wal");
       assertThat(rebuilt.value(NewMachines.B, "SHOW work_mem")).isEqualTo("17MB");
       assertThat(rebuilt.value(NewMachines.A, SUBSCRIPTION)).isEqualTo("true feed");
       assertThat(Integer.parseInt(rebuilt.value(NewMachines.A, TIMELINE)))
