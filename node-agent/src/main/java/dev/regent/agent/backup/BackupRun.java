@@ -39,6 +39,7 @@ import org.slf4j.LoggerFactory;
 final class BackupRun {
   private static final Logger LOG = LoggerFactory.getLogger(BackupRun.class);
   private static final Duration ARCHIVE_MODE_POLL = Duration.ofSeconds(1);
+  private static final Duration CHECKPOINT_LIMIT = Duration.ofMinutes(30);
 
   /** What is to be done: which order, into which repository, and on which primary. */
   record Task(Backups.Order order, PgBackRest tool, Tenure primary) {}
@@ -147,7 +148,8 @@ final class BackupRun {
   /** Returns the backup's label. */
   private String backUp(DatabaseState state) throws BackupFailed, JobFailed, IOException {
     Optional<Tenure> primary = Optional.of(task.primary());
-    archiveHistories(catalogs.read(task.tool(), primary));
+    checkpointAfterPromotion();
+ archiveHistories(catalogs.read(task.tool(), primary));
     ClusterRecord.of(server.settings().database(), state, SharedSettings.written(server.layout()))
         .write(server.files(), server.layout().data());
     Duration retention = state.backups().orElseThrow().plan().schedule().retention();
@@ -160,6 +162,16 @@ final class BackupRun {
     long early = Duration.between(Instant.now(), usable.getLast().finished()).toMillis();
     Waits.pause(Duration.ofMillis(Math.clamp(early, 0, 1000)));
     return usable.getLast().label();
+  }
+
+  /** pgBackRest refuses a server whose last checkpoint is still on the previous timeline. */
+  private void checkpointAfterPromotion() throws JobFailed {
+    try (SqlSession session = server.sessions().fresh()) {
+      if (session.isTrue(
+          "SELECT timeline_id < ? FROM pg_control_checkpoint()", task.primary().timeline().number())) {
+        session.runWithin(CHECKPOINT_LIMIT, "CHECKPOINT");
+      }
+    }
   }
 
   /** PostgreSQL does not archive the history files from before archiving was turned on. */

@@ -1,5 +1,6 @@
 package dev.regent.simulation.backup;
 
+import java.io.UncheckedIOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.agent.cli.ExitCodes;
@@ -113,7 +114,15 @@ final class NewMachines implements AutoCloseable {
   void awaitRedundant() {
     var _ =
         Await.holds(BackedUpCluster.LIMIT, () -> regent("status").out().contains(", redundant"));
-    assertThat(regent("status").out()).contains("a is the primary, redundant");
+    assertThat(regent("status").out()).as(() -> regent("history").out() + log(W)).contains("a is the primary, redundant");
+  }
+
+  private String log(NodeId node) {
+    try {
+      return Files.readString(files(node).daemonLog());
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
+    }
   }
 
   CommandRun regent(String command, String... arguments) {
