@@ -115,6 +115,6 @@ public final class ChangeCommand extends DatabaseCommand {
     }
     Optional<String> target = change.target(arguments);
     return new CompletionWaiter(outcome, database.path(), timeout(arguments))
-        .until(revision, now -> change.goal().judge(before, target, now));
+        .until(revision, now -> change.goalOf(arguments).judge(before, target, now));
   }
 }

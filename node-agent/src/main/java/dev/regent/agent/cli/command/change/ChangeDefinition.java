@@ -160,6 +160,12 @@ public record ChangeDefinition(
                     arguments.value(name).orElseThrow()));
   }
 
+  /** Returns the goal for these arguments. A vote is given some time after the membership. */
+  CompletionCondition goalOf(Arguments arguments) {
+    boolean votes = goal == CompletionCondition.MEMBER && arguments.has("--vote");
+    return votes ? CompletionCondition.VOTER : goal;
+  }
+
   /** The node that the goal is about, if one was named. */
   Optional<String> target(Arguments arguments) {
     boolean isMember =

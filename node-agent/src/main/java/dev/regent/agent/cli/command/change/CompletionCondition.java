@@ -19,6 +19,8 @@ enum CompletionCondition {
   PROFILE,
   /** The node that was added is a witness, or streams from the primary. */
   MEMBER,
+  /** The standby that was added streams from the primary, and has its vote. */
+  VOTER,
   /** The node that was removed is none of the database's any more. */
   GONE,
   /** The node did what was ordered once, and serves or streams again. */
@@ -56,6 +58,10 @@ enum CompletionCondition {
       case PROFILE ->
           new Progress.Reached("the profile is now " + StatusText.profile(now).orElse("set"));
       case MEMBER -> member(target.orElse(""), now);
+      case VOTER ->
+          now.objects("voters").stream().anyMatch(voter -> voter.text("node").equals(target))
+              ? member(target.orElse(""), now)
+              : new Progress.Going();
       case TASK -> task(target.orElse(""), now);
       case GONE ->
           node(target.orElse(""), now).isEmpty()

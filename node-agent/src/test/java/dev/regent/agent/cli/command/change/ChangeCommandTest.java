@@ -87,6 +87,19 @@ class ChangeCommandTest {
   }
 
   @Test
+  void addingAVoterWaitsForItsVote() {
+    String withoutVote = ON_A_AGAIN.replace("\"b\",\"witness\"", "\"c\",\"witness\"");
+    node.withOrders(BEFORE, withoutVote).onCommand("add-node", 202, Bodies.accepted("3.18"));
+    String add = "add-node --node b --timeout 300ms --url " + node.url();
+
+    assertThat(Cli.run(add.split(" ")).out()).contains("b has joined the cluster");
+    assertThat(Cli.run((add + " --vote").split(" ")).err()).contains("not finished within");
+
+    node.withOrders(ON_A_AGAIN);
+    assertThat(Cli.run((add + " --vote").split(" ")).out()).contains("b has joined the cluster");
+  }
+
+  @Test
   void theProfileIsTheOperand() {
     String lease = "\"lease\":{\"profile\":\"relaxed\",\"ttlMs\":10000},\"problems\"";
     node.withOrders(BEFORE, ON_B.replace("\"problems\"", lease))
