@@ -1,7 +1,10 @@
 package dev.regent.agent.address;
 
 import java.io.IOException;
+import java.math.BigInteger;
 import java.net.InetAddress;
+import java.net.InterfaceAddress;
+import java.net.NetworkInterface;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Duration;
@@ -11,8 +14,9 @@ import java.time.Duration;
  *
  * @param prefix how many bits of it name the network
  * @param device the device's index
+ * @param isRouted whether another address of the device already provides the route to the subnet
  */
-record DeviceAddress(InetAddress address, int prefix, int device) {
+record DeviceAddress(InetAddress address, int prefix, int device, boolean isRouted) {
   private static final int NEW_ADDRESS = 20;
   private static final int DELETE_ADDRESS = 21;
   private static final int DELETE_ROUTE = 25;
@@ -25,7 +29,9 @@ record DeviceAddress(InetAddress address, int prefix, int device) {
   private static final int ADDRESS = 1;
   private static final int LOCAL = 2;
   private static final int LIFETIMES = 6;
+  private static final int FLAGS = 8;
   private static final int FOR_EVER = -1;
+  private static final int NO_PREFIX_ROUTE = 0x200;
 
   private static final byte HOST_SCOPE = (byte) 254;
   private static final byte ANY_SCOPE = (byte) 255;
@@ -37,21 +43,46 @@ record DeviceAddress(InetAddress address, int prefix, int device) {
   private static final int ESRCH = 3;
   private static final int EADDRNOTAVAIL = 99;
 
+  /** Describes an address, and looks at the device's other addresses. */
+  static DeviceAddress on(NetworkInterface device, InetAddress address, int prefix) {
+    boolean isRouted =
+        device.getInterfaceAddresses().stream()
+            .filter(other -> other.getNetworkPrefixLength() == prefix)
+            .map(InterfaceAddress::getAddress)
+            .filter(other -> !other.equals(address) && other.getClass() == address.getClass())
+            .anyMatch(other -> subnet(other, prefix).equals(subnet(address, prefix)));
+    return new DeviceAddress(address, prefix, device.getIndex(), isRouted);
+  }
+
+  private static BigInteger subnet(InetAddress address, int prefix) {
+    byte[] bytes = address.getAddress();
+    return new BigInteger(1, bytes).shiftRight(bytes.length * Byte.SIZE - prefix);
+  }
+
   /**
-   * Adds it, or changes its lifetime.
+   * Adds the address, or changes its lifetime.
+   *
+   * <p>IPv6 has no secondary addresses, so two precautions take their place. The address has no
+   * preferred lifetime, or else it would become the source of the machine's own connections. And it
+   * leaves the subnet's route alone, or else that route would expire with the address.
    *
    * @param lifetime whole seconds after which the kernel removes it; zero is for ever
    */
   void put(Duration lifetime) throws IOException {
-    int seconds = lifetime.isZero() ? FOR_EVER : Math.toIntExact(lifetime.toSeconds());
+    int valid = lifetime.isZero() ? FOR_EVER : Math.toIntExact(lifetime.toSeconds());
+    boolean isIpv6 = family() == AF_INET6;
+    int preferred = isIpv6 ? 0 : valid;
     byte[] lifetimes =
         ByteBuffer.allocate(16)
             .order(ByteOrder.nativeOrder())
-            .putInt(seconds)
-            .putInt(seconds)
+            .putInt(preferred)
+            .putInt(valid)
             .array();
     ByteBuffer body = body();
     Netlink.put(body, LIFETIMES, lifetimes);
+    if (isIpv6 && isRouted) {
+      Netlink.put(body, FLAGS, number(NO_QUESTION | NO_PREFIX_ROUTE));
+    }
     ask(NEW_ADDRESS, Netlink.REPLACE_OR_CREATE, body);
   }
 

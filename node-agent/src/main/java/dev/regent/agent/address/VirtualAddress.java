@@ -145,7 +145,7 @@ public final class VirtualAddress {
     InetAddress host = host();
     int bits = host.getAddress().length * Byte.SIZE;
     int prefix = words.length > 1 ? Integer.parseInt(words[1]) : bits;
-    return new DeviceAddress(host, prefix, card().getIndex());
+    return DeviceAddress.on(card(), host, prefix);
   }
 
   private InetAddress host() throws IOException {

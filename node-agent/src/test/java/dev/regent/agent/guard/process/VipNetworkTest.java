@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.agent.address.VirtualAddress;
 import dev.regent.agent.process.Libc;
 import java.io.IOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -21,8 +22,10 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients in a network of their own, connected to this machine by a pair of virtual devices. */
@@ -99,6 +102,45 @@ class VipNetworkTest {
     }
     assertThat(untold).isEmpty();
     assertThat(leftWaiting).hasValue(0);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "198.51.100.77/24, 198.51.100.1, 198.51.100.2",
+    "2001:db8:5::77/64, 2001:db8:5::1, 2001:db8:5::2"
+  })
+  void theMachineKeepsItsSourceAddressAndItsRoute(String vip, String own, String peer)
+      throws IOException {
+    VirtualAddress address = new VirtualAddress(vip, OURS);
+    assertThat(address.add(Duration.ZERO)).isEmpty();
+    assertThat(sourceOfPacketsTo(InetAddress.ofLiteral(peer)))
+        .isEqualTo(InetAddress.ofLiteral(own));
+
+    assertThat(address.add(Duration.ofSeconds(1))).isEmpty();
+    Checks.await("the VIP expires", () -> !address.isHere());
+
+    String family = vip.contains(":") ? "-6" : "-4";
+    assertThat(routes(family)).contains(vip.replaceFirst("77.*", "")).doesNotContain("expires");
+  }
+
+  @Test
+  void aVipInAnotherSubnetBringsItsOwnRoute() throws IOException {
+    assertThat(new VirtualAddress("2001:db8:7::77/64", OURS).add(Duration.ZERO)).isEmpty();
+
+    assertThat(routes("-6")).contains("2001:db8:7::/64");
+  }
+
+  private static String routes(String family) throws IOException {
+    Process ip = new ProcessBuilder("ip", family, "route", "show", "dev", OURS).start();
+    return ip.inputReader().readAllAsString();
+  }
+
+  /** Connecting a datagram socket sends nothing. */
+  private static InetAddress sourceOfPacketsTo(InetAddress peer) throws IOException {
+    try (DatagramSocket socket = new DatagramSocket()) {
+      socket.connect(peer, 9);
+      return socket.getLocalAddress();
+    }
   }
 
   private void accept(ServerSocket server) {
