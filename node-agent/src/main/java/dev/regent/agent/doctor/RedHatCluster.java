@@ -1,5 +1,6 @@
 package dev.regent.agent.doctor;
 
+import dev.regent.agent.daemon.startup.InstalledServers;
 import dev.regent.agent.os.PostgresFiles;
 import dev.regent.agent.process.Commands;
 import java.io.IOException;
@@ -24,7 +25,8 @@ record RedHatCluster(Path configuration, Path link) implements DistributionClust
   private static final Pattern PORT = Pattern.compile("(?m)^\\s*port\\s*=?\\s*'?(\\d{1,5})");
 
   static List<RedHatCluster> startedOn(int port, Path root) {
-    return files(root.resolve("etc/systemd/system/multi-user.target.wants"))
+    return InstalledServers.children(
+            root.resolve("etc/systemd/system/multi-user.target.wants"), ".*")
         .filter(link -> link.getFileName().toString().matches("postgresql(-\\d+)?\\.service"))
         .flatMap(link -> of(link, root).stream())
         .filter(cluster -> cluster.port().equals(Optional.of(port)))
@@ -35,7 +37,8 @@ record RedHatCluster(Path configuration, Path link) implements DistributionClust
   private static Optional<RedHatCluster> of(Path link, Path root) {
     Path own = root.resolve("etc/systemd/system").resolve(link.getFileName());
     Path packaged = root.resolve("usr/lib/systemd/system").resolve(link.getFileName());
-    return Stream.concat(Stream.of(packaged, own), files(Path.of(own + ".d")))
+    return Stream.concat(
+            Stream.of(packaged, own), InstalledServers.children(Path.of(own + ".d"), ".*\\.conf"))
         .flatMap(unit -> last(PGDATA, read(unit)).stream())
         .reduce((_, later) -> later)
         .map(data -> new RedHatCluster(root.resolve(data), link));
@@ -81,14 +84,6 @@ record RedHatCluster(Path configuration, Path link) implements DistributionClust
       return Files.readString(unit);
     } catch (IOException missing) {
       return "";
-    }
-  }
-
-  private static Stream<Path> files(Path directory) {
-    try (Stream<Path> all = Files.list(directory)) {
-      return all.sorted().toList().stream();
-    } catch (IOException missing) {
-      return Stream.empty();
     }
   }
 }

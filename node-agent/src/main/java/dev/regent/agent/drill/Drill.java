@@ -4,8 +4,8 @@ import dev.regent.protocol.NodeId;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Runs three faults, each on a redundant cluster, and then moves the primary back to where it was.
@@ -52,9 +52,11 @@ public record Drill(NodeId self, Cluster cluster, DrillClient client, LocalFault
   private Result measure(String fault, Injection injection) throws DrillFailed {
     CommitLog log = client.log();
     log.reset();
-    try (LocalFaults _ = faults) {
+    try {
       injection.run();
-      await("the client could not write again after the fault " + fault, log::hasRecovered);
+      awaitWrites("the client could not write again after the fault " + fault);
+    } finally {
+      faults.restartFrozenDaemon();
     }
     NodeId primary = awaitRedundancy();
     return new Result(fault, log.outage(), log.errors(), client.countLostRows(), primary);
@@ -64,33 +66,29 @@ public record Drill(NodeId self, Cluster cluster, DrillClient client, LocalFault
     if (!awaitRedundancy().equals(node)) {
       client.log().reset();
       cluster.switchOver(Optional.of(node));
-      await("the client could not write on " + node, client.log()::hasRecovered);
+      awaitWrites("the client could not write on " + node);
       awaitRedundancy();
     }
   }
 
   private NodeId awaitRedundancy() throws DrillFailed {
-    long end = System.nanoTime() + LIMIT.toNanos();
-    Optional<NodeId> primary = cluster.redundantPrimary();
-    while (primary.isEmpty()) {
-      pause("the cluster did not become redundant", end);
-      primary = cluster.redundantPrimary();
-    }
-    return primary.get();
+    return await("the cluster did not become redundant", cluster::redundantPrimary);
   }
 
-  private static void await(String failure, BooleanSupplier condition) throws DrillFailed {
-    long end = System.nanoTime() + LIMIT.toNanos();
-    while (!condition.getAsBoolean()) {
-      pause(failure, end);
-    }
+  private void awaitWrites(String failure) throws DrillFailed {
+    await(failure, () -> Optional.of(client.log()).filter(CommitLog::hasRecovered));
   }
 
-  private static void pause(String failure, long end) throws DrillFailed {
-    if (System.nanoTime() - end > 0) {
-      throw new DrillFailed(
-          "%s within %d minutes; see regent explain".formatted(failure, LIMIT.toMinutes()));
+  private static <T> T await(String failure, Supplier<Optional<T>> attempt) throws DrillFailed {
+    long end = System.nanoTime() + LIMIT.toNanos();
+    while (System.nanoTime() - end < 0) {
+      Optional<T> result = attempt.get();
+      if (result.isPresent()) {
+        return result.get();
+      }
+      LockSupport.parkNanos(STEP.toNanos());
     }
-    LockSupport.parkNanos(STEP.toNanos());
+    throw new DrillFailed(
+        "%s within %d minutes; see regent explain".formatted(failure, LIMIT.toMinutes()));
   }
 }

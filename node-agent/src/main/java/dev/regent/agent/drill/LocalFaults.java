@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /** Injects faults on this machine only. Nothing in Regent's API can kill a process. */
-public final class LocalFaults implements AutoCloseable {
+public final class LocalFaults {
   private final LocalServer server;
   private Optional<Long> frozenDaemon = Optional.empty();
 
@@ -50,8 +50,7 @@ public final class LocalFaults implements AutoCloseable {
   }
 
   /** Kills a frozen daemon, so that its supervisor starts a new one. */
-  @Override
-  public synchronized void close() {
+  public synchronized void restartFrozenDaemon() {
     frozenDaemon
         .filter(pid -> daemon().equals(Optional.of(pid)))
         .ifPresent(pid -> Libc.kill(pid, Libc.SIGKILL));

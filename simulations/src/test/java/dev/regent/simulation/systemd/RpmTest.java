@@ -169,7 +169,8 @@ class RpmTest extends PackagedCluster {
   @Order(6)
   void aDrillNeedsADataNodeAConfirmationAndAWorkingLogin() {
     assertRefused(hosts.attempt(W, DRILL + " --yes"), "run the command on a data node");
-    assertRefused(hosts.attempt(A, DRILL), "not confirmed");
+    assertRefused(hosts.attempt(A, DRILL + " --url b:7480"), "cannot test another cluster");
+    assertRefused(hosts.attempt(A, "REGENT_URL=127.0.0.1:1 " + DRILL), "not confirmed");
     assertRefused(hosts.attempt(A, DRILL + " --yes"), "permission denied for schema public");
     assertThat(hosts.run(A, "regent history")).doesNotContain("switchover");
   }
@@ -187,6 +188,18 @@ class RpmTest extends PackagedCluster {
     }
     assertThat(hosts.run(A, "regent status")).contains("a is the primary, redundant");
     assertThat(query(A, "SELECT to_regclass('regent_drill')")).isEmpty();
+  }
+
+  @Test
+  @Order(7)
+  void aDrillCountsARowThatDisappears() {
+    query(A, "GRANT CREATE ON SCHEMA public TO app");
+    var drill = inBackground(A, DRILL + " --yes --json", "");
+    String delete = "DELETE FROM regent_drill WHERE id = (SELECT min(id) FROM regent_drill)";
+    hosts.awaitOutput(W, throughVip(delete + " RETURNING 'deleted'"), "deleted");
+
+    assertThat(drill).failsWithin(Launcher.COMMAND_LIMIT);
+    assertThat(hosts.run(A, "cat background.log")).containsOnlyOnce("\"lostRows\":1");
   }
 
   @Test

@@ -53,6 +53,11 @@ public abstract class DatabaseCommand extends ParsedCommand {
     return "";
   }
 
+  /** Returns the nodes to contact. */
+  protected NodeAddresses.Found nodes(Arguments arguments, Terminal terminal) {
+    return NodeAddresses.of(arguments, terminal);
+  }
+
   @Override
   public final int run(Arguments arguments, Terminal terminal) {
     String problem = problem(arguments);
@@ -60,7 +65,7 @@ public abstract class DatabaseCommand extends ParsedCommand {
   }
 
   private int resolve(Arguments arguments, Terminal terminal) {
-    return switch (NodeAddresses.of(arguments, terminal)) {
+    return switch (nodes(arguments, terminal)) {
       case NodeAddresses.Found.Bad bad -> usageError(bad.message(), terminal);
       case NodeAddresses.Found.Good good ->
           choose(new Request(arguments, new ClusterClient(good.http(), good.nodes()), terminal));

@@ -78,7 +78,8 @@ public record InstalledServers(Path root) {
     }
   }
 
-  private static Stream<Path> children(Path parent, String pattern) {
+  /** Lists the matching entries of a directory by name. A missing directory has none. */
+  public static Stream<Path> children(Path parent, String pattern) {
     try (Stream<Path> all = Files.list(parent)) {
       return all
           .filter(one -> one.getFileName().toString().matches(pattern))

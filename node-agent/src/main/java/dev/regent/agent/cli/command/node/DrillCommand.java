@@ -7,6 +7,7 @@ import dev.regent.agent.cli.client.ClusterClient;
 import dev.regent.agent.cli.client.DatabaseSelection;
 import dev.regent.agent.cli.client.JsonBuilder;
 import dev.regent.agent.cli.client.JsonObject;
+import dev.regent.agent.cli.client.NodeAddresses;
 import dev.regent.agent.cli.command.DatabaseCommand;
 import dev.regent.agent.cli.command.LocalServers;
 import dev.regent.agent.cli.command.Prompt;
@@ -29,6 +30,7 @@ import dev.regent.protocol.NodeId;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -66,7 +68,19 @@ public final class DrillCommand extends DatabaseCommand {
 
   @Override
   protected String problem(Arguments arguments) {
+    if (arguments.has(CommonOptions.URL.name()) || arguments.has(CommonOptions.CLUSTER.name())) {
+      return "the drill injects faults on this machine, so it cannot test another cluster; run it"
+          + " on one of that cluster's data nodes, without --url and --cluster";
+    }
     return arguments.has(USER.name()) ? "" : "name the client's role with " + USER.form();
+  }
+
+  /** Neither REGENT_URL nor a running demo may redirect the drill. */
+  @Override
+  protected NodeAddresses.Found nodes(Arguments arguments, Terminal terminal) {
+    return NodeCommand.configuration(arguments, terminal)
+        .map(file -> NodeAddresses.configured(file.toString(), file, terminal))
+        .orElseGet(() -> new NodeAddresses.Found.Bad(NodeCommand.NO_CONFIGURATION));
   }
 
   @Override
@@ -76,7 +90,8 @@ public final class DrillCommand extends DatabaseCommand {
       case LocalServers.Found.Bad(String message) -> usageError(message, terminal);
       case LocalServers.Found.Good(LocalServer server) -> {
         try {
-          yield run(new Api(request, database), server);
+          Path file = NodeCommand.configuration(request.arguments(), terminal).orElseThrow();
+          yield run(new Api(request, database, file), server);
         } catch (DrillFailed failed) {
           terminal.err().println("regent drill: " + failed.getMessage());
           yield ExitCodes.FAILED;
@@ -96,8 +111,8 @@ public final class DrillCommand extends DatabaseCommand {
       throw new DrillFailed("the drill was not confirmed, so nothing was changed; see --yes");
     }
     List<Drill.Result> results = new ArrayList<>();
-    try (DrillClient client = DrillClient.start(login(request, server));
-        LocalFaults faults = new LocalFaults(server)) {
+    LocalFaults faults = new LocalFaults(server);
+    try (DrillClient client = DrillClient.start(login(request, server))) {
       Runtime.getRuntime().addShutdownHook(new Thread(() -> cleanUp(client, faults, request)));
       new Drill(server.settings().local().self(), api, client, faults)
           .run(result -> {
@@ -133,7 +148,7 @@ public final class DrillCommand extends DatabaseCommand {
 
   /** Runs after Ctrl-C. */
   private static void cleanUp(DrillClient client, LocalFaults faults, Request request) {
-    faults.close();
+    faults.restartFrozenDaemon();
     try {
       client.close();
     } catch (DrillFailed failed) {
@@ -188,7 +203,7 @@ public final class DrillCommand extends DatabaseCommand {
         .end();
   }
 
-  private record Api(Request request, DatabaseSelection.Made.One database)
+  private record Api(Request request, DatabaseSelection.Made.One database, Path configuration)
       implements Drill.Cluster {
     Optional<JsonObject> status() {
       return request
@@ -210,9 +225,7 @@ public final class DrillCommand extends DatabaseCommand {
     public void switchOver(Optional<NodeId> target) throws DrillFailed {
       List<String> words = new ArrayList<>(List.of("--yes", "--database", database.name()));
       target.ifPresent(node -> words.addAll(List.of("--target", node.name())));
-      for (Option option : List.of(CommonOptions.CONFIG, CommonOptions.URL)) {
-        request.arguments().all(option.name()).forEach(one -> words.add(option.name() + "=" + one));
-      }
+      words.add(CommonOptions.CONFIG.name() + "=" + configuration);
       var output = new ByteArrayOutputStream();
       Terminal quiet =
           request.terminal().printingTo(new PrintStream(output, true, StandardCharsets.UTF_8));
