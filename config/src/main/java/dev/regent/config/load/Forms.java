@@ -9,6 +9,7 @@ import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.config.settings.NodeRole;
 import dev.regent.config.settings.PostgresTls;
 import dev.regent.config.settings.check.DurationText;
+import dev.regent.config.settings.check.IpAddresses;
 import dev.regent.config.settings.check.ValueFormats;
 import dev.regent.config.settings.local.EngineKind;
 import dev.regent.config.settings.local.PgBouncer;
@@ -58,7 +59,10 @@ final class Forms {
   static final Form<String> CELL_NAME =
       Form.text(ValueFormats.CELL_NAME_ALLOWED, "unknown", ValueFormats::isCellName);
   static final Form<String> HOST =
-      Form.text(ValueFormats.HOST_ALLOWED, "unknown", ValueFormats::isHost);
+      new Form<>(
+          ValueFormats.HOST_ALLOWED,
+          "unknown",
+          text -> Optional.of(text).filter(ValueFormats::isHost).map(IpAddresses::normalize));
   static final Form<String> VIP =
       Form.text(ValueFormats.VIP_ALLOWED, "10.0.0.1/32", ValueFormats::isVip);
   static final Form<String> DEVICE =
@@ -106,7 +110,9 @@ final class Forms {
           PgBouncer::parse);
   static final Form<Endpoint> ENDPOINT =
       new Form<>(
-          "HOST:PORT, such as 10.0.1.1:7480", new Endpoint("unknown", 7480), Forms::endpoint);
+          "HOST:PORT, such as 10.0.1.1:7480 or [2001:db8::1]:7480",
+          new Endpoint("unknown", 7480),
+          Forms::endpoint);
   static final Form<String> PATH = Form.text("a path; ~ is not expanded", "/", Forms::isPath);
 
   static final Form<Integer> PORT = integer(1, 65535, ValueFormats.PORT_ALLOWED);

@@ -2,6 +2,7 @@ package dev.regent.config.load;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
+import dev.regent.config.settings.check.IpAddresses;
 import dev.regent.config.settings.check.ValueFormats;
 import dev.regent.protocol.Endpoint;
 import java.nio.file.Path;
@@ -45,7 +46,7 @@ public final class HttpAddresses {
         if (!ValueFormats.isHost(host) || !ValueFormats.isPort(port)) {
           return Optional.empty();
         }
-        found.add(new Endpoint(host, port));
+        found.add(new Endpoint(IpAddresses.normalize(host), port));
       }
     } catch (ConfigException missingOrOfAnotherKind) {
       return Optional.empty();

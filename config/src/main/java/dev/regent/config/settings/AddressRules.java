@@ -1,5 +1,6 @@
 package dev.regent.config.settings;
 
+import dev.regent.config.settings.check.IpAddresses;
 import dev.regent.config.settings.check.Keys;
 import dev.regent.config.settings.check.Violation;
 import dev.regent.protocol.Endpoint;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
  *   <li>No two nodes and no two databases have one name; names of nodes differ for PostgreSQL, too.
  *   <li>No (host, port) is used twice, by nodes and PostgreSQL servers together.
  *   <li>A VIP is nobody's own address, and of one database only.
+ *   <li>The nodes do not mix IPv4 and IPv6 addresses.
  * </ol>
  */
 final class AddressRules {
@@ -40,6 +42,7 @@ final class AddressRules {
                     new Use(
                         database.name().name(), List.of(Keys.database(database.name(), "name")))),
             alike(nodes),
+            mixedVersions(nodes),
             eachOnce(endpoints(nodes, databases, secured), Function.identity()),
             eachOnce(addresses(nodes, databases), Function.identity()))
         .flatMap(List::stream)
@@ -61,6 +64,23 @@ final class AddressRules {
       }
     }
     return found;
+  }
+
+  /** A node connects from its own address, so it cannot reach one of the other IP version. */
+  private static List<Violation> mixedVersions(List<NodeSettings> nodes) {
+    for (NodeSettings first : nodes) {
+      for (NodeSettings node : nodes) {
+        if (IpAddresses.differInVersion(first.host(), node.host())) {
+          return List.of(
+              new Violation(
+                  List.of(Keys.node(node.id(), "host"), Keys.node(first.id(), "host")),
+                  "%s of %s and %s of %s belong to different IP versions"
+                      .formatted(node.host(), node.id(), first.host(), first.id()),
+                  "IPv4 addresses for all nodes, or IPv6 addresses for all nodes"));
+        }
+      }
+    }
+    return List.of();
   }
 
   /** One thing that is used only once, and the settings that say so. */
@@ -156,6 +176,8 @@ final class AddressRules {
   private static Stream<Use> vips(DatabaseSettings database, String key, List<String> addresses) {
     return addresses.stream()
         .map(address ->
-            new Use(VipSettings.host(address), List.of(Keys.database(database.name(), key))));
+            new Use(
+                IpAddresses.normalize(VipSettings.host(address)),
+                List.of(Keys.database(database.name(), key))));
   }
 }

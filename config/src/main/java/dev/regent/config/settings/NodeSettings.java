@@ -8,7 +8,7 @@ import dev.regent.protocol.NodeId;
 /**
  * One node of the cell, as the others reach it.
  *
- * @param host a name or an IPv4 address that all nodes resolve to this one
+ * @param host a name or an IP address that all nodes resolve to this one
  * @param clusterPort where the nodes talk to each other (Akka Artery)
  * @param httpPort where load balancers and monitoring ask, and in an open cell operators, too
  * @param httpsPort where operators ask in a secured cell; an open one does not use it

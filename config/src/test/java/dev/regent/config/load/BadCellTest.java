@@ -15,6 +15,14 @@ class BadCellTest {
   }
 
   @Test
+  void refusesNodesOfBothIpVersions() {
+    assertThat(problems("10.0.0.2", "\"2001:DB8:0::2\""))
+        .singleElement()
+        .asString()
+        .contains("2001:db8::2 of b and 10.0.0.1 of a belong to different IP versions");
+  }
+
+  @Test
   void refusesTwoVoters() {
     assertThat(problems("[a, b, w]", "[a, b]"))
         .containsExactly(

@@ -116,7 +116,7 @@ final class AkkaConfig {
 
   private static Config at(Endpoint endpoint) {
     Map<String, Object> own = new HashMap<>();
-    own.put(CANONICAL + "hostname", endpoint.host());
+    own.put(CANONICAL + "hostname", endpoint.urlHost());
     own.put(CANONICAL + "port", endpoint.port());
     return ConfigFactory.parseMap(own);
   }

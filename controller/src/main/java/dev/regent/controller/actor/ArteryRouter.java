@@ -59,8 +59,7 @@ final class ArteryRouter implements Router {
 
   private EnvelopeSender sender(Endpoint node) {
     ActorSelection door =
-        system.actorSelection(
-            "akka://%s@%s:%d%s".formatted(cell.name(), node.host(), node.port(), NodeInbox.PATH));
+        system.actorSelection("akka://%s@%s%s".formatted(cell.name(), node, NodeInbox.PATH));
     Consumer<Bundle> road = bundle -> door.tell(bundle, ActorRef.noSender());
     return cell.databases().size() < MANY
         ? EnvelopeSender.prompt(road)

@@ -46,6 +46,6 @@ record Peers(
   }
 
   private Address address(Endpoint endpoint) {
-    return new Address("akka", systemName(cell), endpoint.host(), endpoint.port());
+    return new Address("akka", systemName(cell), endpoint.urlHost(), endpoint.port());
   }
 }

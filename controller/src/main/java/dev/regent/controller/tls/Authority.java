@@ -96,7 +96,10 @@ public record Authority(MemberKey key) {
       keytool.put(Map.of(ALIAS, key));
       List<String> more =
           Stream.concat(Stream.of("-signer", ALIAS), extensions(names).stream()).toList();
-      keytool.keep(file, head(names) + keytool.generate("PostgreSQL", more).text());
+      // libpq before 15 ignores a certificate's addresses, but it reads the common name if there is
+      // no DNS name. An IPv6 address cannot be a DNS name.
+      String subject = names.getFirst().contains(":") ? names.getFirst() : "PostgreSQL";
+      keytool.keep(file, head(names) + keytool.generate(subject, more).text());
     }
   }
 

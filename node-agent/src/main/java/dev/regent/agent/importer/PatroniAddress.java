@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 record PatroniAddress(List<String> hosts, int port) {
   private static final Pattern ADDRESS =
       Pattern.compile("([-\\w.*:,%\\[\\] ]*?)(?::([0-9]{1,5}))?");
-  private static final Pattern LOOPBACK = Pattern.compile("localhost|127\\..*");
+  private static final Pattern LOOPBACK = Pattern.compile("localhost|::1|127\\..*");
 
   static Optional<PatroniAddress> read(PatroniFile file, String path, int defaultPort)
       throws Unreadable {
@@ -37,6 +37,6 @@ record PatroniAddress(List<String> hosts, int port) {
   }
 
   boolean listensEverywhere() {
-    return hosts.contains("*") || hosts.contains("0.0.0.0");
+    return hosts.contains("*") || hosts.contains("0.0.0.0") || hosts.contains("::");
   }
 }

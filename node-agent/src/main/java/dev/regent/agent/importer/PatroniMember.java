@@ -40,7 +40,7 @@ record PatroniMember(
         connect.or(() -> listen).orElseThrow(() -> file.problem("postgresql.listen", "is missing"));
     String host = connect.isPresent() ? server.hosts().getFirst() : hostOf(server, rest);
     if (!ValueFormats.isHost(host)) {
-      throw file.problem("postgresql.connect_address", "must name a host or an IPv4 address");
+      throw file.problem("postgresql.connect_address", "must name a host or an IP address");
     }
     boolean isSpilo = file.text("name").isEmpty() && file.text("postgresql.name").isPresent();
     return new PatroniMember(

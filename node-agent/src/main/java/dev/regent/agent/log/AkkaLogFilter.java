@@ -25,7 +25,7 @@ public final class AkkaLogFilter extends TurboFilter {
   private static final int SENTENCES_MAX = 100;
 
   /** Matches an Akka address, and captures its host. */
-  private static final String HOST = "akka://[^@]*@(\\S+?):\\d+";
+  private static final String HOST = "akka://[^@]*@(\\[\\S+?]|[^\\s:]+):\\d+";
 
   private static final String STREAM = "Outbound \\w+ stream to \\[" + HOST + "] failed.*";
   private static final String NO_ANSWER =

@@ -2,6 +2,7 @@ package dev.regent.agent.setup;
 
 import com.typesafe.config.ConfigUtil;
 import dev.regent.config.settings.NodeRole;
+import dev.regent.config.settings.check.IpAddresses;
 import dev.regent.protocol.DatabaseName;
 import java.util.List;
 import java.util.Locale;
@@ -32,6 +33,11 @@ record ClusterDraft(DatabaseName database, Optional<String> vip, List<ClusterMac
       return Optional.of(
           "%s is the address of another node; each one needs a machine of its own"
               .formatted(another.host()));
+    }
+    if (IpAddresses.differInVersion(first.host(), another.host())) {
+      return Optional.of(
+          "%s and %s of %s belong to different IP versions; choose another address with --host"
+              .formatted(another.host(), first.host(), first.name()));
     }
     if (another.role() == NodeRole.WITNESS) {
       return Optional.empty();

@@ -1,5 +1,6 @@
 package dev.regent.agent.setup;
 
+import dev.regent.config.settings.check.IpAddresses;
 import dev.regent.controller.tls.MemberTls;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -70,6 +71,11 @@ record JoinClient(Part part, Consumer<String> say) {
 
   /** A cell that runs has its own port for this, which is closed while there is none. */
   private static Socket reach(String first, Optional<InetAddress> from) throws SetupRefused {
+    if (from.filter(own -> IpAddresses.differInVersion(IpAddresses.text(own), first)).isPresent()) {
+      throw new SetupRefused(
+          "--host and %s belong to different IP versions; all nodes must use the same one"
+              .formatted(first));
+    }
     try {
       return reach(first, from, InvitingMachine.PORT, SHORT_PATIENCE);
     } catch (IOException noSuchCell) {
@@ -79,8 +85,9 @@ record JoinClient(Part part, Consumer<String> say) {
         throw new SetupRefused(
             "%s cannot be reached at port %d: %s. Check that regent setup is running there,"
                     .formatted(first, FirstMachine.PORT, silent.getMessage())
-                + " and that no firewall blocks the port. Invite and security enable use port %d."
-                    .formatted(InvitingMachine.PORT),
+                + " that both machines use the same IP version, and that no firewall"
+                + " blocks the port."
+                + " Invite and security enable use port %d.".formatted(InvitingMachine.PORT),
             silent);
       }
     }
@@ -108,9 +115,8 @@ record JoinClient(Part part, Consumer<String> say) {
     } catch (SSLHandshakeException another) {
       throw new SetupRefused(
           ("%s is not the machine that made this token, or the token"
-                      + " is incomplete; nothing was sent to it")
-                  .formatted(first)
-              + " to it",
+                  + " is incomplete; nothing was sent to it")
+              .formatted(first),
           another);
     }
   }

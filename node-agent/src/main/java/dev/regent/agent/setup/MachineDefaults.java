@@ -4,6 +4,7 @@ import dev.regent.agent.daemon.startup.InstalledServers;
 import dev.regent.agent.daemon.startup.PostgresPrograms;
 import dev.regent.agent.process.Memory;
 import dev.regent.config.settings.NodeRole;
+import dev.regent.config.settings.check.IpAddresses;
 import dev.regent.controller.tls.KeyMaker;
 import dev.regent.controller.tls.MemberKey;
 import dev.regent.protocol.DatabaseName;
@@ -11,6 +12,7 @@ import dev.regent.protocol.Invariants;
 import dev.regent.protocol.NodeId;
 import java.io.IOException;
 import java.net.Inet4Address;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.nio.file.Files;
@@ -53,18 +55,26 @@ public record MachineDefaults(NodeId name, Optional<Path> programs, Optional<Pat
     }
   }
 
-  /** By which others may reach this machine. */
+  /** Returns the addresses by which other machines may reach this one: IPv4 if it has any. */
   public static List<InetAddress> addresses() throws IOException {
     List<InetAddress> found = new ArrayList<>();
     for (NetworkInterface device : Collections.list(NetworkInterface.getNetworkInterfaces())) {
       if (device.isUp() && !device.isLoopback()) {
-        device
-            .inetAddresses()
-            .filter(address -> address instanceof Inet4Address && !address.isLinkLocalAddress())
-            .forEach(found::add);
+        device.inetAddresses().filter(address -> !address.isLinkLocalAddress()).forEach(found::add);
       }
     }
-    return List.copyOf(found);
+    List<InetAddress> ipv4 = found.stream().filter(Inet4Address.class::isInstance).toList();
+    return ipv4.isEmpty() ? List.copyOf(found) : ipv4;
+  }
+
+  /** Refuses an address that cannot stand for this machine in the cluster's configuration. */
+  public static void requireUsable(InetAddress address) throws SetupRefused {
+    if (address instanceof Inet6Address && address.isLinkLocalAddress()) {
+      throw new SetupRefused(
+          "%s is a link-local address, which cannot identify a node; use a global or unique local"
+                  .formatted(IpAddresses.text(address))
+              + " IPv6 address, or an IPv4 address");
+    }
   }
 
   /** Gives its key, which is made where there is none; that takes a second, or many. */
@@ -78,12 +88,13 @@ public record MachineDefaults(NodeId name, Optional<Path> programs, Optional<Pat
   /** Its description. */
   ClusterMachine describe(NodeRole role, InetAddress address, Path state)
       throws SetupRefused, IOException {
+    requireUsable(address);
     Optional<NetworkInterface> device =
         Optional.ofNullable(NetworkInterface.getByInetAddress(address));
     return new ClusterMachine(
         role,
         name,
-        address.getHostAddress(),
+        IpAddresses.text(address),
         device.map(NetworkInterface::getName).orElse(""),
         role == NodeRole.DATA ? major() : 0,
         key(state).digest());

@@ -3,7 +3,9 @@ package dev.regent.agent.sql;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.regent.config.postgres.PostgresConf;
+import dev.regent.config.settings.check.IpAddresses;
 import dev.regent.protocol.Endpoint;
+import java.net.InetAddress;
 import java.net.URLEncoder;
 import java.util.regex.Pattern;
 
@@ -74,7 +76,8 @@ public final class Quote {
     if (!PLAIN_HOST.matcher(host).matches()) {
       host = URLEncoder.encode(host, UTF_8);
     } else if (host.contains(":")) {
-      host = "[" + host + "]";
+      // pgjdbc compares this text with the certificate's address, which Java writes out in full.
+      host = "[" + IpAddresses.ipv6(host).map(InetAddress::getHostAddress).orElse(host) + "]";
     }
     return "jdbc:postgresql://%s:%s/%s"
         .formatted(host, endpoint.port(), URLEncoder.encode(database, UTF_8));

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The inputs are lines that Akka logged in real clusters. */
 class AkkaLogFilterTest {
@@ -52,13 +54,14 @@ class AkkaLogFilterTest {
             "Cannot connect to Regent on db2");
   }
 
-  @Test
-  void theSentenceNamesTheOtherNode() {
+  @ParameterizedTest
+  @ValueSource(strings = {"192.0.2.31", "[2001:db8::31]", "db2"})
+  void theSentenceNamesTheOtherNode(String host) {
     akka.warn(
         "Cluster Node [akka://orders-members@192.0.2.12:7401] - Marking node as UNREACHABLE"
-            + " [Member(akka://orders-members@192.0.2.31:7401, Up)].");
+            + " [Member(akka://orders-members@%s:7401, Up)].".formatted(host));
 
-    assertThat(lines()).containsExactly("Regent on 192.0.2.31 has stopped answering.");
+    assertThat(lines()).containsExactly("Regent on " + host + " has stopped answering.");
   }
 
   @Test

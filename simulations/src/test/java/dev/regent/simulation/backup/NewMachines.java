@@ -1,6 +1,5 @@
 package dev.regent.simulation.backup;
 
-import java.io.UncheckedIOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.agent.cli.ExitCodes;
@@ -22,6 +21,7 @@ import dev.regent.simulation.harness.postgres.Sql;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Reader;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -114,7 +114,9 @@ final class NewMachines implements AutoCloseable {
   void awaitRedundant() {
     var _ =
         Await.holds(BackedUpCluster.LIMIT, () -> regent("status").out().contains(", redundant"));
-    assertThat(regent("status").out()).as(() -> regent("history").out() + log(W)).contains("a is the primary, redundant");
+    assertThat(regent("status").out())
+        .as(() -> regent("history").out() + log(W))
+        .contains("a is the primary, redundant");
   }
 
   private String log(NodeId node) {

@@ -6,6 +6,7 @@ import dev.regent.protocol.NodeId;
 import dev.regent.simulation.harness.hosts.Host;
 import dev.regent.simulation.harness.hosts.LaunchedCluster;
 import dev.regent.simulation.harness.hosts.Launcher;
+import dev.regent.simulation.harness.hosts.Subnet;
 import dev.regent.simulation.harness.hosts.SystemdHosts;
 import dev.regent.simulation.harness.hosts.Topology;
 import dev.regent.simulation.harness.os.Await;
@@ -40,7 +41,11 @@ abstract class PackagedCluster extends OrderedSteps {
     Topology topology = Topology.of(id, dataNodes, List.of(W));
     hosts = closeLater(bootHosts(topology, directory));
     StringBuilder names = new StringBuilder("127.0.0.1 localhost\n");
-    topology.nodes().forEach(host -> names.append(host.address() + " " + host.name() + "\n"));
+    hosts
+        .network()
+        .topology()
+        .nodes()
+        .forEach(host -> names.append(host.address() + " " + host.name() + "\n"));
     machines().forEach(node -> hosts.write(node, "/etc/hosts", names.toString()));
   }
 
@@ -77,8 +82,8 @@ abstract class PackagedCluster extends OrderedSteps {
 
   /** Makes a cluster of a, b and w. Debian's own PostgreSQL is still running when this starts. */
   final void setUp() {
-
-    var first = inBackground(A, "regent setup --database orders --yes --vip " + Topology.vip(), "");
+    String vip = subnet().withPrefix(subnet().vip());
+    var first = inBackground(A, "regent setup --database orders --yes --vip " + vip, "");
     String printed = awaitPrinted(A, first, "Waiting for");
     var second = inBackground(B, "regent setup --join a --yes", token("data", printed));
     var witness = inBackground(W, "regent setup --join a", token("witness", printed));
@@ -147,9 +152,13 @@ abstract class PackagedCluster extends OrderedSteps {
   }
 
   /** Returns the command with which the role app runs SQL through the VIP. */
-  static String throughVip(String sql) {
+  final String throughVip(String sql) {
     return "PGCONNECT_TIMEOUT=2 psql -XAtq -h %s -U app -d postgres -c \"%s\""
-        .formatted(Topology.VIP, sql);
+        .formatted(subnet().vip(), sql);
+  }
+
+  private Subnet subnet() {
+    return hosts.network().topology().subnet();
   }
 
   /** Writes a new row through the VIP, as soon as that is possible, and returns its number. */

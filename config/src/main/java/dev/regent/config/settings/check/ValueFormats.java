@@ -1,14 +1,13 @@
 package dev.regent.config.settings.check;
 
-import java.net.Inet6Address;
-import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.regex.Pattern;
 
 /** The forms of single values, each with the sentence that says what is allowed. */
 public final class ValueFormats {
   public static final String HOST_ALLOWED =
-      "a host name or an IPv4 address that names one machine, such as db1.example.org or 10.0.0.1";
+      "a host name or the address of one machine, such as db1.example.org, 10.0.0.1 or"
+          + " \"2001:db8::1\"; not a link-local IPv6 address";
   public static final String PORT_ALLOWED = "a port from 1 to 65535";
   public static final String VIP_ALLOWED =
       "a unicast address with its prefix length, such as 10.0.0.100/24 or 2001:db8::100/64";
@@ -43,7 +42,7 @@ public final class ValueFormats {
   public static boolean isHost(String text) {
     return DIGITS_AND_DOTS.matcher(text).matches()
         ? isAddressOfOneMachine(text)
-        : HOST.matcher(text).matches();
+        : HOST.matcher(text).matches() || isIpv6OfOneMachine(text);
   }
 
   public static boolean isPort(long number) {
@@ -87,20 +86,14 @@ public final class ValueFormats {
     return length >= 1 && length <= most;
   }
 
-  /** Clients cannot name one of a single link: it means another machine on each device. */
+  /** A link-local address is refused, because it means another machine on each network device. */
   private static boolean isIpv6OfOneMachine(String text) {
-    if (text.contains("%")) {
-      return false;
-    }
-    try {
-      InetAddress address = InetAddress.ofLiteral(text);
-      return address instanceof Inet6Address
-          && !address.isAnyLocalAddress()
-          && !address.isMulticastAddress()
-          && !address.isLinkLocalAddress();
-    } catch (IllegalArgumentException mistyped) {
-      return false;
-    }
+    return IpAddresses.ipv6(text)
+        .filter(address ->
+            !address.isAnyLocalAddress()
+                && !address.isMulticastAddress()
+                && !address.isLinkLocalAddress())
+        .isPresent();
   }
 
   /** Neither "this network" (0.x) nor multicast, reserved and broadcast (224 and above). */

@@ -15,18 +15,16 @@ public record PgBouncer(Endpoint endpoint, Optional<String> database) {
   public static final String ALLOWED = "HOST:PORT or HOST:PORT/DATABASE, as 10.0.0.21:6432";
 
   private static final Pattern FORM =
-      Pattern.compile("([^:/]+):([0-9]{1,5})(?:/([A-Za-z0-9_.-]{1,63}))?");
+      Pattern.compile("([^:/]+|\\[[^/]+:[^/]+]):([0-9]{1,5})(?:/([A-Za-z0-9_.-]{1,63}))?");
 
   /** Empty for what has another form. */
   public static Optional<PgBouncer> parse(String text) {
     Matcher parts = FORM.matcher(text);
-    if (!parts.matches() || !ValueFormats.isHost(parts.group(1))) {
+    if (!parts.matches() || !ValueFormats.isPort(Integer.parseInt(parts.group(2)))) {
       return Optional.empty();
     }
-    int port = Integer.parseInt(parts.group(2));
-    return ValueFormats.isPort(port)
-        ? Optional.of(
-            new PgBouncer(new Endpoint(parts.group(1), port), Optional.ofNullable(parts.group(3))))
-        : Optional.empty();
+    return Optional.of(new Endpoint(parts.group(1), Integer.parseInt(parts.group(2))))
+        .filter(endpoint -> ValueFormats.isHost(endpoint.host()))
+        .map(endpoint -> new PgBouncer(endpoint, Optional.ofNullable(parts.group(3))));
   }
 }

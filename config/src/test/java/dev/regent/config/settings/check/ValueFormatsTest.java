@@ -8,7 +8,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ValueFormatsTest {
   @ParameterizedTest
   @ValueSource(
-      strings = {"a", "db-1.example.org", "10.0.0.1", "127.0.0.2", "1a", "223.255.255.255"})
+      strings = {
+        "a",
+        "db-1.example.org",
+        "10.0.0.1",
+        "127.0.0.2",
+        "1a",
+        "223.255.255.255",
+        "::1",
+        "2001:DB8:0::1"
+      })
   void acceptsHosts(String text) {
     assertThat(ValueFormats.isHost(text)).isTrue();
   }
@@ -25,7 +34,12 @@ class ValueFormatsTest {
         "a..b",
         "-a",
         "a_b",
-        "::1",
+        "::",
+        "[2001:db8::1]",
+        "fe80::1",
+        "fe80::1%eth0",
+        "ff02::1",
+        "::ffff:10.0.0.1",
         "a:1",
         "a b",
         "10.0.0.1.",

@@ -12,12 +12,14 @@ import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
+import java.nio.IntBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,22 +41,27 @@ public final class AddressFilter {
   private static final Duration INTERVAL = Duration.ofSeconds(10);
 
   private static final int LOAD_WORD = 0x20;
+  private static final int LOAD_BYTE = 0x30;
+  private static final int SHIFT_RIGHT = 0x74;
   private static final int JUMP_IF_EQUAL = 0x15;
   private static final int RETURN = 0x06;
 
-  /** Of the sender's address, from the beginning of the IPv4 header (SKF_NET_OFF). */
-  private static final int SENDER = -0x100000 + 12;
+  /** The offset that stands for the start of the IP header (SKF_NET_OFF). */
+  private static final int HEADER = -0x100000;
+
+  private static final int IPV4_SENDER = HEADER + 12;
+  private static final int IPV6_SENDER = HEADER + 8;
 
   private static final int WHOLE = 0x40000;
   private static final int INSTRUCTION_BYTES = 8;
 
-  /** A jump reaches no further. */
+  /** The program may have 4,096 instructions, and an IPv6 address takes 12. */
   private static final int MOST = 250;
 
   private final Supplier<List<String>> hosts;
   private final Resolver resolver;
-  private final Map<String, TreeSet<Integer>> found = new TreeMap<>();
-  private volatile List<Integer> admitted = List.of();
+  private final Map<String, Set<InetAddress>> found = new TreeMap<>();
+  private volatile List<InetAddress> admitted = List.of();
 
   /** Lets the machines of these names and addresses in. */
   public AddressFilter(Supplier<List<String>> hosts) {
@@ -83,24 +90,19 @@ public final class AddressFilter {
     found.keySet().retainAll(now);
     for (String host : now) {
       try {
-        for (InetAddress address : resolver.all(host)) {
-          if (address instanceof Inet4Address) {
-            found
-                .computeIfAbsent(host, _ -> new TreeSet<>())
-                .add(ByteBuffer.wrap(address.getAddress()).getInt());
-          }
-        }
+        List<InetAddress> addresses = List.of(resolver.all(host));
+        found.computeIfAbsent(host, _ -> new LinkedHashSet<>()).addAll(addresses);
       } catch (UnknownHostException later) {
         LOG.debug("the host name {} cannot be resolved at the moment", host);
       }
     }
-    List<Integer> all = found.values().stream().flatMap(TreeSet::stream).distinct().toList();
+    List<InetAddress> all = found.values().stream().flatMap(Set::stream).distinct().toList();
     boolean isWhole = found.keySet().containsAll(now) && all.size() <= MOST;
     admitted = isWhole ? all : List.of();
   }
 
   /** The addresses of the moment; empty while everybody is let in. */
-  List<Integer> admitted() {
+  List<InetAddress> admitted() {
     return admitted;
   }
 
@@ -109,16 +111,16 @@ public final class AddressFilter {
    *
    * @return whether the kernel took it
    */
-  static boolean set(PeerSockets.Option option, int socket, List<Integer> admitted) {
+  static boolean set(PeerSockets.Option option, int socket, List<InetAddress> admitted) {
     try (Arena arena = Arena.ofConfined()) {
-      List<int[]> program = program(admitted);
+      List<Instruction> program = program(admitted);
       MemorySegment code = arena.allocate((long) INSTRUCTION_BYTES * program.size(), 8);
       for (int i = 0; i < program.size(); i++) {
         long at = (long) INSTRUCTION_BYTES * i;
-        int[] one = program.get(i);
-        code.set(JAVA_SHORT, at, (short) one[0]);
-        code.set(JAVA_BYTE, at + 2, (byte) one[1]);
-        code.set(JAVA_INT, at + 4, one[2]);
+        Instruction one = program.get(i);
+        code.set(JAVA_SHORT, at, (short) one.code());
+        code.set(JAVA_BYTE, at + 3, (byte) one.skipUnlessEqual());
+        code.set(JAVA_INT, at + 4, one.operand());
       }
       MemorySegment all = arena.allocate(16, 8);
       all.set(JAVA_SHORT, 0, (short) program.size());
@@ -127,15 +129,26 @@ public final class AddressFilter {
     }
   }
 
-  /** Each instruction: what, how many to skip if so, and with which number. */
-  private static List<int[]> program(List<Integer> admitted) {
-    List<int[]> program = new ArrayList<>();
-    program.add(new int[] {LOAD_WORD, 0, SENDER});
-    for (int i = 0; i < admitted.size(); i++) {
-      program.add(new int[] {JUMP_IF_EQUAL, admitted.size() - i, admitted.get(i)});
+  /** One instruction of classic BPF. Only a comparison skips instructions. */
+  private record Instruction(int code, int operand, int skipUnlessEqual) {}
+
+  /** For each address, compares the IP version and then the sender's address word by word. */
+  private static List<Instruction> program(List<InetAddress> admitted) {
+    List<Instruction> program = new ArrayList<>();
+    for (InetAddress address : admitted) {
+      IntBuffer words = ByteBuffer.wrap(address.getAddress()).asIntBuffer();
+      boolean isIpv4 = address instanceof Inet4Address;
+      program.add(new Instruction(LOAD_BYTE, HEADER, 0));
+      program.add(new Instruction(SHIFT_RIGHT, 4, 0));
+      program.add(new Instruction(JUMP_IF_EQUAL, isIpv4 ? 4 : 6, 2 * words.remaining() + 1));
+      for (int at = isIpv4 ? IPV4_SENDER : IPV6_SENDER; words.hasRemaining(); at += Integer.BYTES) {
+        int word = words.get();
+        program.add(new Instruction(LOAD_WORD, at, 0));
+        program.add(new Instruction(JUMP_IF_EQUAL, word, 2 * words.remaining() + 1));
+      }
+      program.add(new Instruction(RETURN, WHOLE, 0));
     }
-    program.add(new int[] {RETURN, 0, 0});
-    program.add(new int[] {RETURN, 0, WHOLE});
+    program.add(new Instruction(RETURN, 0, 0));
     return program;
   }
 }

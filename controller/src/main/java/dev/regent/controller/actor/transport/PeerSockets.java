@@ -8,6 +8,7 @@ import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
+import java.net.InetAddress;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,7 +69,7 @@ public final class PeerSockets {
   private Map<String, String> settled = new HashMap<>();
 
   /** What the sockets that listen let in. */
-  private List<Integer> filtered = List.of();
+  private List<InetAddress> filtered = List.of();
 
   PeerSockets(Set<Integer> ports, Optional<AddressFilter> filter) {
     this.ports = ports;
@@ -139,7 +140,7 @@ public final class PeerSockets {
    */
   int look() throws IOException {
     Map<String, String> present = new HashMap<>();
-    List<Integer> admitted = filter.map(AddressFilter::admitted).orElse(List.of());
+    List<InetAddress> admitted = filter.map(AddressFilter::admitted).orElse(List.of());
     if (!admitted.equals(filtered)) {
       settled = Map.of();
       filtered = admitted;
@@ -188,7 +189,7 @@ public final class PeerSockets {
         && set(descriptor, IPPROTO_TCP, TCP_USER_TIMEOUT, GIVE_UP_MILLIS);
   }
 
-  private void admit(int socket, List<Integer> admitted) {
+  private void admit(int socket, List<InetAddress> admitted) {
     boolean isTaken =
         AddressFilter.set(
             (descriptor, program) -> set(descriptor, SOL_SOCKET, SO_ATTACH_FILTER, program),

@@ -79,7 +79,7 @@ public record ClusterView(
         leader ? "leader" : replicaRole(node, status).word(),
         state(node),
         Optional.ofNullable(nodes.get(new NodeId(node.node()))).map("http://%s/patroni"::formatted),
-        node.endpoint().map(text -> text.substring(0, text.lastIndexOf(':'))),
+        node.endpoint().map(text -> text.replaceAll(":\\d+$|[\\[\\]]", "")),
         node.endpoint().map(text -> Integer.parseInt(text.substring(text.lastIndexOf(':') + 1))),
         node.timeline().or(() -> status.timeline().filter(known -> leader)).orElse(0),
         ofReplica(leader, node.replayLagBytes()),

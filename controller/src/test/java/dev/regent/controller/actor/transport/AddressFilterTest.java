@@ -2,10 +2,12 @@ package dev.regent.controller.actor.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
@@ -32,6 +34,23 @@ class AddressFilterTest {
       call(server, "127.0.77.3");
       assertThatThrownBy(() -> call(server, "127.0.77.9"))
           .isInstanceOf(SocketTimeoutException.class);
+    }
+  }
+
+  @Test
+  void ipv6AddressesAreFilteredToo() throws IOException {
+    assumeTrue(NetworkInterface.getByInetAddress(InetAddress.ofLiteral("::1")) != null);
+    List<String> hosts = new ArrayList<>(List.of("127.0.77.2", "::2", "1::1"));
+    AddressFilter filter = new AddressFilter(() -> hosts);
+    try (ServerSocket server = new ServerSocket(0, 5, InetAddress.ofLiteral("::1"))) {
+      PeerSockets sockets = new PeerSockets(Set.of(server.getLocalPort()), Optional.of(filter));
+      filter.resolve();
+      sockets.look();
+      assertThatThrownBy(() -> call(server, "::1")).isInstanceOf(SocketTimeoutException.class);
+      hosts.add("::1");
+      filter.resolve();
+      sockets.look();
+      call(server, "::1");
     }
   }
 

@@ -7,7 +7,7 @@ package dev.regent.simulation.harness.hosts;
  * @param name of the node, or of a client
  * @param number the last byte of its addresses; one of a kind in the lab
  */
-public record Host(String name, Kind kind, int number) {
+public record Host(String name, Kind kind, int number, Subnet subnet) {
   /** What it is for. */
   enum Kind {
     DATA,
@@ -19,9 +19,8 @@ public record Host(String name, Kind kind, int number) {
     return kind != Kind.CLIENT;
   }
 
-  /** From a network that no real machine has (RFC 5737). */
   public String address() {
-    return "192.0.2." + number;
+    return subnet.address(number);
   }
 
   /** Locally administered; the firewall tells hosts apart by it, the VIP's traffic too. */

@@ -47,6 +47,7 @@ public final class LaunchedCluster implements ManagedCluster {
       local all postgres peer
       host all app 192.0.2.0/24 trust
       host all postgres 192.0.2.0/24 trust
+      host all app,postgres 2001:db8::/64 trust
       """;
 
   private static final String DATABASE = "orders";
@@ -97,7 +98,7 @@ public final class LaunchedCluster implements ManagedCluster {
     MemberTls tls = MemberTls.of(first, key(hosts, first), () -> security, (_, _) -> {});
     Map<String, SSLSocketFactory> sockets = new TreeMap<>();
     for (NodeId node : nodes) {
-      sockets.put(hosts.address(node), tls.socketsTo(node));
+      sockets.put(urlHost(hosts, node), tls.socketsTo(node));
     }
     return new LaunchedCluster(
         hosts,
@@ -127,7 +128,8 @@ public final class LaunchedCluster implements ManagedCluster {
 
   /** Returns the server that holds the VIP. */
   public Server vip() {
-    return new Server(new NodeId("vip"), new Endpoint(Topology.VIP, layout.port()), Path.of(""));
+    String address = hosts.network().topology().subnet().vip();
+    return new Server(new NodeId("vip"), new Endpoint(address, layout.port()), Path.of(""));
   }
 
   /** Returns a data node's server. Its data directory can be reached until the machine is off. */
@@ -137,8 +139,12 @@ public final class LaunchedCluster implements ManagedCluster {
         node, new Endpoint(hosts.address(node), layout.port()), Path.of(root, layout.data()));
   }
 
+  private static String urlHost(Launcher hosts, NodeId node) {
+    return new Endpoint(hosts.address(node), Layout.INSTALLED.port()).urlHost();
+  }
+
   private URI api(NodeId node) {
-    return URI.create(url.formatted(hosts.address(node)));
+    return URI.create(url.formatted(urlHost(hosts, node)));
   }
 
   @Override

@@ -127,10 +127,10 @@ public final class Network {
   public void forgetVip(String host) {
     String namespace = topology.namespace(host);
     String addresses = Shell.run(Topology.words("ip -n %s -br addr".formatted(namespace)));
-    if (addresses.contains(Topology.vip())) {
+    String vip = topology.subnet().withPrefix(topology.subnet().vip());
+    if (addresses.contains(vip)) {
       Shell.run(
-          Topology.words(
-              "ip -n %s addr del %s dev %s".formatted(namespace, Topology.vip(), Topology.DEVICE)));
+          Topology.words("ip -n %s addr del %s dev %s".formatted(namespace, vip, Topology.DEVICE)));
     }
   }
 

@@ -39,8 +39,19 @@ public record Topology(String id, List<Host> hosts) {
 
   private static void add(List<Host> hosts, Host.Kind kind, int first, List<String> names) {
     for (String name : names) {
-      hosts.add(new Host(name, kind, first + names.indexOf(name)));
+      hosts.add(new Host(name, kind, first + names.indexOf(name), Subnet.IPV4));
     }
+  }
+
+  /** Returns the same hosts with the addresses of another subnet. */
+  public Topology in(Subnet subnet) {
+    return new Topology(
+        id,
+        hosts.stream().map(one -> new Host(one.name(), one.kind(), one.number(), subnet)).toList());
+  }
+
+  public Subnet subnet() {
+    return hosts.getFirst().subnet();
   }
 
   /** The VIP with its prefix length. */
@@ -90,8 +101,16 @@ public record Topology(String id, List<Host> hosts) {
               "ip -n %s link add %s type veth peer name %s address %s netns %s"
                   .formatted(bridge, host.port(), DEVICE, host.mac(), own)));
       commands.add(words("ip -n %s link set %s master br0 up".formatted(bridge, host.port())));
-      commands.add(
-          words("ip -n %s addr add %s/%d dev %s".formatted(own, host.address(), PREFIX, DEVICE)));
+      if (subnet() == Subnet.IPV6) {
+        // The address survives a link that goes down, as a network manager would restore it.
+        String settings = "net.ipv6.conf.%s.".formatted(DEVICE);
+        commands.add(
+            words(
+                "ip netns exec %s sysctl -q %skeep_addr_on_down=1 %saccept_dad=0"
+                    .formatted(own, settings, settings)));
+      }
+      String address = subnet().withPrefix(host.address());
+      commands.add(words("ip -n %s addr add %s dev %s".formatted(own, address, DEVICE)));
       commands.add(words("ip -n %s link set %s up".formatted(own, DEVICE)));
     }
     commands.add(believing(namespace(CLIENT_BY_VIP)));
@@ -102,10 +121,10 @@ public record Topology(String id, List<Host> hosts) {
    * Whom it takes for the VIP's holder it asks only after 50 s without an answer, not after 5: as
    * routers do, so that only gratuitous ARP tells it of a new one in time.
    */
-  private static List<String> believing(String namespace) {
+  private List<String> believing(String namespace) {
     return words(
-        "ip -n %s ntable change name arp_cache dev %s base_reachable 1000 delay_probe 50000"
-            .formatted(namespace, DEVICE));
+        "ip -n %s ntable change name %s_cache dev %s base_reachable 1000 delay_probe 50000"
+            .formatted(namespace, subnet() == Subnet.IPV6 ? "ndisc" : "arp", DEVICE));
   }
 
   public static List<String> words(String command) {

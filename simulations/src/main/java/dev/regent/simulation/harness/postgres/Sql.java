@@ -48,8 +48,7 @@ public final class Sql implements AutoCloseable {
     properties.setProperty("socketFactoryArg", Long.toString(patience.connect().toMillis()));
     properties.setProperty(
         "socketTimeout", Integer.toString(ShortTimeoutSocketFactory.SOCKET_TIMEOUT_SECONDS));
-    String url =
-        "jdbc:postgresql://%s:%d/%s".formatted(endpoint.host(), endpoint.port(), login.database());
+    String url = "jdbc:postgresql://%s/%s".formatted(endpoint, login.database());
     Connection connection = DriverManager.getConnection(url, properties);
     connection.setNetworkTimeout(Runnable::run, (int) patience.answer().toMillis());
     return new Sql(connection);

@@ -23,6 +23,7 @@ import dev.regent.agent.setup.Origin;
 import dev.regent.agent.setup.SetupFiles;
 import dev.regent.agent.setup.SetupRefused;
 import dev.regent.config.settings.NodeRole;
+import dev.regent.config.settings.check.IpAddresses;
 import dev.regent.config.settings.check.ValueFormats;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Invariants;
@@ -35,7 +36,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** {@code regent setup}: creates a secured cluster of three machines. */
@@ -45,7 +45,6 @@ public final class SetupCommand extends ParsedCommand {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final int POSTGRESQL = 5432;
   private static final String NONE = "none";
-  private static final Pattern VIP = Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}/\\d{1,2}");
 
   private static final Option JOIN =
       Option.value("--join", "HOST", "Join the machine on which regent setup is waiting.");
@@ -204,21 +203,26 @@ public final class SetupCommand extends ParsedCommand {
             VIP_OPTION,
             "Virtual IP address for the primary, such as 10.0.0.100/24, or none:",
             terminal);
-    if (!address.equals(NONE) && !(VIP.matcher(address).matches() && ValueFormats.isVip(address))) {
+    if (!address.equals(NONE) && !ValueFormats.isVip(address)) {
       throw new Prompt.Missing(
-          "%s must be an IPv4 address with a prefix length, such as 10.0.0.100/24, or none; got: %s"
+          "%s must be an IP address with a prefix length, such as 10.0.0.100/24, or none; got: %s"
               .formatted(VIP_OPTION.name(), address));
     }
     return Optional.of(address).filter(given -> !given.equals(NONE));
   }
 
   private InetAddress address(Arguments arguments, Terminal terminal)
-      throws IOException, Prompt.Missing {
+      throws IOException, Prompt.Missing, SetupRefused {
     List<InetAddress> own = MachineDefaults.addresses();
+    if (own.isEmpty() && !arguments.has(HOST.name())) {
+      throw new SetupRefused(
+          "this machine has only loopback and link-local addresses; give it an address that the"
+              + " other nodes can reach");
+    }
     if (own.size() == 1 && !arguments.has(HOST.name())) {
       return own.getFirst();
     }
-    String known = String.join(", ", own.stream().map(InetAddress::getHostAddress).toList());
+    String known = String.join(", ", own.stream().map(IpAddresses::text).toList());
     return ownAddress(
         answers.of(
             arguments,
@@ -227,8 +231,10 @@ public final class SetupCommand extends ParsedCommand {
             terminal));
   }
 
-  private static InetAddress ownAddress(String host) throws IOException, Prompt.Missing {
+  private static InetAddress ownAddress(String host)
+      throws IOException, Prompt.Missing, SetupRefused {
     InetAddress address = InetAddress.getByName(host);
+    MachineDefaults.requireUsable(address);
     if (!address.isLoopbackAddress() && NetworkInterface.getByInetAddress(address) == null) {
       throw new Prompt.Missing(host + " is not an address of this machine; ip address lists them");
     }
@@ -267,7 +273,7 @@ public final class SetupCommand extends ParsedCommand {
   }
 
   private static void show(InetAddress address, List<JoinToken> tokens, Terminal terminal) {
-    String command = "regent setup --join " + address.getHostAddress();
+    String command = "regent setup --join " + IpAddresses.text(address);
     terminal.out().println();
     for (JoinToken token : tokens) {
       boolean data = token.role() == NodeRole.DATA;

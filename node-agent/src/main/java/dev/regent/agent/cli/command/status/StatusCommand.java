@@ -55,7 +55,7 @@ public final class StatusCommand extends DatabaseCommand {
 
   /** Only an open cluster serves its status over plain HTTP. On loopback that needs no warning. */
   static boolean isOpen(URI node) {
-    return "http".equals(node.getScheme()) && !node.getHost().matches("127\\..*|localhost");
+    return "http".equals(node.getScheme()) && !node.getHost().matches("127\\..*|\\[::1]|localhost");
   }
 
   /** Asks reachable voters why their replica is down, which the other nodes cannot know. */

@@ -1,0 +1,52 @@
+package dev.regent.config.settings.check;
+
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.util.Optional;
+
+/** Writes each IP address in one way, so that addresses can be compared as text. */
+public final class IpAddresses {
+  private static final int GROUPS = 8;
+
+  private IpAddresses() {}
+
+  /** Returns the usual text of an address, without a zone. IPv6 is shortened as in RFC 5952. */
+  public static String text(InetAddress address) {
+    String full = address.getHostAddress().replaceFirst("%.*", "");
+    if (address instanceof Inet6Address) {
+      for (int zeros = GROUPS; zeros > 1; zeros--) {
+        String shortened = full.replaceFirst("(^|:)0(:0){%d}(:|$)".formatted(zeros - 1), "::");
+        if (!shortened.equals(full)) {
+          return shortened;
+        }
+      }
+    }
+    return full;
+  }
+
+  /** Returns the usual text of an IPv6 address, and any other host unchanged. */
+  public static String normalize(String host) {
+    return ipv6(host).map(IpAddresses::text).orElse(host);
+  }
+
+  /** Returns whether one host is an IPv4 address and the other an IPv6 address. */
+  public static boolean differInVersion(String one, String other) {
+    return (isIpv4(one) && ipv6(other).isPresent()) || (ipv6(one).isPresent() && isIpv4(other));
+  }
+
+  /** Parses an IPv6 address that has neither brackets nor a zone. */
+  public static Optional<InetAddress> ipv6(String host) {
+    if (!host.contains(":") || !host.matches("[0-9A-Fa-f:.]+")) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(InetAddress.ofLiteral(host)).filter(Inet6Address.class::isInstance);
+    } catch (IllegalArgumentException mistyped) {
+      return Optional.empty();
+    }
+  }
+
+  private static boolean isIpv4(String host) {
+    return host.matches("[0-9.]+");
+  }
+}
