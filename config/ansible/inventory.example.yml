@@ -1,0 +1,15 @@
+---
+# The first data node creates the cluster. To add a node later, list it here and run site.yml again.
+regent_cluster:
+  vars:
+    regent_package: /tmp/regent_0.3.0_amd64.deb
+    regent_database: orders
+    regent_vip: 10.0.0.100/24
+  children:
+    regent_data:
+      hosts:
+        a: {ansible_host: 10.0.0.1}
+        b: {ansible_host: 10.0.0.2}
+    regent_witness:
+      hosts:
+        w: {ansible_host: 10.0.0.3}

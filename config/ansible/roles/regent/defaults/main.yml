@@ -1,0 +1,17 @@
+---
+# The .deb or .rpm on the control machine, from ./regent package.
+regent_package: ""
+# The name of the database cluster.
+regent_database: ""
+# The virtual IP address with its prefix length, or none.
+regent_vip: none
+regent_node_name: "{{ inventory_hostname_short }}"
+# The address at which the other nodes reach this one. A machine with one address needs none.
+regent_address: ""
+# More options of regent setup for a data node, such as [--data-directory, /data/orders].
+regent_setup_options: []
+regent_postgresql_packages: "{{ ['postgresql'] if ansible_facts.os_family == 'Debian' else ['postgresql-server'] }}"
+# Whether update.yml reboots each machine.
+regent_reboot: true
+# How long to wait for one step, including the base backup of a new standby.
+regent_wait_seconds: 3600

@@ -1,0 +1,30 @@
+---
+- name: Install PostgreSQL on Debian and Ubuntu
+  ansible.builtin.apt:
+    name: "{{ regent_postgresql_packages }}"
+    cache_valid_time: 86400
+  register: regent_postgresql
+  changed_when: regent_postgresql.stdout is defined
+  when: regent_is_data_node and ansible_facts.os_family == 'Debian'
+
+- name: Install PostgreSQL on the Red Hat family
+  ansible.builtin.dnf:
+    name: "{{ regent_postgresql_packages }}"
+  when: regent_is_data_node and ansible_facts.os_family == 'RedHat'
+
+- name: Copy Regent's package
+  ansible.builtin.copy:
+    src: "{{ regent_package }}"
+    dest: /var/cache/regent-package{{ regent_package | splitext | last }}
+    mode: "0644"
+
+- name: Install Regent on Debian and Ubuntu
+  ansible.builtin.apt:
+    deb: /var/cache/regent-package.deb
+  when: ansible_facts.os_family == 'Debian'
+
+- name: Install Regent on the Red Hat family
+  ansible.builtin.dnf:
+    name: /var/cache/regent-package.rpm
+    disable_gpg_check: true
+  when: ansible_facts.os_family == 'RedHat'

@@ -1,0 +1,49 @@
+---
+- name: Check the inventory
+  ansible.builtin.assert:
+    that:
+      - regent_package | length > 0 and regent_database | length > 0
+      - groups.regent_data | default([]) | length >= 2
+      - groups.regent_witness | default([]) | length >= 1
+      - (groups.regent_data + groups.regent_witness) | sort == ansible_play_hosts_all | sort
+    fail_msg: >-
+      Set regent_package and regent_database. The group regent_data needs at least two machines and
+      regent_witness at least one other. Run the play on all of them, without --limit.
+    quiet: true
+
+- name: Install the packages
+  ansible.builtin.import_tasks: install.yml
+
+- name: Look for this node's configuration
+  ansible.builtin.stat:
+    path: /etc/regent/node.conf
+  register: regent_configuration
+
+- name: Look for the commands of an interrupted play
+  ansible.builtin.command: systemctl list-units --all --plain --no-legend regent-ansible-*
+  register: regent_units
+  changed_when: false
+
+- name: Remember the state of this machine
+  ansible.builtin.set_fact:
+    regent_is_configured: "{{ regent_configuration.stat.exists }}"
+    regent_is_founding: "{{ 'regent-ansible-found.' in regent_units.stdout }}"
+    regent_is_joining: "{{ 'regent-ansible-join.' in regent_units.stdout }}"
+
+- name: Create the cluster
+  ansible.builtin.include_tasks: create.yml
+  vars:
+    regent_machines: "{{ ansible_play_hosts_all | map('extract', hostvars) }}"
+  when: >-
+    not (regent_machines | selectattr('regent_is_configured') | list)
+    or (regent_machines | selectattr('regent_is_founding') | list | length > 0)
+
+- name: Add the machines that are not yet members
+  ansible.builtin.include_tasks: add_node.yml
+  loop: "{{ groups.regent_data + groups.regent_witness }}"
+  loop_control:
+    loop_var: regent_new
+  when: hostvars[regent_new].regent_is_joining or not hostvars[regent_new].regent_is_configured
+
+- name: Wait until the cluster is redundant
+  ansible.builtin.import_tasks: await_redundancy.yml

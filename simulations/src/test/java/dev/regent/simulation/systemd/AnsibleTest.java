@@ -1,0 +1,169 @@
+package dev.regent.simulation.systemd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.protocol.NodeId;
+import dev.regent.simulation.harness.hosts.LaunchedCluster;
+import dev.regent.simulation.harness.hosts.Launcher;
+import dev.regent.simulation.harness.hosts.SystemdHosts;
+import dev.regent.simulation.harness.hosts.Topology;
+import dev.regent.simulation.harness.os.Await;
+import dev.regent.simulation.harness.os.Shell;
+import dev.regent.simulation.suite.FaultRunner;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Runs the playbooks of {@code config/ansible} over SSH, from a machine of their own. */
+@Tag("ansible")
+class AnsibleTest extends PackagedCluster {
+  private static final NodeId CONTROL = new NodeId("control");
+  private static final List<NodeId> MEMBERS = List.of(A, B, W);
+  private static final String PLAY =
+      "env ANSIBLE_HOST_KEY_CHECKING=no ANSIBLE_PIPELINING=yes"
+          + " ansible-playbook -i inventory ansible/";
+
+  /** Installs version 1 of a package, and makes a repository with version 2 the only source. */
+  private static final String REPOSITORY =
+      """
+      set -e
+      mkdir -p /srv/apt/source/DEBIAN
+      cd /srv/apt
+      for version in 1 2; do
+        printf 'Package: patch-me\\nVersion: %s\\nArchitecture: all\\n' $version \\
+          >source/DEBIAN/control
+        dpkg-deb --build source $version.deb
+      done
+      dpkg --install 1.deb
+      { cat source/DEBIAN/control; echo Filename: ./2.deb; stat -c 'Size: %s' 2.deb
+        echo "SHA256: $(sha256sum <2.deb | cut -c1-64)"; } >Packages
+      echo 'deb [trusted=yes] file:/srv/apt ./' >/etc/apt/sources.list
+      """;
+
+  private FaultRunner load;
+
+  @Override
+  SystemdHosts bootHosts(Topology topology, Path directory) throws IOException {
+    return SystemdHosts.bootWithAdministrationTools(topology, directory, System.out::println);
+  }
+
+  @Override
+  protected void start(Path directory) throws IOException {
+    require("ansible-lint", "ansible-lint");
+    boot("ansible", List.of(A, B, C, CONTROL), directory);
+    String key =
+        hosts.run(CONTROL, "ssh-keygen -q -t ed25519 -N '' -f .ssh/id_ed25519; cat .ssh/*.pub");
+    for (NodeId node : machines()) {
+      hosts.run(node, "systemctl disable --now firewalld");
+      hosts.write(node, ".ssh/authorized_keys", key);
+      hosts.run(node, REPOSITORY);
+    }
+    hosts.copy(Packages.current(), CONTROL, "regent.deb");
+    Path target = hosts.file(CONTROL, "/root");
+    Shell.run(List.of("cp", "-r", ROOT.resolve("config/ansible").toString(), target.toString()));
+  }
+
+  @Test
+  @Order(1)
+  void ansibleLintFindsNothing() {
+    String directory = "--chdir=" + ROOT.resolve("config/ansible");
+    List<String> command =
+        List.of(
+            "env", directory, "ansible-lint", "--offline", "--strict", "site.yml", "update.yml");
+    Shell.Result result = Shell.attempt("ansible-lint", command, "", Launcher.COMMAND_LIMIT);
+
+    assertThat(result.code()).as(result.output()).isZero();
+  }
+
+  @Test
+  @Order(2)
+  void tooFewMachinesAreRefusedBeforeAnythingChanges() {
+    list("a");
+
+    assertRefused(hosts.attempt(CONTROL, PLAY + "site.yml"), "needs at least two machines");
+    assertThat(hosts.attempt(A, "regent version").code()).isNotZero();
+  }
+
+  @Test
+  @Order(3)
+  void anInterruptedPlayIsContinuedByTheNextOne() {
+    list("a\nb");
+    var play = inBackground(CONTROL, PLAY + "site.yml", "");
+    awaitPrinted(CONTROL, play, "Wait for the service found");
+    hosts.run(CONTROL, "pkill -KILL ansible-playboo");
+    assertThat(play).failsWithin(Launcher.COMMAND_LIMIT);
+
+    String output = hosts.run(CONTROL, PLAY + "site.yml -v");
+
+    assertThat(hosts.run(W, "regent status")).contains("a is the primary, redundant");
+    assertThat(output).doesNotContainPattern("(data|witness)-[\\w-]{20,}");
+    MEMBERS.forEach(node -> hosts.run(node, "test ! -e /run/regent-ansible"));
+  }
+
+  @Test
+  @Order(4)
+  void aSecondRunChangesNothing() {
+    assertThat(hosts.run(CONTROL, PLAY + "site.yml"))
+        .contains("changed=0")
+        .doesNotContainPattern("changed=[1-9]");
+  }
+
+  @Test
+  @Order(5)
+  void theUpdateRebootsEachMachineAndLosesNoRow() throws IOException {
+    admitClients();
+    load =
+        closeLater(
+            new FaultRunner(LaunchedCluster.open(hosts, LaunchedCluster.Layout.INSTALLED, 7480)));
+    var play = inBackground(CONTROL, PLAY + "update.yml", "");
+
+    for (NodeId node : List.of(W, B, A)) {
+      Await.until(
+          Launcher.COMMAND_LIMIT,
+          node + " is off",
+          () -> play.isDone() || hosts.init(node).isEmpty());
+      assertThat(play.isDone() ? play.join() : "").isEmpty();
+      hosts.powerOn(node);
+    }
+    play.join();
+
+    MEMBERS.forEach(node -> assertThat(hosts.run(node, "dpkg-query -W patch-me")).contains("\t2"));
+    assertThat(hosts.run(W, "regent status")).contains("b is the primary, redundant");
+    load.awaitWrites();
+    load.assertNoRowIsLost();
+  }
+
+  @Test
+  @Order(6)
+  void aNewMachineInTheInventoryBecomesAStandby() {
+    list("a\nb\nc");
+    hosts.run(CONTROL, PLAY + "site.yml");
+
+    hosts.awaitOutput(B, psql("SELECT application_name FROM pg_stat_replication"), "^c$");
+    String shared = hosts.run(C, "cat " + CLUSTER_FILE);
+    MEMBERS.forEach(node -> assertThat(hosts.run(node, "cat " + CLUSTER_FILE)).isEqualTo(shared));
+    load.assertNoRowIsLost();
+  }
+
+  private void list(String dataNodes) {
+    hosts.write(
+        CONTROL,
+        "inventory",
+        """
+        [regent_data]
+        %s
+        [regent_witness]
+        w
+        [all:vars]
+        ansible_user=root
+        ansible_python_interpreter=/usr/bin/python3
+        regent_package=/root/regent.deb
+        regent_database=orders
+        regent_vip=%s
+        """
+            .formatted(dataNodes, Topology.vip()));
+  }
+}
