@@ -78,6 +78,7 @@ public final class EngineNode implements AutoCloseable {
       throws IOException {
     this.kind = kind;
     TestFiles.makeDirectory(place);
+    Optional<Container> container = kind.container(place);
     settings =
         new PostgresSettings(
             new DatabaseName("orders"),
@@ -88,7 +89,7 @@ public final class EngineNode implements AutoCloseable {
             place.resolve("data"),
             place.resolve("run"),
             place.resolve("server.log"),
-            "postgres",
+            container.isPresent() ? Files.getAttribute(place, "unix:uid").toString() : "postgres",
             new RolePasswords("one", "two", "three"),
             ProtectionMode.AVAILABILITY,
             Duration.ofSeconds(10),
@@ -96,7 +97,7 @@ public final class EngineNode implements AutoCloseable {
             Optional.empty(),
             Map.of("shared_buffers", "16MB", "listen_addresses", "127.0.0.1"),
             Optional.empty(),
-            kind.container(place),
+            container,
             Optional.empty());
     guarding =
         new GuardSettings(

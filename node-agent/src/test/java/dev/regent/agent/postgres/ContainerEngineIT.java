@@ -24,6 +24,10 @@ class ContainerEngineIT extends PostgresEngineTest {
   private static final String IMAGE = "regent-contract-" + ProcessHandle.current().pid();
   private static final AtomicInteger COUNT = new AtomicInteger();
 
+  /** Podman's default limits are too high for a machine whose root cannot raise its own. */
+  private static final List<String> OPTIONS =
+      List.of("--pull=never", "--ulimit=nofile=8192:8192", "--ulimit=nproc=8192:8192");
+
   @BeforeAll
   static void makeImage(@TempDir Path tree) throws IOException {
     Commands.run(
@@ -52,7 +56,7 @@ class ContainerEngineIT extends PostgresEngineTest {
             Files.getAttribute(place, "unix:uid").toString(),
             programs(place),
             List.of(place));
-    container.call(container.making(IMAGE, List.of("--pull=never")), Duration.ofMinutes(5));
+    container.call(container.making(IMAGE, OPTIONS), Duration.ofMinutes(5));
     return Optional.of(container);
   }
 }

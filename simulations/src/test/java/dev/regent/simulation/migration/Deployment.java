@@ -177,7 +177,8 @@ abstract class Deployment extends OrderedSteps {
   }
 
   final void resume() {
-    hosts.await(A, "regent resume");
+    // An attempt that timed out may have taken effect.
+    hosts.awaitOutput(A, "regent resume && echo resumed", "^resumed$|it is not paused");
     awaitRedundant();
   }
 

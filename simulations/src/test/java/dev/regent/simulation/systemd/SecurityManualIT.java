@@ -2,7 +2,10 @@ package dev.regent.simulation.systemd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
+import dev.regent.simulation.harness.os.ProbeClock;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
@@ -28,6 +31,9 @@ class SecurityManualIT extends NodeKeyProcedures {
       "--connect-to ::192.0.2.12: https://db.example.org:7481/liveness";
   private static final String SLEEPER =
       "SELECT pid FROM pg_stat_activity WHERE wait_event = 'PgSleep'";
+
+  /** The daemon reads the certificate file every 10 seconds. */
+  private static final Duration RELOAD_LIMIT = Duration.ofSeconds(13);
 
   private String session;
 
@@ -139,7 +145,11 @@ class SecurityManualIT extends NodeKeyProcedures {
         B,
         NEW_CERTIFICATE + "-days 100 -newkey rsa:2048 -nodes -keyout company.key -out company.crt");
     hosts.run(B, "cat company.crt company.key >" + COMPANY_FILE);
+    MonotonicTime written = ProbeClock.now();
     awaitStatus(200, "--cacert %s %s".formatted(hosts.file(B, "/root/company.crt"), BY_NAME));
+    if (BENCHMARK) {
+      assertThat(ProbeClock.now().since(written)).isLessThanOrEqualTo(RELOAD_LIMIT);
+    }
     assertThat(curl(verified(api(B)))).isEqualTo("401");
   }
 
