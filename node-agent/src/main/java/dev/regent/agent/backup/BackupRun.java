@@ -149,7 +149,7 @@ final class BackupRun {
   private String backUp(DatabaseState state) throws BackupFailed, JobFailed, IOException {
     Optional<Tenure> primary = Optional.of(task.primary());
     checkpointAfterPromotion();
- archiveHistories(catalogs.read(task.tool(), primary));
+    archiveHistories(catalogs.read(task.tool(), primary));
     ClusterRecord.of(server.settings().database(), state, SharedSettings.written(server.layout()))
         .write(server.files(), server.layout().data());
     Duration retention = state.backups().orElseThrow().plan().schedule().retention();
@@ -168,7 +168,8 @@ final class BackupRun {
   private void checkpointAfterPromotion() throws JobFailed {
     try (SqlSession session = server.sessions().fresh()) {
       if (session.isTrue(
-          "SELECT timeline_id < ? FROM pg_control_checkpoint()", task.primary().timeline().number())) {
+          "SELECT timeline_id < ? FROM pg_control_checkpoint()",
+          task.primary().timeline().number())) {
         session.runWithin(CHECKPOINT_LIMIT, "CHECKPOINT");
       }
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,7 +23,7 @@ class AccountThreadsTest {
     assumeThat(Account.isRoot()).as("only root acts for another user").isTrue();
     Process probe =
         new ProcessBuilder(
-                ProcessHandle.current().info().command().orElseThrow(),
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "--enable-native-access=ALL-UNNAMED",
                 "-Djdk.virtualThreadScheduler.parallelism=" + 2 * CALLERS,
                 "-cp",
