@@ -218,6 +218,8 @@ final class Leader {
     }
     turn.become(leading.beating(turn.now()));
     var roll = Optional.of(VoterHealthReport.of(turn.state(), turn.now()));
+    // After stepping down, this node reports from it until the next leader's first heartbeat.
+    turn.keep(turn.upkeep().told(roll.get()));
     var format = Optional.of(Format.NEWEST);
     for (NodeId node : turn.setup().audience()) {
       turn.send(

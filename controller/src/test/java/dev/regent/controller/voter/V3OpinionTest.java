@@ -65,6 +65,19 @@ class V3OpinionTest {
   }
 
   @Test
+  @DisplayName("V3: a leader that steps down still knows which voter has no opinion")
+  void aFormerLeaderRemembersWhoHasJustStarted() {
+    Cell cell = Cell.formed();
+    cell.restart(Given.B);
+    cell.run(Given.TIMEOUT);
+    cell.isolate(Given.W);
+    cell.tell(Given.A, Given.W, new Message.AcceptRefused(Given.REVISION, new Term(40)));
+    assertThat(cell.leaders()).isEmpty();
+    assertThat(VoterHealthReport.of(cell.of(Given.W), cell.now))
+        .anyMatch(health -> health.voter().equals(Given.B) && health.unable().isPresent());
+  }
+
+  @Test
   @DisplayName("V3: a learner that is admitted waits for the formation's maximum TTL")
   void aLearnerWaitsForTheFormationsTtl() {
     Duration longer = TTL.multipliedBy(3);
