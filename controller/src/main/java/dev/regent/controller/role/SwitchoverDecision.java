@@ -5,15 +5,29 @@ import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.RevokeReason;
 import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.report.ProblemCode;
 import dev.regent.protocol.state.Phase;
 import dev.regent.protocol.text.DurationFormat;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Leads from {@code SwitchoverStarted} to the revocation of the old primary or to an abort (R3).
  */
 final class SwitchoverDecision {
+  /** The primary reports these before it has turned any client away. */
+  private static final Set<String> DECLINED =
+      Stream.of(
+              ProblemCode.TARGET_UNFIT,
+              ProblemCode.ARCHIVER_BEHIND,
+              ProblemCode.TARGET_LAGS,
+              ProblemCode.TARGET_SILENT)
+          .map(ProblemCode::text)
+          .collect(Collectors.toUnmodifiableSet());
+
   private SwitchoverDecision() {}
 
   static RoleDecision decide(RoleView view, Phase.SwitchingOver switching) {
@@ -30,9 +44,23 @@ final class SwitchoverDecision {
               switching.token(), RevokeReason.SWITCHOVER, Optional.of(switching.target()), false));
     }
     Optional<String> failure = failure(view, switching, primary);
+    Optional<Boolean> stillServing =
+        primary.filter(report -> hasDeclined(view, report)).map(_ -> true);
     return failure.isPresent()
-        ? new RoleDecision.Propose(new LedgerEvent.SwitchoverAborted(failure.get()))
+        ? new RoleDecision.Propose(new LedgerEvent.SwitchoverAborted(failure.get(), stillServing))
         : new RoleDecision.Hold(Reason.SWITCHING_OVER);
+  }
+
+  /** A primary that is shutting down is going to stop in any case, so it does not keep its role. */
+  private static boolean hasDeclined(RoleView view, NodeReport primary) {
+    return primary.isWritable()
+        && primary.open()
+        && !primary.announcesStop()
+        && problem(view, primary).filter(known -> DECLINED.contains(known.code())).isPresent();
+  }
+
+  private static Optional<NodeReport.Problem> problem(RoleView view, NodeReport primary) {
+    return primary.problem().filter(known -> known.revision().equals(view.revision()));
   }
 
   /** Returns whether the target itself reports that it has flushed the shutdown checkpoint. */
@@ -69,8 +97,7 @@ final class SwitchoverDecision {
       RoleView view, Phase.SwitchingOver switching, Optional<NodeReport> primary) {
     Optional<String> problem =
         primary
-            .flatMap(NodeReport::problem)
-            .filter(known -> known.revision().equals(view.revision()))
+            .flatMap(report -> problem(view, report))
             .map(known -> known.code() + ": " + known.message());
     Duration bound = view.settings().timings().switchoverStopTimeout().multipliedBy(2);
     boolean overdue = outage(view, primary).compareTo(bound) > 0;

@@ -25,7 +25,7 @@ final class EventLog {
       case LedgerEvent.PrimaryFenced(var token, var by) -> " token=%s by=%s".formatted(token, by);
       case LedgerEvent.SwitchoverStarted started ->
           " target=%s by=%s".formatted(started.target(), started.by());
-      case LedgerEvent.SwitchoverAborted(var reason) -> ": " + reason;
+      case LedgerEvent.SwitchoverAborted(var reason, var _) -> ": " + reason;
       case LedgerEvent.SyncSetChanged(var sync, var reason) ->
           " standbys=%s required=%d reason=%s"
               .formatted(sync.members(), sync.confirmations(), MessageText.name(reason));

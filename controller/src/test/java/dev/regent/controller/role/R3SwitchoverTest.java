@@ -22,6 +22,8 @@ import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @DisplayName("R3: SwitchoverStarted authorises the stop; an abort is an event")
 class R3SwitchoverTest {
@@ -96,6 +98,32 @@ class R3SwitchoverTest {
     assertThat(switching().decide()).isEqualTo(hold(Reason.SWITCHING_OVER));
     assertThat(proposed(ViewBuilder.in(Given.switching()).decide()))
         .isEqualTo(new LedgerEvent.SwitchoverAborted("no report from b within 3.4 s"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"target-unfit", "archiver-behind", "target-lags", "target-silent"})
+  @DisplayName("R3: a primary that declines before it begins to stop keeps its token")
+  void aPrimaryThatDeclinesKeepsServing(String code) {
+    assertThat(phaseAfter(ReportBuilder.primary(Given.A).failingWith(code)))
+        .isEqualTo(Given.primary());
+  }
+
+  @Test
+  @DisplayName("R3: a primary that may have begun to stop is revoked")
+  void anyOtherFailureRevokes() {
+    assertThat(phaseAfter(ReportBuilder.primary(Given.A).failingWith("stop-bound")))
+        .isInstanceOf(Phase.Revoked.class);
+    assertThat(
+            phaseAfter(
+                ReportBuilder.primary(Given.A)
+                    .failingWith("target-lags")
+                    .status(PostgresStatus.STOPPED)))
+        .isInstanceOf(Phase.Revoked.class);
+  }
+
+  private static Phase phaseAfter(ReportBuilder primary) {
+    LedgerEvent abort = proposed(switching().report(primary).decide());
+    return StateChange.apply(Given.state(Given.switching()), Given.REVISION, abort).phase();
   }
 
   private static ViewBuilder switching() {

@@ -142,9 +142,20 @@ public sealed interface LedgerEvent {
   record SwitchoverStarted(NodeId target, boolean immediateOnBound, String by)
       implements LedgerEvent {}
 
-  /** The switchover is given up; the old primary needs a new grant (R3). */
-  record SwitchoverAborted(@Limit(bytes = Limit.MESSAGE_BYTES) String reason)
-      implements LedgerEvent {}
+  /**
+   * The switchover is given up (R3).
+   *
+   * @param stillServing whether the primary declined before it began to stop. It then keeps its
+   *     token, and otherwise it needs a new grant. Older releases read this from the entry's state.
+   */
+  record SwitchoverAborted(
+      @Limit(bytes = Limit.MESSAGE_BYTES) String reason, Optional<Boolean> stillServing)
+      implements LedgerEvent {
+    /** An abort after which the primary needs a new grant. */
+    public SwitchoverAborted(String reason) {
+      this(reason, Optional.empty());
+    }
+  }
 
   /** PostgreSQL is to tighten first; the ledger follows (S1). */
   record SyncPlanned(SyncRule rule, SyncSet target) implements LedgerEvent {}

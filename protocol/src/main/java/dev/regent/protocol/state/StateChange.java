@@ -33,7 +33,7 @@ public final class StateChange {
       case LedgerEvent.PrimaryRevoked revoked -> revoked(state, revoked);
       case LedgerEvent.PrimaryFenced fenced -> fenced(state, fenced);
       case LedgerEvent.SwitchoverStarted started -> switchover(state, started);
-      case LedgerEvent.SwitchoverAborted aborted -> aborted(state);
+      case LedgerEvent.SwitchoverAborted abort -> aborted(state, abort);
       case LedgerEvent.SyncPlanned planned -> planned(state, revision, planned);
       case LedgerEvent.SyncSetChanged changed -> changed(state, changed);
       case LedgerEvent.VoterReplaced replaced ->
@@ -198,9 +198,13 @@ public final class StateChange {
             started.immediateOnBound()));
   }
 
-  private static DatabaseState aborted(DatabaseState state) {
+  private static DatabaseState aborted(DatabaseState state, LedgerEvent.SwitchoverAborted abort) {
     Invariants.require(state.phase() instanceof Phase.SwitchingOver, "no switchover to abort");
     Phase.SwitchingOver switching = (Phase.SwitchingOver) state.phase();
+    if (abort.stillServing().orElse(false)) {
+      return state.with(
+          new Phase.Primary(switching.token(), switching.holder(), switching.timeline()));
+    }
     return state.with(
         new Phase.Revoked(
             switching.token(),

@@ -38,6 +38,9 @@ enum CompletionCondition {
 
     /** Finished, but not as wished. */
     record Missed(String text) implements Progress {}
+
+    /** A switchover was aborted, for a reason that only the history knows. */
+    record Aborted(String text) implements Progress {}
   }
 
   /**
@@ -113,10 +116,11 @@ enum CompletionCondition {
     if (!serves(now)) {
       return new Progress.Going();
     }
+    String text =
+        now.text("token").equals(before.text("token")) ? "still the primary" : "the primary again";
     return now.text("primary").equals(before.text("primary"))
-        ? new Progress.Missed(
-            "the switchover was aborted and %s is the primary again; see regent history"
-                .formatted(now.shown("primary")))
+        ? new Progress.Aborted(
+            "the switchover was aborted and %s is %s".formatted(now.shown("primary"), text))
         : primary(target, now);
   }
 

@@ -64,7 +64,8 @@ public final class CompletionWaiter {
               .filter(status -> ApiRevision.of(status).isAtLeast(accepted));
       now.ifPresent(this::tell);
       now.ifPresent(this::tellCopies);
-      Optional<Integer> code = now.map(judgement).flatMap(progress -> end(progress, reached));
+      Optional<Integer> code =
+          now.map(judgement).flatMap(progress -> end(accepted, progress, reached));
       if (code.isPresent()) {
         return code.get();
       }
@@ -86,13 +87,24 @@ public final class CompletionWaiter {
   }
 
   private Optional<Integer> end(
-      CompletionCondition.Progress progress, ToIntFunction<String> reached) {
+      ApiRevision accepted, CompletionCondition.Progress progress, ToIntFunction<String> reached) {
     return switch (progress) {
       case CompletionCondition.Progress.Going going -> Optional.empty();
       case CompletionCondition.Progress.Reached(var text) -> Optional.of(reached.applyAsInt(text));
       case CompletionCondition.Progress.Missed(var text) ->
           Optional.of(outcome.end(OutcomeReporter.End.FAILED, text));
+      case CompletionCondition.Progress.Aborted(var text) ->
+          Optional.of(outcome.end(OutcomeReporter.End.FAILED, text + "; " + abortReason(accepted)));
     };
+  }
+
+  private String abortReason(ApiRevision accepted) {
+    return outcome.request().nodes().read(path + "/operations/" + accepted).stream()
+        .flatMap(read -> read.json().objects("entries").stream())
+        .filter(entry -> entry.shown("event").equals("switchover-aborted"))
+        .map(entry -> entry.shown("why"))
+        .findFirst()
+        .orElse("see regent history");
   }
 
   /** A line for each phase, and one more for what keeps it, if that lasts. */

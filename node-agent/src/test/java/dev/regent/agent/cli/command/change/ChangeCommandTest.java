@@ -166,6 +166,20 @@ class ChangeCommandTest {
   }
 
   @Test
+  void aSwitchoverThatThePrimaryDeclinesSaysWhy() {
+    node.withOrders(BEFORE, SWITCHING, Bodies.serving("a", "3.19", "2.9"))
+        .onCommand("switchover", 202, Bodies.accepted("3.18"))
+        .only(
+            "GET /api/v1/databases/orders/operations/3.18",
+            "{\"entries\":[{\"event\":\"switchover-aborted\",\"why\":\"b lags\"}]}");
+
+    Cli.Run run = Cli.run("switchover", "--url", node.url());
+
+    assertThat(run.code()).isEqualTo(ExitCodes.FAILED);
+    assertThat(run.err()).contains("the switchover was aborted and a is still the primary; b lags");
+  }
+
+  @Test
   void aFailoverMayEndOnTheSameNode() {
     node.withOrders(BEFORE, REVOKED, ON_A_AGAIN)
         .onCommand("failover", 202, Bodies.accepted("3.18"));
