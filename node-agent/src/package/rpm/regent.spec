@@ -19,7 +19,7 @@ AutoReqProv: no
 Requires: glibc >= @GLIBC@
 Requires: coreutils grep sed util-linux
 Recommends: pgbackrest
-Suggests: logrotate
+Suggests: logrotate pgbouncer
 
 %description
 Regent keeps a PostgreSQL database writable when a machine is lost. The nodes
@@ -70,6 +70,9 @@ fi
 /usr/bin/regent
 /usr/lib/regent
 /usr/lib/systemd/system/regent.service
+/usr/lib/systemd/system/regent-pooler.service
+/usr/lib/systemd/system/regent-pooler@.service
+/usr/lib/sysusers.d/regent.conf
 /usr/share/regent
 /usr/share/bash-completion/completions/regent
 /usr/share/fish/vendor_completions.d/regent.fish

@@ -33,8 +33,16 @@ public final class Format {
   /** A profile that is stored in the ledger (V8). */
   public static final int PROFILES = BACKUPS;
 
+  /**
+   * Everything that was added after format 8. Each addition has a name of its own for this number.
+   */
+  public static final int NINTH = 9;
+
+  /** The managed pooler. */
+  public static final int POOLER = NINTH;
+
   /** The newest that this release reads. */
-  public static final int NEWEST = BACKUPS;
+  public static final int NEWEST = NINTH;
 
   private Format() {}
 }

@@ -85,6 +85,7 @@ final class RequiredRole {
           Command.OfBackups _,
           Command.SetMode _,
           Command.SetProfile _,
+          Command.SetPooler _,
           Command.AddNode _,
           Command.RemoveNode _,
           Command.SetVote _,

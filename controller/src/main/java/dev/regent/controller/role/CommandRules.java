@@ -62,6 +62,7 @@ public final class CommandRules {
       case Command.ConfirmVoterGone confirm -> confirmVoterGone(view, confirm);
       case Command.SetMode order -> ModeRules.decide(view, order);
       case Command.SetProfile order -> ProfileRules.decide(view, order);
+      case Command.SetPooler order -> PoolerRules.decide(view, order);
       case Command.OfMembers order -> MemberRules.decide(view, order);
       case Command.RunTask order -> TaskRules.decide(view, order);
       case Command.OfSettings order -> SettingsRules.decide(view, order);

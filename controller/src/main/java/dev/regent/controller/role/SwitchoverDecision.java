@@ -24,7 +24,8 @@ final class SwitchoverDecision {
               ProblemCode.TARGET_UNFIT,
               ProblemCode.ARCHIVER_BEHIND,
               ProblemCode.TARGET_LAGS,
-              ProblemCode.TARGET_SILENT)
+              ProblemCode.TARGET_SILENT,
+              ProblemCode.TRANSACTION_OPEN)
           .map(ProblemCode::text)
           .collect(Collectors.toUnmodifiableSet());
 

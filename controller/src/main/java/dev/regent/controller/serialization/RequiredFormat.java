@@ -77,6 +77,9 @@ final class RequiredFormat {
   }
 
   private static int of(Entry entry) {
+    if (entry.event() instanceof LedgerEvent.PoolerChanged) {
+      return Format.POOLER;
+    }
     return entry.event() instanceof LedgerEvent.ClusterRecovered
         ? Math.max(Format.BACKUPS, entry.state().format())
         : entry.state().format();

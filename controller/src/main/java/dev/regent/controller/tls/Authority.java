@@ -78,6 +78,18 @@ public record Authority(MemberKey key) {
     }
   }
 
+  /** Sees that {@code file} has a key and a client certificate for this role that never ends. */
+  public void issueToClient(Path file, String role) throws IOException {
+    List<String> names = List.of(role);
+    if (!Files.exists(file) || !isIssued(Files.readString(file), names)) {
+      try (Keytool keytool = Keytool.beside(file)) {
+        keytool.put(Map.of(ALIAS, key));
+        List<String> more = List.of("-signer", ALIAS, "-ext", "eku=clientAuth");
+        keytool.keep(file, head(names) + keytool.generate(role, more).text());
+      }
+    }
+  }
+
   /**
    * Replaces what {@link #issueForEver} wrote if its certificate starts before 1970.
    *

@@ -13,10 +13,7 @@ final class EventLog {
 
   private static String details(LedgerEvent event) {
     return switch (event) {
-      case LedgerEvent.PrimaryGranted granted ->
-          " node=%s timeline=%s reason=%s"
-              .formatted(
-                  granted.holder().node(), granted.timeline(), MessageText.name(granted.reason()));
+      case LedgerEvent.PrimaryGranted granted -> details(granted);
       case LedgerEvent.Promoted promoted ->
           " token=%s timeline=%s lsn=%s"
               .formatted(promoted.token(), promoted.timeline(), promoted.endOfRecovery());
@@ -46,9 +43,15 @@ final class EventLog {
           LedgerEvent.SiteChanged _,
           LedgerEvent.OfBackups _,
           LedgerEvent.ProfileChanged _,
+          LedgerEvent.PoolerChanged _,
           LedgerEvent.OfRestore _,
           LedgerEvent.HookRan _ ->
           "";
     };
+  }
+
+  private static String details(LedgerEvent.PrimaryGranted granted) {
+    return " node=%s timeline=%s reason=%s"
+        .formatted(granted.holder().node(), granted.timeline(), MessageText.name(granted.reason()));
   }
 }

@@ -123,6 +123,7 @@ final class Leader {
           LedgerEvent.SiteChanged _,
           LedgerEvent.OfBackups _,
           LedgerEvent.ProfileChanged _,
+          LedgerEvent.PoolerChanged _,
           LedgerEvent.OfRestore _,
           LedgerEvent.HookRan _ ->
           Optional.empty();

@@ -110,6 +110,7 @@ final class Samples {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -174,6 +175,7 @@ final class Samples {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     return voter(A, following(Optional.of(W), 100), then, observations);
   }
@@ -193,6 +195,7 @@ final class Samples {
             now.lastPromoted(),
             now.highestTimeline(),
             now.ttl(),
+            Optional.empty(),
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),

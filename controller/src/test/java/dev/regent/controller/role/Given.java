@@ -139,6 +139,7 @@ public final class Given {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -155,6 +156,7 @@ public final class Given {
         base.lastPromoted(),
         base.highestTimeline(),
         ttl,
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),

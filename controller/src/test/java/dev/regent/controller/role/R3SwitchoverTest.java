@@ -101,7 +101,14 @@ class R3SwitchoverTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"target-unfit", "archiver-behind", "target-lags", "target-silent"})
+  @ValueSource(
+      strings = {
+        "target-unfit",
+        "archiver-behind",
+        "target-lags",
+        "target-silent",
+        "transaction-open"
+      })
   @DisplayName("R3: a primary that declines before it begins to stop keeps its token")
   void aPrimaryThatDeclinesKeepsServing(String code) {
     assertThat(phaseAfter(ReportBuilder.primary(Given.A).failingWith(code)))

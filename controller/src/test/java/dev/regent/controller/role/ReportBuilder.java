@@ -270,6 +270,7 @@ public final class ReportBuilder {
         taskDone,
         Optional.empty(),
         watchdogTtl,
+        Optional.empty(),
         Optional.empty());
   }
 

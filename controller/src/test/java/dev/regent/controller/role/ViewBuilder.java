@@ -318,6 +318,7 @@ final class ViewBuilder {
         site,
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

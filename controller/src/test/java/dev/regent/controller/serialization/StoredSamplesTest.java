@@ -12,6 +12,7 @@ import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Abridgement;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.journal.JournalEvent;
+import dev.regent.protocol.pooler.PoolerPlan;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.StateChange;
 import java.io.IOException;
@@ -82,6 +83,50 @@ class StoredSamplesTest {
     assertThat(migrated)
         .containsAll(
             IntStream.range(Format.FIRST, Format.BACKUPS)
+                .mapToObj("journal-event/%d"::formatted)
+                .toList());
+  }
+
+  /**
+   * The migration to format 9 is that its components read as absent. A node that stores such an
+   * entry again must leave it readable for the release that wrote it.
+   */
+  @Test
+  void aJournalOfEachOlderFormatOpensWithoutNeedingFormatNine() throws IOException {
+    List<String> older =
+        IntStream.range(Format.FIRST, Format.NINTH)
+            .mapToObj("journal-event/%d"::formatted)
+            .toList();
+    Set<String> opened = new HashSet<>();
+    for (Path sample : stored()) {
+      if (older.contains(manifest(sample))) {
+        Object value = WireFormat.decode(Files.readAllBytes(sample), manifest(sample));
+        assertThat(WireFormat.manifest(value)).as(sample.toString()).isIn(older);
+        opened.add(manifest(sample));
+      }
+    }
+    assertThat(opened).containsExactlyInAnyOrderElementsOf(older);
+  }
+
+  @Test
+  void aJournalOfEachOlderFormatCanEnableAndDisableThePooler() throws IOException {
+    var plan = new PoolerPlan(PoolerPlan.DEFAULT_PORT, Optional.empty());
+    Set<String> migrated = new HashSet<>();
+    for (Path sample : stored()) {
+      if (WireFormat.decode(Files.readAllBytes(sample), manifest(sample))
+              instanceof JournalEvent.EntryAccepted(Entry entry)
+          && entry.state().pooler().isEmpty()) {
+        var enable = new LedgerEvent.PoolerChanged(Optional.of(plan), "ann");
+        DatabaseState enabled = StateChange.apply(entry.state(), entry.revision(), enable);
+        assertThat(enabled.format()).isEqualTo(Format.POOLER);
+        var disable = new LedgerEvent.PoolerChanged(Optional.empty(), "ann");
+        assertThat(StateChange.apply(enabled, entry.revision(), disable)).isEqualTo(entry.state());
+        migrated.add(manifest(sample));
+      }
+    }
+    assertThat(migrated)
+        .containsAll(
+            IntStream.range(Format.FIRST, Format.POOLER)
                 .mapToObj("journal-event/%d"::formatted)
                 .toList());
   }

@@ -220,7 +220,12 @@ class V3OpinionTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
+    return replicaOf(successor, state);
+  }
+
+  private static Replica replicaOf(Voter successor, DatabaseState state) {
     return new Replica(
         Given.B,
         Optional.of(successor.incarnation()),

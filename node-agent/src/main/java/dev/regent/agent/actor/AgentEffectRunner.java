@@ -61,7 +61,8 @@ final class AgentEffectRunner {
       case AgentEffect.Send(var to, var message) -> send(to, message);
       case AgentEffect.Broadcast(var report) -> {
         ports.reports().accept(report);
-        Message message = new Message.Report(report.with(ports.silences().summary()));
+        Message message =
+            new Message.Report(report.with(ports.silences().summary(), ports.pooler().get()));
         Stream.concat(
                 state.setup().database().nodes().stream(), ports.voter().get().nodes().stream())
             .distinct()

@@ -11,6 +11,7 @@ import dev.regent.protocol.Milestone;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.message.Envelope;
+import dev.regent.protocol.pooler.PoolerReport;
 import dev.regent.protocol.report.NodeReport;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -32,6 +33,7 @@ import java.util.function.Supplier;
  * @param lost is called when the guard is gone or serves another daemon: the daemon ends itself
  * @param gate says why a promotion may not begin; may block
  * @param silences receives this node's silences as the primary
+ * @param pooler gives what reports say about the managed pooler; never blocks
  */
 public record AgentPorts(
     AgentSetup setup,
@@ -48,4 +50,5 @@ public record AgentPorts(
     Consumer<String> lost,
     Function<Job.Promote, Optional<JobResult>> gate,
     VoterMetrics measures,
-    SilenceLog silences) {}
+    SilenceLog silences,
+    Supplier<Optional<PoolerReport>> pooler) {}

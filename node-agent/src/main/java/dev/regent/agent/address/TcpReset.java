@@ -7,6 +7,7 @@ import java.nio.ByteOrder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Ends every TCP connection of one address of this machine, by SOCK_DESTROY of sock_diag(7): the
@@ -16,7 +17,7 @@ import java.util.List;
  * (CONFIG_INET_DIAG_DESTROY) or does not permit it; connections that are left when the limit is
  * reached stay.
  */
-final class TcpReset {
+public final class TcpReset {
   private static final int BY_FAMILY = 20;
   private static final int DESTROY = 21;
   private static final byte AF_INET = 2;
@@ -53,13 +54,26 @@ final class TcpReset {
     }
   }
 
+  /** Ends the connections from these ports of a local address to one remote port. */
+  public static void some(InetAddress address, Set<Integer> localPorts, int remotePort)
+      throws IOException {
+    try (Netlink kernel = Netlink.to(Netlink.SOCK_DIAG)) {
+      for (Connection connection : connections(kernel, address.getAddress())) {
+        if (localPorts.contains((int) connection.id().getChar(0))
+            && connection.id().getChar(Character.BYTES) == remotePort) {
+          end(kernel, connection);
+        }
+      }
+    }
+  }
+
   /**
    * Goes through all of it for an address that has no connections: its classes are loaded then,
    * which takes longer than the rest and cannot be done once an upgrade replaced their files.
    *
    * @throws IOException saying why this process or this kernel cannot reset connections
    */
-  static void rehearse() throws IOException {
+  public static void rehearse() throws IOException {
     try (Netlink kernel = Netlink.to(Netlink.SOCK_DIAG)) {
       connections(kernel, new byte[Integer.BYTES]);
       end(kernel, new Connection(AF_INET, ByteBuffer.allocate(ID_BYTES)));

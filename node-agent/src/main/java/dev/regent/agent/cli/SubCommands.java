@@ -1,11 +1,13 @@
 package dev.regent.agent.cli;
 
+import dev.regent.agent.cli.command.CommandGroup;
 import dev.regent.agent.cli.command.Confirmation;
 import dev.regent.agent.cli.command.Prompt;
 import dev.regent.agent.cli.command.backup.BackupCommands;
 import dev.regent.agent.cli.command.change.ChangeCommand;
 import dev.regent.agent.cli.command.change.ChangeCommands;
 import dev.regent.agent.cli.command.change.ChangeDefinition;
+import dev.regent.agent.cli.command.change.PoolerCommand;
 import dev.regent.agent.cli.command.change.RestartCommand;
 import dev.regent.agent.cli.command.change.RestoreCommand;
 import dev.regent.agent.cli.command.change.StartCommand;
@@ -19,6 +21,7 @@ import dev.regent.agent.cli.command.node.NodeCommand;
 import dev.regent.agent.cli.command.node.UpgradeCommand;
 import dev.regent.agent.cli.command.node.VersionCommand;
 import dev.regent.agent.cli.command.settings.SettingsCommands;
+import dev.regent.agent.cli.command.setup.ApplicationMachines;
 import dev.regent.agent.cli.command.setup.InviteCommand;
 import dev.regent.agent.cli.command.setup.KeyCommand;
 import dev.regent.agent.cli.command.setup.RecoverCommand;
@@ -26,6 +29,7 @@ import dev.regent.agent.cli.command.setup.SecurityCommand;
 import dev.regent.agent.cli.command.setup.SetupCommand;
 import dev.regent.agent.cli.command.setup.TokenCommand;
 import dev.regent.agent.cli.command.status.ClustersCommand;
+import dev.regent.agent.cli.command.status.ConnectionStringCommand;
 import dev.regent.agent.cli.command.status.ExplainCommand;
 import dev.regent.agent.cli.command.status.HistoryCommand;
 import dev.regent.agent.cli.command.status.LeaseAdviceCommand;
@@ -80,6 +84,7 @@ public final class SubCommands {
             new TopologyCommand(),
             new HistoryCommand(),
             new ExplainCommand(),
+            new ConnectionStringCommand(),
             new ClustersCommand()),
         Section.of(
             "Switch over and maintain",
@@ -98,6 +103,7 @@ public final class SubCommands {
             change(ChangeCommands.SET_MODE),
             change(ChangeCommands.SET_PROFILE),
             LeaseAdviceCommand.group(),
+            pooler(),
             change(ChangeCommands.SET_NODE)));
   }
 
@@ -127,6 +133,17 @@ public final class SubCommands {
             new KeyCommand(),
             new TokenCommand()),
         Section.of("Migrate", new AdoptCommand(), new ImportCommand(), new ReleaseCommand()));
+  }
+
+  private static SubCommand pooler() {
+    return new CommandGroup(
+        "pooler",
+        "Run PgBouncer on data nodes and application machines",
+        List.of(
+            PoolerCommand.enable(),
+            PoolerCommand.disable(),
+            new ApplicationMachines.Remove(),
+            new ApplicationMachines.Run()));
   }
 
   private static SubCommand change(ChangeDefinition change) {

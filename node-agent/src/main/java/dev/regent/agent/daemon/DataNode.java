@@ -18,9 +18,11 @@ import dev.regent.agent.guard.GuardSettings;
 import dev.regent.agent.guard.client.GuardClient;
 import dev.regent.agent.guard.client.GuardLauncher;
 import dev.regent.agent.guard.client.GuardStopper;
+import dev.regent.agent.holder.AgentInput;
 import dev.regent.agent.holder.AgentSetup;
 import dev.regent.agent.hook.DatabaseHooks;
 import dev.regent.agent.opengauss.GaussEngine;
+import dev.regent.agent.pooler.PoolerService;
 import dev.regent.agent.postgres.PostgresEngine;
 import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.agent.postgres.settings.SignedSettings;
@@ -81,6 +83,7 @@ final class DataNode implements AutoCloseable {
   private final CountDownLatch leased = new CountDownLatch(1);
   private final CompletableFuture<ServerStopper> stopper = new CompletableFuture<>();
   private final List<Thread> housekeeping = new ArrayList<>();
+  private volatile Optional<PoolerService> pooler = Optional.empty();
 
   private DataNode(LocalServer server, DirectoryLock lock, GuardClient guard, ManagedEngine engine)
       throws IOException {
@@ -136,51 +139,57 @@ final class DataNode implements AutoCloseable {
   /** Starts the agent; from here on the node takes part. */
   ActorSystem<AgentCommand> start(
       ClusterSystem cell, ClusterSettings settings, AgentWiring wiring) {
-    Consumer<NodeReport> hook = wiring.hooks().onRoleChange(engine.warnings());
-    AgentPorts ports =
-        new AgentPorts(
-            new AgentSetup(
-                wiring.self(),
-                database,
-                settings.lease(),
-                settings.election(),
-                watchdogTtl(settings)),
-            engine,
-            guard,
-            new InstructionFile(
-                Path.of(wiring.stateDirectory(), database.name().name()),
-                database.name(),
-                wiring.self()),
-            Workers.virtualThreads(),
-            wiring.clock()::now,
-            InstantSource.system(),
-            envelope -> cell.router().send(envelope),
-            () -> LocalVoter.of(cell.view(database.name()).state()),
-            report -> {
-              latest.set(new Observations.Heard<>(report, wiring.clock().now()));
-              report.lease().ifPresent(_ -> leased.countDown());
-              hook.accept(report);
-              postgres()
-                  .ifPresent(it -> it.pgbouncers().report(report, database.vip().isPresent()));
-            },
-            (milestone, token) -> cell.milestones(database.name()).add(milestone, token.revision()),
-            wiring.lost(),
-            wiring.hooks().gate(),
-            cell.view(database.name()).measures(),
-            recordSilences(wiring));
-    startServices(cell, wiring);
+    BackupLink link =
+        new BackupLink(cell, database.name(), () -> report().map(Observations.Heard::what));
+    var poolerLink =
+        new PoolerService.Link(cell.view(database.name()), link::committed, wiring.clock()::now);
+    pooler = postgres().map(it -> new PoolerService(it, poolerLink));
+    AgentPorts ports = ports(cell, settings, wiring);
+    startServices(cell, wiring, link);
     guard.onLost(() -> wiring.lost().accept("the guard is gone or serves a newer daemon"));
-    return startActor(cell, ports);
+    ActorSystem<AgentCommand> agent = startActor(cell, ports);
+    var reportWanted = new AgentCommand.Input(new AgentInput.ReportWanted());
+    pooler.ifPresent(service -> service.start(() -> agent.tell(reportWanted)));
+    return agent;
   }
 
-  private void startServices(ClusterSystem cell, AgentWiring wiring) {
+  private AgentPorts ports(ClusterSystem cell, ClusterSettings settings, AgentWiring wiring) {
+    Consumer<NodeReport> hook = wiring.hooks().onRoleChange(engine.warnings());
+    return new AgentPorts(
+        new AgentSetup(
+            wiring.self(), database, settings.lease(), settings.election(), watchdogTtl(settings)),
+        engine,
+        guard,
+        new InstructionFile(
+            Path.of(wiring.stateDirectory(), database.name().name()),
+            database.name(),
+            wiring.self()),
+        Workers.virtualThreads(),
+        wiring.clock()::now,
+        InstantSource.system(),
+        envelope -> cell.router().send(envelope),
+        () -> LocalVoter.of(cell.view(database.name()).state()),
+        report -> {
+          latest.set(new Observations.Heard<>(report, wiring.clock().now()));
+          report.lease().ifPresent(_ -> leased.countDown());
+          hook.accept(report);
+          pooler.ifPresent(service -> service.observe(report));
+          postgres().ifPresent(it -> it.pgbouncers().report(report, database.vip().isPresent()));
+        },
+        (milestone, token) -> cell.milestones(database.name()).add(milestone, token.revision()),
+        wiring.lost(),
+        wiring.hooks().gate(),
+        cell.view(database.name()).measures(),
+        recordSilences(wiring),
+        () -> pooler.flatMap(PoolerService::report));
+  }
+
+  private void startServices(ClusterSystem cell, AgentWiring wiring, BackupLink link) {
     database.vip().ifPresent(vip -> watch(vip, wiring.clock()));
     database.vip().ifPresent(vip -> serveReaders(vip, cell, wiring));
     postgres()
         .flatMap(it -> database.site().map(new SiteWatch(database, cell, it, wiring)::start))
         .ifPresent(housekeeping::addAll);
-    BackupLink link =
-        new BackupLink(cell, database.name(), () -> report().map(Observations.Heard::what));
     backups.ifPresent(service -> service.start(link));
     postgres()
         .flatMap(it -> backups.map(service -> new RestoreService(it.server(), cell, service::tool)))
@@ -319,8 +328,9 @@ final class DataNode implements AutoCloseable {
     return stopper.join();
   }
 
-  /** Removes the VIP and ends the guard, after PostgreSQL has stopped. */
+  /** Stops the pooler, removes the VIP and ends the guard, after PostgreSQL has stopped. */
   void stopGuard() {
+    pooler.ifPresent(PoolerService::stop);
     try {
       // Under a dead token, the guard refuses to add the VIP again.
       report().flatMap(last -> last.what().lease()).ifPresent(guard::markDead);
@@ -343,6 +353,7 @@ final class DataNode implements AutoCloseable {
   public void close() throws IOException {
     housekeeping.forEach(Thread::interrupt);
     backups.ifPresent(BackupService::close);
+    pooler.ifPresent(PoolerService::close);
     engine.close();
     guard.close();
     lock.close();

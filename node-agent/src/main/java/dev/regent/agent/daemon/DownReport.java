@@ -116,6 +116,7 @@ final class DownReport implements GuardLauncher.Replacement {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 }

@@ -94,6 +94,7 @@ public final class Agent {
     switch (input) {
       case AgentInput.Received received -> received(turn, received.from(), received.message());
       case AgentInput.Wake wake -> {}
+      case AgentInput.ReportWanted wanted -> turn.reportSoon();
       case AgentInput.Observed observed -> Outcomes.observed(turn, observed);
       case AgentInput.JobEnded ended -> Outcomes.ended(turn, ended);
       case AgentInput.Armed armed -> LeaseHolder.armed(turn, armed);

@@ -15,6 +15,9 @@ public sealed interface AgentInput {
   /** The time returned by {@link Agent#nextWake} has been reached. */
   record Wake() implements AgentInput {}
 
+  /** Something that the daemon adds to reports has changed, so a report is due. */
+  record ReportWanted() implements AgentInput {}
+
   /** The result of a probe of PostgreSQL that started at {@code begun}. */
   record Observed(Observation observation, MonotonicTime begun) implements AgentInput {}
 

@@ -65,6 +65,7 @@ final class Reporter {
         state.taskDone(),
         observation.copying(),
         state.setup().watchdogTtl(),
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -303,7 +303,7 @@ public final class PostgresEngine implements ManagedEngine {
 
   private void restart() throws JobFailed, IOException {
     hasSuccessor = false;
-    pgbouncers.pauseIfPrimary();
+    pgbouncers.pauseForRestart();
     if (!FastShutdown.stop(server, STOP_LIMIT)) {
       throw JobFailed.retry(
           ProblemCode.STILL_STOPPING,

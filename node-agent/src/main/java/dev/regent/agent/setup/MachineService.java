@@ -17,6 +17,16 @@ public record MachineService(Path root) {
     return run(List.of("systemctl", "enable", "--now", "regent"));
   }
 
+  /** Starts the pooler of an application machine with its present key, now and at each boot. */
+  public void startPooler() throws IOException {
+    run(List.of("systemctl", "enable", "regent-pooler"));
+    run(List.of("systemctl", "restart", "regent-pooler"));
+  }
+
+  public boolean hasSystemd() {
+    return Files.isDirectory(root.resolve("run/systemd/system"));
+  }
+
   /** Restarts the daemon, and not its PostgreSQL; gives whether there is a systemd to do that. */
   public boolean restart() throws IOException {
     return run(List.of("systemctl", "restart", "regent"));
@@ -28,7 +38,7 @@ public record MachineService(Path root) {
   }
 
   private boolean run(List<String> command) throws IOException {
-    if (!Files.isDirectory(root.resolve("run/systemd/system"))) {
+    if (!hasSystemd()) {
       return false;
     }
     Commands.run(command);

@@ -62,7 +62,8 @@ final class Ports {
         why -> {},
         _ -> Optional.empty(),
         new VoterMetrics(),
-        new SilenceLog(InstantSource.fixed(Instant.EPOCH)));
+        new SilenceLog(InstantSource.fixed(Instant.EPOCH)),
+        Optional::empty);
   }
 
   static AgentState state() {

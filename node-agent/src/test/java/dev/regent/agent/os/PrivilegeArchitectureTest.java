@@ -33,6 +33,7 @@ class PrivilegeArchitectureTest {
   private static final Set<String> MAY_TOUCH_FILES =
       Set.of(
           // Regent's own state and run directories:
+          "MachineKey",
           "Adopter",
           "CertificateWatch",
           "NodeDirectories",
@@ -72,6 +73,7 @@ class PrivilegeArchitectureTest {
           "RedHatCluster",
           "Unit",
           // They check that a path exists, and open nothing:
+          "PgBouncerProgram",
           "Container",
           "DebianCluster",
           "InstalledServers",
@@ -117,6 +119,8 @@ class PrivilegeArchitectureTest {
             "GaussAdoption",
             "ToolRunner",
             "HookProgram",
+            "PgBouncerProgram",
+            "PgBouncerSupervisor",
             "PgCtl",
             "PlainSql",
             "PostgresPrograms",

@@ -144,6 +144,29 @@ public final class TestNode implements AutoCloseable {
     engine = PostgresEngine.open(latest, guard, System::nanoTime);
   }
 
+  /** Returns the settings of a daemon whose file names these PgBouncer instances. */
+  public PostgresSettings with(PgBouncerAccess pgbouncers) {
+    return new PostgresSettings(
+        settings.database(),
+        settings.node(),
+        settings.endpoint(),
+        settings.peers(),
+        settings.binDirectory(),
+        settings.dataDirectory(),
+        settings.runDirectory(),
+        settings.logFile(),
+        settings.osUser(),
+        settings.secrets(),
+        settings.mode(),
+        settings.leaseTtl(),
+        pgbouncers,
+        settings.copyProgram(),
+        settings.extraSettings(),
+        settings.security(),
+        settings.container(),
+        settings.defaultSharedBuffers());
+  }
+
   /** As a daemon that restarts. */
   public void restartEngine() throws IOException {
     engine.close();

@@ -17,6 +17,7 @@ import dev.regent.protocol.backup.BackupPlan;
 import dev.regent.protocol.backup.BackupResult;
 import dev.regent.protocol.backup.BackupSummary;
 import dev.regent.protocol.backup.BackupType;
+import dev.regent.protocol.pooler.PoolerPlan;
 import dev.regent.protocol.restore.RestoreProgress;
 import dev.regent.protocol.restore.RestoreTarget;
 import dev.regent.protocol.restore.RestoreTests;
@@ -40,6 +41,7 @@ import java.util.SortedMap;
   @JsonSubTypes.Type(value = Command.ConfirmVoterGone.class, name = "confirm-voter-gone"),
   @JsonSubTypes.Type(value = Command.SetMode.class, name = "set-mode"),
   @JsonSubTypes.Type(value = Command.SetProfile.class, name = "set-profile"),
+  @JsonSubTypes.Type(value = Command.SetPooler.class, name = "set-pooler"),
   @JsonSubTypes.Type(value = Command.AddNode.class, name = "add-node"),
   @JsonSubTypes.Type(value = Command.RemoveNode.class, name = "remove-node"),
   @JsonSubTypes.Type(value = Command.SetVote.class, name = "set-vote"),
@@ -85,6 +87,7 @@ public sealed interface Command {
       case Try tried -> Math.max(Format.SETTINGS, tried.command().format());
       case AddNode _, RemoveNode _, SetVote _ -> Format.MEMBERS;
       case SetProfile _ -> Format.PROFILES;
+      case SetPooler _ -> Format.POOLER;
       case SetMode _ -> Format.MODE_ORDERS;
       case Switchover _, Failover _, Pause _, Resume _ -> Format.FIRST;
       case ConfirmFenced _, ConfirmVoterGone _, RecordFence _ -> Format.FIRST;
@@ -116,6 +119,9 @@ public sealed interface Command {
 
   /** Other timings for the running database (V8). */
   record SetProfile(ProfileName profile, String by) implements Command {}
+
+  /** Enables the managed pooler, or disables it if there is no plan. */
+  record SetPooler(Optional<PoolerPlan> plan, String by) implements Command {}
 
   /** Changes who belongs to the database, or who votes. */
   sealed interface OfMembers extends Command {

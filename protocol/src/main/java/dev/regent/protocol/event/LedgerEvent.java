@@ -26,6 +26,7 @@ import dev.regent.protocol.backup.BackupResult;
 import dev.regent.protocol.backup.BackupSummary;
 import dev.regent.protocol.backup.BackupType;
 import dev.regent.protocol.command.Command;
+import dev.regent.protocol.pooler.PoolerPlan;
 import dev.regent.protocol.restore.RestorePoint;
 import dev.regent.protocol.restore.RestoreProgress;
 import dev.regent.protocol.restore.RestoreTarget;
@@ -60,6 +61,7 @@ import java.util.SortedMap;
   @JsonSubTypes.Type(value = LedgerEvent.ModeOrdered.class, name = "mode-ordered"),
   @JsonSubTypes.Type(value = LedgerEvent.ModeRelaxed.class, name = "mode-relaxed"),
   @JsonSubTypes.Type(value = LedgerEvent.ProfileChanged.class, name = "profile-changed"),
+  @JsonSubTypes.Type(value = LedgerEvent.PoolerChanged.class, name = "pooler-changed"),
   @JsonSubTypes.Type(value = LedgerEvent.MembersRecorded.class, name = "members-recorded"),
   @JsonSubTypes.Type(value = LedgerEvent.NodeAdded.class, name = "node-added"),
   @JsonSubTypes.Type(value = LedgerEvent.VoteOrdered.class, name = "vote-ordered"),
@@ -363,4 +365,7 @@ public sealed interface LedgerEvent {
 
   /** An operator set the profile, whose lease lasts {@code ttl} (V8). */
   record ProfileChanged(ProfileName profile, Duration ttl, String by) implements LedgerEvent {}
+
+  /** An operator enabled the managed pooler, or disabled it if there is no plan. */
+  record PoolerChanged(Optional<PoolerPlan> plan, String by) implements LedgerEvent {}
 }

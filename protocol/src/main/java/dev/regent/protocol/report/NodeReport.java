@@ -8,6 +8,7 @@ import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.Term;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.Token;
+import dev.regent.protocol.pooler.PoolerReport;
 import dev.regent.protocol.text.Limit;
 import dev.regent.protocol.text.MessageText;
 import java.time.Duration;
@@ -39,6 +40,7 @@ import java.util.Optional;
  * @param copying how a copy of the database gets on that is being made here
  * @param watchdogTtl the lease for which the node's kernel watchdog is set up, if it has one (H4)
  * @param silences the node's recent silences as the primary; empty from an older release
+ * @param pooler empty unless the managed pooler is enabled
  */
 public record NodeReport(
     Session session,
@@ -64,7 +66,8 @@ public record NodeReport(
     Optional<Revision> taskDone,
     Optional<Copying> copying,
     Optional<Duration> watchdogTtl,
-    Optional<SilenceSummary> silences) {
+    Optional<SilenceSummary> silences,
+    Optional<PoolerReport> pooler) {
 
   /** The receiver is cut for good under {@code revision}; {@code request} is the one answered. */
   public record Cut(Revision revision, long request) {}
@@ -170,8 +173,8 @@ public record NodeReport(
             .map(known -> Duration.ofMillis(left * 1000 / known.bytesPerSecond()));
   }
 
-  /** The same report with the silences that the daemon has recorded. */
-  public NodeReport with(SilenceSummary summary) {
+  /** The same report with what the daemon knows and the agent does not. */
+  public NodeReport with(SilenceSummary summary, Optional<PoolerReport> poolerNow) {
     return new NodeReport(
         session,
         sequence,
@@ -196,7 +199,8 @@ public record NodeReport(
         taskDone,
         copying,
         watchdogTtl,
-        Optional.of(summary));
+        Optional.of(summary),
+        poolerNow);
   }
 
   /** Whether the node has announced that it is shutting down. */

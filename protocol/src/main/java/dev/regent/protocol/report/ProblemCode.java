@@ -74,6 +74,7 @@ public enum ProblemCode {
   TARGET_SILENT("target-silent"),
   TARGET_UNFIT("target-unfit"),
   TIMELINE_TAKEN("timeline-taken"),
+  TRANSACTION_OPEN("transaction-open"),
   TRIAL_FAILED("trial-failed"),
   TRIAL_TIMEOUT("trial-timeout"),
   UNFORESEEN("unforeseen"),

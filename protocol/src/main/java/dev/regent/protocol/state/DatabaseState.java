@@ -12,6 +12,7 @@ import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.pooler.PoolerPlan;
 import dev.regent.protocol.restore.Restore;
 import dev.regent.protocol.restore.Restores;
 import dev.regent.protocol.site.SiteState;
@@ -46,6 +47,7 @@ import java.util.function.Consumer;
  * @param backups absent until backups are set up
  * @param profile absent until an operator sets one, while the timings of the files hold (V8)
  * @param restores absent until a restore is ordered
+ * @param pooler absent unless the managed pooler is enabled
  */
 public record DatabaseState(
     FormationId formation,
@@ -65,7 +67,8 @@ public record DatabaseState(
     Optional<SiteState> site,
     Optional<Backups> backups,
     Optional<ProfileOrder> profile,
-    Optional<Restores> restores) {
+    Optional<Restores> restores,
+    Optional<PoolerPlan> pooler) {
 
   /** The rule that the primary's PostgreSQL is to run at this revision. */
   public SyncRule syncRule() {
@@ -168,6 +171,9 @@ public record DatabaseState(
 
   /** The format that whoever is to read this state must know (M17). */
   public int format() {
+    if (pooler.isPresent()) {
+      return Format.POOLER;
+    }
     if (profile.isPresent()) {
       return Format.PROFILES;
     }
@@ -270,6 +276,10 @@ public record DatabaseState(
     return changed(draft -> draft.restores = Optional.of(next));
   }
 
+  DatabaseState withPooler(Optional<PoolerPlan> next) {
+    return changed(draft -> draft.pooler = next);
+  }
+
   DatabaseState neverPromoted() {
     return changed(draft -> draft.lastPromoted = Optional.empty());
   }
@@ -304,6 +314,7 @@ public record DatabaseState(
     private Optional<ProfileOrder> profile;
     private Optional<Backups> backups;
     private Optional<Restores> restores;
+    private Optional<PoolerPlan> pooler;
 
     Draft(DatabaseState state) {
       formation = state.formation;
@@ -324,6 +335,7 @@ public record DatabaseState(
       profile = state.profile;
       backups = state.backups;
       restores = state.restores;
+      pooler = state.pooler;
     }
 
     DatabaseState state() {
@@ -345,7 +357,8 @@ public record DatabaseState(
           site,
           backups,
           profile,
-          restores);
+          restores,
+          pooler);
     }
   }
 }

@@ -50,7 +50,8 @@ final class AgentShell implements AgentHost {
             why -> lost(why, around),
             _ -> Optional.empty(),
             new VoterMetrics(),
-            new SilenceLog(InstantSource.fixed(Instant.EPOCH)));
+            new SilenceLog(InstantSource.fixed(Instant.EPOCH)),
+            Optional::empty);
     this.agent = VirtualSystem.start("agent-" + self, AgentActor.create(ports), process);
   }
 

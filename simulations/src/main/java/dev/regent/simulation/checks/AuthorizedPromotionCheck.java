@@ -90,6 +90,7 @@ public final class AuthorizedPromotionCheck implements WorldProbe {
                       LedgerEvent.SiteChanged _,
                       LedgerEvent.OfBackups _,
                       LedgerEvent.ProfileChanged _,
+                      LedgerEvent.PoolerChanged _,
                       LedgerEvent.OfRestore _,
                       LedgerEvent.HookRan _ ->
                       false;

@@ -66,6 +66,9 @@ public final class DemoCommand implements SubCommand {
   }
 
   private static int demo(DemoOptions options, Terminal terminal) throws IOException {
+    if (options.mode() == DemoOptions.Mode.POOLER) {
+      PoolerDemo.requirePgBouncer();
+    }
     Screen screen = new Screen(terminal);
     Path base = terminal.directory().toAbsolutePath().normalize();
     Path wanted = base.resolve(options.directory().map(Path::of).orElse(DIRECTORY));
@@ -85,7 +88,9 @@ public final class DemoCommand implements SubCommand {
     ShutdownHook ending = ShutdownHook.watch(() -> end(cell, urls));
     try {
       cell.start(options.keep());
-      ClusterFiles.writeUrls(urls, cell.plan());
+      if (!cell.plan().secured()) {
+        ClusterFiles.writeUrls(urls, cell.plan());
+      }
       return show(options, cell, screen);
     } finally {
       ending.close();
@@ -106,6 +111,7 @@ public final class DemoCommand implements SubCommand {
       throws IOException {
     return switch (options.mode()) {
       case SHOW -> new InteractiveDemo(cell, screen).run();
+      case POOLER -> new PoolerDemo(cell, screen).run();
       case DRILL -> new DrillRun(options, cell, screen).run();
       case MEASURE -> new Measurement(cell, screen).run();
     };

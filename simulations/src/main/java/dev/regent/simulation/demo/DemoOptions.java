@@ -61,6 +61,7 @@ public record DemoOptions(
                       Option.flag(
                           "--measure",
                           "Measure memory, idle CPU, start-up and PostgreSQL's own promotion."),
+                      Option.flag("--pooler", "Secure the cluster, and run the managed pooler."),
                       Option.value(
                           "--profile", "NAME", "Use default (a lease of 4 s) or fast (1.8 s)."),
                       Option.value(
@@ -81,7 +82,8 @@ public record DemoOptions(
   enum Mode {
     SHOW,
     DRILL,
-    MEASURE
+    MEASURE,
+    POOLER
   }
 
   static DemoOptions parse(List<String> arguments) throws CommandWords.Wrong {
@@ -97,6 +99,9 @@ public record DemoOptions(
             (int) words.between("--runs", 1, 1, 9999),
             oneOf(words, "--load", Loads.names()).orElse(Load.none().name()),
             words.text("--vip"));
+    if (words.has("--pooler") && options.mode != Mode.POOLER) {
+      throw new CommandWords.Wrong("--pooler cannot be used with --drill or --measure");
+    }
     if (options.needsDrill() && options.mode != Mode.DRILL) {
       throw new CommandWords.Wrong("--json, --only, --runs and --load need --drill");
     }
@@ -112,7 +117,7 @@ public record DemoOptions(
     int drill = arguments.lastIndexOf("--drill");
     int measure = arguments.lastIndexOf("--measure");
     if (drill == measure) {
-      return Mode.SHOW;
+      return arguments.contains("--pooler") ? Mode.POOLER : Mode.SHOW;
     }
     return drill > measure ? Mode.DRILL : Mode.MEASURE;
   }

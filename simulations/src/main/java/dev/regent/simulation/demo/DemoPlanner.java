@@ -49,7 +49,7 @@ final class DemoPlanner {
         settings(),
         Optional.empty(),
         List.of(),
-        false,
+        options.mode() == DemoOptions.Mode.POOLER,
         List.of());
   }
 

@@ -1,6 +1,7 @@
 package dev.regent.simulation.demo;
 
 import dev.regent.agent.cli.ExitCodes;
+import dev.regent.agent.pooler.PgBouncerProgram;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.simulation.harness.cluster.ClusterPlan;
 import dev.regent.simulation.harness.cluster.LocalCluster;
@@ -36,6 +37,9 @@ final class InteractiveDemo {
                     .map(Object::toString)
                     .orElse("no node")));
     screen.print(guide());
+    if (PgBouncerProgram.problem().isEmpty()) {
+      screen.print("To see switchovers that clients do not notice, run ./regent demo --pooler.\n");
+    }
     ShutdownHook.awaitSignal();
     return ExitCodes.OK;
   }
@@ -81,7 +85,7 @@ final class InteractiveDemo {
     return pid.map(String::valueOf).orElse("PID");
   }
 
-  private static Path shortened(Path here, Path path) {
+  static Path shortened(Path here, Path path) {
     return path.startsWith(here) ? here.relativize(path) : path;
   }
 }

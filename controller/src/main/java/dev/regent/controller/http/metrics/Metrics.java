@@ -176,6 +176,7 @@ public final class Metrics {
     samples.forEach(sample -> statuses.put(sample.labels(), sample.status()));
     MembershipMetrics.write(metrics.text, statuses);
     LeaseMetrics.write(metrics.text, statuses);
+    PoolerMetrics.write(metrics.text, statuses);
     ChangeMetrics.write(
         metrics.text, samples.stream().map(sample -> changes(sample, memory, measures)).toList());
     Map<String, VoterMetrics> measured = new TreeMap<>();

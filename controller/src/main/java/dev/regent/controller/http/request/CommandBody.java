@@ -3,6 +3,7 @@ package dev.regent.controller.http.request;
 import dev.regent.protocol.NodeTags;
 import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.command.Command;
+import dev.regent.protocol.pooler.PoolerPlan;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -31,6 +32,8 @@ public final class CommandBody {
     CONFIRM_VOTER_GONE("confirm-voter-gone"),
     SET_MODE("set-mode"),
     SET_PROFILE("set-profile"),
+    ENABLE_POOLER("enable-pooler"),
+    DISABLE_POOLER("disable-pooler"),
     ADD_NODE("add-node"),
     REMOVE_NODE("remove-node"),
     GIVE_VOTE("give-vote"),
@@ -104,6 +107,8 @@ public final class CommandBody {
           ACCESS_RULES,
           SET_MODE,
           SET_PROFILE,
+          ENABLE_POOLER,
+          DISABLE_POOLER,
           ADD_NODE,
           REMOVE_NODE,
           GIVE_VOTE,
@@ -117,12 +122,7 @@ public final class CommandBody {
     return switch (verb) {
       case SET_NODE -> tags(fields);
       case RESTART -> restart(fields);
-      case REINIT ->
-          new Command.RunTask(
-              Optional.of(fields.node("node")),
-              NodeTask.Kind.COPY,
-              fields.optionalNode("from"),
-              fields.by());
+      case REINIT -> reinit(fields);
       case RELOAD ->
           new Command.RunTask(
               fields.optionalNode("node"), NodeTask.Kind.RELOAD, Optional.empty(), fields.by());
@@ -132,6 +132,8 @@ public final class CommandBody {
       case SET_MODE ->
           new Command.SetMode(fields.mode("mode"), fields.number("confirmations"), fields.by());
       case SET_PROFILE -> new Command.SetProfile(fields.profile("profile"), fields.by());
+      case ENABLE_POOLER -> enablePooler(fields);
+      case DISABLE_POOLER -> new Command.SetPooler(Optional.empty(), fields.by());
       case ADD_NODE -> new Command.AddNode(fields.node("node"), fields.flag("vote"), fields.by());
       case REMOVE_NODE -> new Command.RemoveNode(fields.node("node"), fields.by());
       case GIVE_VOTE -> new Command.SetVote(fields.node("node"), true, fields.by());
@@ -151,6 +153,20 @@ public final class CommandBody {
           CANCEL ->
           throw new IllegalArgumentException(verb + " changes no node");
     };
+  }
+
+  private static Command enablePooler(BodyFields fields) {
+    int port = fields.number("port").orElse(PoolerPlan.DEFAULT_PORT);
+    return new Command.SetPooler(
+        Optional.of(new PoolerPlan(port, fields.number("poolSize"))), fields.by());
+  }
+
+  private static Command reinit(BodyFields fields) {
+    return new Command.RunTask(
+        Optional.of(fields.node("node")),
+        NodeTask.Kind.COPY,
+        fields.optionalNode("from"),
+        fields.by());
   }
 
   private static Command restart(BodyFields fields) {

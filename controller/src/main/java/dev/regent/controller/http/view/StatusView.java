@@ -18,8 +18,8 @@ import java.util.Optional;
  * @param mayLackWrites standbys that a failover promotes only if somebody accepts the loss
  * @param upstream the other site's primary, while this site follows it
  * @param backups null until backups are set up
+ * @param pooler null unless the managed pooler is enabled
  * @param plannedChangesWaitFor why switchovers, restarts and voter changes are delayed (R8)
- * @param readersVip the address for readers; {@code readersAt}: the node that is to have it
  */
 public record StatusView(
     String name,
@@ -50,15 +50,15 @@ public record StatusView(
     List<VoterView> voters,
     List<String> problems,
     List<String> mayLackWrites,
-    Optional<String> readersVip,
-    Optional<String> readersAt,
+    @JsonUnwrapped Readers readers,
     List<ScheduledView> scheduled,
     Optional<String> upstream,
     Optional<BackupsView> backups,
     List<MemberView> membership,
     List<String> plannedChangesWaitFor,
     LeaseView lease,
-    @JsonUnwrapped RestoreView.Fields restores) {
+    @JsonUnwrapped RestoreView.Fields restores,
+    Optional<PoolerView> pooler) {
 
   /**
    * A voter's daemon as a member of Akka Cluster, as the answering node sees it.
@@ -67,6 +67,9 @@ public record StatusView(
    * @param downings how often it has been downed since the answering node started
    */
   public record MemberView(String node, String state, int downings, Optional<Long> downedAgoMs) {}
+
+  /** The address for readers, and the node that is to have it. */
+  public record Readers(Optional<String> readersVip, Optional<String> readersAt) {}
 
   /** A command that waits for its time; {@code node} is whom it names. */
   public record ScheduledView(

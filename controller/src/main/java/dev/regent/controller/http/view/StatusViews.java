@@ -80,15 +80,15 @@ public final class StatusViews {
         VoterViews.of(voter, now),
         problems(voter, nodes, now),
         names(PossibleDataLoss.survivors(voter, now)),
-        readersVip(voter),
-        readersVip(voter).flatMap(_ -> ReadersAddressOwner.of(quorum, nodes)),
+        readers(),
         voter.replica().accepted().map(ScheduleTexts::waiting).orElse(List.of()),
         upstream(state),
         backups(state, nodes),
         MembershipViews.members(voter, now),
         MembershipViews.obstacles(voter, now),
         LeaseView.of(voter),
-        RestoreView.of(voter));
+        RestoreView.of(voter),
+        PoolerView.of(voter, now));
   }
 
   private static Optional<BackupsView> backups(
@@ -107,6 +107,12 @@ public final class StatusViews {
         .flatMap(DatabaseState::site)
         .flatMap(SiteState::upstream)
         .map(primary -> primary.node().name());
+  }
+
+  private StatusView.Readers readers() {
+    Optional<String> address = readersVip(voter);
+    return new StatusView.Readers(
+        address, address.flatMap(_ -> ReadersAddressOwner.of(quorum, nodes)));
   }
 
   private static Optional<String> readersVip(VoterState voter) {

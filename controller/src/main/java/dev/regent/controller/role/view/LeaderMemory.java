@@ -72,6 +72,7 @@ public record LeaderMemory(
           case LedgerEvent.ModeOrdered ordered -> false;
           case LedgerEvent.ModeRelaxed relaxed -> false;
           case LedgerEvent.ProfileChanged changed -> false;
+          case LedgerEvent.PoolerChanged changed -> false;
           case LedgerEvent.OfMembers change -> false;
           case LedgerEvent.OfSettings change -> false;
           case LedgerEvent.SiteChanged changed -> !changed.site().isActive();

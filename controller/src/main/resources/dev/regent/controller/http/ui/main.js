@@ -7,6 +7,7 @@ import { Commands } from './command.js';
 import { el, named, show } from './dom.js';
 import { Live } from './live.js';
 import { picture } from './picture.js';
+import { poolerTable } from './pooler.js';
 import { changesList, entriesTable } from './record.js';
 import { readParameters, settingsTable } from './settings.js';
 import { sight, heardOf } from './sight.js';
@@ -43,6 +44,8 @@ function draw() {
   const later = status.scheduled ?? [];
   byId('later').hidden = later.length === 0;
   show(byId('later-list'), later.map(scheduled));
+  byId('pooler').hidden = !status.pooler;
+  if (status.pooler) show(byId('pooler-table'), poolerTable(status.pooler));
   byId('backups').hidden = !status.backups;
   if (status.backups) show(byId('backup-timeline'), backupTimeline(status.backups));
   if (byId('settings').open) show(byId('settings-table'), settingsTable(status, state.parameters));

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** A command with subcommands, such as {@code regent settings show}. */
-public record CommandGroup(String name, String summary, List<DatabaseCommand> parts)
+public record CommandGroup(String name, String summary, List<? extends ParsedCommand> parts)
     implements SubCommand {
   @Override
   public String usage() {
@@ -19,14 +19,14 @@ public record CommandGroup(String name, String summary, List<DatabaseCommand> pa
 
   @Override
   public List<Syntax> forms() {
-    return parts.stream().map(DatabaseCommand::syntax).toList();
+    return parts.stream().map(ParsedCommand::syntax).toList();
   }
 
   @Override
   public int run(List<String> arguments, Terminal terminal) {
     List<String> words = parts.stream().map(this::word).toList();
     String word = arguments.isEmpty() ? "" : arguments.getFirst();
-    Optional<DatabaseCommand> part =
+    Optional<? extends ParsedCommand> part =
         parts.stream().filter(one -> word(one).equals(word)).findFirst();
     if (part.isEmpty()) {
       String got =
@@ -37,7 +37,7 @@ public record CommandGroup(String name, String summary, List<DatabaseCommand> pa
     return part.get().run(arguments.subList(1, arguments.size()), terminal);
   }
 
-  private String word(DatabaseCommand part) {
+  private String word(ParsedCommand part) {
     return part.name().substring(name.length() + 1);
   }
 }

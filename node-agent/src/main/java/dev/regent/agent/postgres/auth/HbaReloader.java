@@ -96,9 +96,9 @@ public final class HbaReloader implements PeriodicChecks.Check {
   }
 
   /**
-   * What the server finds wrong in these rules, which are the end of its pg_hba.conf. A line that
-   * it takes though it can never match, as {@code hostssl} without TLS, has an error too, but also
-   * a type.
+   * What the server finds wrong in these rules, which are part of its pg_hba.conf. A line that it
+   * takes though it can never match, as {@code hostssl} without TLS, has an error too, but also a
+   * type.
    */
   static Optional<String> error(SqlSession session, HbaRules rules, String text) throws JobFailed {
     List<List<String>> wrong =
@@ -108,13 +108,14 @@ public final class HbaReloader implements PeriodicChecks.Check {
     if (wrong.isEmpty()) {
       return Optional.empty();
     }
-    int before = (int) text.lines().count() - rules.rules().size();
-    int index = Integer.parseInt(wrong.getFirst().get(0)) - 1 - before;
-    String error = wrong.getFirst().get(1);
-    if (index < 0 || index >= rules.rules().size()) {
-      return Optional.of("pg_hba.conf: " + error);
-    }
-    HbaRules.Rule rule = rules.rules().get(index);
-    return Optional.of("%s, line %d: %s".formatted(rule.file(), rule.line(), error));
+    String line =
+        text.lines().skip(Integer.parseInt(wrong.getFirst().get(0)) - 1L).findFirst().orElse("");
+    String place =
+        rules.rules().stream()
+            .filter(rule -> rule.text().equals(line))
+            .findFirst()
+            .map(rule -> "%s, line %d".formatted(rule.file(), rule.line()))
+            .orElse("pg_hba.conf");
+    return Optional.of(place + ": " + wrong.getFirst().get(1));
   }
 }

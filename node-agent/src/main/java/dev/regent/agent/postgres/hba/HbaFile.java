@@ -30,7 +30,13 @@ public final class HbaFile {
   }
 
   public synchronized boolean open(HbaRules users) throws IOException {
-    return files.replaceIfDifferent(layout.hba(), HbaText.open(addresses.all(), users));
+    return files.replaceIfDifferent(layout.hba(), openText(users));
+  }
+
+  private String openText(HbaRules users) {
+    return files.exists(layout.poolerMarker())
+        ? HbaText.openToPoolers(addresses.all(), users)
+        : HbaText.open(addresses.all(), users);
   }
 
   /** Admits clients by the best rules that there are. */
@@ -85,9 +91,7 @@ public final class HbaFile {
   public synchronized Offer offer(HbaRules users) throws IOException {
     String before = text();
     String text =
-        HbaText.isOpen(before)
-            ? HbaText.open(addresses.all(), users)
-            : HbaText.closedToCheck(addresses.all(), users);
+        HbaText.isOpen(before) ? openText(users) : HbaText.closedToCheck(addresses.all(), users);
     files.replaceIfDifferent(layout.hba(), text);
     return new Offer(text, before);
   }

@@ -30,6 +30,38 @@ public final class HbaText {
     return OPEN + own(peers) + users.text();
   }
 
+  /**
+   * The same with rules for the managed poolers, which have checked the client's own address and
+   * prove themselves with a certificate. Only final {@code reject} rules come after the rule for
+   * pooled clients, so a direct connection is admitted or refused exactly as without it.
+   */
+  static String openToPoolers(Set<String> peers, HbaRules users) {
+    StringBuilder lookups = new StringBuilder();
+    StringBuilder pooled = new StringBuilder();
+    Set<String> addresses = new TreeSet<>(peers);
+    addresses.add("127.0.0.1");
+    for (String address : addresses) {
+      lookups.append(
+          "hostssl postgres %s %s cert\n".formatted(RolePasswords.POOLER_ROLE, range(address)));
+      pooled.append(
+          "hostssl all all %s scram-sha-256 clientcert=verify-ca\n".formatted(range(address)));
+    }
+    lookups.append(
+        "hostssl postgres +%s all scram-sha-256\nhost all %s,+%1$s all reject\n"
+            .formatted(RolePasswords.POOLER_GROUP, RolePasswords.POOLER_ROLE));
+    List<HbaRules.Rule> rules = users.rules();
+    int end = rules.size();
+    while (end > 0 && HbaTokens.of(rules.get(end - 1).text()).getLast().raw().equals("reject")) {
+      end--;
+    }
+    return OPEN
+        + own(peers)
+        + lookups
+        + new HbaRules(rules.subList(0, end)).text()
+        + pooled
+        + new HbaRules(rules.subList(end, rules.size())).text();
+  }
+
   /** Admits whom {@link #closed} admits, and lets the server judge the users' rules. */
   static String closedToCheck(Set<String> peers, HbaRules users) {
     return CLOSED + own(peers) + NOBODY + users.text();
@@ -58,7 +90,7 @@ public final class HbaText {
     addresses.addAll(peers);
     List<String> lines = new ArrayList<>();
     for (String address : addresses) {
-      String range = address + (address.contains(":") ? "/128" : "/32");
+      String range = range(address);
       lines.add(line("all", RolePasswords.SUPERUSER_ROLE, range));
       lines.add(line("replication,postgres", RolePasswords.REPLICATION_ROLE, range));
       lines.add(line("all", RolePasswords.REWIND_ROLE, range));
@@ -73,6 +105,10 @@ public final class HbaText {
         .filter(line -> line.contains(" " + RolePasswords.REPLICATION_ROLE + " "))
         .map(line -> line + "\n")
         .collect(Collectors.joining());
+  }
+
+  private static String range(String address) {
+    return address + (address.contains(":") ? "/128" : "/32");
   }
 
   private static String line(String database, String role, String range) {

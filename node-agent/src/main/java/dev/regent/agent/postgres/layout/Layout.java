@@ -184,6 +184,11 @@ public record Layout(Path data, Path run, PostgresFiles files) {
     return run.resolve("repository");
   }
 
+  /** Exists while the server is to admit the managed poolers. */
+  public Path poolerMarker() {
+    return run.resolve("poolers");
+  }
+
   /** The helper process that runs, to be ended by the next daemon. */
   public Path helperPid() {
     return run.resolve("helper.pid");

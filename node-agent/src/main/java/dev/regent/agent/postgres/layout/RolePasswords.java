@@ -17,6 +17,12 @@ public record RolePasswords(String superuser, String replication, String rewind)
   /** EXECUTE on the four functions that pg_rewind calls, nothing else. */
   public static final String REWIND_ROLE = "regent_rewind";
 
+  /** The managed poolers look up password verifiers as this role. It has no password itself. */
+  public static final String POOLER_ROLE = "regent_pooler";
+
+  /** The roles of application machines are members of this one. */
+  public static final String POOLER_GROUP = "regent_poolers";
+
   public static final List<String> ROLES = List.of(SUPERUSER_ROLE, REPLICATION_ROLE, REWIND_ROLE);
 
   public RolePasswords {

@@ -61,6 +61,13 @@ public record ServerSecurity(
     }
   }
 
+  /** The key and certificate in PEM with which this node's pooler logs in to PostgreSQL. */
+  public String poolerCertificate() throws IOException {
+    Path kept = state.resolve("pooler.pem");
+    authority.issueToClient(kept, RolePasswords.POOLER_ROLE);
+    return Files.readString(kept);
+  }
+
   /** The server's key and certificate as they were last issued. */
   public Optional<String> lastCertificate() throws IOException {
     Path kept = state.resolve(CERTIFICATE);

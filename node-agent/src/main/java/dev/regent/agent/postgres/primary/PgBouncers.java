@@ -13,18 +13,22 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The PgBouncers before one server, whose clients wait while the primary changes in good order,
- * where they would get an error without it.
+ * Pauses the PgBouncer instances in front of one server during a switchover or a restart, so that
+ * their clients wait instead of getting errors.
  *
- * <p><b>Guarantees.</b> No failover waits for one. Whoever becomes the primary, or is it when its
- * daemon starts, lets the clients go on; so none waits for a node that died.
+ * <p><b>Guarantees.</b> No failover waits for PgBouncer. A node resumes the users' instances when
+ * it becomes the primary, or is the primary when its daemon starts.
  *
- * <p><b>Failure modes.</b> One that does not answer or does not obey is a warning, and its clients
- * see what they would without this. Transactions that last longer than {@link #PAUSE_LIMIT} fail.
+ * <p><b>Failure modes.</b> An instance that does not answer or obey causes a warning. On the users'
+ * instances, transactions that last longer than {@link #PAUSE_LIMIT} fail.
  */
 public final class PgBouncers {
   /** The one that PgBouncer has to list in {@code admin_users}. */
@@ -33,6 +37,15 @@ public final class PgBouncers {
   /** How long new statements wait for transactions that were there before. */
   static final Duration PAUSE_LIMIT = Duration.ofSeconds(2);
 
+  /** A pause ends after this time if the server that asked for it is still open to clients. */
+  public static final Duration DEADLINE = Duration.ofSeconds(10);
+
+  /** How long a pause waits for PgBouncer's logins to the server. */
+  public static final Duration LOGIN_LIMIT = Duration.ofMillis(500);
+
+  private static final Logger LOG = LoggerFactory.getLogger(PgBouncers.class);
+  private static final Pattern POOL_SIZE = Pattern.compile("(?m)^default_pool_size\\|(\\d+)\\|");
+  private static final Pattern LOGIN = Pattern.compile("^S\\|[^|]*\\|[^|]*\\|([a-z]+\\|)?new\\|");
   private static final Duration RESUME_LIMIT = Duration.ofSeconds(5);
   private static final Duration RETRY = Duration.ofSeconds(5);
 
@@ -44,6 +57,8 @@ public final class PgBouncers {
   /** Whoever pauses or resumes next ends what the former one still tries. */
   private final AtomicInteger turn = new AtomicInteger();
 
+  private volatile ManagedPoolers managed = ManagedPoolers.NONE;
+  private OptionalLong pausedAt = OptionalLong.empty();
   private boolean open;
   private boolean resumed;
 
@@ -57,50 +72,113 @@ public final class PgBouncers {
     }
   }
 
-  /** Returns when no client is in a transaction and none begins one, or at the limit. */
-  void pause() {
+  /** Includes the poolers that Regent runs itself in every later pause. */
+  public void include(ManagedPoolers poolers) {
+    managed = poolers;
+  }
+
+  /**
+   * Returns when no client is in a transaction and none can begin one, or at the limit.
+   *
+   * @return a transaction that is still open on a managed pooler
+   */
+  Optional<String> pause() {
     turn.incrementAndGet();
+    synchronized (this) {
+      pausedAt = OptionalLong.of(server.waits().now());
+    }
     List<Thread> asked =
-        all.stream()
-            .map(one -> Thread.startVirtualThread(() -> obeys(one, "PAUSE%s;\n", PAUSE_LIMIT)))
-            .toList();
+        all.stream().map(one -> Thread.startVirtualThread(() -> pause(one))).toList();
     try {
+      Optional<String> blocker = managed.drain(PAUSE_LIMIT);
       for (Thread thread : asked) {
         thread.join();
       }
+      return blocker;
+    } catch (InterruptedException cancelled) {
+      Thread.currentThread().interrupt();
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * PgBouncer counts a server login that PAUSE interrupts as failed, and after RESUME it then
+   * disconnects clients until a login has succeeded. So its pools are first kept from growing.
+   */
+  private void pause(PgBouncer one) {
+    Optional<String> size = poolSize(one);
+    if (size.isEmpty()) {
+      return;
+    }
+    long start = server.waits().now();
+    boolean isLoggingIn = true;
+    while (isLoggingIn && !server.waits().passed(start, LOGIN_LIMIT)) {
+      isLoggingIn =
+          tell(one, "SET default_pool_size = 1;\nSHOW SERVERS;\n", PAUSE_LIMIT).stream()
+              .flatMap(String::lines)
+              .anyMatch(LOGIN.asPredicate());
+    }
+    String restore = "SET default_pool_size = %s;\n".formatted(size.get());
+    if (tell(one, "PAUSE%s;\n%s".formatted(database(one), restore), PAUSE_LIMIT).isEmpty()) {
+      var _ = ask(one, restore, PAUSE_LIMIT);
+    }
+  }
+
+  private Optional<String> poolSize(PgBouncer one) {
+    return tell(one, "SHOW CONFIG;\n", PAUSE_LIMIT).flatMap(PgBouncers::poolSize);
+  }
+
+  private static Optional<String> poolSize(String configuration) {
+    return POOL_SIZE.matcher(configuration).results().findFirst().map(match -> match.group(1));
+  }
+
+  /** Pauses before a restart. For a standby, only the managed poolers can have clients here. */
+  public void pauseForRestart() {
+    boolean primary;
+    synchronized (this) {
+      primary = open;
+    }
+    try {
+      Optional<String> blocker = primary ? pause() : managed.drain(PAUSE_LIMIT);
+      blocker.ifPresent(what -> LOG.warn("The restart ends {}", what));
     } catch (InterruptedException cancelled) {
       Thread.currentThread().interrupt();
     }
   }
 
-  /** Pauses before a restart, unless this is a standby by its last report. */
-  public void pauseIfPrimary() {
-    boolean primary;
-    synchronized (this) {
-      primary = open;
-    }
-    if (primary) {
-      pause();
-    }
+  /** Ends a pause because this server is not going to stop after all. */
+  void cancelPause() {
+    managed.release();
+    resume();
   }
 
   /**
    * Lets the clients go on, with new sessions: after a failover the old ones are dead. Returns at
    * once, and goes on until each has obeyed or this node is the primary no more.
    */
-  void resume() {
+  private synchronized void resume() {
+    pausedAt = OptionalLong.empty();
     int mine = turn.incrementAndGet();
     all.forEach(one -> Thread.startVirtualThread(() -> resume(one, mine)));
   }
 
   private void resume(PgBouncer one, int mine) {
     try {
-      while (turn.get() == mine && !obeys(one, "RECONNECT%1$s;\nRESUME%1$s;\n", RESUME_LIMIT)) {
+      while (turn.get() == mine && !resumes(one)) {
         Thread.sleep(RETRY);
       }
     } catch (InterruptedException closed) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /** A pool size of 1 is left by a daemon that died during a pause. RELOAD restores the file's. */
+  private boolean resumes(PgBouncer one) {
+    String orders = "RECONNECT%1$s;\nRESUME%1$s;\nSHOW CONFIG;\n".formatted(database(one));
+    Optional<String> answer = tell(one, orders, RESUME_LIMIT);
+    return answer.flatMap(PgBouncers::poolSize).equals(Optional.of("1"))
+        ? tell(one, "RELOAD;\n", RESUME_LIMIT).isPresent()
+        : answer.isPresent();
   }
 
   /**
@@ -113,6 +191,11 @@ public final class PgBouncers {
     if (resumed && !open) {
       resumed = false;
       turn.incrementAndGet();
+    }
+    if (!open) {
+      pausedAt = OptionalLong.empty();
+    } else if (pausedAt.isPresent() && server.waits().passed(pausedAt.getAsLong(), DEADLINE)) {
+      resume();
     }
     if (!byVip) {
       atVip();
@@ -127,30 +210,38 @@ public final class PgBouncers {
     }
   }
 
-  private boolean obeys(PgBouncer one, String orders, Duration limit) {
-    Optional<String> problem = tell(one, orders.formatted(database(one)), limit);
+  /** Returns the output, or nothing if the commands failed. A failure becomes a warning. */
+  private Optional<String> tell(PgBouncer one, String orders, Duration limit) {
+    Answer answer = ask(one, orders, limit);
     String key = one.endpoint().toString();
-    problem.ifPresentOrElse(text -> problems.put(key, text), () -> problems.remove(key));
+    if (answer.failed()) {
+      problems.put(key, answer.text());
+    } else {
+      problems.remove(key);
+    }
     Optional<String> message =
         problems.entrySet().stream()
             .map(entry -> "PgBouncer at " + entry.getKey() + ": " + entry.getValue())
             .reduce((first, second) -> first + "; " + second);
     server.warnings().set(WarningCode.PGBOUNCER, message);
-    return problem.isEmpty();
+    return answer.failed() ? Optional.empty() : Optional.of(answer.text());
   }
 
-  /** Gives what went wrong. */
-  private Optional<String> tell(PgBouncer one, String orders, Duration limit) {
+  /** The output of psql, or the reason for a failure. */
+  private record Answer(boolean failed, String text) {}
+
+  private Answer ask(PgBouncer one, String orders, Duration limit) {
     String name = "pgbouncer-%s-%d".formatted(one.endpoint().host(), one.endpoint().port());
     try {
-      return server
-          .helpers()
-          .runBeside(Tool.other(name), psql(one), orders, limit)
+      String output = server.helpers().runBeside(Tool.other(name), psql(one), orders, limit);
+      return output
           .lines()
-          .filter(line -> line.contains("ERROR") && !line.contains("paused"))
-          .findFirst();
+          .filter(line -> line.contains("ERROR") && !line.contains("paused") && !line.contains("|"))
+          .findFirst()
+          .map(error -> new Answer(true, error))
+          .orElseGet(() -> new Answer(false, output));
     } catch (JobFailed | IOException failed) {
-      return Optional.of(String.valueOf(failed.getMessage()));
+      return new Answer(true, String.valueOf(failed.getMessage()));
     }
   }
 

@@ -14,6 +14,7 @@ import dev.regent.agent.postgres.server.FastShutdown;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.wal.WalFiles;
 import dev.regent.protocol.report.ProblemCode;
+import dev.regent.protocol.report.WarningCode;
 import dev.regent.protocol.text.DurationFormat;
 import java.io.IOException;
 import java.time.Duration;
@@ -30,9 +31,9 @@ import org.slf4j.LoggerFactory;
  * of the old primary, so a target with {@code flushed >= end} has every byte of it.
  *
  * <p><b>Failure modes.</b> {@code target-unfit}, {@code archiver-behind}, {@code target-lags},
- * {@code target-silent}: the primary keeps serving. {@code stop-bound}: the server is still
- * stopping, closed to clients. {@code stopped-immediately}: it was killed after the bound; what the
- * target lacks is not known.
+ * {@code target-silent}, {@code transaction-open}: the primary keeps serving. {@code stop-bound}:
+ * the server is still stopping, closed to clients. {@code stopped-immediately}: it was killed after
+ * the bound; what the target lacks is not known.
  */
 public record Switchover(ServerContext server, PgBouncers pgbouncers) {
   private static final Logger LOG = LoggerFactory.getLogger(Switchover.class);
@@ -80,7 +81,7 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers) {
         archiver.pause(job);
       }
       requireTargetNear(job);
-      pgbouncers.pause();
+      pausePoolers(job);
       turnAway(job);
     } catch (JobFailed.Sql failed) {
       if (!failed.state().equals(JobFailed.Sql.CANNOT_CONNECT_NOW)) {
@@ -111,11 +112,29 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers) {
     }
   }
 
+  /** A node that is shutting down would end the transaction in any case. */
+  private void pausePoolers(Job.StopForSwitchover job) throws JobFailed {
+    Optional<String> blocker = pgbouncers.pause();
+    if (blocker.isEmpty()) {
+      return;
+    }
+    if (job.immediateOnBound()
+        || server.warnings().now().stream().anyMatch(one -> one.is(WarningCode.STOPPING))) {
+      LOG.warn("The switchover ends {}", blocker.get());
+      return;
+    }
+    pgbouncers.cancelPause();
+    throw JobFailed.retry(
+        ProblemCode.TRANSACTION_OPEN,
+        "%s did not finish within %s; try again later, or use --immediate to end it"
+            .formatted(blocker.get(), DurationFormat.of(PgBouncers.PAUSE_LIMIT)));
+  }
+
   private void turnAway(Job.StopForSwitchover job) throws JobFailed, IOException {
     try {
       server.close();
     } catch (JobFailed | IOException stillOpen) {
-      pgbouncers.resume();
+      pgbouncers.cancelPause();
       throw stillOpen;
     }
     endOtherWalSenders(job);

@@ -77,6 +77,7 @@ public final class RegentSettings {
     StringBuilder text = new StringBuilder("# Written by Regent at every start.\n");
     ServerTls tls = new ServerTls(settings);
     tls.defaults().forEach((key, value) -> line(text, key, value));
+    tls.forPoolers().forEach((key, value) -> line(text, key, value));
     text.append("include_if_exists = ").append(path(layout.data().resolve("postgresql.conf")));
     text.append("\n\n# Regent\n");
     own.forEach((key, value) -> line(text, key, value));

@@ -72,6 +72,13 @@ public record ServerTls(PostgresSettings settings) {
         : serving();
   }
 
+  /** Lets the server verify the poolers' certificates. Every other setting overrides this. */
+  Map<String, String> forPoolers() {
+    return mode() != PostgresTls.OFF && settings.files().exists(Layout.of(settings).poolerMarker())
+        ? Map.of("ssl_ca_file", file(AUTHORITY))
+        : Map.of();
+  }
+
   /** Where PostgreSQL looks by default. */
   private List<Path> usual() {
     return Stream.of("server.crt", "server.key").map(settings.dataDirectory()::resolve).toList();

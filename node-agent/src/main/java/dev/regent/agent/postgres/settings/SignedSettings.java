@@ -101,6 +101,11 @@ public final class SignedSettings {
     return newest(told).map(Content::settings);
   }
 
+  /** Returns the pg_hba.conf rules that count on this node, given the ledger's settings. */
+  public Optional<String> accessRules(Optional<ServerSettings> committed) throws IOException {
+    return admit(committed).flatMap(ServerSettings::accessRules);
+  }
+
   private Optional<Content> newest(Optional<ServerSettings> told) throws IOException {
     Path file =
         security.state().resolve(FILE + security.authority().key().digest().hex() + ".json");

@@ -4,6 +4,7 @@ import dev.regent.agent.process.Killer;
 import dev.regent.agent.process.Libc;
 import dev.regent.agent.process.ProcessStat;
 import dev.regent.agent.process.Processes;
+import dev.regent.protocol.pooler.PoolerPort;
 import dev.regent.simulation.harness.control.Signals;
 import dev.regent.simulation.harness.os.Await;
 import java.io.IOException;
@@ -49,6 +50,10 @@ public final class NodeProcesses {
     Optional<Long> guard = guard(node);
     // It would kill PostgreSQL the hard way when its lease ends, which needs recovery then.
     guard.ifPresent(Signals::kill);
+    for (PoolerPort kind : PoolerPort.values()) {
+      Path pooler = node.serverRun().resolveSibling("pooler-" + kind.text());
+      Killer.killAll(pooler, Killer.Manner.AT_ONCE, KILL_LIMIT);
+    }
     return endPostgres(node) || daemon.isPresent() || guard.isPresent();
   }
 

@@ -56,6 +56,7 @@ enum ProposalPreconditions {
           LedgerEvent.SiteChanged _,
           LedgerEvent.OfBackups _,
           LedgerEvent.ProfileChanged _,
+          LedgerEvent.PoolerChanged _,
           LedgerEvent.OfRestore _,
           LedgerEvent.HookRan _ ->
           NONE;

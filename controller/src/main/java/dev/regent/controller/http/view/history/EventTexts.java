@@ -14,6 +14,7 @@ import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.Voter;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
+import dev.regent.protocol.pooler.PoolerPort;
 import dev.regent.protocol.site.SiteState;
 import dev.regent.protocol.state.Phase;
 import dev.regent.protocol.text.DurationFormat;
@@ -45,6 +46,7 @@ final class EventTexts {
       case LedgerEvent.Resumed resumed -> of(resumed).concerning(holder);
       case LedgerEvent.ModeOrdered ordered -> of(ordered);
       case LedgerEvent.ProfileChanged changed -> of(changed);
+      case LedgerEvent.PoolerChanged changed -> of(changed);
       case LedgerEvent.ModeRelaxed relaxed -> of(relaxed);
       case LedgerEvent.OfMembers change -> MemberTexts.of(change);
       case LedgerEvent.OfSettings change -> SettingsTexts.of(change);
@@ -214,6 +216,18 @@ final class EventTexts {
         "asked by " + ordered.by(),
         "requested replication mode: %s; synchronous standbys: %d"
             .formatted(Words.of(ordered.mode()), ordered.confirmations()));
+  }
+
+  private static EventText of(LedgerEvent.PoolerChanged changed) {
+    return EventText.general(
+        "pooler-changed",
+        "asked by " + changed.by(),
+        changed
+            .plan()
+            .map(plan ->
+                "the pooler is enabled on ports %d to %d"
+                    .formatted(plan.port(), plan.port(PoolerPort.READ)))
+            .orElse("the pooler is disabled"));
   }
 
   private static EventText of(LedgerEvent.ProfileChanged changed) {

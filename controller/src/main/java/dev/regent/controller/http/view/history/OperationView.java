@@ -110,6 +110,7 @@ public record OperationView(String operation, String state, List<HistoryView.Ent
           LedgerEvent.OfSettings _,
           LedgerEvent.OfSchedule _,
           LedgerEvent.ProfileChanged _,
+          LedgerEvent.PoolerChanged _,
           LedgerEvent.HookRan _,
           LedgerEvent.Genesis _,
           LedgerEvent.LeaderElected _,

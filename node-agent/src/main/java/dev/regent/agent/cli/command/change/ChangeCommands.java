@@ -17,7 +17,7 @@ public final class ChangeCommands {
           "--immediate",
           "immediate",
           "If the primary does not shut down in time, stop it in immediate mode instead of aborting"
-              + " the switchover.");
+              + " the switchover. Also end open transactions on the managed pooler.");
   private static final Field ACCEPT_DATA_LOSS =
       flag(
           "--accept-data-loss",

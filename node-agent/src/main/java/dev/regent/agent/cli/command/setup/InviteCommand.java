@@ -44,25 +44,39 @@ public final class InviteCommand extends DatabaseCommand {
                 """
                 Add a machine to a running secured cluster as a standby or a witness. Run the
                 command on a data node. It prints the command to run on the new machine, and names
-                the file to copy to the other nodes.
+                the file to copy to the other nodes. With --pooler, it invites an application
+                machine instead, which gets a local PgBouncer, no vote and no data.
 
                 The command exits with 1 if the machine was not added, and reports which steps
                 remain.
                 """,
-                CommonOptions.with(WITNESS, VOTE))
-            .withExamples("regent invite --witness"),
+                CommonOptions.with(
+                    WITNESS,
+                    VOTE,
+                    ApplicationMachines.POOLER,
+                    ApplicationMachines.NAME,
+                    ApplicationMachines.ROLES))
+            .withExamples(
+                "regent invite --witness", "regent invite --pooler --name web1 --roles app"),
         "Add a new machine to a secured cluster");
   }
 
   @Override
   protected String problem(Arguments arguments) {
+    boolean isNode = arguments.has(WITNESS.name()) || arguments.has(VOTE.name());
+    if (isNode && arguments.has(ApplicationMachines.POOLER.name())) {
+      return "an application machine is no node; omit --witness and --vote";
+    }
     return arguments.has(WITNESS.name()) && arguments.has(VOTE.name())
         ? "a witness always votes; omit %s".formatted(VOTE.name())
-        : "";
+        : ApplicationMachines.problem(arguments);
   }
 
   @Override
   protected int run(Request request, DatabaseSelection.Made.One database) {
+    if (request.arguments().has(ApplicationMachines.POOLER.name())) {
+      return ApplicationMachines.invite(request, database);
+    }
     Terminal terminal = request.terminal();
     Optional<Path> file = NodeCommand.configuration(request.arguments(), terminal);
     if (file.isEmpty()) {

@@ -50,7 +50,7 @@ public final class SecurityCommand extends ParsedCommand {
                 With authority, print the CA certificate with which clients can verify the data
                 nodes.
                 """,
-                List.of(JOIN, SetupCommand.TOKEN, CREATE, NodeCommand.CONFIG),
+                List.of(JOIN, JoinTokenPrompt.FILE, CREATE, NodeCommand.CONFIG),
                 "enable|authority")
             .withExamples("regent security enable", "regent security authority"),
         "Secure a running cluster, or print its CA certificate");
@@ -105,7 +105,8 @@ public final class SecurityCommand extends ParsedCommand {
       throws SetupRefused, IOException, InterruptedException, Prompt.Missing {
     Optional<String> first = arguments.value(JOIN.name());
     if (first.isPresent()) {
-      securing.join(first.get(), SetupCommand.token(first.get(), answers, arguments, terminal));
+      String token = JoinTokenPrompt.read(first.get(), answers, arguments, terminal);
+      securing.join(first.get(), JoinTokenPrompt.parse(token, first.get()));
       restart(arguments, terminal);
       return;
     }

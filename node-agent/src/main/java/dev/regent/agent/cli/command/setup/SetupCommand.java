@@ -6,13 +6,14 @@ import dev.regent.agent.cli.client.ClusterClient;
 import dev.regent.agent.cli.client.NodeAddresses;
 import dev.regent.agent.cli.command.ParsedCommand;
 import dev.regent.agent.cli.command.Prompt;
+import dev.regent.agent.cli.command.change.PoolerCommand;
 import dev.regent.agent.cli.command.node.NodeCommand;
 import dev.regent.agent.cli.syntax.Arguments;
 import dev.regent.agent.cli.syntax.CommonOptions;
-import dev.regent.agent.cli.syntax.InputFile;
 import dev.regent.agent.cli.syntax.Option;
 import dev.regent.agent.cli.syntax.Syntax;
 import dev.regent.agent.doctor.DistributionCluster;
+import dev.regent.agent.pooler.MachineKey;
 import dev.regent.agent.process.Failure;
 import dev.regent.agent.setup.FirstMachine;
 import dev.regent.agent.setup.JoinToken;
@@ -59,11 +60,8 @@ public final class SetupCommand extends ParsedCommand {
           "ADDRESS",
           "Keep this virtual IP address on the primary, such as"
               + " 10.0.0.100/24. Use none if clients list both data nodes.");
-  static final Option TOKEN =
-      Option.value(
-          "--token-file",
-          "FILE",
-          "Read the join token from this file instead of prompting for it.");
+  private static final Option POOLER =
+      Option.flag("--pooler", "Also run regent pooler enable. Used on the first machine only.");
   private static final Option NAME =
       Option.value("--name", "NODE", "Give this node a name. The default is the host name.");
   private static final Option HOST =
@@ -104,8 +102,9 @@ public final class SetupCommand extends ParsedCommand {
                 withBackupOptions(
                     DATABASE,
                     VIP_OPTION,
+                    POOLER,
                     JOIN,
-                    TOKEN,
+                    JoinTokenPrompt.FILE,
                     NAME,
                     HOST,
                     DATA,
@@ -131,17 +130,16 @@ public final class SetupCommand extends ParsedCommand {
       FromBackup.requireConsistent(arguments, arguments.has(JOIN.name()));
       MachineService service = new MachineService(root);
       SetupFiles files = files(arguments, terminal);
-      MachineDefaults own =
-          new MachineDefaults(
-              MachineDefaults.name(arguments.value(NAME.name())),
-              arguments.value(PROGRAMS.name()).map(Path::of),
-              arguments.value(DATA.name()).map(Path::of));
-      if (arguments.has(JOIN.name())) {
-        join(own, files, arguments, terminal);
-      } else {
+      MachineDefaults own = defaults(arguments);
+      if (!arguments.has(JOIN.name())) {
         first(own, files, arguments, terminal);
+        start(service, files, terminal);
+        return offerPooler(service, files, arguments, terminal);
       }
-      return start(service, files, terminal);
+      if (join(own, files, arguments, terminal)) {
+        start(service, files, terminal);
+      }
+      return ExitCodes.OK;
     } catch (Prompt.Missing missing) {
       return usageError(String.valueOf(missing.getMessage()), terminal);
     } catch (AccessDeniedException denied) {
@@ -158,6 +156,13 @@ public final class SetupCommand extends ParsedCommand {
       Thread.currentThread().interrupt();
       return ExitCodes.FAILED;
     }
+  }
+
+  private static MachineDefaults defaults(Arguments arguments) throws IOException, SetupRefused {
+    return new MachineDefaults(
+        MachineDefaults.name(arguments.value(NAME.name())),
+        arguments.value(PROGRAMS.name()).map(Path::of),
+        arguments.value(DATA.name()).map(Path::of));
   }
 
   private SetupFiles files(Arguments arguments, Terminal terminal) {
@@ -241,10 +246,17 @@ public final class SetupCommand extends ParsedCommand {
     return address;
   }
 
-  private void join(MachineDefaults own, SetupFiles files, Arguments arguments, Terminal terminal)
+  /** Returns whether this machine has become a node. */
+  private boolean join(
+      MachineDefaults own, SetupFiles files, Arguments arguments, Terminal terminal)
       throws SetupRefused, IOException, Prompt.Missing {
     String first = arguments.value(JOIN.name()).orElseThrow();
-    JoinToken token = token(first, answers, arguments, terminal);
+    String text = JoinTokenPrompt.read(first, answers, arguments, terminal);
+    if (text.strip().startsWith(MachineKey.TOKEN_PREFIX)) {
+      ApplicationMachines.join(text, root, terminal);
+      return false;
+    }
+    JoinToken token = JoinTokenPrompt.parse(text, first);
     List<DistributionCluster> others =
         token.role() == NodeRole.DATA ? displaced(arguments, terminal) : List.of();
     Optional<String> host = arguments.value(HOST.name());
@@ -253,6 +265,7 @@ public final class SetupCommand extends ParsedCommand {
             first,
             token,
             host.isPresent() ? Optional.of(ownAddress(host.get())) : Optional.empty());
+    return true;
   }
 
   /** Two servers cannot have one port, and only Regent may start its own. */
@@ -293,7 +306,7 @@ public final class SetupCommand extends ParsedCommand {
     terminal.out().flush();
   }
 
-  private static int start(MachineService service, SetupFiles files, Terminal terminal)
+  private static void start(MachineService service, SetupFiles files, Terminal terminal)
       throws IOException {
     if (!service.start()) {
       terminal
@@ -303,7 +316,7 @@ public final class SetupCommand extends ParsedCommand {
                   + " command under a supervisor that restarts it:%n"
                   + "  regent node --config %s%n",
               files.node());
-      return ExitCodes.OK;
+      return;
     }
     terminal.out().println("The daemon has started. Waiting for a primary.");
     terminal
@@ -317,6 +330,16 @@ public final class SetupCommand extends ParsedCommand {
                 .orElse(
                     "There is no primary yet. Run regent explain to"
                         + " see what the cluster is waiting for."));
+  }
+
+  private static int offerPooler(
+      MachineService service, SetupFiles files, Arguments arguments, Terminal terminal) {
+    if (arguments.has(POOLER.name()) && service.hasSystemd()) {
+      return PoolerCommand.enable().run(List.of("--config=" + files.node()), terminal);
+    }
+    terminal
+        .out()
+        .println("For switchovers that applications do not notice, run regent pooler enable.");
     return ExitCodes.OK;
   }
 
@@ -337,22 +360,5 @@ public final class SetupCommand extends ParsedCommand {
       }
     }
     return primary;
-  }
-
-  static JoinToken token(String first, Prompt answers, Arguments arguments, Terminal terminal)
-      throws IOException, Prompt.Missing {
-    Optional<String> file = arguments.value(TOKEN.name());
-    String text =
-        file.isPresent()
-            ? InputFile.token(terminal.directory().resolve(file.get()))
-            : answers.ask(
-                "Paste the join token that %s printed for this machine:".formatted(first),
-                terminal);
-    return JoinToken.parse(text)
-        .orElseThrow(() ->
-            new Prompt.Missing(
-                ("the join token is invalid; copy the whole line that %s"
-                        + " printed, which starts with data- or witness-")
-                    .formatted(first)));
   }
 }

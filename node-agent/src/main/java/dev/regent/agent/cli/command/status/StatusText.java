@@ -41,6 +41,7 @@ public final class StatusText {
         .add(nodes.lines())
         .blankLine()
         .add(voters().lines())
+        .add(status.object("pooler").map(PoolerTable::of).orElseGet(Text::new))
         .add(remarks());
   }
 

@@ -1,0 +1,59 @@
+package dev.regent.controller.http.metrics;
+
+import dev.regent.controller.http.view.PoolerView.PortView;
+import dev.regent.controller.http.view.StatusView;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/** The state and the connections of each port of the managed pooler. */
+final class PoolerMetrics {
+  private final Exposition text;
+  private final Map<String, PortView> ports = new TreeMap<>();
+
+  private PoolerMetrics(Exposition text) {
+    this.text = text;
+  }
+
+  /** The keys of {@code statuses} are the labels of each database. */
+  static void write(Exposition text, Map<String, StatusView> statuses) {
+    PoolerMetrics metrics = new PoolerMetrics(text);
+    statuses.forEach((labels, status) ->
+        status.pooler().stream()
+            .flatMap(pooler -> pooler.ports().stream())
+            .forEach(port -> metrics.ports.put(labels + labels(port), port)));
+    metrics.write();
+  }
+
+  private void write() {
+    gauge(
+        "regent_pooler_up",
+        "1 if PgBouncer answers on this port of this node.",
+        port -> port.target().isPresent() ? 1 : 0);
+    gauge(
+        "regent_pooler_paused",
+        "1 while PgBouncer holds new statements.",
+        port -> port.state().equals("paused") ? 1 : 0);
+    gauge("regent_pooler_clients", "Client connections.", PortView::clients);
+    gauge(
+        "regent_pooler_waiting_clients",
+        "Clients that are waiting for a server connection.",
+        PortView::waiting);
+    gauge(
+        "regent_pooler_longest_wait_seconds",
+        "How long the oldest waiting client has waited.",
+        port -> port.longestWaitMs() / 1000.0);
+    gauge("regent_pooler_servers", "Connections to PostgreSQL.", PortView::servers);
+  }
+
+  private void gauge(String name, String help, Function<PortView, Number> value) {
+    text.head(name, help);
+    ports.forEach((labels, port) -> text.sample(name, labels, Optional.of(value.apply(port))));
+  }
+
+  private static String labels(PortView port) {
+    return ",%s,%s"
+        .formatted(Exposition.label("node", port.node()), Exposition.label("kind", port.kind()));
+  }
+}

@@ -1,0 +1,122 @@
+package dev.regent.controller.http.view;
+
+import dev.regent.config.settings.DataNodeSettings;
+import dev.regent.controller.role.view.Observations;
+import dev.regent.controller.voter.VoterState;
+import dev.regent.protocol.MonotonicTime;
+import dev.regent.protocol.pooler.PoolerPlan;
+import dev.regent.protocol.pooler.PoolerPort;
+import dev.regent.protocol.pooler.PoolerReport;
+import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.state.DatabaseState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The managed pooler in the status.
+ *
+ * @param port the first of its three ports
+ * @param poolSize as the operator set it; null if it follows from {@code max_connections}
+ * @param ports each port of each data node, and each application machine
+ */
+public record PoolerView(int port, Optional<Integer> poolSize, List<PortView> ports) {
+
+  /**
+   * One PgBouncer process.
+   *
+   * @param kind transaction, session or read, or local for all ports of an application machine
+   * @param state serving, paused, down, or unknown if its node does not report
+   * @param target the node to which it sends statements
+   * @param clients all clients, including those that are {@code waiting} for a server connection
+   */
+  public record PortView(
+      String node,
+      String host,
+      int port,
+      String kind,
+      String state,
+      Optional<String> target,
+      int clients,
+      int waiting,
+      long longestWaitMs,
+      int servers) {}
+
+  static Optional<PoolerView> of(VoterState voter, MonotonicTime now) {
+    return voter
+        .replica()
+        .state()
+        .flatMap(DatabaseState::pooler)
+        .map(plan -> new PoolerView(plan.port(), plan.poolSize(), ports(voter, plan, now)));
+  }
+
+  private static List<PortView> ports(VoterState voter, PoolerPlan plan, MonotonicTime now) {
+    List<PortView> ports = new ArrayList<>();
+    for (DataNodeSettings node : voter.setup().database().dataNodes()) {
+      Optional<NodeReport> report =
+          voter
+              .observations()
+              .report(node.node())
+              .filter(heard -> heard.isWithin(voter.setup().lease().suspectTime(), now))
+              .map(Observations.Heard::what);
+      for (PoolerPort kind : PoolerPort.values()) {
+        ports.add(port(node, plan, kind, report));
+      }
+    }
+    voter.observations().reports().values().stream()
+        .filter(heard -> heard.isWithin(voter.setup().lease().suspectTime(), now))
+        .map(Observations.Heard::what)
+        .flatMap(report -> machines(report, plan))
+        .forEach(ports::add);
+    return ports;
+  }
+
+  private static Stream<PortView> machines(NodeReport primary, PoolerPlan plan) {
+    return primary.pooler().stream()
+        .flatMap(pooler -> pooler.machines().stream())
+        .map(machine ->
+            new PortView(
+                machine.name(),
+                "localhost",
+                plan.port(),
+                "local",
+                machine.state().name().toLowerCase(Locale.ROOT),
+                Optional.of(primary.session().node().name()).filter(_ -> answers(machine)),
+                machine.load().clients(),
+                machine.load().waiting(),
+                machine.load().longestWaitMillis(),
+                machine.load().servers()));
+  }
+
+  private static boolean answers(PoolerReport.Machine machine) {
+    return switch (machine.state()) {
+      case SERVING, PAUSED -> true;
+      case DOWN, UNKNOWN -> false;
+    };
+  }
+
+  private static PortView port(
+      DataNodeSettings node, PoolerPlan plan, PoolerPort kind, Optional<NodeReport> report) {
+    Optional<PoolerReport.Port> running =
+        report.flatMap(NodeReport::pooler).stream()
+            .flatMap(pooler -> pooler.ports().stream())
+            .filter(port -> port.kind() == kind)
+            .findFirst();
+    PoolerReport.Load load = running.map(PoolerReport.Port::load).orElse(PoolerReport.Load.NONE);
+    return new PortView(
+        node.node().name(),
+        node.endpoint().host(),
+        plan.port(kind),
+        kind.text(),
+        running
+            .map(port -> port.paused() ? "paused" : "serving")
+            .orElse(report.isPresent() ? "down" : "unknown"),
+        running.map(port -> port.target().name()),
+        load.clients(),
+        load.waiting(),
+        load.longestWaitMillis(),
+        load.servers());
+  }
+}

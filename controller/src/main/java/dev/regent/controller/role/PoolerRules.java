@@ -1,0 +1,55 @@
+package dev.regent.controller.role;
+
+import dev.regent.controller.role.CommandRules.Verdict;
+import dev.regent.controller.role.view.RoleView;
+import dev.regent.protocol.command.Command;
+import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.message.CommandResult;
+import dev.regent.protocol.pooler.PoolerPlan;
+import dev.regent.protocol.state.Phase;
+import java.util.Optional;
+
+/** Checks a command that enables or disables the managed pooler. */
+final class PoolerRules {
+  private static final int LOWEST_PORT = 1024;
+  private static final int HIGHEST_PORT = 65533;
+  private static final int LARGEST_POOL = 10_000;
+
+  private PoolerRules() {}
+
+  static Verdict decide(RoleView view, Command.SetPooler order) {
+    if (!(view.state().phase() instanceof Phase.Primary)) {
+      return CommandRules.conflict(view, "the pooler can change only while a primary is serving");
+    }
+    if (order.plan().isEmpty() && view.state().pooler().isEmpty()) {
+      return CommandRules.conflict(view, "the pooler is not enabled");
+    }
+    return order
+        .plan()
+        .flatMap(plan -> outOfRange(plan).or(() -> obstacle(view, plan)))
+        .map(why -> CommandRules.refuse(CommandResult.Kind.UNFIT, why))
+        .orElseGet(() -> new Verdict.Do(new LedgerEvent.PoolerChanged(order.plan(), order.by())));
+  }
+
+  private static Optional<String> outOfRange(PoolerPlan plan) {
+    if (plan.port() < LOWEST_PORT || plan.port() > HIGHEST_PORT) {
+      return Optional.of("the port must be from %d to %d".formatted(LOWEST_PORT, HIGHEST_PORT));
+    }
+    return plan.poolSize()
+        .filter(size -> size < 1 || size > LARGEST_POOL)
+        .map(_ -> "the pool size must be from 1 to " + LARGEST_POOL);
+  }
+
+  private static Optional<String> obstacle(RoleView view, PoolerPlan plan) {
+    if (view.settings().site().isPresent()) {
+      return Optional.of("the pooler cannot be used in a cluster that has a second site");
+    }
+
+    return view.state()
+        .pooler()
+        .filter(current -> current.port() != plan.port())
+        .map(current ->
+            "the pooler uses port %d; repeat that port, or disable the pooler first"
+                .formatted(current.port()));
+  }
+}

@@ -1,0 +1,134 @@
+package dev.regent.agent.cli.command.change;
+
+import dev.regent.agent.cli.client.DatabaseSelection;
+import dev.regent.agent.cli.client.JsonBuilder;
+import dev.regent.agent.cli.client.JsonObject;
+import dev.regent.agent.cli.command.DatabaseCommand;
+import dev.regent.agent.cli.syntax.Arguments;
+import dev.regent.agent.cli.syntax.CommonOptions;
+import dev.regent.agent.cli.syntax.Option;
+import dev.regent.agent.cli.syntax.Syntax;
+import dev.regent.protocol.report.WarningCode;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** {@code regent pooler enable} and {@code regent pooler disable}. */
+public final class PoolerCommand extends DatabaseCommand {
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final Option PORT =
+      Option.value("--port", "PORT", "Use this port and the next two. The default is 6432.");
+  private static final Option POOL_SIZE =
+      Option.value(
+          "--pool-size",
+          "N",
+          "Open up to N server connections for each port, role and database. The default is 20, or"
+              + " as many as fit into max_connections.");
+
+  private static final Syntax ENABLE =
+      new Syntax(
+              "pooler enable",
+              """
+              Run PgBouncer on every data node. Its ports always lead to the right server: 6432
+              (transaction pooling, primary), 6433 (session pooling, primary) and 6434
+              (transaction pooling, a standby). During a switchover, statements wait instead of
+              failing. Each data node needs PgBouncer 1.24.1 or later. Run the command again
+              to change the pool size.
+              """,
+              CommonOptions.with(
+                  PORT, POOL_SIZE, ChangeDefinition.NO_WAIT, ChangeDefinition.DRY_RUN))
+          .withExamples("regent pooler enable");
+
+  private static final Syntax DISABLE =
+      new Syntax(
+              "pooler disable",
+              """
+              Stop PgBouncer on every data node, which disconnects its clients. Direct
+              connections to PostgreSQL are not affected.
+              """,
+              CommonOptions.with(ChangeDefinition.DRY_RUN))
+          .withExamples("regent pooler disable");
+
+  private final boolean enables;
+
+  private PoolerCommand(boolean enables) {
+    super(enables ? ENABLE : DISABLE, "");
+    this.enables = enables;
+  }
+
+  public static PoolerCommand enable() {
+    return new PoolerCommand(true);
+  }
+
+  public static PoolerCommand disable() {
+    return new PoolerCommand(false);
+  }
+
+  @Override
+  protected String problem(Arguments arguments) {
+    return Stream.of(PORT, POOL_SIZE)
+        .flatMap(option ->
+            arguments.value(option.name()).filter(value -> !value.matches("\\d{1,9}")).stream()
+                .map(value -> "%s must be a whole number, got: %s".formatted(option.name(), value)))
+        .findFirst()
+        .orElse("");
+  }
+
+  @Override
+  protected int run(Request request, DatabaseSelection.Made.One database) {
+    Arguments arguments = request.arguments();
+    JsonBuilder body =
+        new JsonBuilder()
+            .flag("dryRun", arguments.has(ChangeDefinition.DRY_RUN.name()))
+            .text("by", request.terminal().person());
+    arguments.value(PORT.name()).ifPresent(port -> body.number("port", Long.parseLong(port)));
+    arguments
+        .value(POOL_SIZE.name())
+        .ifPresent(size -> body.number("poolSize", Long.parseLong(size)));
+    OutcomeReporter outcome = new OutcomeReporter(name(), database.name(), request);
+    String path = database.path() + (enables ? "/enable-pooler" : "/disable-pooler");
+    return new CommandCall(outcome, path, body.end())
+        .give(revision -> {
+          if (!enables) {
+            return outcome.end(OutcomeReporter.End.DONE, "the pooler is disabled");
+          }
+          return arguments.has(ChangeDefinition.NO_WAIT.name())
+              ? outcome.end(OutcomeReporter.End.ACCEPTED, "accepted at revision " + revision)
+              : new CompletionWaiter(outcome, database.path(), TIMEOUT)
+                  .until(revision, PoolerCommand::progress);
+        });
+  }
+
+  /** It has finished when all ports are serving, or a node says why it cannot serve. */
+  private static CompletionCondition.Progress progress(JsonObject status) {
+    Optional<JsonObject> pooler = status.object("pooler");
+    if (pooler.isEmpty()) {
+      return new CompletionCondition.Progress.Missed("the pooler was disabled in the meantime");
+    }
+    List<JsonObject> idle =
+        pooler.get().objects("ports").stream()
+            .filter(port -> !port.shown("kind").equals("local"))
+            .filter(port -> !port.shown("state").equals("serving"))
+            .toList();
+    if (idle.isEmpty()) {
+      return new CompletionCondition.Progress.Reached(
+          "the pooler is serving on every data node; see regent connection-string");
+    }
+    List<String> problems = problems(status);
+    return problems.isEmpty()
+        ? new CompletionCondition.Progress.Going()
+        : new CompletionCondition.Progress.Missed(
+            "the pooler is enabled, and starts by itself once this is fixed: "
+                + String.join("; ", problems));
+  }
+
+  private static List<String> problems(JsonObject status) {
+    return status.objects("nodes").stream()
+        .flatMap(node ->
+            node.objects("warnings").stream()
+                .filter(warning -> warning.shown("code").equals(WarningCode.POOLER.text()))
+                .map(warning -> node.shown("node") + ": " + warning.shown("message")))
+        .toList();
+  }
+}

@@ -1,0 +1,208 @@
+package dev.regent.agent.pooler;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.regent.agent.os.PostgresFiles;
+import dev.regent.protocol.text.DurationFormat;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A session with PgBouncer's administration console, over its Unix socket. PgBouncer admits its own
+ * operating-system user there without a password. After an exception, the session is unusable.
+ */
+final class Console implements AutoCloseable {
+  private static final Duration LIMIT = Duration.ofSeconds(2);
+  private static final int PROTOCOL_3 = 3 << 16;
+  private static final int MOST_MESSAGE_BYTES = 1 << 16;
+  private static final int MOST_ROWS = 50_000;
+
+  private final SocketChannel channel;
+  private final Selector selector;
+  private final ByteBuffer input = ByteBuffer.allocate(MOST_MESSAGE_BYTES).limit(0);
+
+  private Console(SocketChannel channel, Selector selector) {
+    this.channel = channel;
+    this.selector = selector;
+  }
+
+  /** A row of an answer, by column name. */
+  record Row(Map<String, String> values) {
+    String text(String column) {
+      return values.getOrDefault(column, "");
+    }
+
+    long number(String column) {
+      return text(column).matches("\\d{1,18}") ? Long.parseLong(text(column)) : 0;
+    }
+  }
+
+  /** PgBouncer answered with an error. */
+  static final class Refused extends IOException {
+    Refused(String message) {
+      super(message);
+    }
+  }
+
+  static Console open(PostgresFiles files, Path socket) throws IOException {
+    return open(files, socket, "pgbouncer");
+  }
+
+  /**
+   * Attempts a login that makes PgBouncer look up a role, and that it then refuses. After a failed
+   * lookup, PgBouncer refuses the next client before it tries again; this is that client.
+   */
+  static void provokeLookup(PostgresFiles files, Path socket) {
+    try {
+      open(files, socket, "postgres").close();
+    } catch (IOException expected) {
+      // The lookup knows no such role.
+    }
+  }
+
+  private static Console open(PostgresFiles files, Path socket, String database)
+      throws IOException {
+    Console console = new Console(SocketChannel.open(StandardProtocolFamily.UNIX), Selector.open());
+    try {
+      console.channel.configureBlocking(false);
+      files.connect(console.channel, socket);
+      console.channel.register(console.selector, SelectionKey.OP_READ);
+      byte[] fields = "user\0pgbouncer\0database\0%s\0\0".formatted(database).getBytes(UTF_8);
+      int length = 2 * Integer.BYTES + fields.length;
+      console.write(ByteBuffer.allocate(length).putInt(length).putInt(PROTOCOL_3).put(fields));
+      console.answer();
+      return console;
+    } catch (IOException | RuntimeException failed) {
+      console.close();
+      throw failed;
+    }
+  }
+
+  /** Runs a command and returns its rows. */
+  List<Row> run(String command) throws IOException {
+    send(command);
+    return answer();
+  }
+
+  /** Sends a command without waiting for the answer. */
+  void send(String command) throws IOException {
+    byte[] text = (command + "\0").getBytes(UTF_8);
+    int length = Integer.BYTES + text.length;
+    write(ByteBuffer.allocate(1 + length).put((byte) 'Q').putInt(length).put(text));
+  }
+
+  /** Commands are far shorter than the socket's buffer. */
+  private void write(ByteBuffer message) throws IOException {
+    channel.write(message.flip());
+    if (message.hasRemaining()) {
+      throw new IOException("PgBouncer does not read its commands");
+    }
+  }
+
+  private List<Row> answer() throws IOException {
+    long deadline = System.nanoTime() + LIMIT.toNanos();
+    List<String> columns = List.of();
+    List<Row> rows = new ArrayList<>();
+    try {
+      while (rows.size() < MOST_ROWS) {
+        ByteBuffer head = read(1 + Integer.BYTES, deadline);
+        byte type = head.get();
+        ByteBuffer body = read(head.getInt() - Integer.BYTES, deadline);
+        switch (type) {
+          case 'T' -> columns = columns(body);
+          case 'D' -> rows.add(row(columns, body));
+          case 'E' -> throw new Refused(error(body));
+          case 'Z' -> {
+            return rows;
+          }
+          default -> {}
+        }
+      }
+    } catch (BufferUnderflowException | IllegalArgumentException | IndexOutOfBoundsException bad) {
+      throw new IOException("PgBouncer sent a malformed answer", bad);
+    }
+    throw new IOException("PgBouncer sent more than %d rows".formatted(MOST_ROWS));
+  }
+
+  private ByteBuffer read(int length, long deadline) throws IOException {
+    if (length < 0 || length > MOST_MESSAGE_BYTES) {
+      throw new IOException("PgBouncer sent a message of %d bytes".formatted(length));
+    }
+    while (input.remaining() < length) {
+      int count = channel.read(input.compact());
+      input.flip();
+      if (count < 0) {
+        throw new EOFException("PgBouncer closed the connection");
+      }
+      if (count == 0) {
+        long left = Duration.ofNanos(deadline - System.nanoTime()).toMillis();
+        if (left <= 0) {
+          throw new IOException("PgBouncer did not answer within " + DurationFormat.of(LIMIT));
+        }
+        selector.select(_ -> {}, left);
+      }
+    }
+    byte[] bytes = new byte[length];
+    input.get(bytes);
+    return ByteBuffer.wrap(bytes);
+  }
+
+  private static List<String> columns(ByteBuffer body) {
+    List<String> columns = new ArrayList<>();
+    for (int left = body.getShort(); left > 0; left--) {
+      columns.add(string(body));
+      // The table, column, type, size, modifier and format follow each name.
+      body.position(body.position() + 3 * Integer.BYTES + 3 * Short.BYTES);
+    }
+    return columns;
+  }
+
+  private static Row row(List<String> columns, ByteBuffer body) {
+    Map<String, String> values = new HashMap<>();
+    int count = body.getShort();
+    for (int i = 0; i < count; i++) {
+      int length = Math.max(0, body.getInt());
+      values.put(columns.get(i), UTF_8.decode(body.slice(body.position(), length)).toString());
+      body.position(body.position() + length);
+    }
+    return new Row(values);
+  }
+
+  private static String error(ByteBuffer body) {
+    for (byte field = body.get(); field != 0; field = body.get()) {
+      String value = string(body);
+      if (field == 'M') {
+        return value;
+      }
+    }
+    return "an error without a message";
+  }
+
+  private static String string(ByteBuffer body) {
+    int start = body.position();
+    int end = start;
+    while (body.get() != 0) {
+      end++;
+    }
+    return UTF_8.decode(body.slice(start, end - start)).toString();
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (channel) {
+      selector.close();
+    }
+  }
+}

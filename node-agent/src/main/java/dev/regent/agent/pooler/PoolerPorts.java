@@ -1,0 +1,97 @@
+package dev.regent.agent.pooler;
+
+import dev.regent.protocol.pooler.PoolerPlan;
+import dev.regent.protocol.pooler.PoolerPort;
+import dev.regent.protocol.pooler.PoolerReport;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The three ports of a machine's pooler: their processes, and the controller of each. */
+final class PoolerPorts implements AutoCloseable {
+  private static final Duration START_LIMIT = Duration.ofSeconds(5);
+
+  private final PgBouncerSupervisor supervisor;
+  private final String host;
+  private final PortController.Surroundings surroundings;
+  private volatile List<PortController> ports = List.of();
+  private volatile boolean closed;
+
+  /** {@code host} is an address on which PgBouncer will listen. */
+  PoolerPorts(
+      PgBouncerSupervisor supervisor, String host, PortController.Surroundings surroundings) {
+    this.supervisor = supervisor;
+    this.host = host;
+    this.surroundings = surroundings;
+  }
+
+  /** Returns the ports whose process answers. Never blocks. */
+  List<PoolerReport.Port> reports() {
+    return ports.stream().flatMap(port -> port.report().stream()).toList();
+  }
+
+  /** Has the controllers act on news at once. Never blocks. */
+  void wake() {
+    ports.forEach(PortController::wake);
+  }
+
+  /** Starts the processes that are not running, and returns what keeps any from serving. */
+  List<String> run(PoolerPlan plan) throws IOException {
+    if (ports.isEmpty() || ports.getFirst().files().port() != plan.port()) {
+      release();
+      List<PortController> next = new ArrayList<>();
+      for (PoolerPort kind : PoolerPort.values()) {
+        next.add(new PortController(supervisor.prepare(kind, plan.port(kind)), surroundings));
+      }
+      ports = List.copyOf(next);
+      next.forEach(PortController::start);
+    }
+    return ports.stream().flatMap(port -> ensureRunning(port).stream()).toList();
+  }
+
+  /** A process that is running but slow is left alone, because its clients would be lost. */
+  private Optional<String> ensureRunning(PortController port) {
+    if (port.report().isPresent() || !port.isConfigured() || closed) {
+      return Optional.empty();
+    }
+    PortFiles files = port.files();
+    try {
+      if (!supervisor.isRunning(files.kind())) {
+        PgBouncerProgram.requireStartable(host, files.port());
+        supervisor.start(files.kind());
+      } else if (!files.files().exists(files.socket())) {
+        // It still runs with the ports of an earlier plan.
+        supervisor.stop(files.kind());
+      }
+      return port.awaitReport(START_LIMIT)
+          ? Optional.empty()
+          : Optional.of(
+              "PgBouncer on port %d does not answer (%s); see %s"
+                  .formatted(files.port(), port.failure(), supervisor.log(files.kind())));
+    } catch (IOException failed) {
+      return Optional.of("the pooler cannot start: " + failed.getMessage());
+    }
+  }
+
+  /** Stops the processes, until the next call of {@link #run}. */
+  void stop() throws IOException {
+    release();
+    for (PoolerPort kind : PoolerPort.values()) {
+      supervisor.stop(kind);
+    }
+  }
+
+  private void release() {
+    ports.forEach(PortController::close);
+    ports = List.of();
+  }
+
+  /** Leaves the processes running, for the next daemon to take over. */
+  @Override
+  public void close() {
+    closed = true;
+    release();
+  }
+}

@@ -1,0 +1,344 @@
+package dev.regent.agent.pooler;
+
+import dev.regent.agent.postgres.PostgresEngine;
+import dev.regent.agent.postgres.hba.PoolerHba;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.layout.PostgresSettings;
+import dev.regent.agent.postgres.layout.PostgresSettings.Peer;
+import dev.regent.agent.postgres.layout.ServerSecurity;
+import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.postgres.settings.SignedSettings;
+import dev.regent.agent.systemd.ServiceUnit;
+import dev.regent.config.settings.PostgresTls;
+import dev.regent.controller.actor.voter.VoterView;
+import dev.regent.controller.task.Periodic;
+import dev.regent.protocol.MonotonicTime;
+import dev.regent.protocol.ServerSettings;
+import dev.regent.protocol.pooler.PoolerPlan;
+import dev.regent.protocol.pooler.PoolerReport;
+import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.report.WarningCode;
+import dev.regent.protocol.state.DatabaseState;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The managed pooler of one data node. Once a second it compares the node with the ledger's plan,
+ * and does the slow work: certificates, SQL and systemd. Each {@link PortController} does the
+ * urgent work for one port. Nothing else in the daemon waits for either, except a planned stop of
+ * the server, for a bounded time.
+ */
+public final class PoolerService implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(PoolerService.class);
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+  private static final int ROUNDS_PER_CHECK = 5;
+
+  private final ServerContext server;
+  private final Optional<SignedSettings> signed;
+  private final Link link;
+  private final PoolerLogins logins;
+  private final DrainRequests drains;
+  private final MachineSessions machineSessions;
+  private final PoolerPorts ports;
+  private final RoutePublisher publisher;
+  private final List<Runnable> closers = new CopyOnWriteArrayList<>();
+
+  private volatile List<MachineSessions.Machine> machines = List.of();
+  private volatile Optional<PoolerPlan> planInForce = Optional.empty();
+  private volatile Optional<PortSettings> settings = Optional.empty();
+  private volatile Runnable reportWanted = () -> {};
+  private volatile boolean enabled;
+  private volatile boolean stopped;
+  private Optional<ServerSettings.Signature> rulesSignature = Optional.empty();
+  private Optional<PoolerHba> rules = Optional.empty();
+  private Optional<String> clientCertificate = Optional.empty();
+  private long round;
+
+  /**
+   * What the pooler needs from its daemon.
+   *
+   * @param committed the ledger's state, or nothing while an entry is not yet committed
+   */
+  public record Link(
+      VoterView voter,
+      Supplier<Optional<DatabaseState>> committed,
+      Supplier<MonotonicTime> clock) {}
+
+  public PoolerService(PostgresEngine engine, Link link) {
+    this.server = engine.server();
+    this.signed = engine.signedSettings();
+    this.link = link;
+    this.logins = new PoolerLogins(server);
+    this.machineSessions = new MachineSessions(server.sessions());
+    this.ports =
+        new PoolerPorts(supervisor(server.settings()), listener(server.settings()), new Node());
+    this.publisher = new RoutePublisher(server.layout(), this::notice);
+    this.drains =
+        new DrainRequests(
+            () -> routing().map(Routing::recent).orElse(List.of()),
+            new Machines(),
+            () -> {
+              publisher.wake();
+              reportWanted.run();
+            });
+    this.enabled = logins.isReady();
+    engine.pgbouncers().include(drains);
+  }
+
+  private static PgBouncerSupervisor supervisor(PostgresSettings server) {
+    return ServiceUnit.of(System.getenv()).isPresent()
+        ? new PgBouncerSupervisor.Systemd(server.database())
+        : new PgBouncerSupervisor.Background(server);
+  }
+
+  /** Returns an address that PgBouncer will listen on, preferably the wildcard. */
+  private static String listener(PostgresSettings server) {
+    return listenAddresses(server).equals("*") ? "0.0.0.0" : server.endpoint().host();
+  }
+
+  private static String listenAddresses(PostgresSettings server) {
+    return server.extraSettings().getOrDefault("listen_addresses", "*");
+  }
+
+  /** Starts the service. It calls {@code sendReport} when other nodes are waiting for its news. */
+  public void start(Runnable sendReport) {
+    reportWanted = sendReport;
+    publisher.start();
+    closers.add(link.voter().subscribe(_ -> wake())::close);
+    closers.add(
+        Periodic.start("pooler-" + server.settings().database(), INTERVAL, this::reconcile)
+            ::interrupt);
+  }
+
+  private void wake() {
+    if (enabled) {
+      ports.wake();
+      publisher.wake();
+    }
+  }
+
+  /** Takes the agent's report just before it is sent. Never blocks. */
+  public void observe(NodeReport own) {
+    drains.observe(own);
+  }
+
+  /** Returns the pooler's part of the node's report. Never blocks. */
+  public Optional<PoolerReport> report() {
+    if (!enabled) {
+      return Optional.empty();
+    }
+    boolean isPrimary = routing().filter(Routing::isPrimaryHere).isPresent();
+    List<PoolerReport.Machine> shown =
+        isPrimary ? machines.stream().map(MachineSessions.Machine::report).toList() : List.of();
+    return Optional.of(
+        new PoolerReport(logins.isReady(), drains.request(), ports.reports(), shown));
+  }
+
+  private void reconcile() {
+    Optional<DatabaseState> state = link.voter().state().flatMap(voter -> voter.replica().state());
+    if (state.isEmpty() || stopped) {
+      return;
+    }
+    try {
+      Optional<PoolerPlan> plan = state.get().pooler();
+      if (plan.isPresent()) {
+        enabled = true;
+        server.warnings().set(WarningCode.POOLER, run(plan.get()));
+      } else if (enabled) {
+        disable();
+      }
+    } catch (IOException failed) {
+      server.warnings().set(WarningCode.POOLER, Optional.of("the pooler: " + failed.getMessage()));
+    }
+    round++;
+  }
+
+  private void disable() throws IOException {
+    planInForce = Optional.empty();
+    machines = List.of();
+    machineSessions.close();
+    publisher.forget();
+    logins.withdraw();
+    ports.stop();
+    Stream.of(WarningCode.POOLER, WarningCode.POOLER_RULES, WarningCode.POOLER_CONNECTIONS)
+        .forEach(code -> server.warnings().set(code, Optional.empty()));
+    rules = Optional.empty();
+    enabled = false;
+  }
+
+  /** Returns what keeps the pooler from serving. */
+  private Optional<String> run(PoolerPlan plan) throws IOException {
+    Optional<ServerSecurity> security =
+        server.settings().security().filter(known -> known.tls() != PostgresTls.OFF);
+    if (security.isEmpty()) {
+      return Optional.of(
+          "the pooler needs the cluster's certificate authority; run regent security enable, or"
+              + " set postgres-tls to another value than off");
+    }
+    logins.admit();
+    checkServer(security.get());
+    machines = machineSessions.list().orElse(machines);
+    PortSettings now = settings(plan, security.get());
+    settings = Optional.of(now);
+    planInForce = Optional.of(new PoolerPlan(plan.port(), Optional.of(now.poolSize())));
+    List<String> problems = new ArrayList<>(logins.problem().stream().toList());
+    problems.addAll(ports.run(plan));
+    return problems.stream().distinct().reduce((first, second) -> first + "; " + second);
+  }
+
+  private void checkServer(ServerSecurity security) throws IOException {
+    try {
+      if (!logins.isReady() || settings.isEmpty() || round % ROUNDS_PER_CHECK == 0) {
+        logins.check(security);
+      }
+    } catch (JobFailed failed) {
+      // The agent reports a server that is down or refuses Regent's role.
+      LOG.debug("The server was not checked for the pooler: {}", failed.getMessage());
+    }
+  }
+
+  private PortSettings settings(PoolerPlan plan, ServerSecurity security) throws IOException {
+    ConnectionBudget budget =
+        ConnectionBudget.of(
+            plan.poolSize(), server.peers().now().size() + 1 + machines.size(), logins.usage());
+    server.warnings().set(WarningCode.POOLER_CONNECTIONS, budget.warning());
+    if (clientCertificate.isEmpty()) {
+      clientCertificate = Optional.of(security.poolerCertificate());
+    }
+    return new PortSettings(
+        budget.poolSize(),
+        security.tls() == PostgresTls.VERIFY_FULL,
+        security.authority().certificate(),
+        new PortSettings.OnDataNode(
+            listenAddresses(server.settings()),
+            rules().text(),
+            security
+                .lastCertificate()
+                .orElseThrow(() -> new IOException("PostgreSQL has no certificate yet")),
+            clientCertificate.get()));
+  }
+
+  /** A daemon that has just started knows less than the notice of the one before it. */
+  private Optional<RouteNotice> notice(RouteNotice.Offer before) {
+    Optional<Routing> informed = routing().filter(known -> known.isHeard(known.self()));
+    Optional<PoolerPlan> plan = planInForce;
+    if (informed.isEmpty() || plan.isEmpty()) {
+      return Optional.empty();
+    }
+    PortSettings now = settings.orElseThrow();
+    return Optional.of(
+        new RouteNotice(
+            informed.get().offer(before),
+            drains.request(),
+            plan.get(),
+            now.verifiesServers(),
+            now.authority(),
+            new Node().servers()));
+  }
+
+  /** They come from the ledger, because the files of a server that is down are not updated. */
+  private PoolerHba rules() throws IOException {
+    Optional<ServerSettings> told = link.committed().get().flatMap(DatabaseState::serverSettings);
+    Optional<ServerSettings.Signature> signature = told.flatMap(ServerSettings::signature);
+    if (rules.isEmpty() || (signature.isPresent() && !signature.equals(rulesSignature))) {
+      Optional<String> text = signed.orElseThrow().accessRules(told);
+      PoolerHba translated = PoolerHba.of(text.orElse(""));
+      server.warnings().set(WarningCode.POOLER_RULES, rulesWarning(text.isPresent(), translated));
+      rules = Optional.of(translated);
+      rulesSignature = signature;
+    }
+    return rules.orElseThrow();
+  }
+
+  private static Optional<String> rulesWarning(boolean exist, PoolerHba translated) {
+    if (!exist) {
+      return Optional.of(
+          "the pooler admits no client until pg_hba.conf rules are set with regent hba set");
+    }
+    return translated.unenforceable().stream()
+        .map(String::valueOf)
+        .reduce((first, second) -> first + ", " + second)
+        .map(lines ->
+            "the pooler rejects every client that these lines of the pg_hba.conf rules might match,"
+                + " because PgBouncer cannot enforce them: "
+                + lines);
+  }
+
+  /** Stops PgBouncer because the node is stopping. Without a daemon, its targets would go stale. */
+  public void stop() {
+    stopped = true;
+    ports.close();
+    try {
+      if (enabled) {
+        ports.stop();
+      }
+    } catch (IOException failed) {
+      LOG.warn("The pooler was not stopped: {}", failed.getMessage());
+    }
+  }
+
+  private Optional<Routing> routing() {
+    return link.voter()
+        .state()
+        .flatMap(voter ->
+            voter.replica().state().map(state -> Routing.of(voter, state, link.clock().get())));
+  }
+
+  /** Leaves PgBouncer running, for the next daemon to take over. */
+  @Override
+  public void close() {
+    stopped = true;
+    closers.forEach(Runnable::run);
+    publisher.close();
+    ports.close();
+  }
+
+  /** Asks the server only if there are application machines. */
+  private final class Machines implements DrainRequests.Machines {
+    @Override
+    public List<MachineSessions.Machine> now() {
+      return machines.isEmpty() ? List.of() : machineSessions.list().orElse(List.of());
+    }
+
+    @Override
+    public String oldestTransaction(MachineSessions.Machine machine) {
+      return machineSessions.oldestTransaction(machine);
+    }
+  }
+
+  /** This node as its port controllers see it. */
+  private final class Node implements PortController.Surroundings {
+    @Override
+    public Optional<Routing> routing() {
+      return PoolerService.this.routing();
+    }
+
+    @Override
+    public List<Peer> servers() {
+      PostgresSettings own = server.settings();
+      return Stream.concat(
+              Stream.of(new Peer(own.node(), own.endpoint())),
+              server.peers().now().stream().filter(peer -> own.trusts(peer.endpoint())))
+          .toList();
+    }
+
+    @Override
+    public PortSettings settings() {
+      return settings.orElseThrow();
+    }
+
+    @Override
+    public void reportChanged() {
+      reportWanted.run();
+    }
+  }
+}

@@ -1,0 +1,302 @@
+package dev.regent.agent.pooler;
+
+import dev.regent.agent.postgres.layout.PostgresSettings.Peer;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.pooler.PoolerPort;
+import dev.regent.protocol.pooler.PoolerReport;
+import dev.regent.protocol.text.DurationFormat;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps one PgBouncer process pointed at the right server, and paused while there is none. It has a
+ * thread of its own, so that a process that hangs delays neither the other ports nor the daemon.
+ */
+final class PortController implements AutoCloseable {
+  /** After this time without a server, clients get errors instead of waiting. */
+  static final Duration PAUSE_DEADLINE = Duration.ofSeconds(60);
+
+  private static final Logger LOG = LoggerFactory.getLogger(PortController.class);
+  private static final Duration IDLE_STEP = Duration.ofMillis(100);
+  private static final Duration DRAIN_STEP = Duration.ofMillis(3);
+  private static final Duration LOAD_INTERVAL = Duration.ofSeconds(1);
+
+  private final PortFiles files;
+  private final Surroundings node;
+  private final Reachability reachability = new Reachability();
+  private final Semaphore wakeUps = new Semaphore(0);
+  private final Thread thread;
+
+  private Optional<PgBouncerProcess> process = Optional.empty();
+  private Optional<Peer> target = Optional.empty();
+  private Optional<NodeId> formerTarget = Optional.empty();
+  private Optional<PortSettings> applied = Optional.empty();
+  private OptionalLong waitingSince = OptionalLong.empty();
+  private PoolerReport.Load load = PoolerReport.Load.NONE;
+  private long loadReadAt = System.nanoTime();
+
+  private volatile boolean configured;
+  private volatile Optional<PoolerReport.Port> report = Optional.empty();
+  private volatile String failure = "";
+
+  /** What a controller needs from its node. No method blocks. */
+  interface Surroundings {
+    /** Empty while the node is starting. */
+    Optional<? extends Routes> routing();
+
+    /** The servers to which this node may connect. */
+    List<Peer> servers();
+
+    PortSettings settings();
+
+    /** Has the node send a report now. */
+    void reportChanged();
+  }
+
+  PortController(PortFiles files, Surroundings node) {
+    this.files = files;
+    this.node = node;
+    this.thread = Thread.ofPlatform().daemon().name("pooler-" + files.port()).unstarted(this::run);
+  }
+
+  void start() {
+    thread.start();
+  }
+
+  PortFiles files() {
+    return files;
+  }
+
+  /** Whether the configuration names a current server, so that the process may be started. */
+  boolean isConfigured() {
+    return configured;
+  }
+
+  /** Empty while the process does not answer. */
+  Optional<PoolerReport.Port> report() {
+    return report;
+  }
+
+  /** Waits for the process to answer, and returns whether it does. */
+  boolean awaitReport(Duration limit) {
+    long start = System.nanoTime();
+    while (report.isEmpty() && System.nanoTime() - start < limit.toNanos()) {
+      LockSupport.parkNanos(IDLE_STEP.toNanos());
+    }
+    return report.isPresent();
+  }
+
+  /** Why the process last could not be commanded. */
+  String failure() {
+    return failure;
+  }
+
+  void wake() {
+    wakeUps.release();
+  }
+
+  private void run() {
+    PgBouncerProcess.prepareToAbort();
+    try {
+      while (!thread.isInterrupted()) {
+        stepOrDetach();
+        boolean draining = report.flatMap(PoolerReport.Port::blocker).isPresent();
+        var _ =
+            wakeUps.tryAcquire(
+                (draining ? DRAIN_STEP : IDLE_STEP).toMillis(), TimeUnit.MILLISECONDS);
+        wakeUps.drainPermits();
+      }
+    } catch (InterruptedException closed) {
+      Thread.currentThread().interrupt();
+    } finally {
+      detach();
+    }
+  }
+
+  private void stepOrDetach() throws InterruptedException {
+    try {
+      Optional<? extends Routes> routing = node.routing();
+      if (routing.isPresent()) {
+        step(routing.get());
+      }
+    } catch (IOException | RuntimeException failed) {
+      failure = String.valueOf(failed.getMessage());
+      if (process.isPresent() && !thread.isInterrupted()) {
+        LOG.warn("Lost PgBouncer on port {}: {}", files.port(), failure);
+      }
+      detach();
+      Thread.sleep(IDLE_STEP);
+    }
+  }
+
+  private void step(Routes routing) throws IOException, InterruptedException {
+    if (target.isEmpty()) {
+      target = files.lastTarget().flatMap(this::server);
+    }
+    Optional<Peer> wanted =
+        routing
+            .target(files.kind(), target.map(Peer::node), this::answers)
+            .flatMap(chosen -> server(chosen.name()));
+    if (process.isEmpty()) {
+      attach(wanted);
+    }
+    PgBouncerProcess pgbouncer = process.orElseThrow();
+    if (wanted.isPresent()) {
+      waitingSince = OptionalLong.empty();
+      serve(pgbouncer, wanted.get(), routing);
+    } else {
+      hold(pgbouncer, routing);
+    }
+    describe(pgbouncer, routing.drain());
+  }
+
+  /** A process that starts, or that systemd restarts, must find the current target in its file. */
+  private void attach(Optional<Peer> wanted) throws IOException {
+    if (wanted.isPresent()) {
+      files.write(node.settings(), wanted.get());
+      target = target.or(() -> wanted);
+    }
+    configured = wanted.isPresent();
+    process = Optional.of(new PgBouncerProcess(files));
+    applied = Optional.empty();
+  }
+
+  private void serve(PgBouncerProcess pgbouncer, Peer wanted, Routes routing)
+      throws IOException, InterruptedException {
+    Optional<NodeId> left = target.filter(old -> !old.equals(wanted)).map(Peer::node);
+    if (left.isPresent()) {
+      pause(pgbouncer, routing);
+      // Queries may finish on a server that is still alive. A former primary is not.
+      if (files.kind() != PoolerPort.READ || !routing.isHeard(left.get())) {
+        pgbouncer.abortTransactions();
+      }
+      formerTarget = left;
+      LOG.info("Port {} of the pooler now leads to {}", files.port(), wanted.node());
+    }
+    if (pgbouncer.isPaused() || !applied.equals(Optional.of(node.settings()))) {
+      apply(pgbouncer, wanted);
+    }
+    if (pgbouncer.isPaused()) {
+      pgbouncer.resume();
+    }
+  }
+
+  private void hold(PgBouncerProcess pgbouncer, Routes routing)
+      throws IOException, InterruptedException {
+    long now = System.nanoTime();
+    waitingSince = OptionalLong.of(waitingSince.orElse(now));
+    if (now - waitingSince.getAsLong() < PAUSE_DEADLINE.toNanos()) {
+      pause(pgbouncer, routing);
+      // Their clients learn of the failover sooner, and the others do not wait for this later.
+      if (target
+          .map(Peer::node)
+          .filter(old -> !routing.isHeard(old) && routing.isDeposed(old))
+          .isPresent()) {
+        pgbouncer.abortTransactions();
+      }
+    } else if (pgbouncer.isPaused()) {
+      LOG.warn(
+          "Port {} of the pooler has had no server for {}, so it stops holding statements",
+          files.port(),
+          DurationFormat.of(PAUSE_DEADLINE));
+      apply(pgbouncer, target.orElseThrow());
+      pgbouncer.resume();
+    }
+  }
+
+  /** Logins to a server that has failed would not finish, so they are not awaited. */
+  private void pause(PgBouncerProcess pgbouncer, Routes routing)
+      throws IOException, InterruptedException {
+    if (!pgbouncer.isPaused()) {
+      if (target.map(Peer::node).filter(routing::isHeard).isPresent()) {
+        pgbouncer.finishLogins();
+      }
+      pgbouncer.pause();
+    }
+  }
+
+  private void apply(PgBouncerProcess pgbouncer, Peer server) throws IOException {
+    PortSettings settings = node.settings();
+    files.write(settings, server);
+    pgbouncer.reload(server.endpoint());
+    target = Optional.of(server);
+    applied = Optional.of(settings);
+  }
+
+  private void describe(PgBouncerProcess pgbouncer, Optional<Routes.Drain> drain)
+      throws IOException {
+    if (System.nanoTime() - loadReadAt > LOAD_INTERVAL.toNanos()) {
+      load = pgbouncer.load();
+      loadReadAt = System.nanoTime();
+    }
+    Optional<String> blocker =
+        drain.isPresent() ? blocker(pgbouncer, drain.get().node()) : Optional.empty();
+    publish(
+        target.map(server ->
+            new PoolerReport.Port(
+                files.kind(),
+                server.node(),
+                pgbouncer.isPaused(),
+                load,
+                drain.map(Routes.Drain::id),
+                blocker)));
+  }
+
+  /** Sessions never finish by themselves, so a switchover does not wait for them. */
+  private Optional<String> blocker(PgBouncerProcess pgbouncer, NodeId stopping) throws IOException {
+    boolean isTarget = target.map(Peer::node).equals(Optional.of(stopping));
+    if (files.kind() == PoolerPort.SESSION
+        || !(isTarget || formerTarget.equals(Optional.of(stopping)))) {
+      return Optional.empty();
+    }
+    return pgbouncer.openTransaction(!isTarget);
+  }
+
+  /** Only the answer to a drain request is urgent. The rest goes with the next regular report. */
+  private void publish(Optional<PoolerReport.Port> next) {
+    boolean urgent = !answer(next).equals(answer(report));
+    report = next;
+    if (urgent) {
+      node.reportChanged();
+    }
+  }
+
+  private static Optional<List<Object>> answer(Optional<PoolerReport.Port> port) {
+    return port.flatMap(
+        known -> known.answered().map(id -> List.of(id, known.blocker().isEmpty())));
+  }
+
+  private boolean answers(NodeId silent) {
+    return server(silent.name()).filter(peer -> reachability.answers(peer.endpoint())).isPresent();
+  }
+
+  private Optional<Peer> server(String name) {
+    return node.servers().stream().filter(peer -> peer.node().name().equals(name)).findFirst();
+  }
+
+  private void detach() {
+    try {
+      if (process.isPresent()) {
+        process.get().close();
+      }
+    } catch (IOException failed) {
+      LOG.debug("A console session was not closed cleanly: {}", failed.getMessage());
+    }
+    process = Optional.empty();
+    publish(Optional.empty());
+  }
+
+  /** Leaves PgBouncer as it is, for the next daemon to take over. */
+  @Override
+  public void close() {
+    thread.interrupt();
+  }
+}

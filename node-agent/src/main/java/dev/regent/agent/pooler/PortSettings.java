@@ -1,0 +1,85 @@
+package dev.regent.agent.pooler;
+
+import dev.regent.agent.postgres.layout.RolePasswords;
+import dev.regent.agent.sql.Quote;
+import java.nio.file.Path;
+import java.util.Map;
+
+/**
+ * What the PgBouncer processes of a machine have in common.
+ *
+ * @param poolSize the server connections for each port, role and database
+ * @param verifiesServers whether all servers have a certificate from the cluster's authority
+ * @param authority the certificate of the cluster's authority, in PEM
+ */
+record PortSettings(int poolSize, boolean verifiesServers, String authority, Logins logins) {
+  /** How clients log in to PgBouncer, and how PgBouncer looks up their password verifiers. */
+  sealed interface Logins {
+    /** The role that PgBouncer uses for its lookups. */
+    String role();
+
+    /** The files that the settings name, by their names. */
+    Map<String, String> files();
+
+    /** Returns the lines for pgbouncer.ini. */
+    String settings(Path directory);
+  }
+
+  /** A data node admits clients by the cluster's rules, and proves itself with a certificate. */
+  record OnDataNode(String listenAddresses, String rules, String serverPem, String clientPem)
+      implements Logins {
+    @Override
+    public String role() {
+      return RolePasswords.POOLER_ROLE;
+    }
+
+    @Override
+    public Map<String, String> files() {
+      return Map.of("hba.conf", rules, "server.pem", serverPem, "client.pem", clientPem);
+    }
+
+    @Override
+    public String settings(Path directory) {
+      return """
+      listen_addr = %s
+      auth_type = hba
+      auth_hba_file = %2$s/hba.conf
+      client_tls_sslmode = prefer
+      client_tls_ca_file = %2$s/authority.crt
+      client_tls_cert_file = %2$s/server.pem
+      client_tls_key_file = %2$s/server.pem
+      server_tls_cert_file = %2$s/client.pem
+      server_tls_key_file = %2$s/client.pem
+      """
+          .formatted(listenAddresses, directory);
+    }
+
+    @Override
+    public String toString() {
+      return "a pooler on " + listenAddresses;
+    }
+  }
+
+  /** An application machine serves only itself, and PostgreSQL applies the rules to its address. */
+  record OnApplicationMachine(MachineKey key) implements Logins {
+    @Override
+    public String role() {
+      return key.role();
+    }
+
+    @Override
+    public Map<String, String> files() {
+      return Map.of("users.txt", Quote.name(key.role()) + " " + Quote.name(key.password()) + "\n");
+    }
+
+    @Override
+    public String settings(Path directory) {
+      return """
+      listen_addr = localhost
+      auth_type = scram-sha-256
+      auth_file = %s/users.txt
+      """
+          .formatted(directory);
+    }
+  }
+}

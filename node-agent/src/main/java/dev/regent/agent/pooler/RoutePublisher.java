@@ -1,0 +1,76 @@
+package dev.regent.agent.pooler;
+
+import dev.regent.agent.postgres.layout.Layout;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps a data node's {@link RouteNotice} current, on a thread of its own. */
+final class RoutePublisher implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(RoutePublisher.class);
+
+  private final Layout layout;
+  private final Function<RouteNotice.Offer, Optional<RouteNotice>> next;
+  private final Semaphore wakeUps = new Semaphore(0);
+  private final Thread thread =
+      Thread.ofPlatform().daemon().name("pooler-route").unstarted(this::run);
+  private volatile Optional<RouteNotice> written = Optional.empty();
+  private boolean isFailing;
+
+  /** {@code next} takes the offer so far, and returns nothing if the file is to stay as it is. */
+  RoutePublisher(Layout layout, Function<RouteNotice.Offer, Optional<RouteNotice>> next) {
+    this.layout = layout;
+    this.next = next;
+  }
+
+  void start() {
+    thread.start();
+  }
+
+  /** Never blocks. */
+  void wake() {
+    wakeUps.release();
+  }
+
+  /** Makes the next notice be written, because the file is about to be deleted. */
+  void forget() {
+    written = Optional.empty();
+  }
+
+  private void run() {
+    try {
+      while (!thread.isInterrupted()) {
+        wakeUps.acquire();
+        wakeUps.drainPermits();
+        next.apply(written.map(RouteNotice::offer).orElse(RouteNotice.Offer.NOTHING))
+            .filter(notice -> !written.equals(Optional.of(notice)))
+            .ifPresent(this::write);
+      }
+    } catch (InterruptedException closed) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void write(RouteNotice notice) {
+    try {
+      Path file = layout.hba().resolveSibling(RouteNotice.FILE);
+      layout.files().replaceIfDifferent(file, notice.text());
+      written = Optional.of(notice);
+      isFailing = false;
+    } catch (IOException failed) {
+      if (!isFailing) {
+        LOG.warn("Application machines cannot learn this node's role: {}", failed.getMessage());
+      }
+      isFailing = true;
+    }
+  }
+
+  @Override
+  public void close() {
+    thread.interrupt();
+  }
+}

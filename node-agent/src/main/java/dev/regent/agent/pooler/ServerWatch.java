@@ -1,0 +1,103 @@
+package dev.regent.agent.pooler;
+
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.layout.PostgresSettings.Peer;
+import dev.regent.agent.postgres.sql.SqlSession;
+import dev.regent.protocol.NodeId;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** An application machine's session with one data node, which exchanges their states. */
+final class ServerWatch implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ServerWatch.class);
+  private static final Duration SILENCE = Duration.ofSeconds(1);
+  private static final Duration CALM_INTERVAL = Duration.ofMillis(50);
+  private static final Duration URGENT_INTERVAL = Duration.ofMillis(10);
+  private static final Duration RETRY = Duration.ofMillis(500);
+
+  private final Peer server;
+  private final MachineKey key;
+  private final Supplier<MachineState> state;
+  private final Runnable changed;
+  private final Thread thread;
+  private volatile Optional<Answer> answer = Optional.empty();
+  private volatile boolean hasTried;
+  private boolean isFailing;
+
+  /** A notice, and the monotonic time at which it arrived. */
+  record Answer(NodeId node, RouteNotice notice, long nanos) {}
+
+  ServerWatch(Peer server, MachineKey key, Supplier<MachineState> state, Runnable changed) {
+    this.server = server;
+    this.key = key;
+    this.state = state;
+    this.changed = changed;
+    this.thread = Thread.ofPlatform().daemon().name("watch-" + server.node()).unstarted(this::run);
+  }
+
+  /** Shows this session's state to the server, and returns the server's notice. */
+  static RouteNotice notice(SqlSession sql, String state) throws JobFailed, IOException {
+    List<String> row =
+        sql.row(
+            "SELECT standby, notice, pg_catalog.set_config('application_name', ?, false)"
+                + " FROM regent_pooler.route()",
+            state);
+    return RouteNotice.parse(row.get(1), row.get(0).startsWith("t"));
+  }
+
+  void start() {
+    thread.start();
+  }
+
+  /** Returns whether the first attempt to ask the server has ended. */
+  boolean hasTried() {
+    return hasTried;
+  }
+
+  Optional<Answer> recentAnswer() {
+    return answer.filter(last -> System.nanoTime() - last.nanos() < SILENCE.toNanos());
+  }
+
+  private void run() {
+    while (!thread.isInterrupted()) {
+      try (SqlSession sql = key.connect(server.endpoint())) {
+        while (!thread.isInterrupted()) {
+          MachineState now = state.get();
+          publish(Optional.of(notice(sql, now.text())));
+          isFailing = false;
+          boolean isUrgent =
+              now.activity() == MachineState.Activity.PAUSED || now.answered().isPresent();
+          LockSupport.parkNanos((isUrgent ? URGENT_INTERVAL : CALM_INTERVAL).toNanos());
+        }
+      } catch (JobFailed | IOException failed) {
+        publish(Optional.empty());
+        if (!isFailing) {
+          LOG.warn("Cannot ask {} for its role: {}", server.node(), failed.getMessage());
+        }
+        isFailing = true;
+        boolean isWaiting = state.get().activity() == MachineState.Activity.PAUSED;
+        LockSupport.parkNanos((isWaiting ? CALM_INTERVAL : RETRY).toNanos());
+      }
+    }
+  }
+
+  private void publish(Optional<RouteNotice> notice) {
+    boolean differs = !notice.equals(recentAnswer().map(Answer::notice));
+    answer = notice.map(known -> new Answer(server.node(), known, System.nanoTime()));
+    hasTried = true;
+    if (differs) {
+      changed.run();
+    }
+  }
+
+  @Override
+  public void close() {
+    thread.interrupt();
+  }
+}

@@ -1,0 +1,58 @@
+package dev.regent.protocol.pooler;
+
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.text.Limit;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A data node's part in the managed pooler. No decision about roles depends on it.
+ *
+ * @param admitsPoolers whether the node's PostgreSQL is set up for the logins of poolers
+ * @param drainRequest present while the node is about to stop its PostgreSQL, and wants all poolers
+ *     to finish their transactions there. Each request has another number.
+ * @param ports the node's PgBouncer processes that answer
+ * @param machines the application machines, if this node is the primary
+ */
+public record PoolerReport(
+    boolean admitsPoolers,
+    Optional<Long> drainRequest,
+    @Limit(items = 3) List<Port> ports,
+    @Limit(items = PoolerReport.MOST_MACHINES) List<Machine> machines) {
+  public static final int MOST_MACHINES = 32;
+
+  /** The pooler of an application machine, with the load of all its ports. */
+  public record Machine(@Limit(bytes = Limit.CODE_BYTES) String name, State state, Load load) {}
+
+  /** The state of a pooler. It is unknown while its machine does not report. */
+  public enum State {
+    SERVING,
+    PAUSED,
+    DOWN,
+    UNKNOWN
+  }
+
+  /**
+   * One PgBouncer process.
+   *
+   * @param target the node to which it sends statements
+   * @param answered the drain request that it has acted on
+   * @param blocker a transaction that is still open on the node that made this request
+   */
+  public record Port(
+      PoolerPort kind,
+      NodeId target,
+      boolean paused,
+      Load load,
+      Optional<Long> answered,
+      Optional<String> blocker) {}
+
+  /**
+   * The connections of one PgBouncer process.
+   *
+   * @param clients all clients, including those that are {@code waiting} for a server connection
+   */
+  public record Load(int clients, int waiting, long longestWaitMillis, int servers) {
+    public static final Load NONE = new Load(0, 0, 0, 0);
+  }
+}
