@@ -56,6 +56,7 @@ public final class CheckoutHosts implements Launcher {
       install -d -o postgres /run/postgresql
       mkdir -p %1$s keepalived
       mount --bind . %1$s
+      [ ! -e /etc/keepalived/keepalived.config-opts ] || cp /etc/keepalived/*-opts keepalived
       [ ! -d /etc/keepalived ] || mount --bind keepalived /etc/keepalived
       exec %2$s bash -c '
         : >/run/booted

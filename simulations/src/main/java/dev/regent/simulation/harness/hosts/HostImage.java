@@ -27,6 +27,8 @@ record HostImage(Path root, PostgresBinaries programs, Path file) {
   private static final String BEFORE = "12";
   private static final Path KEPT = Path.of("/var/cache/regent/debian");
   private static final String TOOL = "debootstrap";
+  private static final String WITH_SYSTEMD =
+      "systemd-sysv,dbus,libpam-systemd,sudo,iproute2,procps,postgresql,pgbackrest";
   private static final Duration LIMIT = Duration.ofMinutes(20);
 
   /** Those that there can be trees of. */
@@ -53,8 +55,14 @@ record HostImage(Path root, PostgresBinaries programs, Path file) {
   /** Returns the files of a Debian machine with systemd, PostgreSQL and pgBackRest. */
   static Path withSystemd(String release, Consumer<String> say) throws IOException {
     Path root = KEPT.resolve(release + "-pgbackrest");
-    String packages = "systemd-sysv,dbus,libpam-systemd,sudo,iproute2,procps,postgresql,pgbackrest";
-    provide(root, release.equals(BEFORE) ? "bookworm" : "trixie", packages, say);
+    provide(root, release.equals(BEFORE) ? "bookworm" : "trixie", WITH_SYSTEMD, say);
+    return root;
+  }
+
+  /** Returns the same for the newest release, with PgBouncer and psycopg added. */
+  static Path withPgBouncer(Consumer<String> say) throws IOException {
+    Path root = KEPT.resolve(NEWEST + "-pgbouncer");
+    provide(root, "trixie", WITH_SYSTEMD + ",pgbouncer,python3-psycopg", say);
     return root;
   }
 
@@ -65,12 +73,12 @@ record HostImage(Path root, PostgresBinaries programs, Path file) {
     return root;
   }
 
-  /** Returns the files of Debian 13 with PostgreSQL, Patroni, etcd and tools for Patroni. */
+  /** Returns the files of Debian 13 with PostgreSQL, Patroni, etcd, proxies and other tools. */
   static Path withPatroni(Consumer<String> say) throws IOException {
-    Path root = KEPT.resolve(NEWEST + "-patroni");
+    Path root = KEPT.resolve(NEWEST + "-patroni-proxies");
     String packages =
         "iproute2,procps,curl,postgresql,patroni,python3-etcd,etcd-server,"
-            + "vip-manager2,check-patroni,prometheus";
+            + "vip-manager2,check-patroni,prometheus,haproxy,keepalived,pgbouncer";
     provide(root, "trixie", packages, say);
     return root;
   }

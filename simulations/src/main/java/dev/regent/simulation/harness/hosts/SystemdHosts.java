@@ -121,6 +121,13 @@ public final class SystemdHosts implements Launcher {
     return boot(topology, directory, HostImage.withAdministrationTools(say));
   }
 
+  /** The same with PgBouncer and psycopg installed. Debian's own PgBouncer service is running. */
+  public static SystemdHosts bootWithPgBouncer(
+      Topology topology, Path directory, Consumer<String> say) throws IOException {
+    Network.check();
+    return boot(topology, directory, HostImage.withPgBouncer(say));
+  }
+
   private static SystemdHosts boot(Topology topology, Path directory, Path image)
       throws IOException {
     SystemdHosts hosts = new SystemdHosts(topology, directory, image);

@@ -1,0 +1,313 @@
+package dev.regent.simulation.systemd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.regent.protocol.NodeId;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * The managed pooler on machines with systemd. The properties {@code regent.pooler.switchovers} and
+ * {@code regent.pooler.failovers} shorten the two long tests.
+ */
+@Tag("pooler")
+class PoolerTest extends PoolerSpeedSteps {
+  private static final int SWITCHOVERS = Integer.getInteger("regent.pooler.switchovers", 100);
+  private static final int FAILOVERS = Integer.getInteger("regent.pooler.failovers", 20);
+  private static final String MAIN_PIDS = "systemctl show -P MainPID 'regent-pooler@*'";
+
+  @Test
+  @Order(1)
+  void enablingSaysWhatIsMissingOnEachNode() {
+
+    setRules("");
+    assertRefused(hosts.attempt(A, "regent pooler enable --port 80"), "from 1024 to 65533");
+    hosts.run(B, "systemctl disable -q --now pgbouncer; mv /usr/sbin/pgbouncer .");
+    hosts.run(C, "systemctl disable -q --now pgbouncer");
+    hosts.run(
+        C, "install /dev/stdin /usr/local/bin/pgbouncer", "#!/bin/sh\necho PgBouncer 1.18.0\n");
+    assertRefused(hosts.attempt(A, "regent pooler enable"), "starts by itself once this is fixed");
+    hosts.awaitOutput(
+        W,
+        "regent status",
+        "(?s)a: .*port 6432 is in use.*b: .*PgBouncer is not installed.*c: .*1.18.0 is too old");
+    assertThat(hosts.run(W, client(A, 5432, "", "SELECT 1"))).isEqualTo("1\n");
+  }
+
+  @Test
+  @Order(2)
+  void thePoolersStartOnceThatIsFixedAndEachPortLeadsToItsServer() {
+    hosts.run(A, "systemctl disable -q --now pgbouncer");
+    hosts.run(B, "mv pgbouncer /usr/sbin/");
+    hosts.run(C, "rm /usr/local/bin/pgbouncer");
+    awaitServing();
+    assertThat(hosts.run(A, "regent pooler enable")).contains("serving on every data node");
+    String verified = "sslmode=verify-ca sslrootcert=" + AUTHORITY;
+    String sql = "SELECT pg_is_in_recovery(), ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid()";
+    for (NodeId node : DATA_NODES) {
+      assertThat(
+              Stream.of(6432, 6433, 6434)
+                  .map(port -> hosts.run(W, client(node, port, verified, sql))))
+          .containsExactly("f|t\n", "f|t\n", "t|t\n");
+    }
+    assertThat(hosts.run(A, "ps -o user:20= -C pgbouncer").lines())
+        .hasSize(3)
+        .containsOnly("regent-pooler");
+  }
+
+  @Test
+  @Order(3)
+  void connectionStringsWorkAndMetricsShowThePoolers() {
+    for (String options : List.of("", "--format uri", "--session", "--direct", "--read-only")) {
+      String command =
+          "PGPASSWORD=secret psql -XAtc 'SELECT pg_is_in_recovery()' -d"
+              + " \"$(regent connection-string --user app %s)\"".formatted(options);
+      assertThat(hosts.run(W, command)).isEqualTo(options.equals("--read-only") ? "t\n" : "f\n");
+    }
+    assertThat(curlWithBody("http://%s:7480/metrics".formatted(hosts.address(A))))
+        .containsPattern("regent_pooler_up\\{.*node=\"c\",kind=\"read\"} 1\n");
+  }
+
+  @Test
+  @Order(4)
+  void thePoolerAdmitsNoClientThatPostgresWouldRefuse() {
+    String address = hosts.address(W);
+    setRules(
+        PoolerRuleTable.ROWS.stream().map(row -> row.rules(address)).collect(Collectors.joining()));
+    hosts.await(W, client(A, 5432, "user=r0", "SELECT 1"));
+    hosts.await(W, client(B, 6432, "user=r0", "SELECT 1"));
+    assertThat(PoolerRuleTable.ROWS)
+        .allSatisfy(row -> assertThat(admitted(row)).as(row.rule()).isEqualTo(row.admitted()));
+    hosts.awaitOutput(W, "regent status", "PgBouncer cannot enforce them: \\d");
+    setRules("");
+  }
+
+  private String admitted(PoolerRuleTable.Row row) {
+    StringBuilder script = new StringBuilder();
+    for (int port : List.of(5432, 6432)) {
+      for (String tls : List.of("require", "disable")) {
+        String options = "user=%s dbname=%s sslmode=%s".formatted(row.role(), row.database(), tls);
+        script
+            .append(client(port == 5432 ? A : B, port, options, "SELECT 'y'"))
+            .append(" 2>/dev/null || echo n;");
+      }
+    }
+    return hosts.run(W, script.toString()).replace("\n", "");
+  }
+
+  @Test
+  @Order(5)
+  void onlyOrdinaryRolesWithTheirPresentPasswordLogIn() {
+    hosts.run(W, client(B, 6432, "user=changed", "SELECT 1"));
+    query(A, "ALTER ROLE changed PASSWORD 'other'");
+    for (String options :
+        List.of(
+            "password=wrong",
+            "user=changed",
+            "user=boss",
+            "user=expired",
+            "user=regent",
+            "user=regent_pooler",
+            "user=pgbouncer dbname=pgbouncer",
+            "dbname=pgbouncer")) {
+      assertRefused(hosts.attempt(W, client(B, 6432, options, "SHOW VERSION")), "FATAL");
+    }
+    hosts.run(W, client(B, 6432, "user=changed password=other", "SELECT 1"));
+    assertRefused(
+        hosts.attempt(B, client(A, 5432, "sslmode=require", "SELECT 1")),
+        "requires a valid client certificate");
+    assertRefused(
+        hosts.attempt(W, client(A, 5432, "", "SELECT regent_pooler.lookup('app')")),
+        "permission denied");
+  }
+
+  @Test
+  @Order(6)
+  void poolsThatExceedMaxConnectionsAreReduced() {
+    hosts.run(A, "regent pooler enable --pool-size 500");
+    hosts.awaitOutput(
+        W, "regent status", "pools of 500 on 3 machines would exceed max_connections");
+    hosts.run(A, "regent pooler enable");
+    assertRefused(hosts.attempt(A, "regent pooler enable --port 7000"), "disable the pooler first");
+  }
+
+  @Test
+  @Order(7)
+  void anApplicationMachineJoinsOnceAndServesOnlyItsRoles() {
+    String invite = "regent invite --pooler --name web --roles ";
+    assertRefused(hosts.attempt(B, invite + "app,boss"), "the role boss cannot use a pooler");
+    String token = token("pooler", hosts.run(B, invite + "app,idle"));
+    String join = "regent setup --join a --token-file <(echo %s)".formatted(token.strip());
+    assertRefused(hosts.attempt(W, join), "this machine is a node");
+    assertRefused(hosts.attempt(WEB, join), "port 6432 is in use");
+    hosts.run(WEB, "systemctl disable -q --now pgbouncer; " + join);
+    assertRefused(hosts.attempt(WEB, join), "valid for one hour and one machine");
+
+    hosts.awaitOutput(W, "regent status", "^web +6432 +local +serving +a");
+    String sql = "SELECT pg_is_in_recovery(), host(inet_client_addr())";
+    assertThat(
+            Stream.of(6432, 6433, 6434)
+                .map(port -> hosts.run(WEB, client(WEB, port, "", sql)).strip()))
+        .isEqualTo(Stream.of("f|", "f|", "t|").map(role -> role + hosts.address(WEB)).toList());
+    String other = client(WEB, 6432, "user=changed password=other", "SELECT 1");
+    assertRefused(hosts.attempt(WEB, other), "FATAL");
+    assertRefused(hosts.attempt(W, client(WEB, 6432, "host=web", "SELECT 1")), "refused");
+    hosts.run(A, invite + "app,idle,changed");
+    hosts.await(WEB, other);
+  }
+
+  @Test
+  @Order(30)
+  void theKeyOfAnApplicationMachineOpensNothingElseAndCanBeRevoked() {
+    String key = "user=regent_pooler_web password='$(cut -d' ' -f3 /var/lib/regent/pooler.key)'";
+    NodeId primary = awaitServing();
+
+    assertThat(
+            Stream.of("app", "r0", "regent", "regent_pooler_web")
+                .map("SELECT count(*) FROM regent_pooler.lookup('%s')"::formatted)
+                .map(lookup -> hosts.run(WEB, client(primary, 5432, key, lookup))))
+        .containsExactly("1\n", "0\n", "0\n", "0\n");
+    assertRefused(hosts.attempt(WEB, client(primary, 5432, key, "TABLE written")), "denied");
+    assertRefused(
+        hosts.attempt(WEB, client(primary, 5432, key + " dbname=template1", "SELECT 1")),
+        "rejects");
+
+    hosts.run(primary, "regent pooler remove --name web");
+
+    assertRefused(hosts.attempt(WEB, client(primary, 5432, key, "SELECT 1")), "FATAL");
+    hosts.await(WEB, "! " + client(WEB, 6432, "connect_timeout=2", "SELECT 1"));
+    hosts.await(W, "! regent status | grep ^web");
+  }
+
+  @Test
+  @Order(8)
+  @Timeout(value = 30, unit = TimeUnit.MINUTES)
+  void switchoversCauseNoClientError() {
+    withoutClientErrors(writers -> {
+      for (int i = 0; i < SWITCHOVERS; i++) {
+        switchOver(awaitServing(), "");
+        writers.awaitCommits();
+        assertNoErrors(writers);
+      }
+    });
+  }
+
+  @Test
+  @Order(9)
+  void restartsOfPostgresAndOfTheDaemonsCauseNoClientError() {
+    List<String> before = DATA_NODES.stream().map(node -> hosts.run(node, MAIN_PIDS)).toList();
+    withoutClientErrors(writers -> {
+      NodeId primary = awaitServing();
+      hosts.run(primary, "regent restart --node " + others(primary).getFirst());
+      hosts.run(awaitServing(), "regent restart");
+      hosts.run(others(awaitServing()).getFirst(), "systemctl restart regent");
+      hosts.run(awaitServing(), "systemctl restart regent");
+      hosts.run(WEB, "systemctl restart regent-pooler");
+    });
+    assertThat(DATA_NODES.stream().map(node -> hosts.run(node, MAIN_PIDS))).isEqualTo(before);
+  }
+
+  @Test
+  @Order(10)
+  void aLongTransactionCancelsASwitchoverUnlessItIsForced() throws SQLException {
+    NodeId primary = awaitServing();
+    try (Connection slow = connect(B, "app")) {
+      slow.setAutoCommit(false);
+      ResultSet pid = slow.createStatement().executeQuery("SELECT pg_backend_pid()");
+      assertThat(pid.next()).isTrue();
+      String named =
+          "backend %d \\(role app, .* pooler on b did not finish".formatted(pid.getInt(1));
+      withoutClientErrors(
+          _ -> assertRefused(hosts.attempt(primary, "regent switchover --yes"), named));
+      assertThat(slow.createStatement().execute("SELECT 1")).isTrue();
+      switchOver(primary, "--immediate");
+      assertThatThrownBy(slow::commit).isInstanceOf(SQLException.class);
+    }
+    assertThat(awaitServing()).isNotEqualTo(primary);
+  }
+
+  @Test
+  @Order(11)
+  void aFrozenPoolerStopsNoSwitchoverAndAKilledOneComesBack() {
+    NodeId primary = awaitServing();
+    hosts.run(B, "systemctl kill -s STOP regent-pooler@orders-transaction");
+    try (PooledWriters writers = writers(others(B))) {
+      writers.awaitCommits();
+      switchOver(primary, "");
+      writers.awaitCommits();
+      assertThat(writers.errors()).isEmpty();
+    }
+    hosts.awaitOutput(W, "regent status", "b: PgBouncer on port 6432 does not answer");
+    hosts.run(B, "systemctl kill -s KILL regent-pooler@orders-transaction");
+    awaitServing();
+    assertThat(hosts.run(W, client(B, 6432, "", "SELECT pg_is_in_recovery()"))).isEqualTo("f\n");
+  }
+
+  @Test
+  @Order(12)
+  @Timeout(value = 30, unit = TimeUnit.MINUTES)
+  void failoversLoseNoRowAndDropNoIdleClient() throws Exception {
+    int failed = 0;
+    for (int i = 0; i < FAILOVERS; i++) {
+      failed += failOver(awaitServing());
+    }
+    System.out.printf("%d statements of 6 writers failed in %d failovers%n", failed, FAILOVERS);
+  }
+
+  private int failOver(NodeId primary) throws Exception {
+    List<NodeId> survivors = others(primary);
+    PooledWriters writers = writers(survivors);
+    try (writers;
+        Connection first = connect(survivors.get(0), "idle");
+        Connection second = connect(survivors.get(1), "idle");
+        Connection local = connect(WEB, "idle")) {
+      var inFlight =
+          inBackground(W, "! " + client(survivors.get(0), 6432, "", "SELECT pg_sleep(9999)"), "");
+      hosts.awaitOutput(
+          primary,
+          psql("SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep'"),
+          "^1$");
+      writers.awaitCommits();
+      hosts.cutPower(primary);
+      inFlight.join();
+      writers.awaitCommits();
+      hosts.powerOn(primary);
+      awaitServing();
+      assertThat(first.createStatement().execute("SELECT 1")).isTrue();
+      assertThat(second.createStatement().execute("SELECT 1")).isTrue();
+      assertThat(local.createStatement().execute("SELECT 1")).isTrue();
+    }
+    assertNothingLost(writers);
+    return writers.errors().size();
+  }
+
+  @Test
+  @Order(40)
+  void aStoppedNodeAndADisabledPoolerLeaveNothingRunning() {
+    NodeId primary = awaitServing();
+    NodeId standby = others(primary).getFirst();
+    hosts.run(standby, "systemctl stop regent");
+    hosts.await(standby, "! pgrep -x pgbouncer");
+    hosts.run(standby, "systemctl start regent");
+    awaitServing();
+    String admitsPoolers =
+        "grep -q -e clientcert -e regent_poolers /run/regent/orders/postgres/pg_hba.conf";
+    hosts.run(primary, admitsPoolers + " && regent pooler disable");
+    for (NodeId node : DATA_NODES) {
+      hosts.await(node, "! pgrep -x pgbouncer && ! " + admitsPoolers);
+    }
+    hosts.awaitOutput(primary, psql("SELECT current_setting('ssl_ca_file') = ''"), "^t$");
+    assertThat(hosts.run(W, "regent status")).doesNotContain("POOLER");
+    assertThat(hosts.run(W, client(primary, 5432, "", "SELECT 1"))).isEqualTo("1\n");
+  }
+}
