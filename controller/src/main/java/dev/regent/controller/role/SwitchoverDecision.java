@@ -9,9 +9,8 @@ import dev.regent.protocol.report.ProblemCode;
 import dev.regent.protocol.state.Phase;
 import dev.regent.protocol.text.DurationFormat;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -19,7 +18,7 @@ import java.util.stream.Stream;
  */
 final class SwitchoverDecision {
   /** The primary reports these before it has turned any client away. */
-  private static final Set<String> DECLINED =
+  private static final List<String> DECLINED =
       Stream.of(
               ProblemCode.TARGET_UNFIT,
               ProblemCode.ARCHIVER_BEHIND,
@@ -27,7 +26,7 @@ final class SwitchoverDecision {
               ProblemCode.TARGET_SILENT,
               ProblemCode.TRANSACTION_OPEN)
           .map(ProblemCode::text)
-          .collect(Collectors.toUnmodifiableSet());
+          .toList();
 
   private SwitchoverDecision() {}
 
