@@ -96,7 +96,7 @@ final class Translation {
           case VOTER_REPLACED -> it.node().stream().toList();
           case GENESIS, BOOTSTRAP_STARTED, PRIMARY_REVOKED, PRIMARY_FENCED -> List.of();
           case RESTART_PLANNED, SWITCHOVER_ABORTED, SYNC_PLANNED, PAUSED -> List.of();
-          case MODE_ORDERED, MODE_RELAXED, PROFILE_CHANGED -> List.of();
+          case MODE_ORDERED, MODE_RELAXED, PROFILE_CHANGED, POOLER_CHANGED -> List.of();
           case MEMBERS_RECORDED, NODE_ADDED, VOTE_ORDERED, NODE_LEAVING, NODE_REMOVED -> List.of();
           case VOTER_ADDED, VOTERS_SETTLED, VOTER_REMOVED, NODE_TAGGED -> List.of();
           case TASK_ORDERED, TASK_ENDED, PARAMETERS_CHANGED, ACCESS_RULES_CHANGED -> List.of();
@@ -149,9 +149,7 @@ final class Translation {
       case PROMOTED, RESUMED -> serves(moment);
       case PRIMARY_REVOKED -> revoked(index);
       case PRIMARY_FENCED ->
-          remark(
-              moment,
-              "an operator's confirmation has no step; the replay waits for the lease instead");
+          remark(moment, "an operator's confirmation has no step; the replay waits for the lease");
       case RESTART_PLANNED ->
           cause(moment, step(moment, AT_ONCE, StepVerb.KILL_POSTMASTER, primary));
       case SWITCHOVER_STARTED -> switchover(moment);
@@ -166,6 +164,7 @@ final class Translation {
                   () -> remark(moment, "which mode was ordered is not recorded"));
       case PROFILE_CHANGED ->
           remark(moment, "the replay's cluster has the profile that it ended with");
+
       case SYNC_SET_CHANGED -> members(index);
       case MEMBERS_RECORDED, NODE_ADDED, VOTE_ORDERED, NODE_LEAVING, NODE_REMOVED ->
           remark(moment, "the replay's cluster has the members that it ended with");
@@ -173,7 +172,7 @@ final class Translation {
           remark(moment, "the replay's cluster has the voters that it ended with");
       case NODE_TAGGED, TASK_ORDERED, TASK_ENDED, PARAMETERS_CHANGED, ACCESS_RULES_CHANGED ->
           remark(moment, "not replayed, because it concerns only PostgreSQL on single nodes");
-      case COMMAND_SCHEDULED, SITE_CHANGED, SCHEDULE_ENDED, HOOK_RAN ->
+      case COMMAND_SCHEDULED, SITE_CHANGED, SCHEDULE_ENDED, HOOK_RAN, POOLER_CHANGED ->
           remark(moment, "not replayed");
       case VOTER_REPLACED -> replaced(moment);
       case PAUSED -> cause(moment, step(moment, Duration.ZERO, StepVerb.PAUSE));
