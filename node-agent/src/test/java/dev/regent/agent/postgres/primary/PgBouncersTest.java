@@ -12,12 +12,14 @@ import dev.regent.agent.postgres.layout.PgBouncerAccess;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.process.Commands;
 import dev.regent.config.settings.local.PgBouncer;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -84,7 +86,7 @@ class PgBouncersTest {
     List<String> command = new ArrayList<>(node.settings.account().commandPrefix());
     command.addAll(List.of(PROGRAM.toString(), "--quiet", file.toString()));
     process = new ProcessBuilder(command).start();
-    await(() -> !shown("SHOW VERSION", "version").isEmpty());
+    await(() -> console("SHOW VERSION").isPresent());
     var access =
         new PgBouncerAccess(List.of(PgBouncer.parse("127.0.0.1:" + port).orElseThrow()), "unused");
     pgbouncers = new PgBouncers(ServerContext.create(node.with(access), new NoGuard(), clock::get));
@@ -153,23 +155,31 @@ class PgBouncersTest {
         .get(shown("SHOW CONFIG", "key").indexOf("default_pool_size"));
   }
 
-  private void command(String command) throws SQLException {
-    try (Connection console = connect("pgbouncer", PgBouncers.ROLE)) {
-      console.createStatement().execute(command);
-    }
+  private void command(String command) {
+    assertThat(console(command)).as(command).isPresent();
   }
 
-  /** Returns one column of the console's answer, or nothing while PgBouncer is starting. */
+  /** Returns one column of the console's answer. */
   private List<String> shown(String command, String column) {
-    try (Connection console = connect("pgbouncer", PgBouncers.ROLE);
-        ResultSet rows = console.createStatement().executeQuery(command)) {
-      List<String> values = new ArrayList<>();
-      while (rows.next()) {
-        values.add(rows.getString(column));
-      }
-      return values;
-    } catch (SQLException starting) {
-      return List.of();
+    List<List<String>> rows =
+        console(command).orElseThrow().lines().map(line -> List.of(line.split("\t", -1))).toList();
+    int index = rows.getFirst().indexOf(column);
+    return rows.stream().skip(1).map(row -> row.get(index)).toList();
+  }
+
+  /** Uses psql, because the console of PgBouncer 1.18 refuses what pgjdbc sends at its login. */
+  private Optional<String> console(String command) {
+    String login =
+        "host=127.0.0.1 port=%d dbname=pgbouncer user=%s".formatted(port, PgBouncers.ROLE);
+    try {
+      Process psql =
+          new ProcessBuilder("psql", "-XA", "-F\t", "-Pfooter=off", "-c", command, login)
+              .redirectErrorStream(true)
+              .start();
+      String output = new String(psql.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      return psql.onExit().join().exitValue() == 0 ? Optional.of(output) : Optional.empty();
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
     }
   }
 
