@@ -41,8 +41,11 @@ public final class Format {
   /** The managed pooler. */
   public static final int POOLER = NINTH;
 
+  /** Upgrades of PostgreSQL's major version. */
+  public static final int UPGRADES = 10;
+
   /** The newest that this release reads. */
-  public static final int NEWEST = NINTH;
+  public static final int NEWEST = UPGRADES;
 
   private Format() {}
 }

@@ -4,6 +4,7 @@ import dev.regent.controller.actor.metrics.Milestones;
 import dev.regent.controller.actor.metrics.VoterMetrics;
 import dev.regent.controller.http.backup.BackupAccess;
 import dev.regent.controller.http.patroni.LocalNode;
+import dev.regent.controller.http.upgrade.UpgradeAccess;
 import dev.regent.controller.journal.History;
 import dev.regent.controller.role.view.Observations;
 import dev.regent.controller.voter.VoterState;
@@ -46,6 +47,11 @@ public interface DatabaseAccess {
 
   /** This node's part in the backups; empty on a witness. */
   default Optional<BackupAccess> backups(DatabaseName database) {
+    return Optional.empty();
+  }
+
+  /** This node's part in an upgrade of PostgreSQL; empty on a witness. */
+  default Optional<UpgradeAccess> upgrades(DatabaseName database) {
     return Optional.empty();
   }
 

@@ -93,6 +93,9 @@ final class DatabaseRoutes {
     if (action.equals(BackupRoutes.CHECK)) {
       return backups.check(request, database);
     }
+    if (action.equals(UpgradeRoute.PATH)) {
+      return new UpgradeRoute(access, options, commands).answer(request, database);
+    }
     if (action.equals("stop-postgres")) {
       return commands.stopPostgres(request, database);
     }

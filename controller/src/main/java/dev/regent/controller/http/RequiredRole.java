@@ -37,8 +37,10 @@ final class RequiredRole {
 
   static Optional<AccessRole> by(HttpRequest request) {
     if (!READING.contains(request.method().name())) {
-      boolean isRepository = segments(request).contains(BackupRoutes.CHECK);
-      return Optional.of(isRepository ? AccessRole.ADMIN : AccessRole.OPERATOR);
+      boolean isCheck =
+          segments(request).stream()
+              .anyMatch(List.of(BackupRoutes.CHECK, UpgradeRoute.PATH)::contains);
+      return Optional.of(isCheck ? AccessRole.ADMIN : AccessRole.OPERATOR);
     }
     List<String> segments = segments(request);
     String path = String.join("/", segments);
@@ -61,12 +63,7 @@ final class RequiredRole {
       case Command.Try(var wanted) -> by(wanted, scheduled);
       case Command.Once once -> by(once.command(), scheduled);
       case Command.Schedule later -> by(later.command(), scheduled);
-      case Command.Cancel cancel ->
-          scheduled.stream()
-              .filter(one -> one.operation().equals(cancel.operation()))
-              .findFirst()
-              .map(one -> by(one.command(), scheduled))
-              .orElse(AccessRole.ADMIN);
+      case Command.Cancel cancel -> toCancel(cancel, scheduled);
       case Command.Failover failover ->
           failover.acceptDataLoss() ? AccessRole.ADMIN : AccessRole.OPERATOR;
       case Command.Switchover _,
@@ -82,6 +79,7 @@ final class RequiredRole {
           Command.RecordFence _,
           Command.RecordHook _,
           Command.OfRestore _,
+          Command.OfUpgrade _,
           Command.OfBackups _,
           Command.SetMode _,
           Command.SetProfile _,
@@ -95,5 +93,13 @@ final class RequiredRole {
           Command.SetAccessRules _ ->
           AccessRole.ADMIN;
     };
+  }
+
+  private static AccessRole toCancel(Command.Cancel cancel, List<Scheduled> scheduled) {
+    return scheduled.stream()
+        .filter(one -> one.operation().equals(cancel.operation()))
+        .findFirst()
+        .map(one -> by(one.command(), scheduled))
+        .orElse(AccessRole.ADMIN);
   }
 }

@@ -73,6 +73,7 @@ public final class CommandRules {
       case Command.RecordHook hook ->
           ScheduleRules.whenSettled(view, new LedgerEvent.HookRan(hook.result()));
       case Command.OfRestore order -> RestoreRules.decide(view, order);
+      case Command.OfUpgrade order -> UpgradeRules.decide(view, order);
       case Command.OfBackups order -> BackupRules.decide(view, order);
       case Command.RecordFence fence -> FenceRules.done(view, fence);
       case Command.Once once -> decide(view, once.command());

@@ -9,6 +9,7 @@ import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.RevokeReason;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.state.Phase;
+import dev.regent.protocol.upgrade.Upgrade;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -24,7 +25,12 @@ public final class FailoverDecision {
 
   /** Returns the single next decision for this view. */
   public static RoleDecision decide(RoleView view) {
-    return RestoreDecision.giveUp(view).orElseGet(() -> byPhase(view));
+    return view.state()
+        .upgrade()
+        .filter(Upgrade::isReversible)
+        .map(upgrade -> UpgradeDecision.decide(view, upgrade))
+        .or(() -> RestoreDecision.giveUp(view))
+        .orElseGet(() -> byPhase(view));
   }
 
   private static RoleDecision byPhase(RoleView view) {

@@ -84,7 +84,8 @@ final class FirstGrant {
   }
 
   private static RoleDecision highest(RoleView view, List<NodeReport> holding) {
-    boolean ready = holding.stream().allMatch(Candidates::isFit);
+    boolean ready =
+        holding.stream().allMatch(report -> Candidates.isFit(report) && !isOld(view, report));
     if (!ready) {
       return new RoleDecision.Hold(Reason.WAITING_FOR_RECOVERY);
     }
@@ -93,6 +94,14 @@ final class FirstGrant {
       return new RoleDecision.Hold(Reason.SYSTEM_IDS_DIFFER);
     }
     return grant(view, Candidates.best(view, holding).orElseThrow(), holding);
+  }
+
+  /** The survivor of a recovery may have yet to switch to its upgraded directory (U4). */
+  private static boolean isOld(RoleView view, NodeReport report) {
+    return view.state()
+        .upgrade()
+        .flatMap(upgrade -> report.postgres().systemId().filter(upgrade::hasReplaced))
+        .isPresent();
   }
 
   static RoleDecision bootstrapped(RoleView view, NodeId node) {

@@ -10,6 +10,7 @@ import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.state.Phase;
+import dev.regent.protocol.upgrade.Upgrade;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +33,9 @@ final class GrantDecision {
     List<NodeReport> answers = answers(view, view.leaderMemory().round().get());
     if (view.state().isSwitchingToRestore()) {
       return RestoreDecision.grant(view, answers);
+    }
+    if (view.state().upgradeIn(Upgrade.Stage.SWITCHING).isPresent()) {
+      return UpgradeDecision.grant(view, revoked, answers);
     }
     if (isWorthWaiting(view, revoked, answers)) {
       return new RoleDecision.Hold(Reason.WAITING_FOR_CANDIDATES);
@@ -215,7 +219,7 @@ final class GrantDecision {
     return switch (revoked.reason()) {
       case PROMOTION_FAILED, POSTGRES_DOWN, POSTGRES_UNRESPONSIVE, POSTGRES_STALLED -> true;
       case OPERATOR, SWITCHOVER -> true;
-      case SILENT, LEASE_LOST, SESSION_ENDED, SWITCHOVER_ABORTED, RESTORE -> !promoted;
+      case SILENT, LEASE_LOST, SESSION_ENDED, SWITCHOVER_ABORTED, RESTORE, UPGRADE -> !promoted;
     };
   }
 

@@ -58,8 +58,9 @@ public final class PlannedChanges {
   }
 
   /**
-   * Returns whether the leader should delay a command. Only switchovers and restarts wait. The
-   * switchover of a primary that is shutting down does not, because the alternative is a failover.
+   * Returns whether the leader should delay a command. Only switchovers, restarts and upgrades
+   * wait. The switchover of a primary that is shutting down does not, because the alternative is a
+   * failover.
    */
   public static boolean delays(RoleView view, CommandRules.Verdict verdict) {
     boolean planned =
@@ -67,6 +68,7 @@ public final class PlannedChanges {
           case CommandRules.Verdict.Do(LedgerEvent.SwitchoverStarted _) -> !isPrimaryStopping(view);
           case CommandRules.Verdict.Do(LedgerEvent.TaskOrdered task) ->
               task.kind() == NodeTask.Kind.RESTART;
+          case CommandRules.Verdict.Do(LedgerEvent.UpgradeStarted _) -> true;
           case CommandRules.Verdict _ -> false;
         };
     return planned && !obstacles(view).isEmpty();

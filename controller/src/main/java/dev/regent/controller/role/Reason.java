@@ -27,6 +27,8 @@ public enum Reason {
   CANDIDATES_LAG,
   /** The restored copy has not yet started in place of its node's data directory (B3). */
   WAITING_FOR_RESTORED_COPY,
+  /** A data node has not done its part of an upgrade of PostgreSQL (U2 to U5). */
+  UPGRADING,
   /** The old primary has not stopped yet, or the target lacks its last WAL (R3). */
   SWITCHING_OVER,
   /** This site should take over, but no node has the end of the other site's WAL (X2). */

@@ -11,6 +11,7 @@ import dev.regent.protocol.restore.Restore;
 import dev.regent.protocol.restore.RestoreProgress;
 import dev.regent.protocol.state.Phase;
 import dev.regent.protocol.state.Promotion;
+import dev.regent.protocol.upgrade.Upgrade;
 import java.util.Comparator;
 import java.util.Optional;
 
@@ -24,6 +25,10 @@ final class RestoreRules {
           view.state().backups().isEmpty()
               ? "there are no backups to restore; set them up with regent backup setup"
               : "this site has no primary of its own; restore at the active site");
+    }
+    Optional<Upgrade> upgrade = view.state().upgrade().filter(Upgrade::isRunning);
+    if (upgrade.isPresent()) {
+      return UpgradeRules.busy(upgrade.get());
     }
     if (!RestoreDecision.isQuiet(view)) {
       return CommandRules.conflict(view, "wait until the primary has changed");

@@ -39,7 +39,8 @@ public final class ScheduleRules {
     if (!canWait(wanted.command())) {
       return CommandRules.refuse(
           Kind.INVALID,
-          "a failover, a confirmation, a restore, settings and a cancellation cannot be scheduled");
+          "a failover, a confirmation, a restore, an upgrade, settings and a cancellation cannot"
+              + " be scheduled");
     }
     if (CommandRules.decide(view, wanted.command()) instanceof Verdict.Refuse refuse
         && List.of(Kind.INVALID, Kind.UNKNOWN).contains(refuse.refusal().kind())) {
@@ -54,7 +55,7 @@ public final class ScheduleRules {
     return switch (command) {
       case Command.Switchover _, Command.Pause _, Command.Resume _ -> true;
       case Command.SetMode _, Command.SetProfile _, Command.OfMembers _, Command.RunTask _ -> true;
-      case Command.OfRestore _, Command.SetPooler _ -> false;
+      case Command.OfRestore _, Command.OfUpgrade _, Command.SetPooler _ -> false;
       case Command.OfBackups order ->
           order instanceof Command.StartBackup || order instanceof Command.StartRestoreTest;
       case Command.Failover _, Command.ConfirmFenced _, Command.ConfirmVoterGone _ -> false;

@@ -9,24 +9,12 @@ import dev.regent.protocol.report.ProblemCode;
 import dev.regent.protocol.state.Phase;
 import dev.regent.protocol.text.DurationFormat;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Leads from {@code SwitchoverStarted} to the revocation of the old primary or to an abort (R3).
  */
 final class SwitchoverDecision {
-  /** The primary reports these before it has turned any client away. */
-  private static final List<String> DECLINED =
-      Stream.of(
-              ProblemCode.TARGET_UNFIT,
-              ProblemCode.ARCHIVER_BEHIND,
-              ProblemCode.TARGET_LAGS,
-              ProblemCode.TARGET_SILENT,
-              ProblemCode.TRANSACTION_OPEN)
-          .map(ProblemCode::text)
-          .toList();
 
   private SwitchoverDecision() {}
 
@@ -52,11 +40,13 @@ final class SwitchoverDecision {
   }
 
   /** A primary that is shutting down is going to stop in any case, so it does not keep its role. */
-  private static boolean hasDeclined(RoleView view, NodeReport primary) {
+  static boolean hasDeclined(RoleView view, NodeReport primary) {
     return primary.isWritable()
         && primary.open()
         && !primary.announcesStop()
-        && problem(view, primary).filter(known -> DECLINED.contains(known.code())).isPresent();
+        && problem(view, primary)
+            .filter(known -> ProblemCode.isDeclinedStop(known.code()))
+            .isPresent();
   }
 
   private static Optional<NodeReport.Problem> problem(RoleView view, NodeReport primary) {
@@ -93,7 +83,7 @@ final class SwitchoverDecision {
    * Returns why the switchover must be aborted. A target that has died causes an abort before the
    * time limit, because no node is serving in the meantime.
    */
-  private static Optional<String> failure(
+  static Optional<String> failure(
       RoleView view, Phase.SwitchingOver switching, Optional<NodeReport> primary) {
     Optional<String> problem =
         primary

@@ -15,6 +15,8 @@ import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;
 import dev.regent.protocol.state.SyncPlan;
+import dev.regent.protocol.upgrade.Upgrade;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +30,9 @@ import java.util.Optional;
  * and {@code SyncSetChanged} tightens the ledger once the primary has reported that change.
  */
 final class SyncDecision {
+  /** How long after the first promotion of an upgrade a standby may take to connect (U5). */
+  private static final Duration UPGRADE_GRACE = Duration.ofSeconds(10);
+
   private SyncDecision() {}
 
   static RoleDecision decide(RoleView view, Phase.Primary primary) {
@@ -108,6 +113,9 @@ final class SyncDecision {
     if (isAboutToStop(view, node)) {
       return true;
     }
+    if (isConnectingAfterUpgrade(view, node)) {
+      return false;
+    }
     boolean down =
         view.fresh(node)
             .filter(report -> !report.postgres().status().answers() || !report.directoryIntact())
@@ -127,6 +135,13 @@ final class SyncDecision {
             .filter(health -> health.missingSince().isPresent())
             .isPresent();
     return grace || (down && missing) || !view.state().mayConfirm(node);
+  }
+
+  /** Every server has only just started, so a standby that reports is given more time. */
+  private static boolean isConnectingAfterUpgrade(RoleView view, NodeId node) {
+    return view.state().upgradeIn(Upgrade.Stage.FINISHING).isPresent()
+        && view.fresh(node).isPresent()
+        && view.now().since(view.leaderMemory().phaseSince()).compareTo(UPGRADE_GRACE) < 0;
   }
 
   /**

@@ -57,6 +57,9 @@ final class RequiredFormat {
   }
 
   private static int of(Instruction instruction) {
+    if (instruction.upgrade().isPresent()) {
+      return Format.UPGRADES;
+    }
     if (instruction.profile().isPresent()) {
       return Format.PROFILES;
     }
@@ -78,7 +81,7 @@ final class RequiredFormat {
 
   private static int of(Entry entry) {
     if (entry.event() instanceof LedgerEvent.PoolerChanged) {
-      return Format.POOLER;
+      return Math.max(Format.POOLER, entry.state().format());
     }
     return entry.event() instanceof LedgerEvent.ClusterRecovered
         ? Math.max(Format.BACKUPS, entry.state().format())

@@ -23,6 +23,7 @@ final class EventLog {
       case LedgerEvent.SwitchoverStarted started ->
           " target=%s by=%s".formatted(started.target(), started.by());
       case LedgerEvent.SwitchoverAborted(var reason, var _) -> ": " + reason;
+      case LedgerEvent.UpgradeAborted(var why, var _) -> ": " + why;
       case LedgerEvent.SyncSetChanged(var sync, var reason) ->
           " standbys=%s required=%d reason=%s"
               .formatted(sync.members(), sync.confirmations(), MessageText.name(reason));
@@ -45,6 +46,7 @@ final class EventLog {
           LedgerEvent.ProfileChanged _,
           LedgerEvent.PoolerChanged _,
           LedgerEvent.OfRestore _,
+          LedgerEvent.OfUpgrade _,
           LedgerEvent.HookRan _ ->
           "";
     };

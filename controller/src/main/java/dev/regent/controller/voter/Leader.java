@@ -18,6 +18,7 @@ import dev.regent.protocol.message.Instruction;
 import dev.regent.protocol.message.Message;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.text.DurationFormat;
+import dev.regent.protocol.upgrade.Upgrade;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -125,6 +126,7 @@ final class Leader {
           LedgerEvent.ProfileChanged _,
           LedgerEvent.PoolerChanged _,
           LedgerEvent.OfRestore _,
+          LedgerEvent.OfUpgrade _,
           LedgerEvent.HookRan _ ->
           Optional.empty();
     };
@@ -194,7 +196,8 @@ final class Leader {
             entry.state().members(),
             Instructions.task(entry.state(), session.node()),
             entry.state().serverSettings(),
-            entry.state().profile()));
+            entry.state().profile(),
+            entry.state().upgrade().filter(one -> one.stage() != Upgrade.Stage.ABORTED)));
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.regent.controller.voter;
 
+import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.controller.ledger.Leadership;
 import dev.regent.controller.role.FailoverDecision;
 import dev.regent.controller.role.LeaderPlacement;
@@ -141,12 +142,17 @@ final class RoleControl {
         && report.stopped().filter(stop -> stop.token().equals(switching.token())).isPresent();
   }
 
-  /** Asks the switchover target to report immediately, because no node is serving now (R3). */
+  /**
+   * Asks the switchover target to report immediately, because no node is serving now (R3). An
+   * upgrade, in which the holder is its own target, waits for every standby (U2).
+   */
   private static void hurryTarget(Turn turn, Phase.SwitchingOver switching, Revision revision) {
-    turn.observations()
-        .report(switching.target())
-        .map(heard -> heard.what().session())
-        .ifPresent(target -> request(turn, target, revision, turn.now().nanos()));
+    boolean asksAll = switching.target().equals(switching.holder().node());
+    turn.setup().database().dataNodes().stream()
+        .map(DataNodeSettings::node)
+        .filter(node -> asksAll != node.equals(switching.target()))
+        .flatMap(node -> turn.observations().report(node).stream())
+        .forEach(heard -> request(turn, heard.what().session(), revision, turn.now().nanos()));
   }
 
   /**

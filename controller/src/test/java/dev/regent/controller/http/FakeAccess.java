@@ -6,6 +6,8 @@ import dev.regent.controller.http.backup.BackupAccess;
 import dev.regent.controller.http.backup.BackupListView;
 import dev.regent.controller.http.backup.BackupsView;
 import dev.regent.controller.http.backup.RepositoryCheck;
+import dev.regent.controller.http.upgrade.UpgradeAccess;
+import dev.regent.controller.http.upgrade.UpgradeCheck;
 import dev.regent.controller.journal.History;
 import dev.regent.controller.role.view.Observations;
 import dev.regent.controller.voter.VoterState;
@@ -58,6 +60,11 @@ final class FakeAccess implements DatabaseAccess {
   @Override
   public Optional<VoterState> view(DatabaseName database) {
     return view;
+  }
+
+  @Override
+  public Optional<UpgradeAccess> upgrades(DatabaseName database) {
+    return Optional.of(_ -> CompletableFuture.completedFuture(UpgradeCheck.Answer.PENDING));
   }
 
   @Override

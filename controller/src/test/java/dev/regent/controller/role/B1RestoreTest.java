@@ -205,16 +205,6 @@ class B1RestoreTest {
   }
 
   private RoleView view() {
-    RoleView base = reports.build();
-    return new RoleView(
-        base.self(),
-        base.settings(),
-        base.lease(),
-        base.election(),
-        entry,
-        base.observations(),
-        base.leaderMemory(),
-        base.contacts(),
-        base.now());
+    return reports.buildAt(entry);
   }
 }

@@ -319,6 +319,7 @@ final class ViewBuilder {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -345,5 +346,20 @@ final class ViewBuilder {
 
   RoleDecision decide() {
     return FailoverDecision.decide(build());
+  }
+
+  /** Builds the view with another ledger entry. */
+  RoleView buildAt(Entry entry) {
+    RoleView base = build();
+    return new RoleView(
+        base.self(),
+        base.settings(),
+        base.lease(),
+        base.election(),
+        entry,
+        base.observations(),
+        base.leaderMemory(),
+        base.contacts(),
+        base.now());
   }
 }

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.regent.controller.ledger.Ballot;
+import dev.regent.controller.role.Given;
 import dev.regent.protocol.Format;
+import dev.regent.protocol.SystemId;
 import dev.regent.protocol.backup.BackupPlan;
 import dev.regent.protocol.backup.BackupSchedule;
 import dev.regent.protocol.event.LedgerEvent;
@@ -15,6 +17,7 @@ import dev.regent.protocol.journal.JournalEvent;
 import dev.regent.protocol.pooler.PoolerPlan;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.StateChange;
+import dev.regent.protocol.upgrade.UpgradePlan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -129,6 +132,58 @@ class StoredSamplesTest {
             IntStream.range(Format.FIRST, Format.POOLER)
                 .mapToObj("journal-event/%d"::formatted)
                 .toList());
+  }
+
+  @Test
+  void aJournalOfEachOlderFormatCanStartAnUpgrade() throws IOException {
+    var start = new LedgerEvent.UpgradeStarted(new UpgradePlan(15, 18, new SystemId("18")), "ann");
+    Set<String> migrated = new HashSet<>();
+    for (Path sample : stored()) {
+      if (WireFormat.decode(Files.readAllBytes(sample), manifest(sample))
+              instanceof JournalEvent.EntryAccepted(Entry entry)
+          && entry.state().format() < Format.UPGRADES) {
+        DatabaseState serving = serving(entry.state());
+        DatabaseState started = StateChange.apply(serving, entry.revision(), start);
+        assertThat(started.format()).isEqualTo(Format.UPGRADES);
+        assertThat(started.sync()).isEqualTo(entry.state().sync());
+        var abort = new LedgerEvent.UpgradeAborted("a test", true);
+        DatabaseState aborted = StateChange.apply(started, entry.revision(), abort);
+        assertThat(aborted).usingRecursiveComparison().ignoringFields("upgrade").isEqualTo(serving);
+        migrated.add(manifest(sample));
+      }
+    }
+    assertThat(migrated)
+        .containsAll(
+            IntStream.range(Format.FIRST, Format.UPGRADES)
+                .mapToObj("journal-event/%d"::formatted)
+                .toList());
+  }
+
+  /**
+   * The samples have arbitrary phases, and an upgrade needs a primary and no other large change.
+   */
+  private static DatabaseState serving(DatabaseState old) {
+    return new DatabaseState(
+        old.formation(),
+        old.voters(),
+        old.mode(),
+        Optional.of(new SystemId("15")),
+        Given.primary(),
+        old.sync(),
+        old.plan(),
+        old.lastPromoted(),
+        old.highestTimeline(),
+        old.ttl(),
+        old.order(),
+        old.members(),
+        old.serverSettings(),
+        old.schedule(),
+        Optional.empty(),
+        old.backups(),
+        old.profile(),
+        Optional.empty(),
+        old.pooler(),
+        old.upgrade());
   }
 
   /** New components may have come; none that was stored may have gone or changed. */

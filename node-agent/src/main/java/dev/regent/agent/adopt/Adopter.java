@@ -30,8 +30,12 @@ public final class Adopter implements Takeover {
   private final PostgresSettings settings;
   private final GuardFiles guard;
   private final Adoption adoption;
+  private final Optional<PlannedUpgrade> upgrade;
 
-  private Adopter(Postmaster server, String role, LocalServer local) throws IOException, Refused {
+  private Adopter(
+      Postmaster server, String role, LocalServer local, Optional<PlannedUpgrade> upgrade)
+      throws IOException, Refused {
+    this.upgrade = upgrade;
     this.server = server;
     this.settings = local.engine();
     this.guard = new GuardFiles(local.guard());
@@ -49,7 +53,9 @@ public final class Adopter implements Takeover {
    *     as the operating system's user
    * @throws IOException when none runs there, or when it does not answer
    */
-  public static Adopter of(LocalServer local, Optional<String> role) throws IOException, Refused {
+  public static Adopter of(
+      LocalServer local, Optional<String> role, Optional<PlannedUpgrade> upgrade)
+      throws IOException, Refused {
     Path data = Path.of(local.postgres().dataDirectory());
     Optional<Container> container = local.container();
     if (container.isPresent()) {
@@ -62,8 +68,8 @@ public final class Adopter implements Takeover {
               .formatted(data));
     }
     return container.isPresent()
-        ? new Adopter(server.inContainer(), role.orElse(ContainerReplacement.ROLE), local)
-        : new Adopter(server, role.orElse(server.osUser()), local);
+        ? new Adopter(server.inContainer(), role.orElse(ContainerReplacement.ROLE), local, upgrade)
+        : new Adopter(server, role.orElse(server.osUser()), local, upgrade);
   }
 
   private static IOException none(Path data) {
@@ -80,7 +86,9 @@ public final class Adopter implements Takeover {
 
   @Override
   public List<Finding> survey() throws IOException {
-    List<Finding> findings = new ArrayList<>(new TakeoverCheck(server, facts, settings).findings());
+    List<Finding> findings =
+        new ArrayList<>(new TakeoverCheck(server, facts, settings, upgrade.isPresent()).findings());
+    upgrade.ifPresent(planned -> findings.addAll(planned.findings(facts.major(), settings)));
     findings.addAll(TopologyCheck.findings(facts, adoption.neighbours()));
     findings.addAll(managers(guard));
     return findings;

@@ -15,11 +15,16 @@ public sealed interface Takeover permits Adopter, GaussAdopter {
    *
    * @param role a superuser of PostgreSQL who may log in by the unix socket
    */
-  static Takeover of(LocalServer local, Optional<String> role) throws IOException, Refused {
+  static Takeover of(LocalServer local, Optional<String> role, Optional<PlannedUpgrade> upgrade)
+      throws IOException, Refused {
     return switch (local.postgres().engine()) {
-      case POSTGRESQL -> Adopter.of(local, role);
-      case OPENGAUSS ->
-          new GaussAdopter(new GaussAdoption(local.engine()), new GuardFiles(local.guard()));
+      case POSTGRESQL -> Adopter.of(local, role, upgrade);
+      case OPENGAUSS -> {
+        if (upgrade.isPresent()) {
+          throw new IOException("Regent cannot upgrade openGauss; omit --upgrade-to");
+        }
+        yield new GaussAdopter(new GaussAdoption(local.engine()), new GuardFiles(local.guard()));
+      }
     };
   }
 

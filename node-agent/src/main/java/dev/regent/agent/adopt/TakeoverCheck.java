@@ -16,7 +16,8 @@ import java.util.stream.Stream;
  *
  * @param wanted what the node's configuration says of it
  */
-record TakeoverCheck(Postmaster server, ServerFacts facts, PostgresSettings wanted) {
+record TakeoverCheck(
+    Postmaster server, ServerFacts facts, PostgresSettings wanted, boolean willUpgrade) {
   /** A standby that lacks more is waited for: until it has caught up, nobody can take over. */
   private static final long MOST_LAG_BYTES = 16L << 20;
 
@@ -148,6 +149,7 @@ record TakeoverCheck(Postmaster server, ServerFacts facts, PostgresSettings want
 
   private List<Finding> obstacles() {
     List<Finding> obstacles = new ArrayList<>();
+    addUnsupportedVersion(obstacles);
     addMismatches(obstacles);
     addTooLow(obstacles);
     for (List<String> standby : facts.standbys()) {
@@ -168,13 +170,19 @@ record TakeoverCheck(Postmaster server, ServerFacts facts, PostgresSettings want
     return obstacles;
   }
 
-  private void addMismatches(List<Finding> obstacles) {
-    if (facts.major() < Versions.OLDEST || facts.major() > Versions.NEWEST) {
-      obstacles.add(
-          Finding.obstacle(
-              "PostgreSQL %d; Regent manages %d to %d"
-                  .formatted(facts.major(), Versions.OLDEST, Versions.NEWEST)));
+  private void addUnsupportedVersion(List<Finding> obstacles) {
+    Finding unsupported =
+        Finding.obstacle(
+            "PostgreSQL %d; Regent manages %d to %d"
+                .formatted(facts.major(), Versions.OLDEST, Versions.NEWEST));
+    if (facts.major() < Versions.OLDEST_TO_UPGRADE || facts.major() > Versions.NEWEST) {
+      obstacles.add(unsupported);
+    } else if (facts.major() < Versions.OLDEST && !willUpgrade) {
+      obstacles.add(unsupported.endedBy("install a newer version, and add --upgrade-to VERSION"));
     }
+  }
+
+  private void addMismatches(List<Finding> obstacles) {
     if (server.port() != wanted.endpoint().port()) {
       obstacles.add(
           Finding.obstacle(

@@ -83,6 +83,7 @@ public final class BackupService implements BackupAccess, AutoCloseable {
     }
     Optional<PgBackRest> tool = keeper.follow(backups.get().plan());
     unusable = keeper.trouble();
+    catalogs.follow(state.flatMap(DatabaseState::upgrade));
     tenure = tenure(state.orElseThrow(), cluster.postgres());
     tool.ifPresent(it -> catalogs.readIfDue(it, tenure));
     follow(

@@ -6,6 +6,7 @@ import dev.regent.agent.postgres.backup.PgBackRest;
 import dev.regent.agent.postgres.layout.Versions;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.protocol.SystemId;
+import dev.regent.protocol.upgrade.Upgrade;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -44,6 +45,7 @@ final class CatalogWatch implements AutoCloseable {
   private volatile Optional<Reading> latest = Optional.empty();
   private volatile Optional<String> trouble = Optional.empty();
 
+  private volatile Optional<SystemId> replaced = Optional.empty();
   private Future<?> running = CompletableFuture.completedFuture(true);
   private Optional<Started> started = Optional.empty();
 
@@ -57,6 +59,11 @@ final class CatalogWatch implements AutoCloseable {
   /** Has the repository read soon. Any thread may call this. */
   void request() {
     requests.incrementAndGet();
+  }
+
+  /** Has the primary upgrade a stanza that still belongs to the version before this upgrade. */
+  void follow(Optional<Upgrade> upgrade) {
+    replaced = upgrade.filter(Upgrade::isCommitted).map(Upgrade::previous);
   }
 
   boolean isRequested() {
@@ -113,6 +120,12 @@ final class CatalogWatch implements AutoCloseable {
   synchronized Catalog read(PgBackRest tool, Optional<Tenure> primary) throws BackupFailed {
     boolean isSettled = primary.filter(this::isSettled).isPresent();
     Catalog catalog = tool.catalog();
+    if (primary.isPresent()
+        && catalog.systemId().isPresent()
+        && catalog.systemId().equals(replaced)) {
+      tool.upgradeStanza();
+      catalog = tool.catalog();
+    }
     Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
     latest = Optional.of(new Reading(tool.repository().id(), catalog, now, primary, isSettled));
     requireStanza(tool, catalog.systemId());

@@ -12,6 +12,7 @@ import dev.regent.agent.cli.command.change.RestartCommand;
 import dev.regent.agent.cli.command.change.RestoreCommand;
 import dev.regent.agent.cli.command.change.StartCommand;
 import dev.regent.agent.cli.command.change.StopCommand;
+import dev.regent.agent.cli.command.change.UpgradePostgresCommand;
 import dev.regent.agent.cli.command.migrate.AdoptCommand;
 import dev.regent.agent.cli.command.migrate.ImportCommand;
 import dev.regent.agent.cli.command.migrate.ReleaseCommand;
@@ -92,6 +93,7 @@ public final class SubCommands {
             new RestartCommand(),
             new StopCommand(Confirmation.ofProcess()),
             new StartCommand(),
+            new UpgradePostgresCommand(Confirmation.ofProcess()),
             change(ChangeCommands.RELOAD),
             change(ChangeCommands.PAUSE),
             change(ChangeCommands.RESUME),

@@ -10,6 +10,7 @@ import dev.regent.agent.actor.Workers;
 import dev.regent.agent.backup.BackupService;
 import dev.regent.agent.clock.BootClock;
 import dev.regent.agent.daemon.startup.DirectoryLock;
+import dev.regent.agent.daemon.startup.InstalledServers;
 import dev.regent.agent.daemon.startup.Refused;
 import dev.regent.agent.daemon.startup.WatchdogCheck;
 import dev.regent.agent.engine.ManagedEngine;
@@ -30,6 +31,7 @@ import dev.regent.agent.restore.RestoreService;
 import dev.regent.agent.silence.SilenceFile;
 import dev.regent.agent.silence.SilenceLog;
 import dev.regent.agent.systemd.ServiceUnit;
+import dev.regent.agent.upgrade.UpgradeService;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.ClusterSettings;
 import dev.regent.config.settings.DatabaseSettings;
@@ -84,6 +86,7 @@ final class DataNode implements AutoCloseable {
   private final CompletableFuture<ServerStopper> stopper = new CompletableFuture<>();
   private final List<Thread> housekeeping = new ArrayList<>();
   private volatile Optional<PoolerService> pooler = Optional.empty();
+  private volatile Optional<UpgradeService> upgrades = Optional.empty();
 
   private DataNode(LocalServer server, DirectoryLock lock, GuardClient guard, ManagedEngine engine)
       throws IOException {
@@ -191,9 +194,18 @@ final class DataNode implements AutoCloseable {
         .flatMap(it -> database.site().map(new SiteWatch(database, cell, it, wiring)::start))
         .ifPresent(housekeeping::addAll);
     backups.ifPresent(service -> service.start(link));
+    var upgradeLink = new UpgradeService.Link(link::committed, link.report(), link::ask);
+    upgrades =
+        postgres().map(it -> new UpgradeService(it, upgradeLink, InstalledServers.LOCAL::of));
+    upgrades.ifPresent(service -> housekeeping.add(service.start()));
     postgres()
         .flatMap(it -> backups.map(service -> new RestoreService(it.server(), cell, service::tool)))
         .ifPresent(service -> housekeeping.add(service.start()));
+  }
+
+  /** Empty for an engine that pg_upgrade cannot upgrade. */
+  Optional<UpgradeService> upgrades() {
+    return upgrades;
   }
 
   /** Empty for an engine that pgBackRest cannot back up. */

@@ -11,6 +11,7 @@ import dev.regent.agent.guard.ServerKind;
 import dev.regent.agent.os.Account;
 import dev.regent.agent.os.PathControl;
 import dev.regent.agent.os.Volumes;
+import dev.regent.agent.postgres.layout.Binaries;
 import dev.regent.agent.postgres.layout.DataLocation;
 import dev.regent.agent.postgres.layout.PgBouncerAccess;
 import dev.regent.agent.postgres.layout.PostgresSettings;
@@ -104,7 +105,7 @@ public record LocalServer(
             .filter(node -> !node.node().equals(self))
             .map(node -> new PostgresSettings.Peer(node.node(), node.endpoint()))
             .toList(),
-        PostgresPrograms.find(postgres),
+        new Binaries(PostgresPrograms.find(postgres), postgres.binDirectory()),
         Path.of(postgres.dataDirectory()),
         runDirectory(),
         Path.of(local.logDirectory(), database.name() + "-postgresql.log"),

@@ -11,6 +11,7 @@ import dev.regent.controller.actor.metrics.VoterMetrics;
 import dev.regent.controller.actor.voter.VoterView;
 import dev.regent.controller.http.DatabaseAccess;
 import dev.regent.controller.http.backup.BackupAccess;
+import dev.regent.controller.http.upgrade.UpgradeAccess;
 import dev.regent.controller.journal.History;
 import dev.regent.controller.role.view.Observations;
 import dev.regent.controller.voter.VoterState;
@@ -94,6 +95,11 @@ final class NodeAccess implements DatabaseAccess {
   @Override
   public Optional<BackupAccess> backups(DatabaseName database) {
     return dataNode(database).flatMap(DataNode::backups).map(BackupAccess.class::cast);
+  }
+
+  @Override
+  public Optional<UpgradeAccess> upgrades(DatabaseName database) {
+    return dataNode(database).flatMap(DataNode::upgrades).map(UpgradeAccess.class::cast);
   }
 
   private Optional<DataNode> dataNode(DatabaseName database) {

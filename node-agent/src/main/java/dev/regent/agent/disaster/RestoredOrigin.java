@@ -9,6 +9,7 @@ import dev.regent.agent.postgres.backup.PgBackRest;
 import dev.regent.agent.postgres.backup.Repository;
 import dev.regent.agent.postgres.backup.RepositoryStore;
 import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.layout.Binaries;
 import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.agent.postgres.layout.PgBouncerAccess;
 import dev.regent.agent.postgres.layout.PostgresSettings;
@@ -104,7 +105,7 @@ public final class RestoredOrigin implements Origin, AutoCloseable {
         machine.own().name(),
         new Endpoint("127.0.0.1", 5432),
         List.of(),
-        server.programs().toAbsolutePath(),
+        new Binaries(server.programs().toAbsolutePath()),
         isVolume ? data.resolve(machine.database().name()) : data,
         run,
         run.resolve("postgresql.log"),

@@ -54,7 +54,8 @@ final class ServerChecks {
           : Diagnosis.bad(
               about,
               "%s in %s; Regent supports %d to %d: install one of those, and set bin-directory"
-                  .formatted(version, directory, Versions.OLDEST, Versions.NEWEST));
+                      .formatted(version, directory, Versions.OLDEST, Versions.NEWEST)
+                  + ", or run regent upgrade-postgres if there is data");
     } catch (Refused | IOException refused) {
       return Diagnosis.bad(about, String.valueOf(refused.getMessage()));
     }

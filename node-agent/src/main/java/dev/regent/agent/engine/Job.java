@@ -10,6 +10,7 @@ import dev.regent.protocol.SystemId;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.message.Remedy;
+import dev.regent.protocol.upgrade.Upgrade;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -89,7 +90,8 @@ public sealed interface Job {
   /**
    * Orderly stop for a switchover (R3): checkpoints while writable, then fast stop within {@code
    * bound}; on the bound either an immediate stop or nothing more than an abort, as chosen. Returns
-   * {@link JobResult.Stopped}.
+   * {@link JobResult.Stopped}. Before an upgrade the target is this node itself, and every standby
+   * is to receive the last WAL (U2).
    */
   record StopForSwitchover(NodeId target, Duration bound, boolean immediateOnBound)
       implements Job {}
@@ -119,6 +121,28 @@ public sealed interface Job {
 
   /** Does a task of a restore (B3, B4). It leaves the server stopped if it changes anything. */
   record RestoreStep(Revision ordered, NodeTask.Kind kind) implements Ordered {}
+
+  /** Does this node's part of one stage of an upgrade of PostgreSQL (U1 to U4). */
+  record UpgradeStep(Kind kind, Upgrade upgrade) implements Ordered {
+    /** What is to be done. Only {@link #SWITCH} changes the data directory. */
+    public enum Kind {
+      /** As the primary that is about to stop, check again and list the relations. */
+      INVENTORY,
+      /** As the stopped primary, run pg_upgrade on a copy of the catalogs. */
+      CONVERT,
+      /** As a standby, replay all WAL and write every page to disk. */
+      FLUSH,
+      /** Build the new data directory from the new catalogs and this node's own relation files. */
+      LINK,
+      /** Set the old data directory aside, and put the new one in its place if there is one. */
+      SWITCH
+    }
+
+    @Override
+    public Revision ordered() {
+      return upgrade.since();
+    }
+  }
 
   /** Kills every process of the data directory through the guard and confirms none is left (V4). */
   record Kill() implements Job {}

@@ -39,6 +39,7 @@ final class AgentLog {
       case Job.Follow follow -> kind + " primary=" + follow.upstream().node();
       case Job.StopForSwitchover stop -> kind + " target=" + stop.target();
       case Job.RestoreStep step -> MessageText.name(step.kind());
+      case Job.UpgradeStep step -> "upgrade-" + MessageText.name(step.kind());
       case Job _ -> kind;
     };
   }

@@ -38,7 +38,8 @@ final class InstructionFilter {
    */
   private static void obey(AgentTurn turn, Instruction instruction) {
     boolean changes =
-        !turn.order().map(Instruction::desired).equals(Optional.of(instruction.desired()));
+        !turn.order().map(Instruction::desired).equals(Optional.of(instruction.desired()))
+            || !turn.order().flatMap(Instruction::upgrade).equals(instruction.upgrade());
     turn.effect(new AgentEffect.Obey(instruction));
     Optional<Message.LeaseTerms> terms = LeaseHolder.terms(turn);
     turn.obeying(instruction);

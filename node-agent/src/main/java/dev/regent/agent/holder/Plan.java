@@ -31,7 +31,11 @@ final class Plan {
     if (turn.desired().isEmpty()) {
       return withoutOrder(turn);
     }
-    return switch (turn.desired().get()) {
+    return UpgradeSteps.next(turn).or(() -> toward(turn));
+  }
+
+  private static Optional<Job> toward(AgentTurn turn) {
+    return switch (turn.desired().orElseThrow()) {
       case Desired.Holding holding when turn.lease().isDead(holding.token()) -> inRecovery(turn);
       case Desired.Observe observe -> inRecovery(turn);
       case Desired.Bootstrap bootstrap ->

@@ -105,6 +105,7 @@ final class Planner {
           desired.filter(Desired.HandOff.class::isInstance).isPresent();
       case Job.Checkpoint checkpoint -> desired.filter(Desired.Serve.class::isInstance).isPresent();
       case Job.CopyAnew copy -> isStillWanted(turn, copy.follow());
+      case Job.UpgradeStep step -> UpgradeSteps.isStillWanted(turn, step);
       case Job.Bootstrap bootstrap -> true;
       case Job.Restart restart -> true;
       case Job.RestoreStep step -> true;

@@ -100,6 +100,8 @@ public final class GaussEngine implements ManagedEngine {
       case Job.StopForSwitchover stop -> primary.stop(stop);
       case Job.Restart _ -> done(this::stop);
       case Job.RestoreStep _ -> done(recovery::kill);
+      case Job.UpgradeStep _ ->
+          throw JobFailed.stop(ProblemCode.UPGRADE_FAILED, "Regent cannot upgrade openGauss");
       case Job.Reload _ -> done(this::reload);
       case Job.Kill() -> done(recovery::kill);
     };

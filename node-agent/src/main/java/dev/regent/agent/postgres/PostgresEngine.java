@@ -46,6 +46,7 @@ import dev.regent.agent.postgres.settings.SignedSettings;
 import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.postgres.standby.Cascading;
 import dev.regent.agent.postgres.standby.Rejoin;
+import dev.regent.agent.postgres.upgrade.MajorUpgrade;
 import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.ServerSettings;
@@ -83,10 +84,11 @@ public final class PostgresEngine implements ManagedEngine {
   private final Cascading cascading;
   private final SettingsValidator judge;
   private final PgBouncers pgbouncers;
+  private final MajorUpgrade upgrade;
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private final JobRunner jobs = new JobRunner();
 
-  /** Of the programs; a daemon does not live through a major upgrade. */
+  /** The major version of the binaries. */
   private OptionalInt major = OptionalInt.empty();
 
   /** No round of checks begins then: it would take from the machine that they wait for. */
@@ -99,6 +101,7 @@ public final class PostgresEngine implements ManagedEngine {
     this.server = server;
     this.directory = DataDirectory.of(server);
     this.pgbouncers = new PgBouncers(server);
+    this.upgrade = new MajorUpgrade(server);
     this.sync = new SyncControl(server);
     LoginRepair logins = new LoginRepair(server);
     this.observer = new Observer(server, logins, this::changed);
@@ -176,6 +179,10 @@ public final class PostgresEngine implements ManagedEngine {
   /** For work beside the agent's jobs, such as backups. */
   public ServerContext server() {
     return server;
+  }
+
+  public MajorUpgrade upgrade() {
+    return upgrade;
   }
 
   /** A new one, for its caller to close. */
@@ -270,6 +277,7 @@ public final class PostgresEngine implements ManagedEngine {
       case Job.Restart _ -> done(this::restart);
       case Job.CopyAnew copy -> done(() -> rejoin().reinitialize(copy));
       case Job.RestoreStep step -> done(() -> restoreStep(step));
+      case Job.UpgradeStep step -> done(() -> upgradeStep(step));
       case Job.Reload _ -> done(server::reload);
       case Job.Kill() -> done(server::kill);
     };
@@ -299,6 +307,19 @@ public final class PostgresEngine implements ManagedEngine {
     // If the copy is on this node, clients are waiting for its start.
     hasSuccessor &= step.kind() == NodeTask.Kind.ARCHIVE_LAST_WAL;
     new RestoreSwap(server).run(step);
+  }
+
+  private void upgradeStep(Job.UpgradeStep step) throws JobFailed, IOException {
+    // No other node is being promoted, and clients are waiting for this one.
+    hasSuccessor &= step.kind() == Job.UpgradeStep.Kind.INVENTORY;
+    clientsWait = true;
+    try {
+      upgrade.run(step, this::starter);
+    } finally {
+      if (step.kind() == Job.UpgradeStep.Kind.SWITCH) {
+        major = OptionalInt.empty();
+      }
+    }
   }
 
   private void restart() throws JobFailed, IOException {

@@ -110,6 +110,7 @@ class AgentEffectRunnerTest {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -108,6 +108,7 @@ class InstructionFileTest {
         Optional.empty(),
         Optional.empty(),
         settings,
+        Optional.empty(),
         Optional.empty());
   }
 }

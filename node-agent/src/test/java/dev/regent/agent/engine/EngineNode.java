@@ -12,6 +12,7 @@ import dev.regent.agent.guard.client.GuardClient;
 import dev.regent.agent.guard.client.GuardLauncher;
 import dev.regent.agent.os.Account;
 import dev.regent.agent.os.TestFiles;
+import dev.regent.agent.postgres.layout.Binaries;
 import dev.regent.agent.postgres.layout.PgBouncerAccess;
 import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.agent.postgres.layout.RolePasswords;
@@ -85,7 +86,7 @@ public final class EngineNode implements AutoCloseable {
             self.node(),
             self.endpoint(),
             List.of(other),
-            kind.programs(place),
+            new Binaries(kind.programs(place)),
             place.resolve("data"),
             place.resolve("run"),
             place.resolve("server.log"),

@@ -46,6 +46,7 @@ class ApplyDelayTest {
         Optional.of(List.of(member(Node.A).with(late), member(Node.B))),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

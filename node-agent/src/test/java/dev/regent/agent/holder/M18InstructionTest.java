@@ -49,6 +49,7 @@ class M18InstructionTest {
         Optional.empty(),
         Optional.of(
             new ServerSettings(new Revision(term, since), new TreeMap<>(), Optional.of(rules))),
+        Optional.empty(),
         Optional.empty());
   }
 }

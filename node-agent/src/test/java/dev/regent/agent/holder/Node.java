@@ -211,7 +211,8 @@ final class Node {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            profile));
+            profile,
+            Optional.empty()));
   }
 
   Node hears(Message message) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.postgres.layout.Layout;
+import dev.regent.agent.postgres.layout.Versions;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.message.Remedy;
 import java.io.IOException;
@@ -21,8 +22,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * What a database goes through in its life, on every major version of PostgreSQL that is here. CI
- * names those that have to be with {@code -Dregent.postgresql.majors=13,15,17,18}; one that could
- * not be had is skipped, and counted as that.
+ * names those that have to be with {@code -Dregent.postgresql.majors=12,13,15,17,18}; one that
+ * could not be had is skipped, and counted as that.
  */
 @Tag("process")
 @Tag("versions")
@@ -77,6 +78,10 @@ public class MajorVersionsTest {
   }
 
   private static void lead(TestNode node, int timeline) {
+    if (!Versions.reloadsUpstream(Layout.of(node.settings))) {
+      // This version has been stopped to end its replication, and the agent starts it again.
+      node.must(new Job.Start());
+    }
     node.promote(timeline);
     node.sync(SyncRule.NONE);
     node.must(new Job.Open());

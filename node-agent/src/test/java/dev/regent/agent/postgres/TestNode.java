@@ -3,6 +3,7 @@ package dev.regent.agent.postgres;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.engine.Observation;
+import dev.regent.agent.postgres.layout.Binaries;
 import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.agent.postgres.layout.PgBouncerAccess;
 import dev.regent.agent.postgres.layout.PostgresSettings;
@@ -70,7 +71,7 @@ public final class TestNode implements AutoCloseable {
             id,
             endpoint,
             all.stream().filter(peer -> !peer.node().equals(id)).toList(),
-            place.programs(),
+            new Binaries(place.programs()),
             root.resolve("data"),
             root.resolve("run"),
             root.resolve("postgres.log"),
@@ -127,7 +128,7 @@ public final class TestNode implements AutoCloseable {
             settings.node(),
             settings.endpoint(),
             settings.peers(),
-            settings.binDirectory(),
+            settings.binaries(),
             settings.dataDirectory(),
             settings.runDirectory(),
             settings.logFile(),
@@ -151,7 +152,7 @@ public final class TestNode implements AutoCloseable {
         settings.node(),
         settings.endpoint(),
         settings.peers(),
-        settings.binDirectory(),
+        settings.binaries(),
         settings.dataDirectory(),
         settings.runDirectory(),
         settings.logFile(),

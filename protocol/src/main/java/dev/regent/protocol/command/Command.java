@@ -23,6 +23,7 @@ import dev.regent.protocol.restore.RestoreTarget;
 import dev.regent.protocol.restore.RestoreTests;
 import dev.regent.protocol.site.SiteReport;
 import dev.regent.protocol.text.Limit;
+import dev.regent.protocol.upgrade.UpgradePlan;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -66,6 +67,9 @@ import java.util.SortedMap;
   @JsonSubTypes.Type(value = Command.AcceptRestore.class, name = "accept-restore"),
   @JsonSubTypes.Type(value = Command.DiscardRestore.class, name = "discard-restore"),
   @JsonSubTypes.Type(value = Command.RecordRestore.class, name = "record-restore"),
+  @JsonSubTypes.Type(value = Command.StartUpgrade.class, name = "start-upgrade"),
+  @JsonSubTypes.Type(value = Command.AbortUpgrade.class, name = "abort-upgrade"),
+  @JsonSubTypes.Type(value = Command.FinishUpgrade.class, name = "finish-upgrade"),
   @JsonSubTypes.Type(value = Command.Once.class, name = "once"),
   @JsonSubTypes.Type(value = Command.Try.class, name = "try")
 })
@@ -88,6 +92,7 @@ public sealed interface Command {
       case AddNode _, RemoveNode _, SetVote _ -> Format.MEMBERS;
       case SetProfile _ -> Format.PROFILES;
       case SetPooler _ -> Format.POOLER;
+      case OfUpgrade _ -> Format.UPGRADES;
       case SetMode _ -> Format.MODE_ORDERS;
       case Switchover _, Failover _, Pause _, Resume _ -> Format.FIRST;
       case ConfirmFenced _, ConfirmVoterGone _, RecordFence _ -> Format.FIRST;
@@ -303,6 +308,20 @@ public sealed interface Command {
 
   /** The restoring node reports on the stage that began at the revision {@code stage}. */
   record RecordRestore(Revision stage, RestoreProgress progress, String by) implements OfRestore {}
+
+  /** Concerns an upgrade of PostgreSQL's major version. */
+  sealed interface OfUpgrade extends Command {}
+
+  /** Starts an upgrade for which every data node has been prepared. */
+  record StartUpgrade(UpgradePlan plan, String by) implements OfUpgrade {}
+
+  /** Ends an upgrade on the old version, unless the point of no return has passed. */
+  record AbortUpgrade(String by) implements OfUpgrade {}
+
+  /** The new primary reports that it has updated statistics and extensions. */
+  record FinishUpgrade(
+      Revision upgrade, @Limit(bytes = Limit.MESSAGE_BYTES) String report, String by)
+      implements OfUpgrade {}
 
   /** Is not carried out again while the ledger has a receipt of its key. */
   record Once(Command command, IdempotencyKey key) implements Command {

@@ -23,5 +23,7 @@ public enum RevokeReason {
   /** The grantee could not promote, or another node can do so much sooner. */
   PROMOTION_FAILED,
   /** An accepted restore replaces the database (B3). */
-  RESTORE
+  RESTORE,
+  /** The primary has stopped for an upgrade of PostgreSQL (U2). */
+  UPGRADE
 }

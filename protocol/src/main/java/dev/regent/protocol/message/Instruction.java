@@ -8,6 +8,7 @@ import dev.regent.protocol.Session;
 import dev.regent.protocol.Term;
 import dev.regent.protocol.state.ProfileOrder;
 import dev.regent.protocol.state.VoterSet;
+import dev.regent.protocol.upgrade.Upgrade;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -25,6 +26,7 @@ import java.util.Optional;
  * @param task what to do once to PostgreSQL now, if anything
  * @param serverSettings PostgreSQL's settings for all data nodes; empty until somebody sets some
  * @param profile the profile that overrides the timings of the node's file (V8)
+ * @param upgrade the latest upgrade of PostgreSQL, unless it was aborted
  */
 public record Instruction(
     Session receiver,
@@ -36,7 +38,8 @@ public record Instruction(
     Optional<List<Member>> members,
     Optional<NodeTask> task,
     Optional<ServerSettings> serverSettings,
-    Optional<ProfileOrder> profile)
+    Optional<ProfileOrder> profile,
+    Optional<Upgrade> upgrade)
     implements Message {
   /** The form for an agent that already has these settings (M18). */
   public Instruction abridged() {
@@ -59,6 +62,16 @@ public record Instruction(
 
   private Instruction with(ServerSettings form) {
     return new Instruction(
-        receiver, revision, term, voters, ttl, desired, members, task, Optional.of(form), profile);
+        receiver,
+        revision,
+        term,
+        voters,
+        ttl,
+        desired,
+        members,
+        task,
+        Optional.of(form),
+        profile,
+        upgrade);
   }
 }

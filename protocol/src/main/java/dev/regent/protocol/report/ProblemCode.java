@@ -1,5 +1,7 @@
 package dev.regent.protocol.report;
 
+import java.util.stream.Stream;
+
 /**
  * The ways in which an operation on a data node can fail. {@code explanations.conf} explains each.
  * Reports carry the text, so that a node can pass on a code that only a newer release knows.
@@ -79,6 +81,7 @@ public enum ProblemCode {
   TRIAL_TIMEOUT("trial-timeout"),
   UNFORESEEN("unforeseen"),
   UNKNOWN_SERVER("unknown-server"),
+  UPGRADE_FAILED("upgrade-failed"),
   UPSTREAM_CONTROL_FILE("upstream-control-file"),
   UPSTREAM_NOT_PROMOTED("upstream-not-promoted"),
   UPSTREAM_UNREACHABLE("upstream-unreachable"),
@@ -100,6 +103,18 @@ public enum ProblemCode {
   /** Returns the code as it appears in reports, the API and the manual. */
   public String text() {
     return text;
+  }
+
+  /** Returns whether a primary that reports this code has not begun to stop (R3). */
+  public static boolean isDeclinedStop(String text) {
+    return Stream.of(
+            TARGET_UNFIT,
+            ARCHIVER_BEHIND,
+            TARGET_LAGS,
+            TARGET_SILENT,
+            TRANSACTION_OPEN,
+            UPGRADE_FAILED)
+        .anyMatch(code -> code.text.equals(text));
   }
 
   @Override

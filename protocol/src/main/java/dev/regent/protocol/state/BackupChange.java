@@ -31,12 +31,25 @@ final class BackupChange {
 
   /** A new repository begins with a full backup. */
   private static Backups configured(DatabaseState state, Revision revision, BackupPlan plan) {
-    Backups.Order first = new Backups.Order(revision, BackupType.FULL);
     return state
         .backups()
         .filter(before -> before.plan().hasRepositoryOf(plan))
         .map(before -> before.with(plan))
-        .orElseGet(() -> Backups.of(plan).with(first).with(untested(state)));
+        .orElseGet(() -> empty(state, revision, plan));
+  }
+
+  /** Forgets the backups of an older major version, and orders the first one of the new version. */
+  static DatabaseState startedOver(DatabaseState state, Revision revision) {
+    return state
+        .backups()
+        .map(before -> state.with(empty(state, revision, before.plan())))
+        .orElse(state);
+  }
+
+  private static Backups empty(DatabaseState state, Revision revision, BackupPlan plan) {
+    return Backups.of(plan)
+        .with(new Backups.Order(revision, BackupType.FULL))
+        .with(untested(state));
   }
 
   /** Earlier results say nothing about a new repository, but the schedule stays. */

@@ -16,6 +16,7 @@ import dev.regent.protocol.pooler.PoolerPlan;
 import dev.regent.protocol.restore.Restore;
 import dev.regent.protocol.restore.Restores;
 import dev.regent.protocol.site.SiteState;
+import dev.regent.protocol.upgrade.Upgrade;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -48,6 +49,7 @@ import java.util.function.Consumer;
  * @param profile absent until an operator sets one, while the timings of the files hold (V8)
  * @param restores absent until a restore is ordered
  * @param pooler absent unless the managed pooler is enabled
+ * @param upgrade absent until an upgrade of PostgreSQL is started
  */
 public record DatabaseState(
     FormationId formation,
@@ -68,7 +70,8 @@ public record DatabaseState(
     Optional<Backups> backups,
     Optional<ProfileOrder> profile,
     Optional<Restores> restores,
-    Optional<PoolerPlan> pooler) {
+    Optional<PoolerPlan> pooler,
+    Optional<Upgrade> upgrade) {
 
   /** The rule that the primary's PostgreSQL is to run at this revision. */
   public SyncRule syncRule() {
@@ -169,8 +172,16 @@ public record DatabaseState(
     return restore().filter(one -> one.stage() instanceof Restore.Switching).isPresent();
   }
 
+  /** Returns the upgrade of PostgreSQL if it is in this stage. */
+  public Optional<Upgrade> upgradeIn(Upgrade.Stage stage) {
+    return upgrade.filter(one -> one.stage() == stage);
+  }
+
   /** The format that whoever is to read this state must know (M17). */
   public int format() {
+    if (upgrade.isPresent()) {
+      return Format.UPGRADES;
+    }
     if (pooler.isPresent()) {
       return Format.POOLER;
     }
@@ -188,6 +199,10 @@ public record DatabaseState(
         || serverSettings.flatMap(ServerSettings::signature).isPresent()) {
       return Format.SCHEDULE;
     }
+    return formatOfMembers();
+  }
+
+  private int formatOfMembers() {
     boolean isCascade =
         members.stream()
             .flatMap(List::stream)
@@ -276,6 +291,10 @@ public record DatabaseState(
     return changed(draft -> draft.restores = Optional.of(next));
   }
 
+  DatabaseState with(Upgrade next) {
+    return changed(draft -> draft.upgrade = Optional.of(next));
+  }
+
   DatabaseState withPooler(Optional<PoolerPlan> next) {
     return changed(draft -> draft.pooler = next);
   }
@@ -315,6 +334,7 @@ public record DatabaseState(
     private Optional<Backups> backups;
     private Optional<Restores> restores;
     private Optional<PoolerPlan> pooler;
+    private Optional<Upgrade> upgrade;
 
     Draft(DatabaseState state) {
       formation = state.formation;
@@ -336,6 +356,7 @@ public record DatabaseState(
       backups = state.backups;
       restores = state.restores;
       pooler = state.pooler;
+      upgrade = state.upgrade;
     }
 
     DatabaseState state() {
@@ -358,7 +379,8 @@ public record DatabaseState(
           backups,
           profile,
           restores,
-          pooler);
+          pooler,
+          upgrade);
     }
   }
 }

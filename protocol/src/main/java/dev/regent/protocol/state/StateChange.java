@@ -29,7 +29,9 @@ public final class StateChange {
       case LedgerEvent.PrimaryGranted granted -> granted(state, revision, granted);
       case LedgerEvent.RestartPlanned planned -> restart(state, planned);
       case LedgerEvent.Promoted promoted ->
-          promoted(RestoreChange.promoted(state, revision, promoted), promoted);
+          promoted(
+              UpgradeChange.promoted(RestoreChange.promoted(state, revision, promoted), revision),
+              promoted);
       case LedgerEvent.PrimaryRevoked revoked -> revoked(state, revoked);
       case LedgerEvent.PrimaryFenced fenced -> fenced(state, fenced);
       case LedgerEvent.SwitchoverStarted started -> switchover(state, started);
@@ -49,6 +51,7 @@ public final class StateChange {
       case LedgerEvent.SiteChanged changed -> SiteChange.changed(state, changed);
       case LedgerEvent.OfSchedule change -> ScheduleChange.changed(state, revision, change);
       case LedgerEvent.OfRestore change -> RestoreChange.changed(state, revision, change);
+      case LedgerEvent.OfUpgrade change -> UpgradeChange.changed(state, revision, change);
       case LedgerEvent.OfBackups change -> BackupChange.changed(state, revision, change);
       // The state names the format, and an older release cannot read this event.
       case LedgerEvent.HookRan _ -> state.withSchedule(state.scheduled());
@@ -68,7 +71,8 @@ public final class StateChange {
       case LedgerEvent.VotersSettled() -> MemberChange.settled(state, revision);
       case LedgerEvent.VoterRemoved removed -> MemberChange.left(state, revision, removed);
       case LedgerEvent.ClusterRecovered event ->
-          MemberChange.recovered(RestoreChange.forgotten(state), revision, event);
+          MemberChange.recovered(
+              UpgradeChange.forgotten(RestoreChange.forgotten(state), revision), revision, event);
       case LedgerEvent.NodeTagged tagged -> MemberChange.tagged(state, tagged);
       case LedgerEvent.TaskOrdered ordered -> MemberChange.tasked(state, revision, ordered);
       case LedgerEvent.TaskEnded ended -> MemberChange.ended(state, ended);
@@ -90,6 +94,10 @@ public final class StateChange {
         state.phase().leasable().isEmpty(), "a grant follows the end of the last one (R4)");
     Invariants.require(
         state.site().stream().allMatch(SiteState::isActive), "only the active site grants (X1)");
+    Invariants.require(
+        state.upgrade().stream()
+            .noneMatch(one -> one.isReversible() || one.hasReplaced(granted.systemId())),
+        "nothing is granted during an upgrade, and no old server after it (U1, U4)");
     Invariants.require(
         granted.timeline().compareTo(state.highestTimeline()) > 0,
         "a grant reserves a timeline above all (S5)");

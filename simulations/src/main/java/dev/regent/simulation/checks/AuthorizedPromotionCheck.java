@@ -62,43 +62,16 @@ public final class AuthorizedPromotionCheck implements WorldProbe {
   @Override
   public void signalled(Session session, Token token) {
     Optional<Entry> grant = ledger.entry(token.revision());
-    boolean granted =
-        grant
-            .filter(entry ->
-                switch (entry.event()) {
-                  case LedgerEvent.PrimaryGranted it -> it.holder().equals(session);
-                  case LedgerEvent.ResumeRequested it -> it.holder().equals(session);
-                  case LedgerEvent.Genesis _,
-                      LedgerEvent.LeaderElected _,
-                      LedgerEvent.BootstrapStarted _,
-                      LedgerEvent.RestartPlanned _,
-                      LedgerEvent.Promoted _,
-                      LedgerEvent.PrimaryRevoked _,
-                      LedgerEvent.PrimaryFenced _,
-                      LedgerEvent.SwitchoverStarted _,
-                      LedgerEvent.SwitchoverAborted _,
-                      LedgerEvent.SyncPlanned _,
-                      LedgerEvent.SyncSetChanged _,
-                      LedgerEvent.VoterReplaced _,
-                      LedgerEvent.Paused _,
-                      LedgerEvent.Resumed _,
-                      LedgerEvent.ModeOrdered _,
-                      LedgerEvent.ModeRelaxed _,
-                      LedgerEvent.OfMembers _,
-                      LedgerEvent.OfSettings _,
-                      LedgerEvent.OfSchedule _,
-                      LedgerEvent.SiteChanged _,
-                      LedgerEvent.OfBackups _,
-                      LedgerEvent.ProfileChanged _,
-                      LedgerEvent.PoolerChanged _,
-                      LedgerEvent.OfRestore _,
-                      LedgerEvent.HookRan _ ->
-                      false;
-                })
-            .isPresent();
+    boolean granted = grant.filter(entry -> grants(entry.event(), session)).isPresent();
     if (!granted) {
       throw new Violation("I5: %s promotes under %s: %s".formatted(session, token, grant));
     }
+  }
+
+  private static boolean grants(LedgerEvent event, Session session) {
+    return (event instanceof LedgerEvent.PrimaryGranted granted && granted.holder().equals(session))
+        || (event instanceof LedgerEvent.ResumeRequested resumed
+            && resumed.holder().equals(session));
   }
 
   @Override

@@ -249,6 +249,7 @@ final class Translation {
       case OPERATOR -> operator(moment);
       case PROMOTION_FAILED ->
           remark(moment, "why the promotion failed is not recorded; add it to the scenario");
+      case UPGRADE -> remark(moment, "PostgreSQL was upgraded here; the replay leaves it out");
       case RESTORE -> remark(moment, "a restore was accepted here; the replay leaves it out");
       case SWITCHOVER, SWITCHOVER_ABORTED -> follows(moment);
     }

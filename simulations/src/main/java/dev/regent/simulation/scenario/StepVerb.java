@@ -88,6 +88,8 @@ public enum StepVerb {
   RESTORE_ON("restore on NODE"),
   ACCEPT_RESTORE("accept restore"),
   DISCARD_RESTORE("discard restore"),
+  UPGRADE("upgrade postgres"),
+  ABORT_UPGRADE("abort upgrade"),
   ASK_SWITCHOVER("ask NODE switchover"),
   ASK_SWITCHOVER_TO("ask NODE switchover to NODE"),
   ASK_SWITCHOVER_AT_ONCE("ask NODE switchover immediate"),

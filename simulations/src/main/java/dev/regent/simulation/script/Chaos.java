@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Trouble by chance: a random subset of the kinds of faults, each at random moments and for random
@@ -101,9 +102,9 @@ public final class Chaos {
     if (!world.settings().spares().isEmpty()) {
       keepOrdering(FaultKind.MEMBERS, 9 * Nanos.SECOND);
     }
-    if (kinds.contains(FaultKind.RESTORE)) {
-      keepOrdering(FaultKind.RESTORE, 4 * Nanos.SECOND);
-    }
+    Stream.of(FaultKind.RESTORE, FaultKind.UPGRADE)
+        .filter(kinds::contains)
+        .forEach(kind -> keepOrdering(kind, 4 * Nanos.SECOND));
   }
 
   private void keepOrdering(FaultKind kind, long longestPause) {
@@ -157,7 +158,7 @@ public final class Chaos {
       case BAD_LINKS ->
           spoil(link -> link.percent(StepVerb.LOSE, 40).percent(StepVerb.DUPLICATE, 30));
       case LATE_MESSAGES -> spoil(link -> link.percent(StepVerb.LATE, 10));
-      case SLOW_LINKS -> spoil(Spoiling::slow);
+      case SLOW_LINKS -> spoil(SpoiltLink::slow);
       case FREEZE_NODE -> untilHealed(node, StepVerb.FREEZE, StepVerb.WAKE);
       case FREEZE_DAEMON -> untilHealed(node, StepVerb.FREEZE_DAEMON, StepVerb.WAKE_DAEMON);
       case FREEZE_POSTGRES -> untilHealed(node, StepVerb.HANG_POSTGRES, StepVerb.WAKE_POSTGRES);
@@ -174,15 +175,19 @@ public final class Chaos {
       case PAUSE -> untilHealed(node, StepVerb.ASK_PAUSE, StepVerb.ASK_RESUME);
       case LOSE_JOURNAL -> loseJournal(node);
       case LOAD -> load();
-      case PAUSE_REPLAY ->
-          node.postgres()
-              .ifPresent(_ -> untilHealed(node, StepVerb.PAUSE_REPLAY, StepVerb.RESUME_REPLAY));
+      case PAUSE_REPLAY -> pauseReplay(node);
       case SLOW_REPLAY -> slowReplay();
       case SET_MODE -> act(StepVerb.ASK_MODE, node.id().name(), random.oneOf(MODES));
       case SET_PROFILE -> act(StepVerb.SET_PROFILE, random.oneOf(PROFILES));
       case MEMBERS -> act(random.oneOf(ORDERS), node.id().name());
       case RESTORE -> restore();
+      case UPGRADE -> act(random.percent(10) ? StepVerb.ABORT_UPGRADE : StepVerb.UPGRADE);
     }
+  }
+
+  private void pauseReplay(Node node) {
+    node.postgres()
+        .ifPresent(_ -> untilHealed(node, StepVerb.PAUSE_REPLAY, StepVerb.RESUME_REPLAY));
   }
 
   private void restore() {
@@ -336,42 +341,18 @@ public final class Chaos {
     heal(() -> act(StepVerb.RECONNECT, from.name(), to.name()));
   }
 
-  private void spoil(Consumer<Spoiling> how) {
-    List<Spoiling> spoilt = new ArrayList<>();
+  private void spoil(Consumer<SpoiltLink> how) {
+    List<SpoiltLink> spoilt = new ArrayList<>();
     for (Node from : world.nodes()) {
       for (NodeId to : others(from)) {
         if (random.percent(60)) {
-          Spoiling link = new Spoiling(from.id().name(), to.name());
+          SpoiltLink link = new SpoiltLink(from.id().name(), to.name(), random, this::act);
           how.accept(link);
           spoilt.add(link);
         }
       }
     }
-    heal(() -> spoilt.forEach(Spoiling::mend));
-  }
-
-  /** One direction between two nodes, made worse. */
-  private final class Spoiling {
-    private final String from;
-    private final String to;
-
-    private Spoiling(String from, String to) {
-      this.from = from;
-      this.to = to;
-    }
-
-    private Spoiling percent(StepVerb verb, int most) {
-      act(verb, String.valueOf(random.between(0, most)), from, to);
-      return this;
-    }
-
-    private void slow() {
-      act(StepVerb.DELAY, random.between(10, 800) + "ms", from, to);
-    }
-
-    private void mend() {
-      act(StepVerb.MEND, from, to);
-    }
+    heal(() -> spoilt.forEach(SpoiltLink::mend));
   }
 
   private void heal(Runnable healing) {

@@ -51,7 +51,7 @@ public final class Director {
     network();
     processes();
     people();
-    restores(new RestoreServices(world));
+    maintenance(new RestoreServices(world));
   }
 
   /** Does it now. */
@@ -233,12 +233,14 @@ public final class Director {
     actions.put(StepVerb.END_MAINTENANCE, scene -> ask(maintenance(scene.node(0), false, BY)));
   }
 
-  private void restores(RestoreServices services) {
+  private void maintenance(RestoreServices services) {
     actions.put(
         StepVerb.RESTORE_ON,
         scene -> world.leader().ifPresent(leader -> services.order(leader, scene.node(0))));
     actions.put(StepVerb.ACCEPT_RESTORE, _ -> ask(new Command.AcceptRestore(Optional.empty(), BY)));
     actions.put(StepVerb.DISCARD_RESTORE, _ -> ask(new Command.DiscardRestore(BY)));
+    actions.put(StepVerb.UPGRADE, _ -> UpgradeSteps.start(world));
+    actions.put(StepVerb.ABORT_UPGRADE, _ -> UpgradeSteps.abort(world));
   }
 
   private static Command task(Scene scene, NodeTask.Kind kind) {

@@ -57,5 +57,7 @@ public enum FaultKind {
   /** An operator sets another profile. */
   SET_PROFILE,
   /** An operator starts, accepts or discards a restore. */
-  RESTORE
+  RESTORE,
+  /** An operator starts or aborts an upgrade of PostgreSQL. */
+  UPGRADE
 }

@@ -67,10 +67,10 @@ public final class Trial {
         : run(Variants.of(seed), trouble, false);
   }
 
-  /** The cluster and the kinds of trouble of this seed, with an operator who keeps restoring. */
-  public static Outcome withRestores(long seed, long trouble) {
+  /** The cluster and the kinds of trouble of this seed, with restores or upgrades on top. */
+  public static Outcome with(FaultKind more, long seed, long trouble) {
     List<FaultKind> kinds = new ArrayList<>(new Trial(Variants.of(seed), List.of()).chaos.kinds());
-    kinds.add(FaultKind.RESTORE);
+    kinds.add(more);
     return guided(new Trial(Variants.of(seed), kinds), trouble);
   }
 

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -75,7 +76,8 @@ abstract class Deployment extends OrderedSteps {
     hosts.run(
         A,
         "cat >>data/postgresql.conf",
-        "listen_addresses = '*'\nshared_buffers = 32MB\nwork_mem = 7MB\n");
+        "listen_addresses = '*'\nshared_buffers = 32MB\nwork_mem = 7MB\n"
+            + "unix_socket_directories = '/var/run/postgresql'\n");
     hosts.run(A, "cat >>data/pg_hba.conf", "host all,replication all 192.0.2.0/24 trust\n");
     startPostgres(A);
     for (NodeId node : dataNodes.subList(1, dataNodes.size())) {
@@ -187,6 +189,35 @@ abstract class Deployment extends OrderedSteps {
     adopt();
     startDaemons();
     resume();
+  }
+
+  /** Secures a cluster of a, b and w, whose primary is a. */
+  final void secure() {
+    hosts.start(A, "securing", "regent security enable");
+    String printed =
+        hosts.awaitOutput(A, "cat securing.log", "(?s)data-[\\w-]{20,}.*witness-[\\w-]{20,}");
+    for (NodeId node : List.of(B, W)) {
+      String kind = node.equals(W) ? "witness" : "data";
+      hosts.write(
+          node,
+          "token",
+          Pattern.compile(kind + "-[\\w-]{20,}")
+              .matcher(printed)
+              .results()
+              .findFirst()
+              .orElseThrow()
+              .group());
+      hosts.start(
+          node,
+          "securing",
+          "regent security enable --join %s --token-file token".formatted(hosts.address(A)));
+    }
+    for (NodeId node : cluster.nodes()) {
+      hosts.awaitOutput(node, "cat securing.log", "(?i)restart");
+      stopDaemon(node);
+      hosts.enableDaemon(node);
+    }
+    hosts.awaitOutput(A, "regent resume; regent status", "a is the primary, redundant");
   }
 
   /** Returns the primary. */

@@ -7,7 +7,6 @@ import dev.regent.simulation.harness.control.Signals;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -75,31 +74,7 @@ class PatroniToPoolerTest extends Deployment {
   @Test
   @Order(2)
   void theClusterIsSecured() {
-    hosts.start(A, "securing", "regent security enable");
-    String printed =
-        hosts.awaitOutput(A, "cat securing.log", "(?s)data-[\\w-]{20,}.*witness-[\\w-]{20,}");
-    for (NodeId node : List.of(B, W)) {
-      String kind = node.equals(W) ? "witness" : "data";
-      hosts.write(
-          node,
-          "token",
-          Pattern.compile(kind + "-[\\w-]{20,}")
-              .matcher(printed)
-              .results()
-              .findFirst()
-              .orElseThrow()
-              .group());
-      hosts.start(
-          node,
-          "securing",
-          "regent security enable --join %s --token-file token".formatted(hosts.address(A)));
-    }
-    for (NodeId node : cluster.nodes()) {
-      hosts.awaitOutput(node, "cat securing.log", "(?i)restart");
-      stopDaemon(node);
-      hosts.enableDaemon(node);
-    }
-    hosts.awaitOutput(A, "regent resume; regent status", "a is the primary, redundant");
+    secure();
   }
 
   @Test

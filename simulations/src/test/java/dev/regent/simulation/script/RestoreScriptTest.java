@@ -116,7 +116,7 @@ class RestoreScriptTest {
   private static List<String> failures(long first, long count) {
     return LongStream.range(first, first + count)
         .parallel()
-        .mapToObj(seed -> Trial.withRestores(seed, 60 * Nanos.SECOND).failure())
+        .mapToObj(seed -> Trial.with(FaultKind.RESTORE, seed, 60 * Nanos.SECOND).failure())
         .flatMap(Optional::stream)
         .toList();
   }

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 record ServerParameter(String name, Treatment treatment, Versions versions, String why) {
   /** Major versions, both included. */
   record Versions(int first, int last) {
-    static final Versions ALL = new Versions(13, 99);
+    static final Versions ALL = new Versions(12, 99);
 
     boolean include(int major) {
       return major >= first && major <= last;

@@ -149,7 +149,7 @@ public final class ServerParameters {
     add(
         "promote_trigger_file",
         new Fixed(""),
-        new Versions(13, 15),
+        new Versions(12, 15),
         "it would promote the server without a lease");
     add("restart_after_crash", new Fixed("off"), "only Regent may start the server after a crash");
     add("hot_standby", new Fixed("on"), "Regent must be able to query a standby");
@@ -163,7 +163,7 @@ public final class ServerParameters {
     String damage = "corruption would become silent data loss";
     add("zero_damaged_pages", new Fixed("off"), damage);
     add("ignore_checksum_failure", new Fixed("off"), damage);
-    add("ignore_invalid_pages", new Fixed("off"), damage);
+    add("ignore_invalid_pages", new Fixed("off"), new Versions(13, 99), damage);
     add("wal_consistency_checking", new Fixed(""), "an inconsistency would stop the standbys");
     add("wal_log_hints", new Fixed("on"), "an old primary could not be rewound");
     add(
@@ -176,11 +176,11 @@ public final class ServerParameters {
     String login = "Regent would consider the server dead";
     add("pre_auth_delay", new Fixed("0"), login);
     add("post_auth_delay", new Fixed("0"), login);
-    add("db_user_namespace", new Fixed("off"), new Versions(13, 16), "Regent could not log in");
+    add("db_user_namespace", new Fixed("off"), new Versions(12, 16), "Regent could not log in");
     add(
         "track_activities",
         new Fixed("on"),
-        new Versions(13, 13),
+        new Versions(12, 13),
         "Regent could not detect the end of startup");
     add(
         "allow_alter_system",

@@ -203,7 +203,7 @@ public final class BodyFields {
     return List.copyOf(all);
   }
 
-  private Optional<String> text(String name, Pattern allowed, String expected) {
+  Optional<String> text(String name, Pattern allowed, String expected) {
     return parsed(name, text -> Optional.of(text).filter(allowed.asMatchPredicate()), expected);
   }
 

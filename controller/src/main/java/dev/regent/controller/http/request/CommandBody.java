@@ -50,6 +50,8 @@ public final class CommandBody {
     RESTORE("restore"),
     ACCEPT_RESTORE("accept-restore"),
     DISCARD_RESTORE("discard-restore"),
+    UPGRADE_POSTGRES("upgrade-postgres"),
+    ABORT_UPGRADE("abort-upgrade"),
     CANCEL("cancel");
 
     private final String path;
@@ -82,12 +84,8 @@ public final class CommandBody {
 
   private static Command command(Verb verb, BodyFields fields) {
     return switch (verb) {
-      case SWITCHOVER ->
-          new Command.Switchover(
-              fields.optionalNode("target"), fields.flag("immediate"), fields.by());
-      case FAILOVER ->
-          new Command.Failover(
-              fields.optionalNode("target"), fields.flag("acceptDataLoss"), fields.by());
+      case SWITCHOVER -> switchover(fields);
+      case FAILOVER -> failover(fields);
       case PAUSE -> new Command.Pause(fields.by());
       case CANCEL -> new Command.Cancel(fields.revision("operation"), fields.by());
       case RESUME -> new Command.Resume(fields.by());
@@ -96,6 +94,8 @@ public final class CommandBody {
       case RESTORE -> RestoreBody.start(fields, Instant.now());
       case ACCEPT_RESTORE -> RestoreBody.accept(fields);
       case DISCARD_RESTORE -> new Command.DiscardRestore(fields.by());
+      case UPGRADE_POSTGRES -> UpgradeBodies.start(fields);
+      case ABORT_UPGRADE -> new Command.AbortUpgrade(fields.by());
       case BACKUP -> BackupBodies.start(fields);
       case BACKUP_SETUP -> BackupBodies.setup(fields);
       case RESTORE_TEST -> BackupBodies.test(fields);
@@ -115,6 +115,16 @@ public final class CommandBody {
           TAKE_VOTE ->
           change(verb, fields);
     };
+  }
+
+  private static Command switchover(BodyFields fields) {
+    return new Command.Switchover(
+        fields.optionalNode("target"), fields.flag("immediate"), fields.by());
+  }
+
+  private static Command failover(BodyFields fields) {
+    return new Command.Failover(
+        fields.optionalNode("target"), fields.flag("acceptDataLoss"), fields.by());
   }
 
   /** What changes the nodes or their PostgreSQL, and not who is primary. */
@@ -150,6 +160,8 @@ public final class CommandBody {
           RESTORE,
           ACCEPT_RESTORE,
           DISCARD_RESTORE,
+          UPGRADE_POSTGRES,
+          ABORT_UPGRADE,
           CANCEL ->
           throw new IllegalArgumentException(verb + " changes no node");
     };

@@ -5,6 +5,7 @@ import dev.regent.controller.http.view.text.Words;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Session;
 import dev.regent.protocol.Token;
+import dev.regent.protocol.event.RevokeReason;
 import dev.regent.protocol.state.Phase;
 import java.util.Optional;
 
@@ -82,11 +83,17 @@ public record PhaseView(
   }
 
   private static String text(Phase.SwitchingOver switching) {
+    if (switching.target().equals(switching.holder().node())) {
+      return switching.target() + " is stopping for an upgrade of PostgreSQL";
+    }
     return "%s is stopping so that %s can take over"
         .formatted(switching.holder().node(), switching.target());
   }
 
   private static String text(Phase.Revoked revoked) {
+    if (revoked.reason() == RevokeReason.UPGRADE) {
+      return "writes are paused for an upgrade of PostgreSQL";
+    }
     return "%s is no longer the primary: %s; %s"
         .formatted(
             revoked.holder().node(),

@@ -13,12 +13,12 @@ import java.util.Optional;
  *
  * @param answeredBy the node whose replica this is
  * @param revision the newest entry that this replica accepted, {@code term.index}
- * @param waitingFor what the leader waits for; null on other nodes
  * @param timeline of the last promotion
  * @param mayLackWrites standbys that a failover promotes only if somebody accepts the loss
  * @param upstream the other site's primary, while this site follows it
  * @param backups null until backups are set up
  * @param pooler null unless the managed pooler is enabled
+ * @param upgrade null until an upgrade of PostgreSQL is started
  * @param plannedChangesWaitFor why switchovers, restarts and voter changes are delayed (R8)
  */
 public record StatusView(
@@ -39,8 +39,7 @@ public record StatusView(
     Optional<String> target,
     Optional<String> token,
     Optional<String> revokeReason,
-    Optional<String> waitingFor,
-    Optional<String> waitingForText,
+    @JsonUnwrapped Waiting waiting,
     Optional<Integer> timeline,
     Optional<String> vip,
     boolean redundant,
@@ -58,7 +57,8 @@ public record StatusView(
     List<String> plannedChangesWaitFor,
     LeaseView lease,
     @JsonUnwrapped RestoreView.Fields restores,
-    Optional<PoolerView> pooler) {
+    Optional<PoolerView> pooler,
+    Optional<UpgradeView> upgrade) {
 
   /**
    * A voter's daemon as a member of Akka Cluster, as the answering node sees it.
@@ -67,6 +67,9 @@ public record StatusView(
    * @param downings how often it has been downed since the answering node started
    */
   public record MemberView(String node, String state, int downings, Optional<Long> downedAgoMs) {}
+
+  /** What the coordinator waits for, as a code and as a sentence; null on other nodes. */
+  public record Waiting(Optional<String> waitingFor, Optional<String> waitingForText) {}
 
   /** The address for readers, and the node that is to have it. */
   public record Readers(Optional<String> readersVip, Optional<String> readersAt) {}

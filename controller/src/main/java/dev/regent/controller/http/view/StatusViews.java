@@ -50,13 +50,22 @@ public final class StatusViews {
     return new StatusViews(voter, now).view();
   }
 
+  private Optional<String> leader() {
+    return quorum.held() ? voter.leader().map(NodeId::name) : Optional.empty();
+  }
+
+  private StatusView.Waiting waiting() {
+    return new StatusView.Waiting(
+        waiting.map(Words::of), waiting.map(reason -> WaitReason.text(reason, voter)));
+  }
+
   private StatusView view() {
     return new StatusView(
         voter.setup().database().name().name(),
         voter.setup().self().name(),
         quorum.held(),
         quorum.reason(),
-        quorum.held() ? voter.leader().map(NodeId::name) : Optional.empty(),
+        leader(),
         voter.highestTerm().number(),
         voter.replica().acceptedRevision().toString(),
         state.map(value -> value.formation().hash()),
@@ -69,8 +78,7 @@ public final class StatusViews {
         phase.target().map(NodeId::name),
         phase.token().map(Object::toString),
         phase.reason(),
-        waiting.map(Words::of),
-        waiting.map(reason -> WaitReason.text(reason, voter)),
+        waiting(),
         state.flatMap(DatabaseState::lastPromoted).map(last -> last.timeline().number()),
         voter.setup().database().vip().map(VipSettings::text),
         missing.isEmpty(),
@@ -88,7 +96,8 @@ public final class StatusViews {
         MembershipViews.obstacles(voter, now),
         LeaseView.of(voter),
         RestoreView.of(voter),
-        PoolerView.of(voter, now));
+        PoolerView.of(voter, now),
+        state.flatMap(DatabaseState::upgrade).map(UpgradeView::of));
   }
 
   private static Optional<BackupsView> backups(

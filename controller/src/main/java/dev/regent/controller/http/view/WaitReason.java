@@ -63,6 +63,7 @@ final class WaitReason {
           "too few synchronous standbys responded to find one that has every acknowledged write";
       case CANDIDATES_LAG -> "the replication lag of every standby exceeds max-lag";
       case WAITING_FOR_RESTORED_COPY -> "the restored copy has not started yet";
+      case UPGRADING -> "a data node has not done its part of the upgrade yet";
       case SWITCHING_OVER ->
           "the old primary has not stopped yet, or the target has not received its last WAL";
       case WAITING_FOR_LAST_WAL -> "no node at this site has received all WAL of the other site";

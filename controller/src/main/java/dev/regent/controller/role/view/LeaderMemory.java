@@ -69,14 +69,14 @@ public record LeaderMemory(
           case LedgerEvent.SyncSetChanged changed -> false;
           case LedgerEvent.VoterReplaced replaced -> false;
           case LedgerEvent.LeaderElected elected -> false;
-          case LedgerEvent.ModeOrdered ordered -> false;
-          case LedgerEvent.ModeRelaxed relaxed -> false;
+          case LedgerEvent.ModeOrdered _, LedgerEvent.ModeRelaxed _ -> false;
           case LedgerEvent.ProfileChanged changed -> false;
           case LedgerEvent.PoolerChanged changed -> false;
           case LedgerEvent.OfMembers change -> false;
           case LedgerEvent.OfSettings change -> false;
           case LedgerEvent.SiteChanged changed -> !changed.site().isActive();
           case LedgerEvent.OfSchedule _, LedgerEvent.OfBackups _, LedgerEvent.HookRan _ -> false;
+          case LedgerEvent.OfUpgrade change -> !(change instanceof LedgerEvent.UpgradeFinished);
           case LedgerEvent.OfRestore change -> change instanceof LedgerEvent.RestoreSwitchStarted;
           case LedgerEvent.Genesis _,
               LedgerEvent.BootstrapStarted _,

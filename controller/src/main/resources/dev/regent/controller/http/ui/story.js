@@ -34,7 +34,7 @@ function order(a, b) {
   return termA - termB || indexA - indexB;
 }
 
-const BEGINS = new Set(['switchover-started', 'restart-planned', 'primary-revoked', 'bootstrap-started', 'primary-granted', 'restore-switch-started']);
+const BEGINS = new Set(['switchover-started', 'restart-planned', 'primary-revoked', 'bootstrap-started', 'primary-granted', 'restore-switch-started', 'upgrade-started']);
 
 /**
  * The changes of the primary, newest first.
@@ -71,6 +71,14 @@ export function changes(entries) {
       open.steps.revoked ??= at;
     } else if (entry.event === 'restore-abandoned') {
       open.abandoned = entry.why;
+    } else if (entry.event === 'upgrade-sealed') {
+      open.steps.revoked ??= at;
+    } else if (entry.event === 'upgrade-aborted') {
+      open.aborted = entry.why;
+      if (entry.phase === 'primary') {
+        open.steps.ended = at;
+        open = null;
+      }
     } else if (entry.event === 'site-changed' && entry.phase === 'standby') {
       all.pop(); // It ends at the other site, whose page tells it.
       open = null;
@@ -86,6 +94,7 @@ export function changes(entries) {
 function begun(entry, primary) {
   const change = { revision: entry.revision, from: primary, why: entry.why, reason: entry.reason, steps: { begun: new Date(entry.at) } };
   if (entry.event === 'switchover-started') return { ...change, kind: 'switchover', target: entry.node };
+  if (entry.event === 'upgrade-started') return { ...change, kind: 'upgrade' };
   if (entry.event === 'restart-planned') return { ...change, kind: 'restart', from: entry.node };
   if (entry.event === 'primary-revoked') return { ...change, kind: 'failover', from: entry.node };
   // What came before a grant may be older than the entries that are known here.
@@ -114,7 +123,7 @@ export function duration(change, steps) {
   const total = span(steps.reduce((sum, step) => sum + step.millis, 0));
   if (change.aborted) return `The attempt took ${total}.`;
   if (change.kind === 'switchover') return `The switchover took ${total}.`;
-  if (change.kind === 'restore') return `The change took ${total}.`;
+  if (change.kind === 'restore' || change.kind === 'upgrade') return `The change took ${total}.`;
   if (change.kind === 'granted') return `The promotion took ${total}.`;
   if (change.reason === 'operator') return `The failover took ${total}.`;
   return `Recovery took ${total} after the failure was detected. The outage began earlier, with the failure itself.`;
@@ -123,6 +132,8 @@ export function duration(change, steps) {
 /** What happened, as a sentence. */
 export function told(change) {
   const { kind, from, to, target, aborted, reason, why } = change;
+  if (kind === 'upgrade' && aborted) return ['An upgrade of PostgreSQL was aborted: ', sentence(aborted)];
+  if (kind === 'upgrade') return to ? named`PostgreSQL was upgraded, and ${to} is the primary.` : ['PostgreSQL is being upgraded.'];
   if (aborted) return [...named`The switchover from ${from} to ${target} was aborted: `, sentence(aborted)];
   if (kind === 'switchover') {
     return [...(to ? named`${to} took over from ${from} in a switchover, ` : named`${from} is switching over to ${target}, `), sentence(why)];

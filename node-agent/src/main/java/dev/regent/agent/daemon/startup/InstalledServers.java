@@ -33,11 +33,7 @@ public record InstalledServers(Path root) {
    * others, so that an error can name its version.
    */
   public Optional<Path> newest() {
-    Stream<Path> packages =
-        Stream.concat(
-            children(root.resolve("usr/lib/postgresql"), "\\d\\d"),
-            children(root.resolve("usr"), "pgsql-\\d\\d"));
-    List<Server> packaged = servers(packages, InstalledServers::majorInName);
+    List<Server> packaged = packaged();
     Stream<Server> others =
         packaged.stream().anyMatch(Server::isSupported)
             ? Stream.empty()
@@ -45,6 +41,26 @@ public record InstalledServers(Path root) {
     return Stream.concat(packaged.stream(), others)
         .max(Comparator.comparing(Server::isSupported).thenComparingInt(Server::major))
         .map(Server::bin);
+  }
+
+  /** Returns the directory of a major version, preferring its versioned package. */
+  public Optional<Path> of(int major) {
+    return packaged().stream()
+        .filter(server -> server.major() == major)
+        .findFirst()
+        .or(() ->
+            servers(otherPrefixes(), InstalledServers::reportedMajor).stream()
+                .filter(server -> server.major() == major)
+                .findFirst())
+        .map(Server::bin);
+  }
+
+  private List<Server> packaged() {
+    Stream<Path> packages =
+        Stream.concat(
+            children(root.resolve("usr/lib/postgresql"), "\\d\\d"),
+            children(root.resolve("usr"), "pgsql-\\d\\d"));
+    return servers(packages, InstalledServers::majorInName);
   }
 
   /** Red Hat's own package uses /usr. A source build may have a directory for each version. */

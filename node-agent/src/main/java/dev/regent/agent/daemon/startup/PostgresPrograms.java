@@ -1,7 +1,12 @@
 package dev.regent.agent.daemon.startup;
 
 import dev.regent.agent.os.Account;
+import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.postgres.layout.Binaries;
+import dev.regent.agent.postgres.layout.DataLocation;
+import dev.regent.agent.postgres.layout.Versions;
 import dev.regent.agent.process.Commands;
+import dev.regent.agent.process.Failure;
 import dev.regent.config.settings.local.EngineKind;
 import dev.regent.config.settings.local.LocalPostgres;
 import java.io.IOException;
@@ -27,13 +32,13 @@ public final class PostgresPrograms {
   private PostgresPrograms() {}
 
   /**
-   * The configured directory, or the newest supported version that is installed.
+   * The directory that an upgrade chose, or else the configured one. Without either, it is the
+   * installed version that fits the data directory, or the newest supported one.
    *
    * @throws Refused when there is no postgres in it
    */
   public static Path find(LocalPostgres postgres) throws Refused {
-    Optional<Path> directory =
-        postgres.binDirectory().map(Path::of).or(InstalledServers.LOCAL::newest);
+    Optional<Path> directory = choose(postgres);
     if (postgres.container().isPresent()) {
       return directory.orElseThrow();
     }
@@ -53,6 +58,23 @@ public final class PostgresPrograms {
     }
     requireParentDeathSignal("setpriv");
     return directory.get();
+  }
+
+  private static Optional<Path> choose(LocalPostgres postgres) throws Refused {
+    PostgresFiles files = DataLocation.files(postgres);
+    try {
+      Path data = Path.of(postgres.dataDirectory());
+      // A volume of its own has the database in a subdirectory.
+      Path inner = data.resolve(postgres.database().name());
+      Path place = Versions.in(files, data).isEmpty() && files.isDirectory(inner) ? inner : data;
+      return Binaries.upgraded(files, place, postgres.binDirectory())
+          .or(() -> postgres.binDirectory().map(Path::of))
+          .or(() -> Versions.in(files, place).flatMap(InstalledServers.LOCAL::of))
+          .or(InstalledServers.LOCAL::newest);
+    } catch (IOException failed) {
+      throw new Refused(
+          "cannot read which binaries the last upgrade chose: " + Failure.describe(failed), failed);
+    }
   }
 
   /** The server must not outlive its guard (H3), and setpriv arranges that. */

@@ -134,6 +134,11 @@ public final class PgBackRest {
     text(command("stanza-create"));
   }
 
+  /** Moves the stanza on to the primary's new major version. Its older backups stay. */
+  public void upgradeStanza() throws BackupFailed {
+    text(command("stanza-upgrade"));
+  }
+
   /** Switches WAL on the primary, and waits until that segment is in the archive. */
   public void check() throws BackupFailed {
     text(command("check"));

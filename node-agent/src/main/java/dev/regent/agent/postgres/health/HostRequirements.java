@@ -57,7 +57,11 @@ public record HostRequirements(Sessions sessions, Endpoint endpoint) {
   }
 
   /** Two machines with the same shortcoming yield equal findings. */
-  public record Finding(String database, Kind kind, String text) {}
+  public record Finding(String database, Kind kind, String text) {
+    public boolean isMissing() {
+      return kind == Kind.MISSING;
+    }
+  }
 
   /** Returns the findings in all databases. */
   public List<Finding> findings() throws JobFailed {
@@ -152,7 +156,10 @@ public record HostRequirements(Sessions sessions, Endpoint endpoint) {
   private static boolean works(SqlSession session, String oid) throws JobFailed {
     // The server supplies the name, which need not be valid UTF-8.
     Sql compare =
-        Sql.of("BEGIN EXECUTE ? || ?::oid::regcollation; END", "SELECT 'a' < 'b' COLLATE ", oid);
+        Sql.of(
+            "BEGIN EXECUTE ? || (SELECT format('%s.%I', collnamespace::regnamespace, collname)"
+                + " FROM pg_collation WHERE oid = ?); END",
+            "SELECT 'a' < 'b' COLLATE ", oid);
     try {
       session.run("DO ?", compare.text());
       return true;

@@ -27,7 +27,7 @@ import java.util.TreeMap;
  * @param node the own node; also cluster_name and application_name
  * @param endpoint where the server listens for peers
  * @param peers the other data nodes by this node's file
- * @param binDirectory programs of exactly one major version, 13 to 18
+ * @param binaries programs of exactly one major version, 13 to 18
  * @param dataDirectory the data directory
  * @param runDirectory files of this node only: settings, pg_hba, passfile, socket; written again at
  *     every start, so a reboot may empty it
@@ -47,7 +47,7 @@ public record PostgresSettings(
     NodeId node,
     Endpoint endpoint,
     List<Peer> peers,
-    Path binDirectory,
+    Binaries binaries,
     Path dataDirectory,
     Path runDirectory,
     Path logFile,
@@ -66,7 +66,7 @@ public record PostgresSettings(
   public record Peer(NodeId node, Endpoint endpoint) {}
 
   public PostgresSettings {
-    for (Path path : List.of(binDirectory, dataDirectory, runDirectory, logFile)) {
+    for (Path path : List.of(binaries.directory(), dataDirectory, runDirectory, logFile)) {
       Invariants.require(path.isAbsolute(), "an absolute path, got: " + path);
     }
     Invariants.require(
@@ -87,7 +87,7 @@ public record PostgresSettings(
         node,
         new Endpoint(endpoint.host(), port),
         peers,
-        binDirectory,
+        binaries,
         data,
         run,
         run.resolve("postgresql.log"),
@@ -123,8 +123,12 @@ public record PostgresSettings(
     return inContainer ? Account.numbered(Integer.parseUnsignedInt(osUser)) : Account.named(osUser);
   }
 
+  public Path binDirectory() {
+    return binaries.directory();
+  }
+
   public String program(String name) {
-    return binDirectory.resolve(name).toString();
+    return binDirectory().resolve(name).toString();
   }
 
   /** The physical slot that a node uses on whatever it follows. */

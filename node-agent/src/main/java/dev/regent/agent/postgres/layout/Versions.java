@@ -1,12 +1,18 @@
 package dev.regent.agent.postgres.layout;
 
+import dev.regent.agent.os.PostgresFiles;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
 
 /** The supported major versions, and the version of a data directory. */
 public final class Versions {
 
   /** The oldest major version that Regent manages. */
   public static final int OLDEST = 13;
+
+  /** The oldest one that Regent can take over in order to upgrade it. */
+  public static final int OLDEST_TO_UPGRADE = 12;
 
   /** The newest one. */
   public static final int NEWEST = 18;
@@ -15,14 +21,20 @@ public final class Versions {
 
   /** That of a data directory; the oldest where there is none, as what all versions know. */
   public static int of(Layout layout) {
+    return in(layout.files(), layout.data()).orElse(OLDEST_TO_UPGRADE);
+  }
+
+  /** Returns the major version of a data directory, if it has a readable one. */
+  public static Optional<Integer> in(PostgresFiles files, Path data) {
     try {
-      return layout
-          .files()
-          .read(layout.data().resolve("PG_VERSION"))
-          .map(text -> Integer.parseInt(text.strip()))
-          .orElse(OLDEST);
+      return files.read(data.resolve("PG_VERSION")).map(text -> Integer.parseInt(text.strip()));
     } catch (IOException | NumberFormatException unreadable) {
-      return OLDEST;
+      return Optional.empty();
     }
+  }
+
+  /** PostgreSQL 12 reads {@code primary_conninfo} only when it starts. */
+  public static boolean reloadsUpstream(Layout layout) {
+    return of(layout) >= OLDEST;
   }
 }

@@ -13,6 +13,8 @@ import dev.regent.agent.postgres.server.ControlFile;
 import dev.regent.agent.postgres.server.FastShutdown;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.wal.WalFiles;
+import dev.regent.agent.sql.Sql;
+import dev.regent.protocol.NodeId;
 import dev.regent.protocol.report.ProblemCode;
 import dev.regent.protocol.report.WarningCode;
 import dev.regent.protocol.text.DurationFormat;
@@ -80,7 +82,9 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers) {
         checkpointWhileMuchIsDirty();
         archiver.pause(job);
       }
-      requireTargetNear(job);
+      for (NodeId standby : receivers(job)) {
+        requireTargetNear(new Job.StopForSwitchover(standby, job.bound(), job.immediateOnBound()));
+      }
       pausePoolers(job);
       turnAway(job);
     } catch (JobFailed.Sql failed) {
@@ -88,6 +92,23 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers) {
         throw failed;
       }
     }
+  }
+
+  private boolean isForUpgrade(Job.StopForSwitchover job) {
+    return job.target().equals(server.settings().node());
+  }
+
+  /** Returns who must receive the last WAL. Cascading standbys get it through these. */
+  private List<NodeId> receivers(Job.StopForSwitchover job) throws JobFailed {
+    if (!isForUpgrade(job)) {
+      return List.of(job.target());
+    }
+    List<List<String>> connected =
+        server.sql().rows("SELECT application_name FROM pg_stat_replication");
+    return server.peers().now().stream()
+        .map(Peer::node)
+        .filter(node -> connected.contains(List.of(node.name())))
+        .toList();
   }
 
   /** What this machine lacks too is no reason to stay here. */
@@ -126,8 +147,9 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers) {
     pgbouncers.cancelPause();
     throw JobFailed.retry(
         ProblemCode.TRANSACTION_OPEN,
-        "%s did not finish within %s; try again later, or use --immediate to end it"
-            .formatted(blocker.get(), DurationFormat.of(PgBouncers.PAUSE_LIMIT)));
+        "%s did not finish within %s; try again later"
+                .formatted(blocker.get(), DurationFormat.of(PgBouncers.PAUSE_LIMIT))
+            + (isForUpgrade(job) ? "" : ", or use --immediate to end it"));
   }
 
   private void turnAway(Job.StopForSwitchover job) throws JobFailed, IOException {
@@ -211,8 +233,9 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers) {
         .sql()
         .run(
             "SELECT pg_terminate_backend(pid) FROM pg_stat_replication WHERE pid <>"
-                + " pg_backend_pid() AND application_name NOT IN ('regent_agent', ?)",
-            job.target());
+                + " pg_backend_pid() AND application_name <> 'regent_agent'"
+                + " AND application_name <> ALL (?)",
+            Sql.array(receivers(job)));
   }
 
   private JobFailed boundReached(Job.StopForSwitchover job) {

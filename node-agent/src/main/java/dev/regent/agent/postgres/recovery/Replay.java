@@ -51,7 +51,7 @@ public record Replay(ServerContext server) {
   }
 
   /** Bytes of whole records that are here and not replayed yet; never negative. */
-  long left() throws JobFailed, IOException {
+  public long left() throws JobFailed, IOException {
     List<String> row =
         server
             .sql()

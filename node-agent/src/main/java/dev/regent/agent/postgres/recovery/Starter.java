@@ -77,6 +77,13 @@ public record Starter(ServerContext server, DataDirectory directory, SyncControl
     }
   }
 
+  /** Starts a stopped server following nothing, and does not wait for it. */
+  public void launchAlone() throws JobFailed, IOException {
+    directory.requireOurs();
+    requireVersion();
+    launch(Optional.empty());
+  }
+
   /** Starts unless it runs, and returns when it answers. */
   public void start(Optional<Upstream> upstream) throws JobFailed, IOException {
     directory.requireOurs();

@@ -1,8 +1,10 @@
 package dev.regent.agent.postgres.recovery;
 
 import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.layout.Versions;
 import dev.regent.agent.postgres.server.ConfigFiles;
 import dev.regent.agent.postgres.server.DataDirectory;
+import dev.regent.agent.postgres.server.FastShutdown;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.process.Libc;
 import dev.regent.protocol.Revision;
@@ -31,7 +33,10 @@ public record WalReceiverStop(ServerContext server, DataDirectory directory) {
     directory.markCut(revision);
   }
 
-  /** Stops receiving for now: a restart follows nothing either, but nothing is promised. */
+  /**
+   * Stops receiving for now: a restart follows nothing either, but nothing is promised. PostgreSQL
+   * 12 can only be shut down for that.
+   */
   public void stop() throws JobFailed, IOException {
     ConfigFiles config = server.config();
     config.writeDynamic(config.dynamic().followingNothing());
@@ -39,7 +44,11 @@ public record WalReceiverStop(ServerContext server, DataDirectory directory) {
       // Not running: Starter writes no upstream either, so the promise holds.
       return;
     }
-    if (config.needsReload() || receiverIsThere()) {
+    if (!Versions.reloadsUpstream(server.layout())) {
+      if (!server.sql().value("SHOW primary_conninfo").isEmpty()) {
+        FastShutdown.stopOrKill(server);
+      }
+    } else if (config.needsReload() || receiverIsThere()) {
       server.reloadSeen();
       endReceiver();
     }

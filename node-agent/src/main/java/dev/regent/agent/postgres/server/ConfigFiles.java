@@ -12,6 +12,7 @@ import dev.regent.agent.postgres.settings.SettingsCheck;
 import dev.regent.agent.sql.Quote;
 import dev.regent.config.postgres.FileSyntaxException;
 import dev.regent.config.postgres.PostgresConf;
+import dev.regent.config.settings.parameters.RemovedSettings;
 import dev.regent.config.settings.parameters.ServerParameters;
 import dev.regent.protocol.SyncRule;
 import java.io.IOException;
@@ -70,7 +71,7 @@ public final class ConfigFiles {
 
   /** Everything a start needs: follows nothing, closed, acknowledges nothing (S2, R6, S4). */
   public void writeForStart(int major, Dynamic dynamic) throws IOException {
-    RegentSettings.logOverrides(settings, major, userSettings());
+    RegentSettings.logOverrides(settings, major, userSettings(major));
     writeSettings(major);
     writeDynamic(dynamic);
     writeHba(false);
@@ -84,7 +85,7 @@ public final class ConfigFiles {
 
   /** The same with other settings for the whole database. */
   public String text(int major, Path shared) throws IOException {
-    return RegentSettings.text(settings, major, userSettings(), shared);
+    return RegentSettings.text(settings, major, userSettings(major), shared);
   }
 
   /** A standby's rule: the checkpointer then knows of a rule before any promotion (S4). */
@@ -166,8 +167,8 @@ public final class ConfigFiles {
   }
 
   /** {@link SettingsCheck} names those that are left out, or have no effect. */
-  private Map<String, String> userSettings() {
-    Map<String, String> used = new TreeMap<>(settings.extraSettings());
+  private Map<String, String> userSettings(int major) {
+    Map<String, String> used = RemovedSettings.translated(settings.extraSettings(), major);
     used.keySet().removeIf(ServerParameters::isOwned);
     return used;
   }

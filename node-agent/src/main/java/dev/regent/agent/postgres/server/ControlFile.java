@@ -32,7 +32,12 @@ public record ControlFile(
   public static final String SHUT_DOWN = "shut down";
 
   public static ControlFile read(ServerContext server) throws JobFailed, IOException {
-    Path directory = server.layout().data();
+    return read(server, server.layout().data());
+  }
+
+  /** Reads the control file of another directory of the same major version. */
+  public static ControlFile read(ServerContext server, Path directory)
+      throws JobFailed, IOException {
     String program = server.settings().program("pg_controldata");
     String output =
         server.helpers().run(Tool.PG_CONTROLDATA, List.of(program, directory.toString()), LIMIT);

@@ -23,6 +23,9 @@ public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFi
   /** Begins the name of a data directory that a restore has replaced. */
   public static final String KEPT_BY_RESTORE = "kept_restore_";
 
+  /** Begins the name of a data directory that an upgrade has replaced. */
+  public static final String KEPT_BY_UPGRADE = "kept_upgrade_";
+
   /** Why a directory is not intact in which nothing was changed yet. */
   public static final String TO_BE_REWOUND = "to-be-rewound";
 

@@ -8,6 +8,7 @@ import java.time.Duration;
 /** Stops the server with a fast shutdown. */
 public final class FastShutdown {
   private static final Duration STEP = Duration.ofMillis(5);
+  private static final Duration PATIENCE = Duration.ofSeconds(5);
 
   private FastShutdown() {}
 
@@ -20,6 +21,13 @@ public final class FastShutdown {
     server.sessions().dropWorking();
     server.processes().signalPostmaster(Libc.SIGINT);
     return server.waits().until(() -> isOver(server), STEP, bound);
+  }
+
+  /** Stops the server, and kills it if that takes long. */
+  public static void stopOrKill(ServerContext server) throws JobFailed, IOException {
+    if (!stop(server, PATIENCE)) {
+      server.kill();
+    }
   }
 
   private static boolean isOver(ServerContext server) {

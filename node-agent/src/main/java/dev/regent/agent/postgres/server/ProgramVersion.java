@@ -33,7 +33,7 @@ public final class ProgramVersion {
     String text = server.helpers().run(Tool.VERSION, List.of(program, "--version"), LIMIT);
     Matcher matcher = MAJOR.matcher(text);
     int major = matcher.find() ? Integer.parseInt(matcher.group(1)) : 0;
-    if (major < Versions.OLDEST || major > Versions.NEWEST) {
+    if (major < Versions.OLDEST_TO_UPGRADE || major > Versions.NEWEST) {
       throw JobFailed.stop(
           ProblemCode.WRONG_VERSION,
           program

@@ -117,7 +117,7 @@ public final class RegentSettings {
     if (major >= 14 && KernelRelease.running().syncfsReportsErrors()) {
       own.put("recovery_init_sync_method", "syncfs");
     }
-    ofReplication(settings, own);
+    ofReplication(settings, major, own);
     return own;
   }
 
@@ -143,12 +143,12 @@ public final class RegentSettings {
         .collect(Collectors.joining(","));
   }
 
-  private static void ofReplication(PostgresSettings settings, Map<String, String> own)
+  private static void ofReplication(PostgresSettings settings, int major, Map<String, String> own)
       throws IOException {
     own.put("wal_receiver_timeout", replicationTimeout(settings).toMillis() + "ms");
     own.put("wal_retrieve_retry_interval", "500ms");
     long volume = walVolumeMegabytes(Layout.of(settings));
-    if (volume > 0) {
+    if (volume > 0 && major >= 13) {
       own.put("max_slot_wal_keep_size", volume / 4 + "MB");
       own.put("wal_keep_size", Math.min(WAL_KEEP_MAX_MB, volume / 16) + "MB");
     }

@@ -38,11 +38,13 @@ record ReplacedDirectories(Layout layout, DataDirectory directory) {
 
   private List<Path> keptBeside(Path place) throws IOException {
     String restored = Layout.beside(place, DataDirectory.KEPT_BY_RESTORE).toString();
+    String upgraded = Layout.beside(place, DataDirectory.KEPT_BY_UPGRADE).toString();
     return Stream.concat(
             Stream.of(DataDirectory.KEPT_BEFORE, DataDirectory.KEPT)
                 .map(name -> Layout.beside(place, name)),
             layout.files().siblings(place).stream()
-                .filter(sibling -> sibling.toString().startsWith(restored)))
+                .filter(sibling ->
+                    Stream.of(restored, upgraded).anyMatch(sibling.toString()::startsWith)))
         .toList();
   }
 

@@ -46,7 +46,7 @@ public final class Sessions implements AutoCloseable {
           + " -c debug_print_parse=off -c debug_print_rewritten=off -c debug_print_plan=off"
           + " -c session_preload_libraries= -c local_preload_libraries="
           + " -c log_statement=none -c log_min_duration_statement=-1 -c log_duration=off"
-          + " -c log_min_duration_sample=-1 -c log_replication_commands=off"
+          + " -c log_replication_commands=off"
           + " -c log_disconnections=off -c pgaudit.log=none -c auto_explain.log_min_duration=-1";
 
   private final PostgresSettings settings;
@@ -134,6 +134,7 @@ public final class Sessions implements AutoCloseable {
   private String options() {
     int major = Versions.of(Layout.of(settings));
     return OPTIONS
+        + (major >= 13 ? " -c log_min_duration_sample=-1" : "")
         + (major >= 14 ? " -c idle_session_timeout=0" : "")
         + (major >= 17 ? " -c transaction_timeout=0 -c event_triggers=off" : "");
   }

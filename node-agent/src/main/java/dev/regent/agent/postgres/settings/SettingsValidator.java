@@ -77,7 +77,7 @@ public record SettingsValidator(ServerContext server, HbaReloader rules) {
   }
 
   /** PostgreSQL's own words, without what leads to this file and to its log. */
-  private static String reason(String output) {
+  public static String reason(String output) {
     return output
         .lines()
         .filter(line -> line.matches(".*(LOG|ERROR|HINT|DETAIL): .*"))

@@ -9,6 +9,7 @@ import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.server.ServerTls;
 import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.sql.Quote;
+import dev.regent.config.settings.parameters.RemovedSettings;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.report.WarningCode;
@@ -125,7 +126,7 @@ public final class SharedSettings implements PeriodicChecks.Check {
     if (signed.isPresent() && told.isPresent()) {
       ServerSettings here = written(layout);
       boolean differ =
-          !here.parameters().equals(told.get().parameters())
+          !here.parameters().equals(known(told.get(), Versions.of(layout)).parameters())
               || !here.accessRules().equals(told.get().accessRules());
       server
           .warnings()
@@ -135,7 +136,10 @@ public final class SharedSettings implements PeriodicChecks.Check {
 
   private void write(ServerSettings settings) throws IOException {
     Layout layout = server.layout();
-    needsReload |= server.files().writeIfDifferent(layout.sharedSettings(), text(settings));
+    needsReload |=
+        server
+            .files()
+            .writeIfDifferent(layout.sharedSettings(), text(known(settings, Versions.of(layout))));
     needsReload |= server.config().writeSettings(Versions.of(layout));
     if (writeRules(settings.accessRules())) {
       // Every data node has judged them before they were agreed on.
@@ -151,6 +155,17 @@ public final class SharedSettings implements PeriodicChecks.Check {
     }
     server.files().delete(layout.sharedRules());
     return false;
+  }
+
+  /**
+   * Leaves out what this version no longer knows. The ledger has that until an upgrade has
+   * finished.
+   */
+  public static ServerSettings known(ServerSettings settings, int major) {
+    return new ServerSettings(
+        settings.since(),
+        RemovedSettings.translated(settings.parameters(), major),
+        settings.accessRules());
   }
 
   /** Those in a data directory. */

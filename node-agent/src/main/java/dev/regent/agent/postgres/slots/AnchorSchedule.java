@@ -103,7 +103,9 @@ final class AnchorSchedule {
   private static boolean isKept(SqlSession own, SqlSession primary) throws JobFailed {
     final String oldest =
         "SELECT catalog_xmin FROM pg_replication_slots WHERE slot_type = 'logical'"
-            + " AND catalog_xmin IS NOT NULL AND coalesce(wal_status, '') <> 'lost'"
+            + " AND catalog_xmin IS NOT NULL AND "
+            + Slots.WAL_STATUS
+            + " <> 'lost'"
             + " ORDER BY age(catalog_xmin) DESC LIMIT 1";
     List<List<String>> there = primary.rows(oldest);
     List<List<String>> here = own.rows(oldest);

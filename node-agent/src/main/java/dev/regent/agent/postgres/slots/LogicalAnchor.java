@@ -32,7 +32,7 @@ public record LogicalAnchor(ServerContext server) {
   private static final String PREFIX = "regentlogical_";
   private static final Duration CREATE_LIMIT = Duration.ofSeconds(3);
   private static final Duration ADVANCE_LIMIT = Duration.ofSeconds(10);
-  private static final String ALIVE = " AND coalesce(wal_status, '') <> 'lost'";
+  private static final String ALIVE = " AND " + Slots.WAL_STATUS + " <> 'lost'";
 
   static String of(NodeId node) {
     return PREFIX + node.slotPart();
@@ -138,7 +138,9 @@ public record LogicalAnchor(ServerContext server) {
   static void dropUseless(SqlSession standby, NodeId self) throws JobFailed {
     standby.run(
         "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE NOT active"
-            + " AND starts_with(slot_name, ?) AND (slot_name <> ? OR wal_status = 'lost')",
+            + " AND starts_with(slot_name, ?) AND (slot_name <> ? OR "
+            + Slots.WAL_STATUS
+            + " = 'lost')",
         PREFIX,
         of(self));
   }

@@ -22,6 +22,9 @@ import org.slf4j.LoggerFactory;
 public final class Slots {
   private static final Logger LOG = LoggerFactory.getLogger(Slots.class);
 
+  /** The column {@code wal_status}, which PostgreSQL 12 lacks, or an empty text. */
+  static final String WAL_STATUS = "coalesce(to_json(pg_replication_slots) ->> 'wal_status', '')";
+
   private static final Duration INTERVAL = Duration.ofSeconds(5);
 
   private final ServerContext server;
@@ -93,7 +96,7 @@ public final class Slots {
   public static void ensure(SqlSession session, String slot) throws JobFailed {
     List<List<String>> found =
         session.rows(
-            "SELECT coalesce(wal_status, '') FROM pg_replication_slots WHERE slot_name = ?", slot);
+            "SELECT " + WAL_STATUS + " FROM pg_replication_slots WHERE slot_name = ?", slot);
     if (!found.isEmpty() && found.getFirst().getFirst().equals("lost")) {
       session.run("SELECT pg_drop_replication_slot(?)", slot);
       found = List.of();

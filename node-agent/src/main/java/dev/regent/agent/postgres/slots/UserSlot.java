@@ -31,7 +31,7 @@ public record UserSlot(String name, String plugin, Lsn position, String database
         session.rows(
             "SELECT slot_name, plugin, coalesce(confirmed_flush_lsn, restart_lsn), database"
                 + " FROM pg_replication_slots s WHERE NOT temporary AND restart_lsn IS NOT NULL"
-                + " AND coalesce(wal_status, '') <> 'lost' AND slot_name !~ ?"
+                + " AND coalesce(to_json(s) ->> 'wal_status', '') <> 'lost' AND slot_name !~ ?"
                 + " AND NOT (pg_is_in_recovery() AND coalesce(to_json(s) ->> 'synced' = 'true',"
                 + " false)) ORDER BY slot_name",
             OURS)) {

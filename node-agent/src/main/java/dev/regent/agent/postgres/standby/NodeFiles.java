@@ -31,6 +31,11 @@ public record NodeFiles(DataDirectory directory) {
   private static final Pattern CREDENTIAL = Pattern.compile(".*\\.(crt|key|pem|crl|keytab)");
   private static final Pattern CONFIGURATION = Pattern.compile(".*\\.conf(\\.regent_good)?");
 
+  private static final Pattern TRANSIENT =
+      Pattern.compile(
+          "PG_VERSION|postmaster\\..*|current_logfiles|(backup_label|tablespace_map).*|promote.*"
+              + "|backup_manifest|(pg_)?log/.*|.*\\.(log|csv|tmp)(\\.\\w+)?");
+
   /** The entries of the data directory that hold the database, and Regent's own link. */
   private static final Pattern DATABASE =
       Pattern.compile("base|global|pg_(?!log$)[a-z_]+|standby\\.signal");
@@ -78,6 +83,21 @@ public record NodeFiles(DataDirectory directory) {
     for (Path file : entries(data)) {
       boolean isConfiguration = CONFIGURATION.matcher(file.toString()).matches();
       if (isOwn(file, named) || (isConfiguration && files().isReadable(file))) {
+        transfer(file, target.resolve(data.relativize(file)));
+      }
+    }
+  }
+
+  /**
+   * Gives an upgraded directory every small file that is neither part of the database nor a log.
+   */
+  public void copyAll(Path target) throws IOException {
+    Path data = directory.layout().data();
+    for (Path file : entries(data)) {
+      boolean isWanted =
+          files().isSymbolicLink(file)
+              || (files().isReadable(file) && files().size(file) <= PostgresFiles.MOST_BYTES);
+      if (isWanted && !TRANSIENT.matcher(data.relativize(file).toString()).matches()) {
         transfer(file, target.resolve(data.relativize(file)));
       }
     }

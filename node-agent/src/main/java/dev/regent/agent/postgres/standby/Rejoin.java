@@ -5,12 +5,14 @@ import dev.regent.agent.engine.Job.Upstream;
 import dev.regent.agent.postgres.auth.ClientAccess;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.PostgresSettings;
+import dev.regent.agent.postgres.layout.Versions;
 import dev.regent.agent.postgres.recovery.RecoveryTarget;
 import dev.regent.agent.postgres.recovery.Starter;
 import dev.regent.agent.postgres.recovery.WalReceiverStop;
 import dev.regent.agent.postgres.server.ConfigFiles;
 import dev.regent.agent.postgres.server.ControlFile;
 import dev.regent.agent.postgres.server.DataDirectory;
+import dev.regent.agent.postgres.server.FastShutdown;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.slots.LogicalAnchor;
 import dev.regent.agent.postgres.sql.SqlSession;
@@ -143,6 +145,9 @@ public record Rejoin(ServerContext server, DataDirectory directory, Starter star
       return;
     }
     new WalReceiverStop(server, directory).stop();
+    if (server.processes().postmaster().isEmpty()) {
+      starter.startAlone();
+    }
     WalPosition end = server.end();
     TimelineHistory history = upstream.history();
     Lsn theirs = upstream.flushed();
@@ -156,8 +161,10 @@ public record Rejoin(ServerContext server, DataDirectory directory, Starter star
       requirePermission(
           job, ProblemCode.WAL_GONE, job.upstream().node() + " has no WAL from " + end);
       rebuild(job, upstream, copy);
-    } else {
+    } else if (Versions.reloadsUpstream(server.layout())) {
       attach(job, upstream);
+    } else {
+      startFollowing(job, upstream);
     }
   }
 
@@ -238,6 +245,9 @@ public record Rejoin(ServerContext server, DataDirectory directory, Starter star
       throws JobFailed, IOException {
     upstream.ensureSlot(PostgresSettings.slotOf(server.settings().node()));
     directory.removeCut();
+    if (!Versions.reloadsUpstream(server.layout())) {
+      FastShutdown.stopOrKill(server);
+    }
     placeAnchor(job);
     if (server.processes().postmaster().isPresent()) {
       // It runs since an earlier attempt, and follows whom it was started with, or nobody.

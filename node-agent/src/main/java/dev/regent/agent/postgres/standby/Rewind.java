@@ -5,6 +5,7 @@ import dev.regent.agent.postgres.backup.BackupFailed;
 import dev.regent.agent.postgres.backup.PgBackRest;
 import dev.regent.agent.postgres.backup.Repository;
 import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.layout.Versions;
 import dev.regent.agent.postgres.process.Tool;
 import dev.regent.agent.postgres.server.DataDirectory;
 import dev.regent.agent.postgres.server.FastShutdown;
@@ -160,10 +161,12 @@ record Rewind(ServerContext server, DataDirectory directory) {
   }
 
   private List<String> command(Upstream upstream, String role) {
-    return List.of(
-        server.settings().program("pg_rewind"),
-        "--target-pgdata=" + server.layout().data(),
-        "--source-server=" + server.config().conninfo(upstream, role) + " dbname=postgres",
-        "--no-ensure-shutdown");
+    List<String> command = new ArrayList<>(List.of(server.settings().program("pg_rewind")));
+    command.add("--target-pgdata=" + server.layout().data());
+    command.add("--source-server=" + server.config().conninfo(upstream, role) + " dbname=postgres");
+    if (Versions.of(server.layout()) >= 13) {
+      command.add("--no-ensure-shutdown");
+    }
+    return command;
   }
 }

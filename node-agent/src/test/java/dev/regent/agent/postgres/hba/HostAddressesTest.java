@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.agent.engine.Warnings;
 import dev.regent.agent.os.TestFiles;
 import dev.regent.agent.postgres.TestNode;
+import dev.regent.agent.postgres.layout.Binaries;
 import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.agent.postgres.layout.OtherDataNodes;
 import dev.regent.agent.postgres.layout.PgBouncerAccess;
@@ -106,7 +107,7 @@ class HostAddressesTest {
         new NodeId("a"),
         new Endpoint("db1", 5432),
         List.of(new Peer(new NodeId("b"), new Endpoint("db2", 5432))),
-        Path.of("/usr/lib/postgresql/15/bin"),
+        new Binaries(Path.of("/usr/lib/postgresql/15/bin")),
         directory.resolve("data"),
         directory,
         directory.resolve("log"),

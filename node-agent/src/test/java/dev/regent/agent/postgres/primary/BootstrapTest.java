@@ -96,7 +96,7 @@ class BootstrapTest {
               settings.node(),
               settings.endpoint(),
               settings.peers(),
-              settings.binDirectory(),
+              settings.binaries(),
               place.resolve("data"),
               place.resolve("run"),
               place.resolve("log"),

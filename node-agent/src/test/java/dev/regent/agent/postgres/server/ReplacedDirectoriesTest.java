@@ -3,6 +3,7 @@ package dev.regent.agent.postgres.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.agent.os.TestFiles;
+import dev.regent.agent.postgres.layout.Binaries;
 import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.agent.postgres.layout.PgBouncerAccess;
 import dev.regent.agent.postgres.layout.PostgresSettings;
@@ -48,7 +49,7 @@ class ReplacedDirectoriesTest {
         new NodeId("a"),
         new Endpoint("127.0.0.1", 5432),
         List.of(),
-        Path.of("/usr/lib/postgresql/15/bin"),
+        new Binaries(Path.of("/usr/lib/postgresql/15/bin")),
         layout.data(),
         layout.run(),
         root.resolve("postgres.log"),

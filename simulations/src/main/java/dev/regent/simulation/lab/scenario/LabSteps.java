@@ -159,7 +159,9 @@ public final class LabSteps {
         "the lab's clusters have no backups",
         StepVerb.RESTORE_ON,
         StepVerb.ACCEPT_RESTORE,
-        StepVerb.DISCARD_RESTORE);
+        StepVerb.DISCARD_RESTORE,
+        StepVerb.UPGRADE,
+        StepVerb.ABORT_UPGRADE);
     hurt(StepVerb.LOAD, HostOperation.LOAD);
     hurt(StepVerb.END_LOAD, HostOperation.END_LOAD);
     hurt(StepVerb.TAKE_CONNECTIONS, HostOperation.TAKE_CONNECTIONS);

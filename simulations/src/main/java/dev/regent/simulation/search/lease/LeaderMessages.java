@@ -74,7 +74,8 @@ final class LeaderMessages {
             entry.state().members(),
             Optional.empty(),
             Optional.empty(),
-            entry.state().profile());
+            entry.state().profile(),
+            Optional.empty());
     return isBystander(session.node(), told.entry())
         ? NOTHING
         : number(session.node(), instruction);

@@ -58,6 +58,7 @@ enum ProposalPreconditions {
           LedgerEvent.ProfileChanged _,
           LedgerEvent.PoolerChanged _,
           LedgerEvent.OfRestore _,
+          LedgerEvent.OfUpgrade _,
           LedgerEvent.HookRan _ ->
           NONE;
     };

@@ -70,6 +70,7 @@ public final class EngineModel {
       case Job.Restart _ -> stop(run);
       case Job.CopyAnew anew -> follow.copy(anew.follow(), run);
       case Job.RestoreStep step -> postgres.restore().run(step, run, this);
+      case Job.UpgradeStep step -> postgres.upgrade().run(step, run, this);
       case Job.Reload _ -> run.after(sim.delay(2, 20), run::done);
     }
   }

@@ -1,6 +1,18 @@
 package dev.regent.simulation.world.postgres;
 
+import dev.regent.protocol.NodeId;
 import dev.regent.simulation.world.base.Life;
+import dev.regent.simulation.world.base.Sim;
 
 /** A backend that outlived its postmaster and goes on committing until it is killed. */
-record Orphan(Life life, SimPostmaster server) {}
+record Orphan(Life life, SimPostmaster server) {
+  /** Commits one row, and returns false if the commit waits for a standby, as it will for ever. */
+  boolean commit(Sim sim, NodeId node) {
+    int row = sim.nextRow();
+    server.wal().flush(server.wal().append(server.wal().timeline(), row, 100));
+    if (server.commits().isAsynchronous()) {
+      sim.probe().acknowledged(node, server.wal().timeline(), row);
+    }
+    return server.commits().isAsynchronous();
+  }
+}

@@ -29,6 +29,7 @@ public final class Postgres {
   private final Volume volume;
   private final ServerLoad strain = new ServerLoad(this);
   private final SimRestore restore = new SimRestore(this);
+  private final SimUpgrade upgrade = new SimUpgrade(this);
   private final Function<NodeId, Optional<Postgres>> peers;
   private LongConsumer exited = pid -> {};
   private Optional<SimDirectory> directory = Optional.empty();
@@ -93,6 +94,10 @@ public final class Postgres {
 
   void put(Optional<SimDirectory> next) {
     directory = next;
+  }
+
+  SimUpgrade upgrade() {
+    return upgrade;
   }
 
   public SimRestore restore() {
@@ -218,11 +223,7 @@ public final class Postgres {
                 directory.ifPresent(found -> found.wal.loseUnflushed());
                 return;
               }
-              SimPostmaster gone = worker.server();
-              int row = sim.nextRow();
-              gone.wal().flush(gone.wal().append(gone.wal().timeline(), row, 100));
-              if (gone.commits().isAsynchronous()) {
-                sim.probe().acknowledged(node, gone.wal().timeline(), row);
+              if (worker.commit(sim, node)) {
                 work(worker, until);
               }
             });

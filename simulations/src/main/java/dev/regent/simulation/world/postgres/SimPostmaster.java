@@ -262,10 +262,11 @@ final class SimPostmaster {
     return senders.values().stream().allMatch(Stream::isCaughtUp);
   }
 
+  /** Ends the other WAL senders, or none if the exception is this node itself. */
   void closeToSenders(NodeId except) {
     stopping = true;
     List.copyOf(senders.values()).stream()
-        .filter(stream -> !stream.standby().equals(except))
+        .filter(stream -> !stream.standby().equals(except) && !except.equals(node()))
         .forEach(Stream::dropSender);
   }
 
@@ -309,6 +310,10 @@ final class SimPostmaster {
 
   Life life() {
     return life;
+  }
+
+  Postgres home() {
+    return home;
   }
 
   NodeId node() {

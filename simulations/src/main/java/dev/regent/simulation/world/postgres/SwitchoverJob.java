@@ -47,7 +47,8 @@ final class SwitchoverJob {
             engine.withPrimary(
                 run,
                 (server, step) -> {
-                  if (server.sender(job.target()).isEmpty()) {
+                  if (server.sender(job.target()).isEmpty()
+                      && !job.target().equals(server.node())) {
                     step.fail(ProblemCode.TARGET_LAGS, job.target() + " does not stream", true);
                     return;
                   }
@@ -74,7 +75,9 @@ final class SwitchoverJob {
   }
 
   private static boolean isGoneOrThere(Job.StopForSwitchover job, SimPostmaster server) {
-    return server.sender(job.target()).map(Stream::isCaughtUp).orElse(true);
+    return job.target().equals(server.node())
+        ? server.isSentToAll()
+        : server.sender(job.target()).map(Stream::isCaughtUp).orElse(true);
   }
 
   private void ended(JobRun run, SimPostmaster server, Lsn end) {

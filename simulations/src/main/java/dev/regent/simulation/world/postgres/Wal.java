@@ -178,6 +178,16 @@ public final class Wal {
     return copy;
   }
 
+  /** Returns the log of an upgraded directory: the same rows, on timeline 1 and up to this end. */
+  Wal upgraded(Lsn oldEnd) {
+    TimelineId first = new TimelineId(1);
+    Wal next = new Wal();
+    records.subList(0, flushed).forEach(old -> next.add(new Entry(first, old.end(), old.row())));
+    next.add(new Entry(first, new Lsn(oldEnd.value() + 1_000), NO_ROW));
+    next.flush(next.insertEnd());
+    return next;
+  }
+
   /** Returns the flushed records that precede a row, or nothing if the row is not among them. */
   Optional<Wal> before(long row) {
     for (int count = 0; count < flushed; count++) {

@@ -5,6 +5,7 @@ import dev.regent.controller.http.view.PhaseView;
 import dev.regent.controller.http.view.RestoreView;
 import dev.regent.controller.http.view.ScheduleTexts;
 import dev.regent.controller.http.view.StatusViews;
+import dev.regent.controller.http.view.UpgradeView;
 import dev.regent.controller.http.view.text.EventReasons;
 import dev.regent.controller.http.view.text.Words;
 import dev.regent.protocol.HookResult;
@@ -52,6 +53,7 @@ final class EventTexts {
       case LedgerEvent.OfSettings change -> SettingsTexts.of(change);
       case LedgerEvent.OfSchedule change -> ScheduleTexts.of(change);
       case LedgerEvent.OfRestore change -> RestoreView.of(change);
+      case LedgerEvent.OfUpgrade change -> UpgradeView.of(change);
       case LedgerEvent.OfBackups change -> BackupTexts.of(change);
       case LedgerEvent.SiteChanged changed ->
           EventText.general("site-changed", changed.why(), text(changed.site()));

@@ -15,6 +15,7 @@ import dev.regent.protocol.state.Backups;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;
 import dev.regent.protocol.state.Scheduled;
+import dev.regent.protocol.upgrade.Upgrade;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -103,6 +104,11 @@ public record OperationView(String operation, String state, List<HistoryView.Ent
       case LedgerEvent.ModeOrdered order ->
           state(now.wantedMode() == order.mode(), now.mode() == order.mode());
       case LedgerEvent.OfRestore _ -> ofRestore(begun, now);
+      case LedgerEvent.UpgradeStarted _ ->
+          state(
+              now.upgradeIn(Upgrade.Stage.ABORTED).isEmpty(),
+              now.upgradeIn(Upgrade.Stage.COMPLETED).isPresent());
+      case LedgerEvent.OfUpgrade _ -> serves(Optional.empty(), now);
       case LedgerEvent.OfMembers change -> ofMembers(change, begun.revision(), now);
       case LedgerEvent.OfBackups _ -> ofBackups(begun, now);
       case LedgerEvent.Paused _,

@@ -19,6 +19,7 @@ public final class EventReasons {
       case SWITCHOVER -> "the primary stopped for a switchover, and the target has all of its WAL";
       case SWITCHOVER_ABORTED -> "the switchover was aborted after the primary was told to stop";
       case OPERATOR -> "an operator forced a failover";
+      case UPGRADE -> "the primary stopped for an upgrade of PostgreSQL";
       case RESTORE -> "an operator accepted a restore";
       case PROMOTION_FAILED -> "the chosen standby could not be promoted in time";
     };

@@ -23,7 +23,7 @@ public final class CompletionWaiter {
   private String phase = "";
   private Duration phaseSince = Duration.ZERO;
   private String told = "";
-  private boolean tellsRestore;
+  private Optional<String> staged = Optional.empty();
   private Duration copiesToldAt = Duration.ZERO;
 
   /** What only a person can decide, as the nodes say it; empty when there is nothing. */
@@ -35,9 +35,9 @@ public final class CompletionWaiter {
     this.timeout = timeout;
   }
 
-  /** Also reports the stages and the progress of a restore. */
-  CompletionWaiter withRestore() {
-    tellsRestore = true;
+  /** Reports the stages of a restore or an upgrade, which is this field of the status. */
+  CompletionWaiter withStagesOf(String field) {
+    staged = Optional.of(field);
     return this;
   }
 
@@ -109,9 +109,9 @@ public final class CompletionWaiter {
 
   /** A line for each phase, and one more for what keeps it, if that lasts. */
   private void tell(JsonObject status) {
-    Optional<JsonObject> restore = status.object("restore").filter(_ -> tellsRestore);
-    if (restore.isPresent()) {
-      tellRestore(restore.get());
+    Optional<JsonObject> work = staged.flatMap(status::object);
+    if (work.isPresent()) {
+      tellStage(work.get());
       return;
     }
     if (!status.shown("phaseText").equals(phase)) {
@@ -131,12 +131,12 @@ public final class CompletionWaiter {
     }
   }
 
-  private void tellRestore(JsonObject restore) {
-    String stage = restore.shown("stage");
-    String text = StatusText.restore(restore);
+  private void tellStage(JsonObject work) {
+    String stage = work.shown("stage");
+    String text = StatusText.stage(work);
     boolean isDue =
         !stage.equals(phase) || outcome.elapsed().minus(phaseSince).compareTo(LONG) >= 0;
-    if (isDue && !text.equals(told) && stage.matches("restoring|accepted|switching")) {
+    if (isDue && !text.equals(told) && !stage.matches("ready|abandoned|failed|completed|aborted")) {
       phase = stage;
       phaseSince = outcome.elapsed();
       told = text;

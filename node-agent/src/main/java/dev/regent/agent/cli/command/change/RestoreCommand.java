@@ -228,7 +228,7 @@ public final class RestoreCommand extends DatabaseCommand {
               arguments.has(ChangeDefinition.NO_WAIT.name())
                   ? outcome.end(End.ACCEPTED, "accepted at revision " + revision)
                   : new CompletionWaiter(outcome, path, timeout)
-                      .withRestore()
+                      .withStagesOf("restore")
                       .until(revision, status -> judge.apply(revision, status)));
     }
   }

@@ -2,6 +2,7 @@ package dev.regent.agent.cli.command.migrate;
 
 import dev.regent.agent.adopt.ContainerReplacement;
 import dev.regent.agent.adopt.Finding;
+import dev.regent.agent.adopt.PlannedUpgrade;
 import dev.regent.agent.adopt.Takeover;
 import dev.regent.agent.cli.ExitCodes;
 import dev.regent.agent.cli.Terminal;
@@ -14,8 +15,10 @@ import dev.regent.agent.cli.syntax.Option;
 import dev.regent.agent.cli.syntax.Syntax;
 import dev.regent.agent.daemon.LocalServer;
 import dev.regent.agent.daemon.startup.Refused;
+import dev.regent.agent.postgres.layout.Versions;
 import dev.regent.agent.process.Failure;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -37,6 +40,17 @@ public final class AdoptCommand extends ParsedCommand {
           "--replace-container",
           "Restart a containerized PostgreSQL in a container that Regent can manage. Do this before"
               + " adopting, on the standbys first.");
+  private static final Option UPGRADE =
+      Option.value(
+          "--upgrade-to",
+          "VERSION",
+          "Plan an upgrade to this major version right after the takeover. PostgreSQL 12 can be"
+              + " adopted only with this option.");
+  private static final Option BINARIES =
+      Option.value(
+          "--bin-directory",
+          "DIRECTORY",
+          "Look for the binaries of the new version in this directory.");
   private static final Syntax SYNTAX =
       new Syntax(
               "adopt",
@@ -48,7 +62,14 @@ public final class AdoptCommand extends ParsedCommand {
               The command connects as a superuser through the Unix socket. It exits with 1 if it
               finds an obstacle or a step fails.
               """,
-              List.of(DRY_RUN, ROLE, REPLACE, CommonOptions.DATABASE, NodeCommand.CONFIG))
+              List.of(
+                  DRY_RUN,
+                  ROLE,
+                  REPLACE,
+                  UPGRADE,
+                  BINARIES,
+                  CommonOptions.DATABASE,
+                  NodeCommand.CONFIG))
           .withExamples("regent adopt --dry-run");
 
   public AdoptCommand() {
@@ -57,6 +78,15 @@ public final class AdoptCommand extends ParsedCommand {
 
   @Override
   protected int run(Arguments arguments, Terminal terminal) {
+    if (arguments.has(UPGRADE.name()) && upgrade(arguments).isEmpty()) {
+      return usageError(
+          "--upgrade-to must name a major version from %d to %d"
+              .formatted(Versions.OLDEST, Versions.NEWEST),
+          terminal);
+    }
+    if (arguments.has(BINARIES.name()) && !arguments.has(UPGRADE.name())) {
+      return usageError("--bin-directory is only for --upgrade-to", terminal);
+    }
     return switch (LocalServers.of(arguments, terminal)) {
       case LocalServers.Found.Bad(String message) -> usageError(message, terminal);
       case LocalServers.Found.Good(LocalServer server) -> run(server, arguments, terminal);
@@ -69,15 +99,29 @@ public final class AdoptCommand extends ParsedCommand {
         return replace(
             new ContainerReplacement(server, arguments.value(ROLE.name())), arguments, terminal);
       }
-      Takeover adopter = Takeover.of(server, arguments.value(ROLE.name()));
+      Takeover adopter = Takeover.of(server, arguments.value(ROLE.name()), upgrade(arguments));
       if (isBarred(adopter.survey(), terminal)) {
         return ExitCodes.FAILED;
       }
-      return arguments.has(DRY_RUN.name()) ? ExitCodes.OK : adopt(adopter, terminal);
+      return arguments.has(DRY_RUN.name())
+          ? ExitCodes.OK
+          : adopt(adopter, upgrade(arguments), terminal);
     } catch (IOException | Refused failed) {
       terminal.err().println("regent adopt: " + Failure.describe(failed));
       return ExitCodes.FAILED;
     }
+  }
+
+  private static Optional<PlannedUpgrade> upgrade(Arguments arguments) {
+    return arguments
+        .value(UPGRADE.name())
+        .filter(text -> text.matches("[0-9]{2}"))
+        .map(Integer::valueOf)
+        .filter(major -> major >= Versions.OLDEST && major <= Versions.NEWEST)
+        .map(major ->
+            new PlannedUpgrade(
+                major,
+                arguments.value(BINARIES.name()).map(text -> Path.of(text).toAbsolutePath())));
   }
 
   private static int replace(ContainerReplacement container, Arguments arguments, Terminal terminal)
@@ -108,7 +152,8 @@ public final class AdoptCommand extends ParsedCommand {
     return barred;
   }
 
-  private static int adopt(Takeover adopter, Terminal terminal) throws IOException {
+  private static int adopt(Takeover adopter, Optional<PlannedUpgrade> upgrade, Terminal terminal)
+      throws IOException {
     adopter.adopt();
     Optional<String> refusal = adopter.refusal();
     if (refusal.isPresent()) {
@@ -122,6 +167,8 @@ public final class AdoptCommand extends ParsedCommand {
         .println(
             "This node is ready. When all data nodes are ready, start the daemons with systemctl"
                 + " enable --now regent. When regent status reports the pause, run regent resume.");
+    upgrade.ifPresent(planned ->
+        terminal.out().printf("When it reports redundant, run %s.%n", planned.command()));
     return ExitCodes.OK;
   }
 

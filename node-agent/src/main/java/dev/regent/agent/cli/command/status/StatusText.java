@@ -291,7 +291,12 @@ public final class StatusText {
         text,
         "scheduled",
         status.objects("scheduled").stream().map(StatusText::scheduled).toList());
-    lines(text, "restore", status.object("restore").map(StatusText::restore).stream().toList());
+    lines(text, "restore", status.object("restore").map(StatusText::stage).stream().toList());
+    lines(
+        text,
+        "upgrade",
+        status.object("upgrade").filter(one -> one.is("running")).map(StatusText::stage).stream()
+            .toList());
     lines(text, "not redundant", status.texts("notRedundantBecause"));
     lines(
         text,
@@ -300,10 +305,9 @@ public final class StatusText {
     return text;
   }
 
-  /** Describes a restore, with its progress while files are being copied. */
-  public static String restore(JsonObject restore) {
-    return restore.shown("text")
-        + restore.object("copy").map(copy -> "; " + copying(copy)).orElse("");
+  /** Describes a restore or an upgrade, with its progress while files are being copied. */
+  public static String stage(JsonObject work) {
+    return work.shown("text") + work.object("copy").map(copy -> "; " + copying(copy)).orElse("");
   }
 
   private static String scheduled(JsonObject one) {

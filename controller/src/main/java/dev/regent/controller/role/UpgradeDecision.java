@@ -1,0 +1,145 @@
+package dev.regent.controller.role;
+
+import dev.regent.controller.role.view.RoleView;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.WalPosition;
+import dev.regent.protocol.event.GrantReason;
+import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.event.RevokeReason;
+import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.report.ProblemCode;
+import dev.regent.protocol.state.Phase;
+import dev.regent.protocol.upgrade.Upgrade;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Leads an upgrade of PostgreSQL to the new version's grant, or back to the old one (U2 to U5). */
+final class UpgradeDecision {
+  private UpgradeDecision() {}
+
+  /** Decides for an upgrade that has not been committed. No failover happens until it has ended. */
+  static RoleDecision decide(RoleView view, Upgrade upgrade) {
+    return switch (view.state().phase()) {
+      case Phase.SwitchingOver stopping -> whileStopping(view, stopping);
+      case Phase.Revoked revoked when revoked.reason() == RevokeReason.UPGRADE ->
+          failure(view).map(UpgradeDecision::abort).orElseGet(() -> advance(view, upgrade));
+      case Phase _ -> abort("an operator forced a failover");
+    };
+  }
+
+  private static RoleDecision whileStopping(RoleView view, Phase.SwitchingOver stopping) {
+    if (FailoverDecision.lostHolder(view, stopping.token(), stopping.holder()).isPresent()) {
+      return abort(stopping.holder().node() + " lost its lease");
+    }
+    Optional<NodeReport> primary = view.fresh(stopping.holder());
+    Optional<WalPosition> end =
+        primary
+            .flatMap(NodeReport::stopped)
+            .filter(stop -> stop.token().equals(stopping.token()))
+            .map(stop -> new WalPosition(stopping.timeline(), stop.shutdownCheckpointEnd()))
+            .filter(position -> allStandbysHave(view, stopping.holder().node(), position));
+    if (end.isPresent()) {
+      return new RoleDecision.Propose(new LedgerEvent.UpgradeSealed(end.get()));
+    }
+    boolean stillServing =
+        primary.filter(one -> SwitchoverDecision.hasDeclined(view, one)).isPresent();
+    return view.dataNodes().stream()
+        .flatMap(node -> silence(view, node).stream())
+        .findFirst()
+        .or(() -> primary.flatMap(_ -> SwitchoverDecision.failure(view, stopping, primary)))
+        .<RoleDecision>map(
+            why -> new RoleDecision.Propose(new LedgerEvent.UpgradeAborted(why, stillServing)))
+        .orElseGet(() -> new RoleDecision.Hold(Reason.UPGRADING));
+  }
+
+  /** A standby that lacked WAL would stream after the upgrade, and have wrong rows (U2). */
+  private static boolean allStandbysHave(RoleView view, NodeId primary, WalPosition end) {
+    return view.dataNodes().stream()
+        .filter(node -> !node.equals(primary))
+        .allMatch(node ->
+            view.fresh(node)
+                .filter(
+                    report -> Candidates.isFit(report) && Candidates.isOurs(report, view.state()))
+                .map(report -> report.postgres().rank())
+                .filter(rank -> rank.timeline().equals(end.timeline()))
+                .filter(rank -> rank.lsn().isAtLeast(end.lsn()))
+                .isPresent());
+  }
+
+  private static RoleDecision advance(RoleView view, Upgrade upgrade) {
+    boolean allDone =
+        view.dataNodes().stream()
+            .map(node -> view.fresh(node).flatMap(NodeReport::taskDone))
+            .allMatch(Optional.of(upgrade.since())::equals);
+    if (!allDone) {
+      return new RoleDecision.Hold(Reason.UPGRADING);
+    }
+    return new RoleDecision.Propose(
+        upgrade.stage() == Upgrade.Stage.CONVERTING
+            ? new LedgerEvent.UpgradeConverted()
+            : new LedgerEvent.UpgradeCommitted());
+  }
+
+  private static Optional<String> failure(RoleView view) {
+    return view.dataNodes().stream()
+        .flatMap(node -> problem(view, node).or(() -> silence(view, node)).stream())
+        .findFirst();
+  }
+
+  private static Optional<String> problem(RoleView view, NodeId node) {
+    return view.fresh(node)
+        .flatMap(NodeReport::problem)
+        .filter(problem -> problem.revision().equals(view.revision()))
+        .filter(
+            problem -> !problem.retry() || problem.code().equals(ProblemCode.UPGRADE_FAILED.text()))
+        .map(problem -> node + ": " + problem.message());
+  }
+
+  private static Optional<String> silence(RoleView view, NodeId node) {
+    Duration leading = view.now().since(view.leaderMemory().leadingSince());
+    return view.fresh(node).isEmpty() && leading.compareTo(view.lease().suspectTime()) > 0
+        ? Optional.of(node + " stopped reporting")
+        : Optional.empty();
+  }
+
+  private static RoleDecision abort(String why) {
+    return new RoleDecision.Propose(new LedgerEvent.UpgradeAborted(why, false));
+  }
+
+  /**
+   * Grants to a node that runs the new version. Each of them has every write, because none is
+   * acknowledged before the first promotion is committed (U5).
+   */
+  static RoleDecision grant(RoleView view, Phase.Revoked revoked, List<NodeReport> answers) {
+    List<NodeReport> eligible =
+        answers.stream().filter(one -> view.state().tags(one.session().node()).mayLead()).toList();
+    if (eligible.isEmpty() || isWorthWaiting(view, answers)) {
+      return new RoleDecision.Hold(Reason.UPGRADING);
+    }
+    NodeId holder = revoked.holder().node();
+    boolean keepsHolder = revoked.reason() == RevokeReason.UPGRADE;
+    List<NodeReport> wanted =
+        eligible.stream()
+            .filter(one -> one.session().node().equals(holder) == keepsHolder)
+            .toList();
+    NodeReport chosen = Candidates.best(view, wanted.isEmpty() ? eligible : wanted).orElseThrow();
+    return new RoleDecision.Propose(
+        new LedgerEvent.PrimaryGranted(
+            chosen.session(),
+            chosen.postgres().systemId().orElseThrow(),
+            view.nextTimeline(),
+            GrantReason.BEST_CANDIDATE,
+            Candidates.describe(answers, eligible),
+            0));
+  }
+
+  /** Waits for nodes that are still starting, so that the synchronous standbys stay in S. */
+  private static boolean isWorthWaiting(RoleView view, List<NodeReport> answers) {
+    Duration waited = view.now().since(view.leaderMemory().phaseSince());
+    return waited.compareTo(view.settings().timings().switchoverStopTimeout()) < 0
+        && view.dataNodes().stream()
+            .flatMap(node -> view.fresh(node).stream())
+            .anyMatch(report -> report.problem().isEmpty() && !answers.contains(report));
+  }
+}

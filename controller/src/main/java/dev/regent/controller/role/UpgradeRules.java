@@ -1,0 +1,152 @@
+package dev.regent.controller.role;
+
+import dev.regent.controller.role.CommandRules.Verdict;
+import dev.regent.controller.role.view.RoleView;
+import dev.regent.protocol.Lsn;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.NodeTags;
+import dev.regent.protocol.command.Command;
+import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.message.CommandResult.Kind;
+import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.report.PostgresView;
+import dev.regent.protocol.restore.Restore;
+import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.state.Phase;
+import dev.regent.protocol.upgrade.Upgrade;
+import dev.regent.protocol.upgrade.UpgradePlan;
+import java.util.Optional;
+
+/** Decides the commands of an upgrade of PostgreSQL (U1). */
+final class UpgradeRules {
+  private UpgradeRules() {}
+
+  static Verdict decide(RoleView view, Command.OfUpgrade command) {
+    Optional<Upgrade> running = view.state().upgrade().filter(Upgrade::isRunning);
+    return switch (command) {
+      case Command.StartUpgrade start ->
+          running.map(UpgradeRules::busy).orElseGet(() -> start(view, start));
+      case Command.AbortUpgrade(String by) ->
+          running
+              .map(one -> abort(one, by))
+              .orElseGet(() -> conflict("no upgrade of PostgreSQL is under way"));
+      case Command.FinishUpgrade finish ->
+          view.state()
+              .upgradeIn(Upgrade.Stage.FINISHING)
+              .filter(one -> one.id().equals(finish.upgrade()))
+              .map(_ ->
+                  ScheduleRules.whenSettled(view, new LedgerEvent.UpgradeFinished(finish.report())))
+              .orElseGet(() -> conflict("that upgrade is not waiting to be finished"));
+    };
+  }
+
+  static Verdict busy(Upgrade running) {
+    return conflict(
+        ("an upgrade to PostgreSQL %d is under way; wait for it with"
+                + " regent upgrade-postgres --to %1$d")
+            .formatted(running.plan().to()));
+  }
+
+  private static Verdict abort(Upgrade running, String by) {
+    return running.isReversible()
+        ? new Verdict.Do(new LedgerEvent.UpgradeAborted(by + " aborted it", false))
+        : conflict("the upgrade has passed its point of no return, so it cannot be aborted");
+  }
+
+  private static Verdict start(RoleView view, Command.StartUpgrade start) {
+    UpgradePlan plan = start.plan();
+    if (plan.to() <= plan.from()) {
+      return CommandRules.refuse(
+          Kind.INVALID,
+          "PostgreSQL %d is not newer than %d, and pg_upgrade cannot downgrade"
+              .formatted(plan.to(), plan.from()));
+    }
+    if (!(view.state().phase() instanceof Phase.Primary primary)) {
+      return CommandRules.conflict(
+          view, "an upgrade needs a serving primary, and a cluster that is not paused");
+    }
+    Optional<NodeReport> source = view.fresh(primary.holder()).filter(NodeReport::isWritable);
+    return conflictingWork(view.state(), plan)
+        .map(UpgradeRules::conflict)
+        .or(() ->
+            source
+                .map(report -> unfitNode(view, report))
+                .orElseGet(() -> Optional.of("the primary is not writable; see regent status"))
+                .map(why -> CommandRules.refuse(Kind.UNFIT, why)))
+        .orElseGet(() -> new Verdict.Do(new LedgerEvent.UpgradeStarted(plan, start.by())));
+  }
+
+  private static Optional<String> conflictingWork(DatabaseState state, UpgradePlan plan) {
+    if (state.site().isPresent()) {
+      return Optional.of("a cluster with a second site cannot be upgraded in place");
+    }
+    if (state.restore().filter(one -> !(one.stage() instanceof Restore.Failed)).isPresent()) {
+      return Optional.of("a restore is in progress; accept it, or run regent restore --discard");
+    }
+    boolean isUsed =
+        state.systemId().equals(Optional.of(plan.systemId()))
+            || state
+                .upgrade()
+                .filter(last -> last.plan().systemId().equals(plan.systemId()))
+                .isPresent();
+    return isUsed
+        ? Optional.of("this preparation has been used; run regent upgrade-postgres again")
+        : Optional.empty();
+  }
+
+  private static Optional<String> unfitNode(RoleView view, NodeReport primary) {
+    return view.dataNodes().stream()
+        .flatMap(node -> unfit(view, node, primary).map(why -> node + " " + why).stream())
+        .findFirst();
+  }
+
+  /** Every data node takes part, because only a node with all the WAL can keep its files (U2). */
+  private static Optional<String> unfit(RoleView view, NodeId node, NodeReport primary) {
+    NodeTags tags = view.state().tags(node);
+    if (tags.maintenance() || tags.delay().isPresent()) {
+      return Optional.of("is in maintenance or delays its replay; end that with regent set-node");
+    }
+    if (view.state()
+        .member(node)
+        .filter(one -> one.leaving() || one.task().isPresent())
+        .isPresent()) {
+      return Optional.of("is being restarted, reinitialized or removed; wait for that");
+    }
+    Optional<NodeReport> report = view.fresh(node).filter(one -> !one.announcesStop());
+    if (report.isEmpty()) {
+      return Optional.of("does not report; start its daemon, or remove it with regent remove-node");
+    }
+    return node.equals(primary.session().node())
+        ? Optional.empty()
+        : lagging(report.get(), primary.postgres());
+  }
+
+  private static Optional<String> lagging(NodeReport standby, PostgresView primary) {
+    boolean streams =
+        Candidates.isFit(standby)
+            && standby
+                .postgres()
+                .receiver()
+                .filter(
+                    one -> one.streaming() && one.timeline().equals(primary.flushed().timeline()))
+                .isPresent();
+    if (!streams) {
+      return Optional.of("is not streaming; regent status shows why");
+    }
+    // The primary's view of a standby can be a heartbeat newer than the standby's own report.
+    Lsn replayed =
+        primary.walSenders().stream()
+            .filter(sender -> sender.node().equals(standby.session().node()))
+            .map(PostgresView.WalSender::replayed)
+            .reduce(standby.postgres().replayed(), Lsn::max);
+    long lag = primary.flushed().lsn().bytesSince(replayed);
+    return lag > CommandRules.MAX_SWITCHOVER_LAG_BYTES
+        ? Optional.of(
+            "has %d MB of WAL to replay; wait until it has caught up".formatted(lag >> 20))
+        : Optional.empty();
+  }
+
+  private static Verdict conflict(String why) {
+    return CommandRules.refuse(Kind.CONFLICT, why);
+  }
+}

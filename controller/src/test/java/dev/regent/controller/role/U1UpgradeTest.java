@@ -1,0 +1,128 @@
+package dev.regent.controller.role;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.controller.ledger.Ballot;
+import dev.regent.controller.role.CommandRules.Verdict;
+import dev.regent.controller.role.view.RoleView;
+import dev.regent.protocol.SystemId;
+import dev.regent.protocol.command.Command;
+import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.journal.Entry;
+import dev.regent.protocol.upgrade.Upgrade;
+import dev.regent.protocol.upgrade.UpgradePlan;
+import java.util.Optional;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+@DisplayName("U1 to U5: the commands and the steps of a major upgrade")
+class U1UpgradeTest {
+  private static final UpgradePlan PLAN = new UpgradePlan(15, 18, new SystemId("18"));
+  private static final Command START = new Command.StartUpgrade(PLAN, "ann");
+  private static final Command ABORT = new Command.AbortUpgrade("ann");
+  private static final long END = 5000;
+
+  private ViewBuilder reports = ViewBuilder.in(Given.primary()).report(primary()).report(standby());
+  private Entry entry = reports.build().entry();
+
+  private static ReportBuilder primary() {
+    return ReportBuilder.primary(Given.A);
+  }
+
+  private static ReportBuilder standby() {
+    return ReportBuilder.standby(Given.B);
+  }
+
+  @Test
+  @DisplayName("U1: a downgrade, an absent standby and a second upgrade are refused")
+  void refusals() {
+    assertThat(refusal(new Command.StartUpgrade(new UpgradePlan(15, 13, PLAN.systemId()), "ann")))
+        .contains("cannot downgrade");
+    ViewBuilder both = reports;
+    reports = ViewBuilder.in(Given.primary()).report(primary());
+    assertThat(refusal(START)).contains("b does not report");
+    reports = ViewBuilder.in(Given.primary()).report(primary()).report(standby().notStreaming());
+    assertThat(refusal(START)).contains("b is not streaming");
+    reports = both;
+    give(START);
+    assertThat(refusal(START)).contains("is under way");
+    assertThat(refusal(new Command.Switchover(Optional.empty(), false, "ann")))
+        .contains("needs a serving primary");
+  }
+
+  @Test
+  @DisplayName("U2: pg_upgrade runs only when every standby has the last WAL")
+  void sealedWithAllTheWal() {
+    give(START);
+    stopWithStandbyAt(END - 1);
+    assertThat(FailoverDecision.decide(view())).isEqualTo(new RoleDecision.Hold(Reason.UPGRADING));
+    stopWithStandbyAt(END);
+    assertThat(decided()).isInstanceOf(LedgerEvent.UpgradeSealed.class);
+  }
+
+  @Test
+  @DisplayName("U3, U4: the commit waits for every node, and nothing aborts the upgrade after it")
+  void committedWhenAllAreReady() {
+    give(START);
+    stopWithStandbyAt(END);
+    commit(decided());
+    done(primary(), standby());
+    commit(decided());
+    reports =
+        ViewBuilder.in(Given.primary())
+            .report(primary().taskDone(upgrade().since()))
+            .report(standby());
+    assertThat(FailoverDecision.decide(view())).isEqualTo(new RoleDecision.Hold(Reason.UPGRADING));
+    assertThat(CommandRules.decide(view(), ABORT)).isInstanceOf(Verdict.Do.class);
+    done(primary(), standby());
+    commit(decided());
+    assertThat(entry.state().systemId()).contains(PLAN.systemId());
+    assertThat(refusal(ABORT)).contains("point of no return");
+  }
+
+  /** The primary has not stopped yet. */
+  static Reason reasonWhileStopping() {
+    U1UpgradeTest test = new U1UpgradeTest();
+    test.give(START);
+    return ((RoleDecision.Hold) FailoverDecision.decide(test.view())).reason();
+  }
+
+  private void stopWithStandbyAt(long lsn) {
+    reports =
+        ViewBuilder.in(Given.primary())
+            .report(primary().stopped(Given.primary().token(), END))
+            .report(standby().at(Given.at(Given.primary().timeline(), lsn)));
+  }
+
+  private void done(ReportBuilder primary, ReportBuilder standby) {
+    reports =
+        ViewBuilder.in(Given.primary())
+            .report(primary.taskDone(upgrade().since()))
+            .report(standby.taskDone(upgrade().since()));
+  }
+
+  private Upgrade upgrade() {
+    return entry.state().upgrade().orElseThrow();
+  }
+
+  private void give(Command command) {
+    assertThat(CommandRules.decide(view(), command))
+        .isInstanceOfSatisfying(Verdict.Do.class, verdict -> commit(verdict.event()));
+  }
+
+  private String refusal(Command command) {
+    return ((Verdict.Refuse) CommandRules.decide(view(), command)).refusal().message();
+  }
+
+  private LedgerEvent decided() {
+    return ((RoleDecision.Propose) FailoverDecision.decide(view())).event();
+  }
+
+  private void commit(LedgerEvent event) {
+    entry = Ballot.propose(entry, entry.revision().term(), event, Given.WALL);
+  }
+
+  private RoleView view() {
+    return reports.buildAt(entry);
+  }
+}

@@ -1,0 +1,166 @@
+package dev.regent.agent.os;
+
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.zip.Deflater;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import java.util.zip.ZipOutputStream;
+
+/**
+ * Works on thousands of PostgreSQL's files with one change of IDs. Everything runs as PostgreSQL's
+ * user, and nothing here waits for the disk.
+ */
+public record FileTrees(PostgresFiles files) {
+  private static final int MAX_ENTRIES = 5_000_000;
+  private static final int BUFFER_BYTES = 1 << 16;
+  private static final Pattern RELATIVE = Pattern.compile("\\w[\\w.]*(/\\w[\\w.]*)*");
+  private static final FileAttribute<?> PRIVATE_FILE =
+      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+  private static final FileAttribute<?> PRIVATE_DIRECTORY =
+      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
+
+  /** Resolves a path that another node has named, which must stay below the root. */
+  public static Path below(Path root, String relative) throws IOException {
+    if (!RELATIVE.matcher(relative).matches()) {
+      throw new IOException("a file name is not that of a database file");
+    }
+    return root.resolve(relative);
+  }
+
+  /** Returns the entries of a directory by name. Links are followed. */
+  public SortedMap<String, BasicFileAttributes> entries(Path directory) throws IOException {
+    return files.asUser(
+        directory,
+        at -> {
+          SortedMap<String, BasicFileAttributes> found = new TreeMap<>();
+          for (Path name : FileReads.names(at, MAX_ENTRIES)) {
+            attributes(at.resolve(name)).ifPresent(entry -> found.put(name.toString(), entry));
+          }
+          return found;
+        });
+  }
+
+  private static Optional<BasicFileAttributes> attributes(Path entry) throws IOException {
+    try {
+      return Optional.of(Files.readAttributes(entry, BasicFileAttributes.class));
+    } catch (NoSuchFileException removedMeanwhile) {
+      return Optional.empty();
+    }
+  }
+
+  /** Creates directories below a root. */
+  public void makeDirectories(Path root, List<String> names) throws IOException {
+    forEach(root, names, (path, _) -> Files.createDirectories(path, PRIVATE_DIRECTORY));
+  }
+
+  /** Creates empty files below a root. */
+  public void createEmpty(Path root, List<String> names) throws IOException {
+    forEach(root, names, (path, _) -> Files.createFile(path, PRIVATE_FILE));
+  }
+
+  /** Copies files from below one root to the same names below another. */
+  public void copy(Path from, Path to, List<String> names) throws IOException {
+    forEach(to, names, (path, name) -> Files.copy(from.resolve(name), path));
+  }
+
+  /** Creates hard links below {@code to}. The map gives the name below {@code from} for each. */
+  public void hardLink(Path from, Path to, Map<String, String> names) throws IOException {
+    forEach(
+        to,
+        List.copyOf(names.keySet()),
+        (path, name) ->
+            Files.createLink(path, below(from, Objects.requireNonNull(names.get(name)))));
+  }
+
+  private interface Step {
+    void run(Path path, String name) throws IOException;
+  }
+
+  private void forEach(Path root, List<String> names, Step step) throws IOException {
+    files.asUser(
+        root,
+        at -> {
+          for (String name : names) {
+            step.run(below(at, name), name);
+          }
+          return at;
+        });
+  }
+
+  /** Writes a ZIP archive whose first entry is {@code header}, followed by files below a root. */
+  public void pack(Path archive, byte[] header, Path root, List<String> names) throws IOException {
+    files.asUser(
+        archive,
+        at -> {
+          try (var zip =
+              new ZipOutputStream(
+                  new BufferedOutputStream(Files.newOutputStream(at), BUFFER_BYTES))) {
+            zip.setLevel(Deflater.BEST_SPEED);
+            zip.putNextEntry(new ZipEntry("header"));
+            zip.write(header);
+            for (String name : names) {
+              zip.putNextEntry(new ZipEntry(name));
+              Files.copy(below(root, name), zip);
+            }
+          }
+          return at;
+        });
+  }
+
+  /** Returns the header of an archive. One above the limit is cut short. */
+  public byte[] header(Path archive, int limit) throws IOException {
+    return files.asUser(
+        archive,
+        at -> {
+          try (ZipInputStream zip = open(at)) {
+            return zip.readNBytes(limit);
+          }
+        });
+  }
+
+  /** Extracts the files of an archive into existing directories, and returns their number. */
+  public int unpack(Path archive, Path root) throws IOException {
+    return files.asUser(
+        archive,
+        at -> {
+          int count = 0;
+          try (ZipInputStream zip = open(at)) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+              try (var file =
+                  Files.newOutputStream(
+                      Files.createFile(below(root, entry.getName()), PRIVATE_FILE))) {
+                zip.transferTo(file);
+              }
+              count++;
+            }
+          }
+          return count;
+        });
+  }
+
+  /** The stream is at the header, and verifies the checksum of every entry that it passes. */
+  private static ZipInputStream open(Path archive) throws IOException {
+    ZipInputStream zip =
+        new ZipInputStream(new BufferedInputStream(Files.newInputStream(archive), BUFFER_BYTES));
+    if (zip.getNextEntry() == null) {
+      zip.close();
+      throw new IOException(archive + " is not a ZIP archive");
+    }
+    return zip;
+  }
+}

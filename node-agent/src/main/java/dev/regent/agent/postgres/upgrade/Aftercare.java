@@ -1,0 +1,81 @@
+package dev.regent.agent.postgres.upgrade;
+
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.layout.Versions;
+import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.postgres.sql.SqlSession;
+import dev.regent.agent.sql.Quote;
+import dev.regent.agent.sql.Sql;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Updates the statistics and the extensions on the new version's primary, while it serves. Every
+ * step can be repeated, so a new primary starts over after a failover.
+ */
+public record Aftercare(ServerContext server) {
+  private static final Duration LIMIT = Duration.ofDays(7);
+  private static final Duration LOCK_LIMIT = Duration.ofSeconds(2);
+  private static final int FIRST_THAT_KEEPS_STATISTICS = 18;
+
+  /** Returns what was done, and what the operator has to do, one sentence for each. */
+  public List<String> run() throws JobFailed {
+    List<String> report = new ArrayList<>();
+    List<String> databases = new Databases(server).names();
+    if (Versions.of(server.layout()) < FIRST_THAT_KEEPS_STATISTICS) {
+      // Rough statistics take seconds, and the planner has none at all until then.
+      Sql rough = Sql.of("SET default_statistics_target = 1; ANALYZE (SKIP_LOCKED)");
+      for (String database : databases) {
+        var _ = failure(database, rough);
+      }
+    }
+    for (String database : databases) {
+      updateExtensions(database, report);
+    }
+    int before = report.size();
+    for (String database : databases) {
+      failure(database, Sql.of("ANALYZE (SKIP_LOCKED)"))
+          .ifPresent(why ->
+              report.add(
+                  "run ANALYZE in the database %s, where it failed: %s".formatted(database, why)));
+    }
+    if (report.size() == before) {
+      report.add("all databases are analyzed");
+    }
+    return report.stream().map(Quote::forMessage).toList();
+  }
+
+  private void updateExtensions(String database, List<String> report) throws JobFailed {
+    for (String name :
+        new Databases(server)
+            .column(
+                database,
+                "SELECT name FROM pg_available_extensions WHERE"
+                    + " installed_version <> default_version")) {
+      report.add(
+          failure(database, Sql.of("ALTER EXTENSION ? UPDATE", Sql.identifier(name)))
+              .map(why ->
+                  "run ALTER EXTENSION %s UPDATE in the database %s, where it failed: %s"
+                      .formatted(name, database, why))
+              .orElse("the extension %s is updated in the database %s".formatted(name, database)));
+    }
+  }
+
+  /** Returns why the server refused a statement. The loss of the server ends all the work. */
+  private Optional<String> failure(String database, Sql statement) throws JobFailed {
+    try (SqlSession session = new Databases(server).open(database)) {
+      session.run("SET lock_timeout = ?", LOCK_LIMIT.toMillis());
+      try {
+        session.runWithin(LIMIT, "?", statement);
+        return Optional.empty();
+      } catch (JobFailed.Sql refused) {
+        if (session.isBroken()) {
+          throw refused;
+        }
+        return Optional.of(String.valueOf(refused.getMessage()));
+      }
+    }
+  }
+}

@@ -1,0 +1,60 @@
+package dev.regent.agent.postgres.upgrade;
+
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.postgres.sql.SqlSession;
+import dev.regent.agent.postgres.wal.FlushPosition;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * What the temporary servers of an upgrade must have in common with the live one.
+ *
+ * @param superuser the role that initdb created
+ * @param settings those without which the schema cannot be dumped or restored
+ */
+record ClusterTraits(
+    String superuser,
+    String encoding,
+    String collate,
+    String ctype,
+    boolean checksums,
+    long segmentBytes,
+    Map<String, String> settings) {
+
+  static ClusterTraits read(ServerContext server) throws JobFailed {
+    try (SqlSession session = new Databases(server).open("postgres")) {
+      List<String> row =
+          session.row(
+              "SELECT (SELECT rolname FROM pg_authid WHERE oid = 10),"
+                  + " pg_encoding_to_char(encoding),"
+                  + " datcollate, datctype, current_setting('data_checksums')"
+                  + " FROM pg_database WHERE datname = 'template0'");
+      Map<String, String> settings = new TreeMap<>();
+      session
+          .rows(
+              "SELECT name, setting FROM pg_settings WHERE name IN ('max_connections',"
+                  + " 'max_locks_per_transaction', 'shared_preload_libraries',"
+                  + " 'dynamic_library_path')")
+          .forEach(setting -> settings.put(setting.get(0), setting.get(1)));
+      return new ClusterTraits(
+          row.get(0),
+          row.get(1),
+          row.get(2),
+          row.get(3),
+          row.get(4).equals("on"),
+          FlushPosition.segmentBytes(session),
+          settings);
+    }
+  }
+
+  /** Returns the libraries that the server loads when it starts. */
+  List<String> preloaded() {
+    return Stream.of(settings.getOrDefault("shared_preload_libraries", "").split(",", -1))
+        .map(name -> name.strip().replace("\"", ""))
+        .filter(name -> !name.isEmpty())
+        .toList();
+  }
+}

@@ -1,0 +1,257 @@
+package dev.regent.agent.postgres.upgrade;
+
+import dev.regent.agent.engine.Job;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.layout.Versions;
+import dev.regent.agent.postgres.recovery.Replay;
+import dev.regent.agent.postgres.recovery.Starter;
+import dev.regent.agent.postgres.server.ControlFile;
+import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.postgres.sql.SqlSession;
+import dev.regent.agent.postgres.upgrade.StagedUpgrade.Progress;
+import dev.regent.agent.process.Failure;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.SystemId;
+import dev.regent.protocol.report.ProblemCode;
+import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.upgrade.Upgrade;
+import dev.regent.protocol.upgrade.UpgradePlan;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Collectors;
+
+/**
+ * This node's part in an upgrade: its preparation, the jobs that the ledger's stages ask for, and
+ * the clean-up. Only one of these runs at a time. Thread-safe.
+ */
+public final class MajorUpgrade {
+  private static final Duration CHECKPOINT_LIMIT = Duration.ofMinutes(30);
+  private static final Duration REPLAY_PATIENCE = Duration.ofSeconds(1);
+  private static final Duration STEP = Duration.ofMillis(5);
+
+  /** Tables and indexes whose files pg_upgrade links: the users' own, and the large objects. */
+  private static final String RELATIONS =
+      "SELECT pg_relation_filepath(oid) FROM pg_class WHERE relkind IN ('r', 'm', 't', 'i')"
+          + " AND relpersistence <> 't' AND (oid >= 16384 OR relname IN ('pg_largeobject',"
+          + " 'pg_largeobject_loid_pn_index'))";
+
+  private final ServerContext server;
+  private final Workspace space;
+  private final ReentrantLock lock = new ReentrantLock();
+  private volatile Optional<StagedUpgrade> staged;
+  private Optional<Inventory> inventory = Optional.empty();
+
+  /** What the primary read just before it stopped. A relation that is newer is copied instead. */
+  private record Inventory(UpgradePlan plan, ClusterTraits traits, Set<String> relations) {}
+
+  public MajorUpgrade(ServerContext server) throws IOException {
+    this.server = server;
+    this.space = Workspace.forUpgrade(server);
+    this.staged = StagedUpgrade.read(server.layout());
+  }
+
+  static JobFailed failed(String why) {
+    return JobFailed.stop(ProblemCode.UPGRADE_FAILED, why);
+  }
+
+  /**
+   * Makes the node ready for an upgrade, and returns the new system identifier.
+   *
+   * @param systemId the primary's result; absent on the primary, which creates the new cluster
+   */
+  public SystemId prepare(int to, Path binaries, Optional<SystemId> systemId)
+      throws JobFailed, IOException {
+    lock.lock();
+    try {
+      if (staged.filter(one -> one.progress() != Progress.PREPARED).isPresent()) {
+        throw failed(
+            "this node has not finished the previous upgrade; see regent status, and try again");
+      }
+      forget();
+      space.create();
+      SystemId id =
+          systemId.isPresent()
+              ? systemId.get()
+              : new ScratchCluster(space, space.newCatalogs(), binaries, to)
+                  .create(ClusterTraits.read(server));
+      // Whatever is written now need not be written while clients wait.
+      checkpoint();
+      NewDirectory.sync(server, List.of(space.root()));
+      store(
+          new StagedUpgrade(
+              new UpgradePlan(Versions.of(server.layout()), to, id), binaries, Progress.PREPARED));
+      return id;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Removes a preparation for which the ledger has asked nothing. */
+  public void cancel(SystemId systemId) throws IOException {
+    lock.lock();
+    try {
+      if (staged
+          .filter(
+              one -> one.progress() == Progress.PREPARED && one.plan().systemId().equals(systemId))
+          .isPresent()) {
+        forget();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Does one step. Before the point of no return, any failure aborts the upgrade (U3). */
+  public void run(Job.UpgradeStep step, Starters starters) throws JobFailed, IOException {
+    lock.lock();
+    try {
+      Optional<StagedUpgrade> own = staged.filter(one -> one.plan().equals(step.upgrade().plan()));
+      switch (step.kind()) {
+        case INVENTORY -> takeInventory(begin(own));
+        case CONVERT -> convert(begin(own), starters.get());
+        case FLUSH -> {
+          begin(own);
+          flush(starters.get());
+        }
+        case LINK -> link(begin(own), step.upgrade().source());
+        case SWITCH -> new UpgradeSwap(server).run(step.upgrade(), own);
+      }
+    } catch (JobFailed | IOException failed) {
+      String why = Failure.describe(failed);
+      throw step.kind() == Job.UpgradeStep.Kind.SWITCH
+          ? JobFailed.retry(ProblemCode.UPGRADE_FAILED, why)
+          : failed(why);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Provides what starts the old version's server. */
+  public interface Starters {
+    Starter get() throws JobFailed, IOException;
+  }
+
+  private StagedUpgrade begin(Optional<StagedUpgrade> own) throws JobFailed, IOException {
+    if (own.isEmpty()) {
+      throw failed("this node was not prepared for the upgrade; run regent upgrade-postgres again");
+    }
+    return own.get().progress() == Progress.PREPARED
+        ? store(own.get().at(Progress.STARTED))
+        : own.get();
+  }
+
+  private void takeInventory(StagedUpgrade own) throws JobFailed {
+    List<String> obstacles = new PrimaryChecks(server).obstacles();
+    if (!obstacles.isEmpty()) {
+      throw failed(obstacles.getFirst());
+    }
+    Set<String> relations =
+        new Databases(server)
+            .rows(RELATIONS).stream().map(List::getFirst).collect(Collectors.toSet());
+    inventory = Optional.of(new Inventory(own.plan(), ClusterTraits.read(server), relations));
+  }
+
+  /** The old server starts in recovery meanwhile, to serve the bundle or to be promoted again. */
+  private void convert(StagedUpgrade own, Starter starter) throws JobFailed, IOException {
+    Inventory known =
+        inventory
+            .filter(one -> one.plan().equals(own.plan()))
+            .orElseThrow(() -> failed("the daemon was restarted during the upgrade"));
+    inventory = Optional.empty();
+    var next = new ScratchCluster(space, space.newCatalogs(), own.binaries(), own.plan().to());
+    Conversion conversion = new Conversion(next, own.plan().from(), known.traits());
+    ControlFile control = conversion.copyCatalogs(server.layout().data(), known.relations());
+    starter.launchAlone();
+    conversion.upgrade();
+    conversion.pack(control, known.relations());
+    new BundleTransfer(space).offer();
+    starter.startAlone();
+  }
+
+  /** Readers are disconnected only if they hold up the replay. */
+  private void flush(Starter starter) throws JobFailed, IOException {
+    starter.startAlone();
+    Replay replay = new Replay(server);
+    if (!server.waits().until(() -> replay.left() == 0, STEP, REPLAY_PATIENCE)) {
+      replay.finish();
+    }
+    checkpoint();
+  }
+
+  private void checkpoint() throws JobFailed {
+    try (SqlSession session = server.sessions().fresh()) {
+      session.runWithin(CHECKPOINT_LIMIT, "CHECKPOINT");
+    }
+  }
+
+  private void link(StagedUpgrade own, NodeId source) throws JobFailed, IOException {
+    if (own.progress() == Progress.LINKED) {
+      return;
+    }
+    if (!source.equals(server.settings().node())) {
+      new BundleTransfer(space).fetch(source);
+    }
+    new NewDirectory(server, own).build(space);
+    store(own.at(Progress.LINKED));
+  }
+
+  /** Returns whether {@link #tidy} has anything to wait for. */
+  public boolean isStaged() {
+    return staged.isPresent();
+  }
+
+  /**
+   * Deletes what an upgrade has left behind, once the ledger has ended it.
+   *
+   * @param serves whether this node's server is the primary or is streaming (D1)
+   */
+  public void tidy(DatabaseState committed, boolean serves) throws IOException {
+    if (!lock.tryLock()) {
+      return;
+    }
+    try {
+      Optional<SystemId> inPlace = ControlFile.systemIdOf(server.files(), server.layout().data());
+      if (staged.isEmpty()
+          || inPlace.isEmpty()
+          || committed.upgrade().filter(Upgrade::isRunning).isPresent()) {
+        return;
+      }
+      UpgradePlan plan = staged.get().plan();
+      boolean isAborted =
+          committed
+              .upgradeIn(Upgrade.Stage.ABORTED)
+              .filter(one -> one.plan().equals(plan))
+              .isPresent();
+      if (inPlace.get().equals(plan.systemId())) {
+        if (serves && inPlace.equals(committed.systemId())) {
+          new UpgradeSwap(server).deleteOldDatabase(plan.from());
+          forget();
+        }
+      } else if (isAborted) {
+        new NewDirectory(server, staged.get()).delete();
+        forget();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private StagedUpgrade store(StagedUpgrade next) throws IOException {
+    next.write(server.layout());
+    staged = Optional.of(next);
+    return next;
+  }
+
+  private void forget() throws IOException {
+    new BundleTransfer(space).withdraw();
+    space.delete();
+    server.files().delete(StagedUpgrade.file(server.layout()));
+    staged = Optional.empty();
+    inventory = Optional.empty();
+  }
+}

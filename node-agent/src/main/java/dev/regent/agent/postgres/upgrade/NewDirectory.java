@@ -1,0 +1,157 @@
+package dev.regent.agent.postgres.upgrade;
+
+import dev.regent.agent.os.FileTrees;
+import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.layout.Layout;
+import dev.regent.agent.postgres.layout.RelocatedDirectories;
+import dev.regent.agent.postgres.layout.Versions;
+import dev.regent.agent.postgres.process.Tool;
+import dev.regent.agent.postgres.server.ControlFile;
+import dev.regent.agent.postgres.server.DataDirectory;
+import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.sql.Quote;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * The new version's data directory, while it lies beside the old one. Its tables and indexes are
+ * hard links to this node's own files, and no server runs in it before the upgrade is committed.
+ */
+record NewDirectory(ServerContext server, StagedUpgrade staged) {
+  private static final Duration SYNC_LIMIT = Duration.ofHours(1);
+
+  Path path() throws IOException {
+    return server.layout().sibling("upgrade_ready");
+  }
+
+  /** Builds the directory, checks that its configuration is valid, and writes it to disk. */
+  void build(Workspace space) throws JobFailed, IOException {
+    Manifest manifest = Manifest.read(files(), space.bundle());
+    requireSameData(manifest);
+    delete();
+    files().makeDirectory(path());
+    List<Path> volumes = new ArrayList<>(List.of(path()));
+    volumes.addAll(linkOutside(manifest));
+    unpack(space, manifest, path());
+    new FileTrees(files()).hardLink(live().data(), path(), ownFiles(manifest));
+    new NewConfiguration(server, staged.binaries(), staged.plan().to()).write(path(), space.run());
+    DataDirectory.of(server).mark(path());
+    sync(server, volumes);
+  }
+
+  static void unpack(Workspace space, Manifest manifest, Path root) throws IOException {
+    FileTrees trees = new FileTrees(space.server().files());
+    trees.makeDirectories(root, manifest.directories());
+    if (trees.unpack(space.bundle(), root) != manifest.files()) {
+      throw new IOException(space.bundle() + " is incomplete");
+    }
+  }
+
+  /** One call for each file system is much faster than one for each file. */
+  static void sync(ServerContext server, List<Path> volumes) throws JobFailed, IOException {
+    List<String> command = new ArrayList<>(List.of("sync", "--file-system"));
+    volumes.forEach(volume -> command.add(volume.toString()));
+    server.helpers().runBeside(Tool.other("sync"), command, "", SYNC_LIMIT);
+  }
+
+  /** Files that lacked a change would pass every later check, and hold wrong rows (U2). */
+  private void requireSameData(Manifest manifest) throws JobFailed, IOException {
+    ControlFile own = ControlFile.read(server);
+    if (!manifest.systemId().equals(staged.plan().systemId())) {
+      throw MajorUpgrade.failed("the new catalogs belong to another upgrade");
+    }
+    if (!own.checkpoint().equals(manifest.checkpoint())) {
+      throw MajorUpgrade.failed(
+          "the last checkpoint here is %s, but the primary's is %s"
+              .formatted(own.checkpoint(), manifest.checkpoint()));
+    }
+    if (!manifest.checksums().equals(own.fields().get(Manifest.CHECKSUMS))) {
+      throw MajorUpgrade.failed("data checksums are enabled on only some of the data nodes");
+    }
+  }
+
+  /** Keeps the tablespaces and the WAL on this node's own volumes, and returns those places. */
+  private List<Path> linkOutside(Manifest manifest) throws IOException {
+    List<Path> places = new ArrayList<>();
+    Path links = path().resolve(DatabaseFiles.TABLESPACES);
+    files().makeDirectory(links);
+    for (var oids : manifest.tablespaces().entrySet()) {
+      Path old = FileTrees.below(live().data().resolve(DatabaseFiles.TABLESPACES), oids.getValue());
+      places.add(RelocatedDirectories.end(files(), old));
+      files().link(FileTrees.below(links, oids.getKey()), places.getLast());
+    }
+    Optional<Path> wal = relocatedWal();
+    if (wal.isPresent()) {
+      files().makeDirectory(wal.get());
+      files().link(path().resolve(DatabaseFiles.WAL), wal.get());
+      places.add(wal.get());
+    }
+    return places;
+  }
+
+  private Optional<Path> relocatedWal() throws IOException {
+    if (!files().isSymbolicLink(live().wal())) {
+      return Optional.empty();
+    }
+    String name = String.valueOf(RelocatedDirectories.end(files(), live().wal()).getFileName());
+    return Optional.of(
+        RelocatedDirectories.around(files(), live().wal())
+            .resolve(
+                name.replaceFirst("\\.regent_\\w+$", "")
+                    + ".regent_version_"
+                    + staged.plan().to()));
+  }
+
+  /** Returns the old name for each new one: every fork and segment that this node has. */
+  private Map<String, String> ownFiles(Manifest manifest) throws IOException {
+    Map<String, List<String>> byRelation =
+        DatabaseFiles.read(files(), live().data(), staged.plan().from()).files().keySet().stream()
+            .collect(Collectors.groupingBy(DatabaseFiles::relationOf));
+    Map<String, String> names = new TreeMap<>();
+    for (var relation : manifest.relations().entrySet()) {
+      String old = relation.getValue();
+      List<String> own = byRelation.getOrDefault(old, List.of());
+      if (!own.contains(old)) {
+        throw new IOException(
+            "the relation file %s is missing on this node; reinitialize it"
+                .formatted(Quote.forMessage(old)));
+      }
+      own.forEach(file -> names.put(relation.getKey() + file.substring(old.length()), file));
+    }
+    return names;
+  }
+
+  /** Deletes the directory and its parts on other volumes, while the old version is in place. */
+  void delete() throws IOException {
+    if (!Versions.in(files(), live().data()).equals(Optional.of(staged.plan().from()))) {
+      throw new IOException(
+          "%s is not of PostgreSQL %d".formatted(live().data(), staged.plan().from()));
+    }
+    if (files().isDirectory(path())) {
+      for (Path part : DatabaseFiles.inTablespaces(files(), path(), staged.plan().to())) {
+        files().deleteTree(part);
+      }
+      Optional<Path> wal = relocatedWal();
+      if (wal.isPresent()) {
+        files().deleteTree(wal.get());
+      }
+      files().deleteTree(path());
+    }
+  }
+
+  private Layout live() {
+    return server.layout();
+  }
+
+  private PostgresFiles files() {
+    return server.files();
+  }
+}

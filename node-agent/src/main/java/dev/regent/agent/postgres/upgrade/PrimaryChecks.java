@@ -1,0 +1,82 @@
+package dev.regent.agent.postgres.upgrade;
+
+import com.google.errorprone.annotations.CompileTimeConstant;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.sql.Quote;
+import dev.regent.protocol.report.WarningCode;
+import dev.regent.protocol.text.MessageText;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds what the databases hold that an upgrade would lose, or that pg_upgrade refuses. */
+record PrimaryChecks(ServerContext server) {
+  /** Returns what stands in the way, each with its remedy. */
+  List<String> obstacles() throws JobFailed {
+    List<String> found = new ArrayList<>();
+    named(
+            "SELECT slot_name FROM pg_replication_slots WHERE slot_type = 'logical'"
+                + " AND NOT temporary AND slot_name !~ '^regentlogical_'")
+        .ifPresent(names ->
+            found.add(
+                "the logical replication slots %s would be lost; let their consumers catch up, drop"
+                        .formatted(names)
+                    + " them, and create them again afterwards"));
+    named("SELECT subname FROM pg_subscription")
+        .ifPresent(names ->
+            found.add(
+                ("the subscriptions %s would lose their positions;"
+                        + " drop them, and create them again afterwards")
+                    .formatted(names)));
+    named("SELECT gid FROM pg_prepared_xacts")
+        .ifPresent(names ->
+            found.add(
+                "the prepared transactions %s are open; end them with COMMIT PREPARED or ROLLBACK"
+                        .formatted(names)
+                    + " PREPARED"));
+    named(
+            "SELECT datname FROM pg_database WHERE datconnlimit = -2"
+                + " OR datallowconn = (datname = 'template0')")
+        .ifPresent(names ->
+            found.add(
+                "only template0 must refuse connections, which is not so for %s; change that with"
+                        .formatted(names)
+                    + " ALTER DATABASE ... ALLOW_CONNECTIONS, or drop a database that is invalid"));
+    if (server.warnings().now().stream().anyMatch(warning -> warning.is(WarningCode.ARCHIVING))) {
+      found.add(
+          "WAL archiving is failing, so the old version's last WAL would not be archived; see"
+              + " regent status, and fix that first");
+    }
+    return found;
+  }
+
+  /** Returns what the operator should know beforehand. */
+  List<String> notes() throws JobFailed {
+    List<String> notes = new ArrayList<>();
+    long unlogged =
+        new Databases(server)
+            .sum("SELECT count(*) FROM pg_class WHERE relkind = 'r' AND relpersistence = 'u'");
+    if (unlogged > 0) {
+      notes.add(
+          "unlogged tables (%d) will be empty afterwards, as after a switchover"
+              .formatted(unlogged));
+    }
+    named(
+            "SELECT slot_name FROM pg_replication_slots WHERE slot_type = 'physical'"
+                + " AND NOT temporary AND slot_name !~ '^regent_'")
+        .ifPresent(names ->
+            notes.add(
+                ("the physical replication slots %s are dropped;"
+                        + " their consumers need a new base backup")
+                    .formatted(names)));
+    return notes;
+  }
+
+  private Optional<String> named(@CompileTimeConstant String query) throws JobFailed {
+    List<String> names = new Databases(server).column("postgres", query);
+    return names.isEmpty()
+        ? Optional.empty()
+        : Optional.of(Quote.forMessage(MessageText.few(names, ", ")));
+  }
+}

@@ -1,0 +1,90 @@
+package dev.regent.agent.postgres.upgrade;
+
+import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.process.Tool;
+import dev.regent.agent.postgres.server.ControlFile;
+import dev.regent.agent.sql.Quote;
+import dev.regent.protocol.SystemId;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * A temporary database cluster in a {@link Workspace}. Its server has no TCP port, runs no
+ * background worker, archives nothing, and shares no file with the live server.
+ */
+record ScratchCluster(Workspace space, Path directory, Path binaries, int major) {
+  private static final Duration LIMIT = Duration.ofMinutes(10);
+  private static final int FIRST_WITH_CHECKSUMS = 18;
+
+  /** Creates the cluster, and returns its system identifier. */
+  SystemId create(ClusterTraits traits) throws JobFailed, IOException {
+    List<String> options =
+        new ArrayList<>(List.of("--pgdata=" + directory, "--no-sync", "--auth=trust"));
+    options.add("--username=" + traits.superuser());
+    options.add("--encoding=" + traits.encoding());
+    options.add("--lc-collate=" + traits.collate());
+    options.add("--lc-ctype=" + traits.ctype());
+    options.add("--wal-segsize=" + (traits.segmentBytes() >> 20));
+    if (traits.checksums()) {
+      options.add("--data-checksums");
+    } else if (major >= FIRST_WITH_CHECKSUMS) {
+      options.add("--no-data-checksums");
+    }
+    run("initdb", options, LIMIT);
+    configure(traits);
+    return ControlFile.systemIdOf(space.server().files(), directory)
+        .orElseThrow(() -> new IOException("initdb left no control file in " + directory));
+  }
+
+  /** Replaces the configuration. Regent syncs the files that it keeps, so the server need not. */
+  void configure(ClusterTraits traits) throws IOException {
+    Map<String, String> settings = new TreeMap<>(traits.settings());
+    settings.put("listen_addresses", "");
+    settings.put("unix_socket_directories", space.run().toString());
+    settings.put("autovacuum", "off");
+    settings.put("fsync", "off");
+    settings.put("huge_pages", "off");
+    settings.put("jit", "off");
+    settings.put("max_logical_replication_workers", "0");
+    settings.put("max_worker_processes", "0");
+    settings.put("max_wal_senders", "0");
+    settings.put("restart_after_crash", "off");
+    // pg_rewind looks for it in the control file.
+    settings.put("wal_log_hints", "on");
+    StringBuilder text = new StringBuilder();
+    settings.forEach((name, value) -> text.append(name + " = " + Quote.setting(value) + "\n"));
+    PostgresFiles files = space.server().files();
+    files.replaceIfDifferent(directory.resolve("postgresql.conf"), text.toString());
+    files.replaceIfDifferent(directory.resolve("pg_hba.conf"), "local all all trust\n");
+  }
+
+  /** Runs {@code pg_ctl start} or {@code stop}, and waits for the server. */
+  void control(String action) throws JobFailed, IOException {
+    Path log = space.root().resolve("server.log");
+    try {
+      run(
+          "pg_ctl",
+          List.of(
+              action, "--pgdata=" + directory, "--log=" + log, "--timeout=" + LIMIT.toSeconds()),
+          LIMIT);
+    } catch (JobFailed failed) {
+      throw MajorUpgrade.failed(
+          failed.getMessage() + "; " + space.server().files().readTail(log, 1000));
+    }
+  }
+
+  /** Runs one of the cluster's programs in the workspace, and returns its output. */
+  String run(String program, List<String> arguments, Duration limit) throws JobFailed, IOException {
+    List<String> command =
+        new ArrayList<>(
+            List.of("env", "--chdir=" + space.root(), binaries.resolve(program).toString()));
+    command.addAll(arguments);
+    return space.server().helpers().runBeside(Tool.other(program), command, "", limit);
+  }
+}

@@ -1,0 +1,119 @@
+package dev.regent.agent.postgres.upgrade;
+
+import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.layout.Layout;
+import dev.regent.agent.postgres.layout.Versions;
+import dev.regent.agent.postgres.server.ControlFile;
+import dev.regent.agent.postgres.server.DataDirectory;
+import dev.regent.agent.postgres.server.ProgramVersion;
+import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.postgres.wal.ArchiveStatus;
+import dev.regent.protocol.upgrade.Upgrade;
+import dev.regent.protocol.upgrade.UpgradePlan;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Exchanges the old data directory for the new one after the point of no return (U4). Every step
+ * can be repeated after a crash.
+ */
+record UpgradeSwap(ServerContext server) {
+  private static final Logger LOG = LoggerFactory.getLogger(UpgradeSwap.class);
+
+  /** A node without a complete new directory is left with none, and then takes a base backup. */
+  void run(Upgrade upgrade, Optional<StagedUpgrade> staged) throws JobFailed, IOException {
+    DataDirectory directory = DataDirectory.of(server);
+    if (staged.isPresent()) {
+      server
+          .settings()
+          .binaries()
+          .upgradeTo(layout(), upgrade.plan().to(), staged.get().binaries());
+    }
+    if (ControlFile.systemIdOf(files(), layout().data()).filter(upgrade::hasReplaced).isPresent()) {
+      requireNewBinaries(upgrade.plan());
+      directory.requireOurs();
+      server.kill();
+      // These describe the old version's slots and archive.
+      files().deleteUnsynced(layout().slotNotes());
+      files().deleteUnsynced(layout().archivedNote());
+      Path kept = layout().sibling(DataDirectory.KEPT_BY_UPGRADE + Instant.now().toEpochMilli());
+      files().rename(layout().place(), kept);
+    }
+    // The old directory shares its files with the new one, so no server may start in it (D1).
+    for (Path kept : keptDirectories()) {
+      Path control = kept.resolve("global/pg_control");
+      if (files().exists(control)) {
+        files().rename(control, control.resolveSibling("pg_control.old"));
+      }
+    }
+    if (directory.isAbsent()
+        && staged.filter(one -> one.progress() == StagedUpgrade.Progress.LINKED).isPresent()) {
+      moveIn(new NewDirectory(server, staged.get()).path());
+    }
+  }
+
+  private void moveIn(Path ready) throws IOException {
+    if (files().isDirectory(ready)) {
+      DataDirectory.of(server).replaceAbsent(ready);
+    } else {
+      LOG.warn("The upgraded directory {} is missing, so this node needs a base backup", ready);
+    }
+  }
+
+  /** This also keeps a false report of an upgrade from setting a current directory aside. */
+  private void requireNewBinaries(UpgradePlan plan) throws JobFailed, IOException {
+    if (Versions.of(layout()) >= plan.to() || ProgramVersion.majorOf(server) != plan.to()) {
+      throw MajorUpgrade.failed(
+          "the cluster was upgraded to PostgreSQL %d without this node; set bin-directory to those"
+                  .formatted(plan.to())
+              + " binaries, and restart the daemon, which then reinitializes the node");
+    }
+  }
+
+  /**
+   * Deletes the old version's database files, which would keep the space of dropped tables in use.
+   * Its configuration, its logs and any WAL that was not archived stay for the retention period.
+   */
+  void deleteOldDatabase(int from) throws IOException {
+    for (Path kept : keptDirectories()) {
+      if (Versions.in(files(), kept).equals(Optional.of(from)) && Versions.of(layout()) > from) {
+        for (Path part : DatabaseFiles.inTablespaces(files(), kept, from)) {
+          files().deleteTree(part);
+        }
+        files().deleteTree(kept.resolve("base"));
+        deleteArchivedWal(kept.resolve(DatabaseFiles.WAL));
+      }
+    }
+  }
+
+  private void deleteArchivedWal(Path wal) throws IOException {
+    List<String> waiting = new ArchiveStatus(wal, files()).waitingSegments();
+    for (Path file : files().list(wal)) {
+      String name = String.valueOf(file.getFileName());
+      if (name.matches("\\p{XDigit}{24}") && !waiting.contains(name)) {
+        files().deleteUnsynced(file);
+      }
+    }
+  }
+
+  private List<Path> keptDirectories() throws IOException {
+    String prefix = layout().sibling(DataDirectory.KEPT_BY_UPGRADE).toString();
+    return files().siblings(layout().place()).stream()
+        .filter(sibling -> sibling.toString().startsWith(prefix))
+        .toList();
+  }
+
+  private Layout layout() {
+    return server.layout();
+  }
+
+  private PostgresFiles files() {
+    return server.files();
+  }
+}

@@ -1,0 +1,271 @@
+package dev.regent.agent.upgrade;
+
+import dev.regent.agent.postgres.PostgresEngine;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.layout.Versions;
+import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.postgres.settings.SignedSettings;
+import dev.regent.agent.postgres.upgrade.Aftercare;
+import dev.regent.agent.postgres.upgrade.UpgradeSurvey;
+import dev.regent.agent.process.Failure;
+import dev.regent.config.settings.parameters.RemovedSettings;
+import dev.regent.controller.http.upgrade.UpgradeAccess;
+import dev.regent.controller.http.upgrade.UpgradeCheck;
+import dev.regent.controller.http.upgrade.UpgradeCheck.Answer;
+import dev.regent.controller.task.Periodic;
+import dev.regent.protocol.ServerSettings;
+import dev.regent.protocol.SystemId;
+import dev.regent.protocol.command.Command;
+import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.report.PostgresStatus;
+import dev.regent.protocol.report.PostgresView;
+import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.text.MessageText;
+import dev.regent.protocol.upgrade.Upgrade;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The work on an upgrade that is no job of the agent: the checks and the preparation that an
+ * administrator asks for, the new primary's last steps, and the clean-up.
+ */
+public final class UpgradeService implements UpgradeAccess {
+  private static final Logger LOG = LoggerFactory.getLogger(UpgradeService.class);
+  private static final Duration INTERVAL = Duration.ofMillis(500);
+  private static final Duration ANSWER = Duration.ofSeconds(2);
+  private static final int MAX_FINDINGS = 50;
+
+  private final PostgresEngine engine;
+  private final ServerContext server;
+  private final Link link;
+  private final IntFunction<Optional<Path>> installed;
+  private Optional<UpgradeCheck> request = Optional.empty();
+  private CompletableFuture<Answer> work = CompletableFuture.completedFuture(Answer.PENDING);
+
+  /** Belongs to the periodic thread. */
+  private Optional<Command.FinishUpgrade> finished = Optional.empty();
+
+  private boolean hasStarted;
+  private String lastFailure = "";
+
+  /**
+   * What the service needs from its daemon.
+   *
+   * @param committed the ledger's state, or nothing while an entry is not yet committed
+   * @param ask gives a command to the coordinator, and waits briefly
+   */
+  public record Link(
+      Supplier<Optional<DatabaseState>> committed,
+      Supplier<Optional<NodeReport>> report,
+      Consumer<Command> ask) {}
+
+  /**
+   * Creates the service. {@code installed} finds the distribution's binaries of a major version.
+   */
+  public UpgradeService(PostgresEngine engine, Link link, IntFunction<Optional<Path>> installed) {
+    this.engine = engine;
+    this.server = engine.server();
+    this.link = link;
+    this.installed = installed;
+  }
+
+  /** Follows the ledger until the returned thread is interrupted. */
+  public Thread start() {
+    return Periodic.start("upgrade-" + server.settings().database(), INTERVAL, this::follow);
+  }
+
+  @Override
+  public synchronized CompletionStage<Answer> check(UpgradeCheck asked) {
+    if (!request.equals(Optional.of(asked))) {
+      if (!work.isDone()) {
+        return CompletableFuture.completedFuture(
+            Answer.refused(0, "another check of an upgrade is running here; wait for it"));
+      }
+      request = Optional.of(asked);
+      work =
+          CompletableFuture.supplyAsync(
+              () -> answer(asked),
+              task -> Thread.ofPlatform().daemon().name("upgrade-check").start(task));
+    }
+    return work.copy().completeOnTimeout(Answer.PENDING, ANSWER.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private Answer answer(UpgradeCheck asked) {
+    int from = Versions.in(server.files(), server.layout().data()).orElse(0);
+    try {
+      if (asked.step() == UpgradeCheck.Step.CANCEL) {
+        if (asked.systemId().isPresent()) {
+          engine.upgrade().cancel(asked.systemId().get());
+        }
+        return new Answer(
+            true, from, false, List.of(), List.of(), Optional.empty(), Optional.empty());
+      }
+      Optional<Path> binaries =
+          asked.binDirectory().map(Path::of).or(() -> installed.apply(asked.to()));
+      Optional<String> refusal = refusal(from, asked.to());
+      if (refusal.isPresent() || binaries.isEmpty()) {
+        return Answer.refused(
+            from,
+            refusal.orElse(
+                "PostgreSQL %d is not installed; install it, or use --bin-directory"
+                    .formatted(asked.to())));
+      }
+      return examine(asked, from, binaries.get());
+    } catch (JobFailed | IOException failed) {
+      return Answer.refused(from, MessageText.forReaders(Failure.describe(failed)));
+    }
+  }
+
+  private Optional<String> refusal(int from, int to) {
+    if (server.settings().container().isPresent()) {
+      return Optional.of("PostgreSQL runs in a container, which Regent cannot upgrade in place");
+    }
+    if (to <= from) {
+      return Optional.of(
+          "PostgreSQL %d is not newer than the %d that runs here, and pg_upgrade cannot downgrade"
+              .formatted(to, from));
+    }
+    return Optional.of(
+            "this release of Regent supports PostgreSQL up to %d; upgrade Regent first"
+                .formatted(Versions.NEWEST))
+        .filter(_ -> to > Versions.NEWEST);
+  }
+
+  private Answer examine(UpgradeCheck asked, int from, Path binaries)
+      throws JobFailed, IOException {
+    tidy();
+    boolean prepares = asked.step() == UpgradeCheck.Step.PREPARE;
+    UpgradeSurvey survey = UpgradeSurvey.of(server, binaries, asked.to(), !prepares);
+    Optional<SystemId> systemId =
+        prepares && survey.obstacles().isEmpty()
+            ? Optional.of(engine.upgrade().prepare(asked.to(), binaries, asked.systemId()))
+            : Optional.empty();
+    return new Answer(
+        true,
+        from,
+        survey.checksums(),
+        forReaders(survey.obstacles()),
+        forReaders(survey.notes()),
+        survey.pause().map(Duration::toMillis),
+        systemId.map(SystemId::digits));
+  }
+
+  private static List<String> forReaders(List<String> findings) {
+    return findings.stream().limit(MAX_FINDINGS).map(MessageText::forReaders).toList();
+  }
+
+  private void follow() {
+    try {
+      deleteLeftovers();
+      tidy();
+      Optional<DatabaseState> state = link.committed().get();
+      Optional<Upgrade> upgrade = state.flatMap(known -> known.upgradeIn(Upgrade.Stage.FINISHING));
+      if (upgrade.isPresent()
+          && link.report()
+              .get()
+              .filter(own -> own.open() && own.postgres().status() == PostgresStatus.PRIMARY)
+              .isPresent()) {
+        finish(upgrade.get(), state.orElseThrow());
+      }
+      lastFailure = "";
+    } catch (JobFailed | IOException failed) {
+      if (!lastFailure.equals(Failure.describe(failed))) {
+        lastFailure = Failure.describe(failed);
+        LOG.warn("The work after an upgrade of PostgreSQL failed, and is retried: {}", lastFailure);
+      }
+    }
+  }
+
+  private synchronized void deleteLeftovers() throws IOException {
+    if (!hasStarted && request.isEmpty()) {
+      hasStarted = true;
+      UpgradeSurvey.deleteLeftovers(server);
+    }
+  }
+
+  private void tidy() throws IOException {
+    Optional<DatabaseState> state =
+        engine.upgrade().isStaged() ? link.committed().get() : Optional.empty();
+    if (state.isPresent()) {
+      boolean serves =
+          link.report()
+              .get()
+              .filter(own ->
+                  own.isWritable()
+                      || own.postgres()
+                          .receiver()
+                          .filter(PostgresView.Receiver::streaming)
+                          .isPresent())
+              .isPresent();
+      engine.upgrade().tidy(state.get(), serves);
+    }
+  }
+
+  private void finish(Upgrade upgrade, DatabaseState state) throws JobFailed, IOException {
+    if (finished.filter(done -> done.upgrade().equals(upgrade.id())).isEmpty()) {
+      List<String> report = new ArrayList<>(new Aftercare(server).run());
+      replaceSettings(state.serverSettings().orElse(ServerSettings.NONE), upgrade.plan().to())
+          .ifPresent(report::add);
+      String text = MessageText.forReaders(String.join("; ", report));
+      finished =
+          Optional.of(
+              new Command.FinishUpgrade(upgrade.id(), text, server.settings().node().name()));
+    }
+    link.ask().accept(finished.orElseThrow());
+  }
+
+  /**
+   * Each node already leaves these settings out of its files, but every later change would fail.
+   */
+  private Optional<String> replaceSettings(ServerSettings settings, int major)
+      throws JobFailed, IOException {
+    List<String> gone = gone(settings, major);
+    if (gone.isEmpty()) {
+      return Optional.empty();
+    }
+    SortedMap<String, String> successors = RemovedSettings.translated(settings.parameters(), major);
+    successors.keySet().removeAll(settings.parameters().keySet());
+    var change = new Command.SetParameters(successors, gone, "the upgrade");
+    Optional<SignedSettings> signer = engine.signedSettings();
+    link.ask()
+        .accept(
+            signer.isPresent()
+                ? signer.get().sign(change, settings, Optional.of(Instant.now()))
+                : change);
+    boolean isDone =
+        server
+            .waits()
+            .until(
+                () ->
+                    link.committed()
+                        .get()
+                        .flatMap(DatabaseState::serverSettings)
+                        .filter(now -> gone(now, major).isEmpty())
+                        .isPresent(),
+                INTERVAL,
+                ANSWER.multipliedBy(3));
+    return Optional.of(
+        (isDone ? "the obsolete settings are removed: " : "run regent settings reset ")
+            + String.join(" ", gone));
+  }
+
+  private static List<String> gone(ServerSettings settings, int major) {
+    return settings.parameters().keySet().stream()
+        .filter(name -> RemovedSettings.isGone(name, major))
+        .toList();
+  }
+}

@@ -1,0 +1,21 @@
+package dev.regent.simulation.script;
+
+import dev.regent.simulation.scenario.StepVerb;
+import dev.regent.simulation.world.base.SplitMix;
+import java.util.function.BiConsumer;
+
+/** One direction between two nodes, which a random schedule makes worse for a while. */
+record SpoiltLink(String from, String to, SplitMix random, BiConsumer<StepVerb, String[]> act) {
+  SpoiltLink percent(StepVerb verb, int most) {
+    act.accept(verb, new String[] {String.valueOf(random.between(0, most)), from, to});
+    return this;
+  }
+
+  void slow() {
+    act.accept(StepVerb.DELAY, new String[] {random.between(10, 800) + "ms", from, to});
+  }
+
+  void mend() {
+    act.accept(StepVerb.MEND, new String[] {from, to});
+  }
+}

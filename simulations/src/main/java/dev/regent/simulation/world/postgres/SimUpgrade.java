@@ -1,0 +1,86 @@
+package dev.regent.simulation.world.postgres;
+
+import dev.regent.agent.engine.Job;
+import dev.regent.protocol.Lsn;
+import dev.regent.protocol.SystemId;
+import dev.regent.protocol.report.ProblemCode;
+import dev.regent.protocol.upgrade.Upgrade;
+import java.util.Optional;
+
+/**
+ * The directories of an upgrade beside one data directory. They survive a loss of power. The real
+ * engine also compares each node's last checkpoint with the source's; the model leaves that out, so
+ * that a fault in U2 shows as lost rows.
+ */
+final class SimUpgrade {
+  private final Postgres postgres;
+  private Optional<Catalogs> catalogs = Optional.empty();
+  private Optional<SimDirectory> ready = Optional.empty();
+
+  /** What pg_upgrade made: a new system identifier, and WAL that begins after the old. */
+  private record Catalogs(SystemId systemId, Lsn end) {}
+
+  SimUpgrade(Postgres postgres) {
+    this.postgres = postgres;
+  }
+
+  void run(Job.UpgradeStep job, JobRun run, EngineModel engine) {
+    switch (job.kind()) {
+      case INVENTORY -> run.after(postgres.sim().delay(10, 200), run::done);
+      case CONVERT -> convert(job.upgrade(), run, engine);
+      case FLUSH -> engine.startAlone(run, run::done);
+      case LINK -> run.after(postgres.sim().delay(100, 1_000), () -> link(job.upgrade(), run));
+      case SWITCH -> engine.kill(run, () -> exchange(job.upgrade(), run));
+    }
+  }
+
+  private void convert(Upgrade upgrade, JobRun run, EngineModel engine) {
+    Optional<Lsn> end = postgres.directory().flatMap(directory -> directory.shutDownAt);
+    if (end.isEmpty()) {
+      run.fail(ProblemCode.UPGRADE_FAILED, "the server was started again", false);
+      return;
+    }
+    run.after(
+        postgres.sim().delay(500, 4_000),
+        () -> {
+          catalogs = Optional.of(new Catalogs(upgrade.plan().systemId(), end.get()));
+          engine.startAlone(run, run::done);
+        });
+  }
+
+  private void link(Upgrade upgrade, JobRun run) {
+    Optional<Catalogs> fetched =
+        (upgrade.source().equals(postgres.node())
+                ? catalogs
+                : postgres
+                    .reachable(upgrade.source())
+                    .flatMap(source -> source.home().upgrade().catalogs))
+            .filter(one -> one.systemId().equals(upgrade.plan().systemId()));
+    ready =
+        fetched.flatMap(one ->
+            postgres
+                .directory()
+                .map(own -> new SimDirectory(one.systemId(), own.wal.upgraded(one.end()))));
+    if (ready.isPresent()) {
+      run.done();
+    } else {
+      run.fail(ProblemCode.UPGRADE_FAILED, "the new catalogs cannot be fetched", false);
+    }
+  }
+
+  /** The two renames are separate steps, so that a crash can leave no data directory at all. */
+  private void exchange(Upgrade upgrade, JobRun run) {
+    if (postgres.directory().filter(own -> own.systemId.equals(upgrade.previous())).isPresent()) {
+      postgres.put(Optional.empty());
+    }
+    run.after(
+        postgres.sim().delay(1, 30),
+        () -> {
+          if (postgres.directory().isEmpty()) {
+            postgres.put(ready.filter(one -> one.systemId.equals(upgrade.plan().systemId())));
+          }
+          ready = Optional.empty();
+          run.done();
+        });
+  }
+}

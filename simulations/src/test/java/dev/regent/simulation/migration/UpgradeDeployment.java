@@ -1,0 +1,129 @@
+package dev.regent.simulation.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.protocol.NodeId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Assumptions;
+
+/** A deployment of an older major version, with a client that writes all the time. */
+abstract class UpgradeDeployment extends Deployment {
+  private static final String CONTENTS =
+      "SELECT (SELECT count(*) || ' ' || sum(hashtext(t::text)::bigint) FROM large t),"
+          + " (SELECT count(*) || ' ' || sum(id) FROM elsewhere),"
+          + " (SELECT count(*) FROM elsewhere WHERE tags -> 'n' = '7'),"
+          + " md5(lo_get(4711))";
+
+  private String contents = "";
+
+  /** Returns the binaries of a major version, as .ci/run installs them. */
+  static String binaries(int major) {
+    return Stream.of("/usr/lib/postgresql", "/var/cache/regent/postgresql")
+        .map(place -> "%s/%d/bin".formatted(place, major))
+        .filter(directory -> Files.isExecutable(Path.of(directory, "pg_upgrade")))
+        .findFirst()
+        .orElseGet(() -> Assumptions.abort("PostgreSQL %d is needed".formatted(major)));
+  }
+
+  /** Starts plain replication, fills the database and has Regent take it over. */
+  final void deploy(Path directory, int major, int megabytes, NodeId... nodes) throws IOException {
+    String binaries = binaries(major);
+    bootHosts(directory, nodes);
+    bin = binaries;
+    dataNodes.forEach(node -> hosts.run(node, "install -d -o postgres -m 700 tablespace"));
+    startPlainReplication();
+    fill(megabytes);
+    configure("mode = availability", SOCKET_SETTING);
+    if (major == 12) {
+      assertRefused(hosts.attempt(A, "regent adopt"), "add --upgrade-to VERSION");
+      assertRefused(
+          hosts.attempt(A, "regent adopt --upgrade-to 17 --bin-directory /nowhere"),
+          "were not found");
+      String adopt = "regent adopt --upgrade-to 17 --bin-directory " + binaries(17);
+      dataNodes.forEach(node -> assertThat(hosts.run(node, adopt)).contains(upgradeCommand(17)));
+    } else {
+      adopt();
+    }
+    startDaemons();
+    resume();
+    String servers = dataNodes.stream().map(hosts::address).collect(Collectors.joining(","));
+    hosts.write(
+        CLIENT,
+        "writer.sh",
+        """
+        for ((id = 1; ; id++)); do
+          echo "INSERT INTO written VALUES ($id) RETURNING id; SELECT pg_sleep(0.02) \\g /dev/null"
+        done | while sleep 0.1; do
+          psql -XAtq 'host=%s user=postgres connect_timeout=2 target_session_attrs=read-write'
+        done >>acknowledged 2>errors
+        """
+            .formatted(servers));
+    hosts.start(CLIENT, "writer", "bash writer.sh");
+    awaitWrite();
+  }
+
+  void bootHosts(Path directory, NodeId... nodes) throws IOException {
+    boot(directory, nodes);
+  }
+
+  private void fill(int megabytes) {
+    hosts.run(
+        A,
+        "psql -Xq -v ON_ERROR_STOP=1 -U postgres",
+        """
+        CREATE EXTENSION hstore;
+        CREATE EXTENSION amcheck;
+        CREATE TABLESPACE other LOCATION '%s/tablespace';
+        CREATE TABLE written (id bigint PRIMARY KEY, at timestamptz DEFAULT clock_timestamp());
+        CREATE TABLE large (id serial PRIMARY KEY, body text);
+        INSERT INTO large (body) SELECT repeat(md5(n::text), 30) FROM generate_series(1, %d) n;
+        CREATE TABLE elsewhere TABLESPACE other AS
+          SELECT n AS id, hstore('n', n::text) AS tags FROM generate_series(1, 10000) n;
+        CREATE INDEX ON elsewhere (id) TABLESPACE other;
+        CREATE UNLOGGED TABLE scratch (id int PRIMARY KEY);
+        INSERT INTO scratch VALUES (1);
+        SELECT lo_from_bytea(4711, convert_to(repeat('large object', 10000), 'UTF8'));
+        """
+            .formatted(DISK, megabytes * 1024));
+    contents = query(A, CONTENTS);
+  }
+
+  static String upgradeCommand(int major) {
+    return "regent upgrade-postgres --to %d --bin-directory %s".formatted(major, binaries(major));
+  }
+
+  /** Waits until the client has had one more row acknowledged. */
+  final void awaitWrite() {
+    String before = hosts.run(CLIENT, "touch acknowledged; tail -1 acknowledged").strip();
+    hosts.awaitOutput(CLIENT, "tail -1 acknowledged | grep -vx '%s'".formatted(before), "^\\d+$");
+  }
+
+  final int version(NodeId node) {
+    return Integer.parseInt(query(node, "SHOW server_version_num")) / 10_000;
+  }
+
+  /** Checks that there is one primary, and that each node has the version and all the data. */
+  final void assertWhole(int major) {
+    NodeId primary = awaitRedundant();
+    awaitWrite();
+    List<String> acknowledged = hosts.run(CLIENT, "cat acknowledged").lines().toList();
+    for (NodeId node : dataNodes) {
+      awaitValue(node, "SELECT count(*) FROM written WHERE id = " + acknowledged.getLast(), "1");
+      assertThat(version(node)).as("the version on %s", node).isEqualTo(major);
+      assertThat(query(node, "SELECT pg_is_in_recovery()"))
+          .isEqualTo(node.equals(primary) ? "f" : "t");
+      assertThat(query(node, CONTENTS)).as("the contents on %s", node).isEqualTo(contents);
+      Set<String> rows = Set.copyOf(query(node, "SELECT id FROM written").lines().toList());
+      assertThat(acknowledged)
+          .as("the rows lost on %s", node)
+          .filteredOn(id -> !rows.contains(id))
+          .isEmpty();
+    }
+  }
+}

@@ -1,0 +1,10 @@
+package dev.regent.simulation.migration;
+
+import java.util.List;
+
+/** PostgreSQL 12, which Regent runs only until it has been upgraded. */
+class UpgradeFrom12Test extends MajorUpgradeSteps {
+  UpgradeFrom12Test() {
+    super(12, 17, 100, List.of(A, B));
+  }
+}

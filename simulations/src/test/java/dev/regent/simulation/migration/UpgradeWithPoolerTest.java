@@ -1,0 +1,56 @@
+package dev.regent.simulation.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.protocol.NodeId;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Upgrades a secured cluster whose clients use the managed pooler. */
+@Tag("major-upgrade")
+class UpgradeWithPoolerTest extends UpgradeDeployment {
+  private static final String LOGIN =
+      "'host=192.0.2.11,192.0.2.12 port=6432 user=app password=secret dbname=postgres'";
+
+  /** These machines have a PgBouncer that is new enough. */
+  @Override
+  void bootHosts(Path directory, NodeId... nodes) throws IOException {
+    bootWithPatroni(directory);
+  }
+
+  @Override
+  protected void start(Path directory) throws IOException {
+    deploy(directory, 17, 1, A, B);
+    secure();
+    query(
+        A,
+        "CREATE ROLE app LOGIN PASSWORD 'secret'; CREATE TABLE pooled (id int);"
+            + " GRANT ALL ON pooled TO app");
+    hosts.run(
+        A,
+        "cat >rules; regent hba set rules",
+        "local all all trust\nhost all app 192.0.2.0/24 scram-sha-256\n");
+    hosts.run(A, "regent switchover --target b");
+    hosts.await(A, "regent pooler enable");
+    hosts.awaitOutput(A, "regent status", "b is the primary, redundant");
+  }
+
+  @Test
+  void thePoolersClientsWaitAndSeeNoError() {
+    hosts.write(CLIENT, "load.sql", "INSERT INTO pooled VALUES (0)");
+    hosts.start(CLIENT, "load", "pgbench -n -c 4 -R 50 -T 9999 -f load.sql " + LOGIN);
+    awaitLoad();
+    System.out.println(hosts.run(A, upgradeCommand(18) + " --yes 2>&1"));
+    assertThat(hosts.run(CLIENT, "cat load.log")).doesNotContain("error");
+    awaitLoad();
+    assertThat(hosts.run(CLIENT, "cat load.log")).doesNotContain("error");
+    assertThat(dataNodes).map(this::version).containsOnly(18);
+  }
+
+  private void awaitLoad() {
+    String count = query(B, "SELECT count(*) FROM pooled");
+    awaitValue(B, "SELECT count(*) > %s + 50 FROM pooled".formatted(count), "t");
+  }
+}
