@@ -5,10 +5,6 @@ import akka.http.javadsl.model.HttpResponse;
 import dev.regent.controller.http.backup.BackupAccess;
 import dev.regent.controller.http.backup.RepositoryCheck;
 import dev.regent.controller.http.request.BackupBodies;
-import dev.regent.controller.http.request.BodyFields;
-import dev.regent.controller.http.request.Caller;
-import dev.regent.controller.http.request.JsonBody;
-import dev.regent.controller.http.view.text.Words;
 import dev.regent.protocol.DatabaseName;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -16,7 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** The requests about backups that a data node answers itself, without the ledger. */
-record BackupRoutes(DatabaseAccess access, HttpOptions options, CommandRoute commands) {
+record BackupRoutes(DatabaseAccess access, CommandRoute commands) {
   static final String LIST = "backups";
   static final String CHECK = "backup-repository";
 
@@ -28,23 +24,10 @@ record BackupRoutes(DatabaseAccess access, HttpOptions options, CommandRoute com
   }
 
   CompletionStage<HttpResponse> check(HttpRequest request, DatabaseName database) {
-    Caller caller = options.door().caller(request);
-    return commands.posted(
+    return commands.withBody(
         request,
-        CommandGate.Limit.COMMAND,
-        body ->
-            switch (JsonBody.parse(body)) {
-              case JsonBody.Invalid(var problem) -> invalid(problem);
-              case JsonBody.Valid(var fields) -> check(database, new BodyFields(fields, caller));
-            });
-  }
-
-  private CompletionStage<HttpResponse> check(DatabaseName database, BodyFields fields) {
-    RepositoryCheck check = BackupBodies.check(fields);
-    if (!fields.problems().isEmpty()) {
-      return invalid(Words.problems(fields.problems()));
-    }
-    return with(database, backups -> backups.check(check).thenApply(BackupRoutes::answer));
+        BackupBodies::check,
+        check -> with(database, backups -> backups.check(check).thenApply(BackupRoutes::answer)));
   }
 
   private static HttpResponse answer(RepositoryCheck.Outcome outcome) {
@@ -56,14 +39,6 @@ record BackupRoutes(DatabaseAccess access, HttpOptions options, CommandRoute com
 
   private CompletionStage<HttpResponse> with(
       DatabaseName database, Function<BackupAccess, CompletionStage<HttpResponse>> answer) {
-    String none = "this node runs no PostgreSQL for %s; ask a data node".formatted(database);
-    return access
-        .backups(database)
-        .map(answer)
-        .orElseGet(() -> CompletableFuture.completedFuture(Reply.error(409, "conflict", none)));
-  }
-
-  private static CompletionStage<HttpResponse> invalid(String message) {
-    return CompletableFuture.completedFuture(Reply.error(400, "invalid", message));
+    return access.backups(database).map(answer).orElseGet(() -> CommandRoute.noServer(database));
   }
 }

@@ -4,8 +4,10 @@ import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import dev.regent.config.settings.AccessToken;
+import dev.regent.controller.http.request.BodyFields;
 import dev.regent.controller.http.request.Caller;
 import dev.regent.controller.http.request.CommandBody;
+import dev.regent.controller.http.request.JsonBody;
 import dev.regent.controller.http.view.Quorum;
 import dev.regent.controller.http.view.history.HistoryViews;
 import dev.regent.controller.http.view.text.Words;
@@ -75,7 +77,35 @@ final class CommandRoute {
     return Reply.accepted(status, Map.of("status", status));
   }
 
-  CompletionStage<HttpResponse> posted(
+  /** Answers a POST that this node handles itself. A body that {@code read} rejects gets a 400. */
+  <T> CompletionStage<HttpResponse> withBody(
+      HttpRequest request,
+      Function<BodyFields, T> read,
+      Function<T, CompletionStage<HttpResponse>> answer) {
+    Caller caller = options.door().caller(request);
+    return posted(
+        request,
+        CommandGate.Limit.COMMAND,
+        body ->
+            switch (JsonBody.parse(body)) {
+              case JsonBody.Invalid(var problem) -> done(Reply.error(400, "invalid", problem));
+              case JsonBody.Valid(var object) -> {
+                BodyFields fields = new BodyFields(object, caller);
+                T value = read.apply(fields);
+                yield fields.problems().isEmpty()
+                    ? answer.apply(value)
+                    : done(Reply.error(400, "invalid", Words.problems(fields.problems())));
+              }
+            });
+  }
+
+  /** Returns the answer of a witness to a request that only a data node can handle. */
+  static CompletionStage<HttpResponse> noServer(DatabaseName database) {
+    String why = "this node runs no PostgreSQL for %s; ask a data node".formatted(database);
+    return done(Reply.error(409, "conflict", why));
+  }
+
+  private CompletionStage<HttpResponse> posted(
       HttpRequest request,
       CommandGate.Limit limit,
       Function<byte[], CompletionStage<HttpResponse>> command) {

@@ -50,7 +50,7 @@ final class DatabaseRoutes {
     this.access = access;
     this.options = options;
     this.commands = new CommandRoute(access, options, gate);
-    this.backups = new BackupRoutes(access, options, commands);
+    this.backups = new BackupRoutes(access, commands);
   }
 
   /** Answers {@code segments}, the path below the base: nothing, NAME, or NAME and an action. */
@@ -94,7 +94,7 @@ final class DatabaseRoutes {
       return backups.check(request, database);
     }
     if (action.equals(UpgradeRoute.PATH)) {
-      return new UpgradeRoute(access, options, commands).answer(request, database);
+      return new UpgradeRoute(access, commands).answer(request, database);
     }
     if (action.equals("stop-postgres")) {
       return commands.stopPostgres(request, database);
