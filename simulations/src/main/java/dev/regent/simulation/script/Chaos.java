@@ -156,9 +156,9 @@ public final class Chaos {
       case CUT_PAIR -> cutBoth(node.id(), random.oneOf(others(node)));
       case CUT_ONE_WAY -> cutForAWhile(node.id(), random.oneOf(others(node)));
       case BAD_LINKS ->
-          spoil(link -> link.percent(StepVerb.LOSE, 40).percent(StepVerb.DUPLICATE, 30));
-      case LATE_MESSAGES -> spoil(link -> link.percent(StepVerb.LATE, 10));
-      case SLOW_LINKS -> spoil(SpoiltLink::slow);
+          degrade(link -> link.percent(StepVerb.LOSE, 40).percent(StepVerb.DUPLICATE, 30));
+      case LATE_MESSAGES -> degrade(link -> link.percent(StepVerb.LATE, 10));
+      case SLOW_LINKS -> degrade(DegradedLink::slow);
       case FREEZE_NODE -> untilHealed(node, StepVerb.FREEZE, StepVerb.WAKE);
       case FREEZE_DAEMON -> untilHealed(node, StepVerb.FREEZE_DAEMON, StepVerb.WAKE_DAEMON);
       case FREEZE_POSTGRES -> untilHealed(node, StepVerb.HANG_POSTGRES, StepVerb.WAKE_POSTGRES);
@@ -341,18 +341,18 @@ public final class Chaos {
     heal(() -> act(StepVerb.RECONNECT, from.name(), to.name()));
   }
 
-  private void spoil(Consumer<SpoiltLink> how) {
-    List<SpoiltLink> spoilt = new ArrayList<>();
+  private void degrade(Consumer<DegradedLink> how) {
+    List<DegradedLink> degraded = new ArrayList<>();
     for (Node from : world.nodes()) {
       for (NodeId to : others(from)) {
         if (random.percent(60)) {
-          SpoiltLink link = new SpoiltLink(from.id().name(), to.name(), random, this::act);
+          DegradedLink link = new DegradedLink(from.id().name(), to.name(), random, this::act);
           how.accept(link);
-          spoilt.add(link);
+          degraded.add(link);
         }
       }
     }
-    heal(() -> spoilt.forEach(SpoiltLink::mend));
+    heal(() -> degraded.forEach(DegradedLink::restore));
   }
 
   private void heal(Runnable healing) {

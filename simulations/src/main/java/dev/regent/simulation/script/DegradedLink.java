@@ -5,8 +5,8 @@ import dev.regent.simulation.world.base.SplitMix;
 import java.util.function.BiConsumer;
 
 /** One direction between two nodes, which a random schedule makes worse for a while. */
-record SpoiltLink(String from, String to, SplitMix random, BiConsumer<StepVerb, String[]> act) {
-  SpoiltLink percent(StepVerb verb, int most) {
+record DegradedLink(String from, String to, SplitMix random, BiConsumer<StepVerb, String[]> act) {
+  DegradedLink percent(StepVerb verb, int most) {
     act.accept(verb, new String[] {String.valueOf(random.between(0, most)), from, to});
     return this;
   }
@@ -15,7 +15,7 @@ record SpoiltLink(String from, String to, SplitMix random, BiConsumer<StepVerb, 
     act.accept(StepVerb.DELAY, new String[] {random.between(10, 800) + "ms", from, to});
   }
 
-  void mend() {
+  void restore() {
     act.accept(StepVerb.MEND, new String[] {from, to});
   }
 }
