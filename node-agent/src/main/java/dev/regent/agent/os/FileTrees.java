@@ -3,6 +3,8 @@ package dev.regent.agent.os;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -133,24 +135,63 @@ public record FileTrees(PostgresFiles files) {
         });
   }
 
+  /**
+   * The most that an archive may hold.
+   *
+   * @param reserve the bytes that must stay free on each volume
+   */
+  public record Limits(int files, long bytes, long reserve) {}
+
   /** Extracts the files of an archive into existing directories, and returns their number. */
-  public int unpack(Path archive, Path root) throws IOException {
+  public int unpack(Path archive, Path root, Limits limits) throws IOException {
     return files.asUser(
         archive,
         at -> {
           int count = 0;
+          long left = limits.bytes();
+          byte[] buffer = new byte[BUFFER_BYTES];
           try (ZipInputStream zip = open(at)) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-              try (var file =
-                  Files.newOutputStream(
-                      Files.createFile(below(root, entry.getName()), PRIVATE_FILE))) {
-                zip.transferTo(file);
+              if (++count > limits.files()) {
+                throw tooLarge(archive, limits);
               }
-              count++;
+              Path path = Files.createFile(below(root, entry.getName()), PRIVATE_FILE);
+              // A tablespace and the WAL can each lie on a volume of their own.
+              long room = Volumes.room(path, limits.reserve());
+              long size = write(zip, path, Math.min(left, room), buffer);
+              if (size > left) {
+                throw tooLarge(archive, limits);
+              }
+              if (size > room) {
+                throw Volumes.full(path, limits.reserve());
+              }
+              left -= size;
             }
           }
           return count;
         });
+  }
+
+  /** Returns how many bytes were read. If that exceeds the limit, the file is incomplete. */
+  private static long write(InputStream from, Path to, long limit, byte[] buffer)
+      throws IOException {
+    long size = 0;
+    try (OutputStream file = Files.newOutputStream(to)) {
+      for (int count; (count = from.readNBytes(buffer, 0, buffer.length)) > 0; ) {
+        size += count;
+        if (size > limit) {
+          break;
+        }
+        file.write(buffer, 0, count);
+      }
+    }
+    return size;
+  }
+
+  private static IOException tooLarge(Path archive, Limits limits) {
+    return new IOException(
+        "%s holds more than the %d files and %d bytes that it declares; check the node that sent it, and try again"
+            .formatted(archive, limits.files(), limits.bytes()));
   }
 
   /** The stream is at the header, and verifies the checksum of every entry that it passes. */

@@ -45,6 +45,21 @@ public final class Volumes {
     return volumes.values().stream().filter(need -> need.bytes() > need.usable()).findFirst();
   }
 
+  /** Returns how much can be written at a path before only the reserve is free. */
+  public static long room(Path path, long reserve) {
+    File volume = of(path);
+    return volume.getTotalSpace() > 0
+        ? Math.max(0, volume.getUsableSpace() - reserve)
+        : Long.MAX_VALUE;
+  }
+
+  /** Returns the error for a file that is larger than its {@link #room}. */
+  public static IOException full(Path file, long reserve) {
+    return new IOException(
+        "writing %s would leave less than %d MB free on its volume; free some space, and try again"
+            .formatted(file, reserve >> 20));
+  }
+
   /** The path itself, or the nearest directory above it that exists. */
   public static Path existing(Path path) {
     Path existing = path;

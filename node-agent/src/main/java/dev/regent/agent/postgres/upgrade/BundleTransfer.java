@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres.upgrade;
 
+import dev.regent.agent.os.Volumes;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.agent.postgres.server.ServerContext;
@@ -20,8 +21,8 @@ import java.util.Base64;
  * meanwhile, closed to clients.
  */
 record BundleTransfer(Workspace space) {
+  static final int CHUNK_BYTES = 1 << 20;
   private static final String LINK = "upgrade.zip";
-  private static final int CHUNK_BYTES = 1 << 20;
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
   /** The other node's run directory is the one that holds its pg_hba.conf. */
@@ -54,16 +55,34 @@ record BundleTransfer(Workspace space) {
     server.files().createIfMissing(space.bundle());
     try (SqlSession session = server.sessions().in(endpoint, "postgres");
         FileChannel file = server.files().open(space.bundle(), StandardOpenOption.WRITE)) {
-      ByteBuffer chunk;
-      do {
-        chunk =
-            ByteBuffer.wrap(
-                Base64.getMimeDecoder()
-                    .decode(session.valueWithin(LIMIT, READ, LINK, file.position(), CHUNK_BYTES)));
-        while (chunk.hasRemaining()) {
-          file.write(chunk);
-        }
-      } while (chunk.limit() == CHUNK_BYTES);
+      Chunks chunks =
+          position ->
+              Base64.getMimeDecoder()
+                  .decode(session.valueWithin(LIMIT, READ, LINK, position, CHUNK_BYTES));
+      if (!receive(chunks, file, Volumes.room(space.bundle(), NewDirectory.RESERVE_BYTES))) {
+        throw Volumes.full(space.bundle(), NewDirectory.RESERVE_BYTES);
+      }
     }
+  }
+
+  /** Reads the source's bundle. Only the last chunk is shorter than {@link #CHUNK_BYTES}. */
+  interface Chunks {
+    byte[] at(long position) throws JobFailed;
+  }
+
+  /** Writes at most {@code limit} bytes, and returns whether they were the whole bundle. */
+  static boolean receive(Chunks chunks, FileChannel file, long limit)
+      throws JobFailed, IOException {
+    ByteBuffer chunk;
+    do {
+      chunk = ByteBuffer.wrap(chunks.at(file.position()));
+      if (chunk.limit() > limit - file.position()) {
+        return false;
+      }
+      while (chunk.hasRemaining()) {
+        file.write(chunk);
+      }
+    } while (chunk.limit() == CHUNK_BYTES);
+    return true;
   }
 }

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.MatchResult;
@@ -157,6 +158,9 @@ final class Conversion {
             control.checkpoint(),
             control.fields().getOrDefault(Manifest.CHECKSUMS, "0"),
             sent.size(),
+            sent.stream()
+                .mapToLong(name -> Objects.requireNonNull(tree.files().get(name)).size())
+                .sum(),
             tree.directories(),
             tablespaces,
             linked);

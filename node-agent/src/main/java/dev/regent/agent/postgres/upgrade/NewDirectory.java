@@ -26,6 +26,9 @@ import java.util.stream.Collectors;
  * hard links to this node's own files, and no server runs in it before the upgrade is committed.
  */
 record NewDirectory(ServerContext server, StagedUpgrade staged) {
+  /** What an upgrade leaves free on each volume, so that the old version can continue. */
+  static final long RESERVE_BYTES = 64L << 20;
+
   private static final Duration SYNC_LIMIT = Duration.ofHours(1);
 
   Path path() throws IOException {
@@ -50,7 +53,8 @@ record NewDirectory(ServerContext server, StagedUpgrade staged) {
   static void unpack(Workspace space, Manifest manifest, Path root) throws IOException {
     FileTrees trees = new FileTrees(space.server().files());
     trees.makeDirectories(root, manifest.directories());
-    if (trees.unpack(space.bundle(), root) != manifest.files()) {
+    var limits = new FileTrees.Limits(manifest.files(), manifest.bytes(), RESERVE_BYTES);
+    if (trees.unpack(space.bundle(), root, limits) != manifest.files()) {
       throw new IOException(space.bundle() + " is incomplete");
     }
   }
