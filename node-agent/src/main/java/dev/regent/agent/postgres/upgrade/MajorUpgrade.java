@@ -22,6 +22,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
 
@@ -45,6 +49,9 @@ public final class MajorUpgrade {
   private final ReentrantLock lock = new ReentrantLock();
   private volatile Optional<StagedUpgrade> staged;
   private Optional<Inventory> inventory = Optional.empty();
+
+  /** The upgrade whose new directory has its configuration and nothing else yet. */
+  private Optional<UpgradePlan> begun = Optional.empty();
 
   /** What the primary read just before it stopped. A relation that is newer is copied instead. */
   private record Inventory(UpgradePlan plan, ClusterTraits traits, Set<String> relations) {}
@@ -115,8 +122,9 @@ public final class MajorUpgrade {
         case INVENTORY -> takeInventory(begin(own));
         case CONVERT -> convert(begin(own), starters.get());
         case FLUSH -> {
-          begin(own);
+          StagedUpgrade started = begin(own);
           flush(starters.get());
+          beginDirectory(started);
         }
         case LINK -> link(begin(own), step.upgrade().source());
         case SWITCH -> new UpgradeSwap(server).run(step.upgrade(), own);
@@ -166,11 +174,47 @@ public final class MajorUpgrade {
     var next = new ScratchCluster(space, space.newCatalogs(), own.binaries(), own.plan().to());
     Conversion conversion = new Conversion(next, own.plan().from(), known.traits());
     ControlFile control = conversion.copyCatalogs(server.layout().data(), known.relations());
-    starter.launchAlone();
-    conversion.upgrade();
-    conversion.pack(control, known.relations());
+    try (ExecutorService beside =
+        Executors.newSingleThreadExecutor(
+            Thread.ofPlatform().daemon().name("pg-upgrade").factory())) {
+      Future<ControlFile> packed =
+          beside.submit(() -> {
+            conversion.upgrade();
+            conversion.pack(control, known.relations());
+            return control;
+          });
+      try {
+        starter.launchAlone();
+        beginDirectory(own);
+        await(packed);
+      } finally {
+        // This kills pg_upgrade after a failure or an abort, and closing waits for its end.
+        beside.shutdownNow();
+      }
+    }
     new BundleTransfer(space).offer();
     starter.startAlone();
+  }
+
+  private static void await(Future<?> work) throws JobFailed, IOException {
+    try {
+      work.get();
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw JobFailed.retry(ProblemCode.CANCELLED, "pg_upgrade was cancelled");
+    } catch (ExecutionException wrapped) {
+      switch (wrapped.getCause()) {
+        case JobFailed failed -> throw failed;
+        case IOException failed -> throw failed;
+        case null, default -> throw new IllegalStateException(wrapped);
+      }
+    }
+  }
+
+  private void beginDirectory(StagedUpgrade own) throws JobFailed, IOException {
+    begun = Optional.empty();
+    new NewDirectory(server, own).begin(space);
+    begun = Optional.of(own.plan());
   }
 
   /** Readers are disconnected only if they hold up the replay. */
@@ -196,7 +240,11 @@ public final class MajorUpgrade {
     if (!source.equals(server.settings().node())) {
       new BundleTransfer(space).fetch(source);
     }
-    new NewDirectory(server, own).build(space);
+    if (!begun.equals(Optional.of(own.plan()))) {
+      beginDirectory(own);
+    }
+    begun = Optional.empty();
+    new NewDirectory(server, own).complete(space);
     store(own.at(Progress.LINKED));
   }
 

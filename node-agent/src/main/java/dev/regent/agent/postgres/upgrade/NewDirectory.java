@@ -35,18 +35,27 @@ record NewDirectory(ServerContext server, StagedUpgrade staged) {
     return server.layout().sibling("upgrade_ready");
   }
 
-  /** Builds the directory, checks that its configuration is valid, and writes it to disk. */
-  void build(Workspace space) throws JobFailed, IOException {
-    Manifest manifest = Manifest.read(files(), space.bundle());
-    requireSameData(manifest);
+  /**
+   * Creates the directory with this node's configuration, and checks that it is valid. This needs
+   * no bundle, so it is done while pg_upgrade runs.
+   */
+  void begin(Workspace space) throws JobFailed, IOException {
     delete();
     files().makeDirectory(path());
+    new NewConfiguration(server, staged.binaries(), staged.plan().to()).write(path(), space.run());
+    // The check needed this file, and the bundle brings it again.
+    files().deleteUnsynced(path().resolve("PG_VERSION"));
+    DataDirectory.of(server).mark(path());
+  }
+
+  /** Adds the database to the directory that {@link #begin} made, and writes all of it to disk. */
+  void complete(Workspace space) throws JobFailed, IOException {
+    Manifest manifest = Manifest.read(files(), space.bundle());
+    requireSameData(manifest);
     List<Path> volumes = new ArrayList<>(List.of(path()));
     volumes.addAll(linkOutside(manifest));
     unpack(space, manifest, path());
     new FileTrees(files()).hardLink(live().data(), path(), ownFiles(manifest));
-    new NewConfiguration(server, staged.binaries(), staged.plan().to()).write(path(), space.run());
-    DataDirectory.of(server).mark(path());
     sync(server, volumes);
   }
 
