@@ -4,6 +4,7 @@ import dev.regent.agent.os.FileTrees;
 import dev.regent.agent.os.PostgresFiles;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.server.ControlFile;
+import dev.regent.agent.postgres.wal.TimelineHistory;
 import dev.regent.agent.postgres.wal.WalFiles;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.report.ProblemCode;
@@ -97,6 +98,33 @@ final class Conversion {
         .map(lsn -> DatabaseFiles.WAL + "/" + wal.segmentName(control.timeline(), lsn))
         .distinct()
         .toList();
+  }
+
+  /**
+   * Runs pg_upgrade so that the new cluster continues on the original's timeline.
+   *
+   * <p>By itself, pg_upgrade returns to timeline 1. A restore_command would then find the old
+   * version's history files, and PostgreSQL would refuse to start in recovery.
+   */
+  void upgradeOnSameTimeline(Path original, ControlFile control) throws JobFailed, IOException {
+    Path wal = original.resolve(DatabaseFiles.WAL);
+    String newest = TimelineHistory.fileName(control.timeline());
+    List<String> histories =
+        trees.entries(wal).keySet().stream()
+            .filter(name -> name.endsWith(".history") && name.compareTo(newest) <= 0)
+            .toList();
+    if (histories.contains(newest)) {
+      // pg_upgrade calls pg_resetwal too, but that program never lowers the timeline.
+      String segment =
+          new WalFiles(wal, control.segmentBytes())
+              .segmentName(control.timeline(), control.checkpoint());
+      next.run(
+          "pg_resetwal", List.of("--next-wal-file=" + segment, next.directory().toString()), LIMIT);
+    }
+    upgrade();
+    if (histories.contains(newest)) {
+      trees.copy(wal, next.directory().resolve(DatabaseFiles.WAL), histories);
+    }
   }
 
   /** Runs pg_upgrade. */

@@ -179,7 +179,7 @@ public final class MajorUpgrade {
             Thread.ofPlatform().daemon().name("pg-upgrade").factory())) {
       Future<ControlFile> packed =
           beside.submit(() -> {
-            conversion.upgrade();
+            conversion.upgradeOnSameTimeline(server.layout().data(), control);
             conversion.pack(control, known.relations());
             return control;
           });
