@@ -29,9 +29,15 @@ record DatabaseFiles(
   private static final Pattern RELATION =
       Pattern.compile("((?:base|pg_tblspc)/.*/\\d+)(?:_fsm|_vm|_init)?(?:\\.\\d+)?");
 
+  /**
+   * PostgreSQL's own entries. An operator's directory can begin with pg_ too, as pg_archive does.
+   */
+  static final String TOP_LEVEL =
+      "PG_VERSION|base|global|pg_(commit_ts|dynshmem|logical|multixact|notify|replslot|serial"
+          + "|snapshots|stat|stat_tmp|subtrans|tblspc|twophase|wal|xact)";
+
   private static final Pattern WANTED =
-      Pattern.compile(
-          "(PG_VERSION|base|global|pg_(?!log\\b)[a-z_]+)(/(?!pgsql_tmp|t\\d)\\w[\\w.]*)*");
+      Pattern.compile("(" + TOP_LEVEL + ")(/(?!pgsql_tmp|t\\d)\\w[\\w.]*)*");
   private static final Pattern EMPTIED =
       Pattern.compile(
           "pg_(commit_ts|dynshmem|notify|replslot|serial|snapshots|stat|stat_tmp|subtrans)"
