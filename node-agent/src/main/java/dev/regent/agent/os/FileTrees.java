@@ -5,6 +5,7 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -30,6 +31,7 @@ import java.util.zip.ZipOutputStream;
 public record FileTrees(PostgresFiles files) {
   private static final int MAX_ENTRIES = 5_000_000;
   private static final int BUFFER_BYTES = 1 << 16;
+  private static final String OWNER_AND_VOLUME = "unix:uid,dev";
   private static final Pattern RELATIVE = Pattern.compile("\\w[\\w.]*(/\\w[\\w.]*)*");
   private static final FileAttribute<?> PRIVATE_FILE =
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
@@ -87,6 +89,38 @@ public record FileTrees(PostgresFiles files) {
         List.copyOf(names.keySet()),
         (path, name) ->
             Files.createLink(path, below(from, Objects.requireNonNull(names.get(name)))));
+  }
+
+  /**
+   * Gives {@code to} every entry of the tree {@code from} that it lacks, with hard links for the
+   * files. What another user owns or another volume holds cannot be linked, and is left out.
+   */
+  public void linkMissing(Path from, Path to) throws IOException {
+    files.asUser(
+        from,
+        at -> {
+          linkMissing(at, to, Files.readAttributes(FileAccess.parent(to), OWNER_AND_VOLUME));
+          return at;
+        });
+  }
+
+  private static void linkMissing(Path from, Path to, Map<String, Object> own) throws IOException {
+    try {
+      if (Files.isSymbolicLink(from)) {
+        Files.createSymbolicLink(to, Files.readSymbolicLink(from));
+      } else if (!Files.readAttributes(from, OWNER_AND_VOLUME).equals(own)) {
+        return;
+      } else if (Files.readAttributes(from, BasicFileAttributes.class).isDirectory()) {
+        Files.createDirectories(to, PRIVATE_DIRECTORY);
+        for (Path name : FileReads.names(from, MAX_ENTRIES)) {
+          linkMissing(from.resolve(name), to.resolve(name), own);
+        }
+      } else {
+        Files.createLink(to, from);
+      }
+    } catch (FileAlreadyExistsException | NoSuchFileException nothingToDo) {
+      // The entry is there already, or a clean-up job has just removed it.
+    }
   }
 
   private interface Step {
@@ -190,7 +224,8 @@ public record FileTrees(PostgresFiles files) {
 
   private static IOException tooLarge(Path archive, Limits limits) {
     return new IOException(
-        "%s holds more than the %d files and %d bytes that it declares; check the node that sent it, and try again"
+        ("%s holds more than the %d files and %d bytes that it declares;"
+                + " check the node that sent it, and try again")
             .formatted(archive, limits.files(), limits.bytes()));
   }
 

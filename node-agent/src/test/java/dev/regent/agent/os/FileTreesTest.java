@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An archive from another node cannot fill a volume. */
+/** An archive from another node cannot fill a volume, and linking replaces no file. */
 class FileTreesTest {
   private static final int SIZE = 300_000;
 
@@ -50,6 +50,24 @@ class FileTreesTest {
         .isThrownBy(() -> trees.unpack(archive, target, new Limits(1, 2 * SIZE, 0)))
         .withMessageContaining("that it declares");
     assertThat(target.resolve("two")).doesNotExist();
+  }
+
+  @Test
+  void aTreeIsLinkedWithoutReplacingAnything() throws IOException {
+    Path tree = source.resolve("tree");
+    Files.createDirectories(tree.resolve("empty"));
+    Files.writeString(tree.resolve("wal-1.gz"), "archived");
+    Files.writeString(tree.resolve("extra.conf"), "old");
+    Files.createSymbolicLink(tree.resolve("loop"), tree);
+    Path copy = Files.createDirectory(target.resolve("tree"));
+    Files.writeString(copy.resolve("extra.conf"), "new");
+
+    trees.linkMissing(tree, copy);
+
+    assertThat(copy.resolve("empty")).isEmptyDirectory();
+    assertThat(Files.isSameFile(copy.resolve("wal-1.gz"), tree.resolve("wal-1.gz"))).isTrue();
+    assertThat(copy.resolve("extra.conf")).hasContent("new");
+    assertThat(copy.resolve("loop")).isSymbolicLink();
   }
 
   @Test

@@ -203,11 +203,13 @@ public final class MajorUpgrade {
       Thread.currentThread().interrupt();
       throw JobFailed.retry(ProblemCode.CANCELLED, "pg_upgrade was cancelled");
     } catch (ExecutionException wrapped) {
-      switch (wrapped.getCause()) {
-        case JobFailed failed -> throw failed;
-        case IOException failed -> throw failed;
-        case null, default -> throw new IllegalStateException(wrapped);
+      if (wrapped.getCause() instanceof JobFailed failed) {
+        throw failed;
       }
+      if (wrapped.getCause() instanceof IOException failed) {
+        throw failed;
+      }
+      throw new IllegalStateException(wrapped);
     }
   }
 
