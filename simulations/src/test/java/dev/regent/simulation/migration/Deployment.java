@@ -69,6 +69,10 @@ abstract class Deployment extends OrderedSteps {
     cluster = LaunchedCluster.open(hosts, new LaunchedCluster.Layout(DATA, postgres), http);
   }
 
+  final int port() {
+    return cluster.server(A).endpoint().port();
+  }
+
   /** Starts a primary on a, and on each other data node a standby with a slot. */
   final void startPlainReplication() {
     dataNodes.forEach(node -> hosts.run(node, "install -d -o postgres -m 700 data"));
@@ -91,14 +95,14 @@ abstract class Deployment extends OrderedSteps {
     }
   }
 
-  private void startPostgres(NodeId node) {
+  final void startPostgres(NodeId node) {
     hosts.run(
         node, "%s%s/pg_ctl start -D %s >postgresql.log 2>&1".formatted(AS_POSTGRES, bin, DATA));
   }
 
   /** Returns the command with which an administrator runs SQL on a data node's machine. */
   String psql(String sql) {
-    return "psql -XAtq -U postgres -c \"%s\"".formatted(sql);
+    return "psql -XAtq -U postgres -p %d -c \"%s\"".formatted(port(), sql);
   }
 
   final String query(NodeId node, String sql) {

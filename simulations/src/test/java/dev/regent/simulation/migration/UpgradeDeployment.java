@@ -37,9 +37,9 @@ abstract class UpgradeDeployment extends Deployment {
     bootHosts(directory, nodes);
     bin = binaries;
     dataNodes.forEach(node -> hosts.run(node, "install -d -o postgres -m 700 tablespace"));
-    startPlainReplication();
+    startReplication();
     fill(megabytes);
-    configure("mode = availability", SOCKET_SETTING);
+    prepareTakeover();
     if (major == 12) {
       assertRefused(hosts.attempt(A, "regent adopt"), "add --upgrade-to VERSION");
       assertRefused(
@@ -52,7 +52,6 @@ abstract class UpgradeDeployment extends Deployment {
     }
     startDaemons();
     resume();
-    String servers = dataNodes.stream().map(hosts::address).collect(Collectors.joining(","));
     hosts.write(
         CLIENT,
         "writer.sh",
@@ -60,10 +59,10 @@ abstract class UpgradeDeployment extends Deployment {
         for ((id = 1; ; id++)); do
           echo "INSERT INTO written VALUES ($id) RETURNING id; SELECT pg_sleep(0.02) \\g /dev/null"
         done | while sleep 0.1; do
-          psql -XAtq 'host=%s user=postgres connect_timeout=2 target_session_attrs=read-write'
+          psql -XAtq '%s user=postgres connect_timeout=2 target_session_attrs=read-write'
         done >>acknowledged 2>errors
         """
-            .formatted(servers));
+            .formatted("host=%s port=%d".formatted(clientHosts(), port())));
     hosts.start(CLIENT, "writer", "bash writer.sh");
     awaitWrite();
   }
@@ -72,10 +71,24 @@ abstract class UpgradeDeployment extends Deployment {
     boot(directory, nodes);
   }
 
+  void startReplication() {
+    startPlainReplication();
+  }
+
+  /** Does what the operator has to do before {@code regent adopt}. */
+  void prepareTakeover() {
+    configure("mode = availability", SOCKET_SETTING);
+  }
+
+  /** Returns the addresses that the client tries. */
+  String clientHosts() {
+    return dataNodes.stream().map(hosts::address).collect(Collectors.joining(","));
+  }
+
   private void fill(int megabytes) {
     hosts.run(
         A,
-        "psql -Xq -v ON_ERROR_STOP=1 -U postgres",
+        "psql -Xq -v ON_ERROR_STOP=1 -U postgres -p " + port(),
         """
         CREATE EXTENSION hstore;
         CREATE EXTENSION amcheck;
