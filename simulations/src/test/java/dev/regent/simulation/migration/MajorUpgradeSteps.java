@@ -1,12 +1,14 @@
 package dev.regent.simulation.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.harness.control.Signals;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -14,8 +16,8 @@ import org.junit.jupiter.api.Test;
 /** An upgrade in place under load, as docs/operations/major-upgrades.md describes it. */
 @Tag("major-upgrade")
 abstract class MajorUpgradeSteps extends UpgradeDeployment {
-  private static final String FILE =
-      "stat -c %i data/$(" + "psql -XAt -U postgres -c \"SELECT pg_relation_filepath('large')\")";
+  private static final Pattern PREDICTION = Pattern.compile("write pause of about ([\\d.]+) ");
+  private static final int MAX_EXTRA_SECONDS = 3;
 
   private final int from;
   private final int to;
@@ -26,7 +28,7 @@ abstract class MajorUpgradeSteps extends UpgradeDeployment {
     this.from = from;
     this.to = to;
     this.megabytes = Integer.getInteger("regent.megabytes", megabytes);
-    this.nodes = nodes;
+    this.nodes = nodes.subList(0, Integer.getInteger("regent.dataNodes", nodes.size()));
   }
 
   @Override
@@ -35,7 +37,7 @@ abstract class MajorUpgradeSteps extends UpgradeDeployment {
   }
 
   @Test
-  @Order(1)
+  @Order(10)
   void eachObstacleIsNamedAndThePrimaryKeepsRunning() {
     String postmaster = postmaster(A);
     assertThat(refusal("regent upgrade-postgres --yes --bin-directory /nowhere --to " + to))
@@ -51,7 +53,7 @@ abstract class MajorUpgradeSteps extends UpgradeDeployment {
   }
 
   @Test
-  @Order(2)
+  @Order(20)
   void theCheckPredictsThePauseAndChangesNothing() {
     String postmaster = postmaster(A);
     assertThat(hosts.run(A, upgradeCommand(to) + " --check"))
@@ -60,23 +62,16 @@ abstract class MajorUpgradeSteps extends UpgradeDeployment {
   }
 
   @Test
-  @Order(3)
+  @Order(30)
   void everyNodeKeepsItsFilesAndHasAllTheData() {
-    List<String> files = dataNodes.stream().map(node -> hosts.run(node, FILE)).toList();
+    List<String> files = dataNodes.stream().map(this::inode).toList();
+    double alone = secondsOfPgUpgradeAlone();
     String start = query(A, "SELECT now()");
-    System.out.println(hosts.run(A, upgradeCommand(to) + " --yes 2>&1"));
+    String output = hosts.run(A, upgradeCommand(to) + " --yes 2>&1");
+    System.out.println(output);
     assertWhole(to);
-    System.out.printf(
-        "%d to %d with %d MB: writes paused for %s%n",
-        from,
-        to,
-        megabytes,
-        query(
-            A,
-            ("SELECT max(gap) FROM (SELECT at - lag(at) OVER (ORDER BY id) AS gap"
-                    + " FROM written WHERE at > '%s') gaps")
-                .formatted(start)));
-    assertThat(dataNodes).map(node -> hosts.run(node, FILE)).as("inodes").isEqualTo(files);
+    reportPause(start, output, alone);
+    assertThat(dataNodes).map(this::inode).as("inodes").isEqualTo(files);
     assertThat(query(A, "SELECT count(*) FROM pg_stats WHERE tablename = 'elsewhere'"))
         .isEqualTo("2");
     assertThat(
@@ -91,7 +86,7 @@ abstract class MajorUpgradeSteps extends UpgradeDeployment {
   }
 
   @Test
-  @Order(4)
+  @Order(40)
   void aFailoverWorks() {
     Signals.killNode(cluster, A);
     awaitWrite();
@@ -103,12 +98,69 @@ abstract class MajorUpgradeSteps extends UpgradeDeployment {
     amcheck(primary);
   }
 
+  /** Upgrades a base backup with the default options, which include the final sync. */
+  private double secondsOfPgUpgradeAlone() {
+    String script =
+        """
+        set -e
+        cd alone
+        %1$s/pg_basebackup -h /var/run/postgresql -p %3$d -D old -c fast \
+          -T %4$s/tablespace=$PWD/tablespace
+        : >old/postgresql.auto.conf
+        echo "listen_addresses = ''" >old/postgresql.conf
+        echo "unix_socket_directories = '$PWD'" >>old/postgresql.conf
+        echo 'local all all trust' >old/pg_hba.conf
+        %1$s/pg_ctl start -D old -l old.log
+        %1$s/pg_ctl stop -D old
+        %2$s/initdb -D new %5$s
+        sync --file-system .
+        TIMEFORMAT=%%R
+        time %2$s/pg_upgrade --link -b %1$s -B %2$s -d old -D new
+        """
+            .formatted(
+                binaries(from),
+                binaries(to),
+                port(),
+                DISK,
+                query(A, "SHOW data_checksums").equals("on") ? "--data-checksums" : "");
+    hosts.run(A, "install -d -o postgres alone");
+    String output = hosts.run(A, AS_POSTGRES + "bash 2>&1", script);
+    hosts.run(A, "rm -r alone; sync --file-system .");
+    return Double.parseDouble(output.lines().toList().getLast());
+  }
+
+  /** Only an idle machine can meet the limits, so they apply only to a benchmark run. */
+  private void reportPause(String start, String output, double alone) {
+    double pause =
+        Double.parseDouble(
+            query(
+                A,
+                ("SELECT extract(epoch FROM max(gap)) FROM (SELECT at - lag(at) OVER (ORDER BY id)"
+                        + " AS gap FROM written WHERE at > '%s') gaps")
+                    .formatted(start)));
+    double predicted =
+        Double.parseDouble(PREDICTION.matcher(output).results().findFirst().orElseThrow().group(1));
+    System.out.printf(
+        "%d to %d, %d MB, %d data nodes: pause %.1f s, predicted %.1f s, pg_upgrade alone %.1f s%n",
+        from, to, megabytes, nodes.size(), pause, predicted, alone);
+    if (BENCHMARK) {
+      assertThat(pause).as("the pause").isLessThanOrEqualTo(alone + MAX_EXTRA_SECONDS);
+      assertThat(predicted).as("the prediction").isCloseTo(pause, withinPercentage(30));
+    }
+  }
+
   private void amcheck(NodeId node) {
     hosts.run(
         node,
         binaries(to)
             + "/pg_amcheck -h /var/run/postgresql -U postgres --heapallindexed"
-            + " --exclude-relation='scratch*' postgres");
+            + " --exclude-relation='scratch*' postgres -p "
+            + port());
+  }
+
+  private String inode(NodeId node) {
+    return hosts.run(
+        node, "stat -c %i data/" + query(node, "SELECT pg_relation_filepath('large')"));
   }
 
   private String refusal(String command) {
