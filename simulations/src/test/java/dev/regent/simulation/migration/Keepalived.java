@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.harness.hosts.CheckoutHosts;
+import java.io.IOException;
 import java.util.List;
 
 /** The keepalived of the data nodes a and b, in the configurations that people commonly write. */
 record Keepalived(Deployment deployment) {
   static final String SCRIPT = "/etc/keepalived/check_pg.sh";
+  static final String IS_PRIMARY = "/etc/keepalived/is-primary";
 
   /** A check script runs every two seconds, and only lowers the priority when it fails. */
   static final String CHECKING =
@@ -93,6 +95,18 @@ record Keepalived(Deployment deployment) {
     for (NodeId node : List.of(A, B)) {
       hosts().start(node, "keepalived", "keepalived --dont-fork --log-console " + options);
       deployment.awaitVipOn(A);
+    }
+  }
+
+  /** Installs the example files, with which the address follows Regent's primary. */
+  void followRegent() throws IOException {
+    for (NodeId node : List.of(A, B)) {
+      writeScript(node, IS_PRIMARY, Deployment.example("keepalived/is-primary"));
+      write(
+          node,
+          Deployment.example("keepalived/keepalived.conf")
+              .replace(hosts().address(A), hosts().address(node)));
+      reload(node);
     }
   }
 
