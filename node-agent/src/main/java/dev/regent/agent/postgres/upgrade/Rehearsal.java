@@ -19,9 +19,10 @@ record Rehearsal(Workspace space, Path binaries, int to, ClusterTraits traits) {
   private static final long MAX_LARGE_OBJECTS = 1_000_000;
 
   /**
-   * The steps that are not rehearsed: the stop, the ledger's entries, the start and the promotion.
+   * The steps that are not rehearsed: the stop, the ledger's entries, the transfer, the start and
+   * the promotion.
    */
-  private static final Duration RESTART = Duration.ofSeconds(4);
+  private static final Duration RESTART = Duration.ofSeconds(3);
 
   /** Returns the expected write pause, and adds to the notes what makes it uncertain. */
   Duration run(List<String> notes) throws JobFailed, IOException {
