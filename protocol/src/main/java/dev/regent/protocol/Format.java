@@ -44,8 +44,11 @@ public final class Format {
   /** Upgrades of PostgreSQL's major version. */
   public static final int UPGRADES = 10;
 
+  /** Online upgrades of PostgreSQL's major version. */
+  public static final int ONLINE_UPGRADES = 11;
+
   /** The newest that this release reads. */
-  public static final int NEWEST = UPGRADES;
+  public static final int NEWEST = ONLINE_UPGRADES;
 
   private Format() {}
 }

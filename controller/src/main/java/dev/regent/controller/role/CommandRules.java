@@ -92,7 +92,8 @@ public final class CommandRules {
         .isPresent()) {
       return SiteRules.switchover(view, primary, switchover);
     }
-    return switchover(view, switchover, primary.holder().node());
+    return OnlineUpgradeRules.refusalOfSwitchover(view, primary)
+        .orElseGet(() -> switchover(view, switchover, primary.holder().node()));
   }
 
   private static Verdict switchover(RoleView view, Command.Switchover switchover, NodeId holder) {

@@ -27,7 +27,7 @@ public final class FailoverDecision {
   public static RoleDecision decide(RoleView view) {
     return view.state()
         .upgrade()
-        .filter(Upgrade::isReversible)
+        .filter(Upgrade::isUndecided)
         .map(upgrade -> UpgradeDecision.decide(view, upgrade))
         .or(() -> RestoreDecision.giveUp(view))
         .orElseGet(() -> byPhase(view));

@@ -37,7 +37,8 @@ final class GrantDecision {
     if (view.state().upgradeIn(Upgrade.Stage.SWITCHING).isPresent()) {
       return UpgradeDecision.grant(view, revoked, answers);
     }
-    if (isWorthWaiting(view, revoked, answers)) {
+    if (isWorthWaiting(view, revoked, answers)
+        || UpgradeDecision.waitsForSource(view, revoked, answers)) {
       return new RoleDecision.Hold(Reason.WAITING_FOR_CANDIDATES);
     }
     return choose(view, revoked, answers);

@@ -5,6 +5,7 @@ import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.event.UpgradeEvent;
 import dev.regent.protocol.report.NodeReport;
 import java.time.Duration;
 import java.util.List;
@@ -68,7 +69,9 @@ public final class PlannedChanges {
           case CommandRules.Verdict.Do(LedgerEvent.SwitchoverStarted _) -> !isPrimaryStopping(view);
           case CommandRules.Verdict.Do(LedgerEvent.TaskOrdered task) ->
               task.kind() == NodeTask.Kind.RESTART;
-          case CommandRules.Verdict.Do(LedgerEvent.UpgradeStarted _) -> true;
+          case CommandRules.Verdict.Do(UpgradeEvent.Started _),
+              CommandRules.Verdict.Do(UpgradeEvent.SwitchStarted _) ->
+              true;
           case CommandRules.Verdict _ -> false;
         };
     return planned && !obstacles(view).isEmpty();

@@ -15,7 +15,6 @@ import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;
 import dev.regent.protocol.state.SyncPlan;
-import dev.regent.protocol.upgrade.Upgrade;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -139,7 +138,7 @@ final class SyncDecision {
 
   /** Every server has only just started, so a standby that reports is given more time. */
   private static boolean isConnectingAfterUpgrade(RoleView view, NodeId node) {
-    return view.state().upgradeIn(Upgrade.Stage.FINISHING).isPresent()
+    return view.state().upgrade().filter(one -> one.isRunning() && one.switches() > 0).isPresent()
         && view.fresh(node).isPresent()
         && view.now().since(view.leaderMemory().phaseSince()).compareTo(UPGRADE_GRACE) < 0;
   }

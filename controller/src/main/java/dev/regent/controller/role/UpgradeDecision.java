@@ -6,6 +6,7 @@ import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.event.GrantReason;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.RevokeReason;
+import dev.regent.protocol.event.UpgradeEvent;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.ProblemCode;
 import dev.regent.protocol.state.Phase;
@@ -14,33 +15,41 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Leads an upgrade of PostgreSQL to the new version's grant, or back to the old one (U2 to U5). */
+/**
+ * Leads an upgrade of PostgreSQL to the new version's grant, or back to the old one (U2 to U5, U8).
+ */
 final class UpgradeDecision {
   private UpgradeDecision() {}
 
   /** Decides for an upgrade that has not been committed. No failover happens until it has ended. */
   static RoleDecision decide(RoleView view, Upgrade upgrade) {
     return switch (view.state().phase()) {
-      case Phase.SwitchingOver stopping -> whileStopping(view, stopping);
+      case Phase.SwitchingOver stopping -> whileStopping(view, upgrade, stopping);
       case Phase.Revoked revoked when revoked.reason() == RevokeReason.UPGRADE ->
-          failure(view).map(UpgradeDecision::abort).orElseGet(() -> advance(view, upgrade));
-      case Phase _ -> abort("an operator forced a failover");
+          failure(view)
+              .map(why -> abort(upgrade, why, false))
+              .orElseGet(() -> advance(view, upgrade));
+      case Phase _ -> abort(upgrade, "an operator forced a failover", false);
     };
   }
 
-  private static RoleDecision whileStopping(RoleView view, Phase.SwitchingOver stopping) {
+  private static RoleDecision whileStopping(
+      RoleView view, Upgrade upgrade, Phase.SwitchingOver stopping) {
     if (FailoverDecision.lostHolder(view, stopping.token(), stopping.holder()).isPresent()) {
-      return abort(stopping.holder().node() + " lost its lease");
+      return abort(upgrade, stopping.holder().node() + " lost its lease", false);
     }
     Optional<NodeReport> primary = view.fresh(stopping.holder());
     Optional<WalPosition> end =
         primary
             .flatMap(NodeReport::stopped)
             .filter(stop -> stop.token().equals(stopping.token()))
-            .map(stop -> new WalPosition(stopping.timeline(), stop.shutdownCheckpointEnd()))
-            .filter(position -> allStandbysHave(view, stopping.holder().node(), position));
-    if (end.isPresent()) {
-      return new RoleDecision.Propose(new LedgerEvent.UpgradeSealed(end.get()));
+            .map(stop -> new WalPosition(stopping.timeline(), stop.shutdownCheckpointEnd()));
+    // The source reports the stop of an online upgrade only when every copy has all changes (U8).
+    if (end.isPresent() && upgrade.online().isPresent()) {
+      return new RoleDecision.Propose(new UpgradeEvent.Committed());
+    }
+    if (end.isPresent() && allStandbysHave(view, stopping.holder().node(), end.get())) {
+      return new RoleDecision.Propose(new UpgradeEvent.Sealed(end.get()));
     }
     boolean stillServing =
         primary.filter(one -> SwitchoverDecision.hasDeclined(view, one)).isPresent();
@@ -48,8 +57,7 @@ final class UpgradeDecision {
         .flatMap(node -> silence(view, node).stream())
         .findFirst()
         .or(() -> primary.flatMap(_ -> SwitchoverDecision.failure(view, stopping, primary)))
-        .<RoleDecision>map(
-            why -> new RoleDecision.Propose(new LedgerEvent.UpgradeAborted(why, stillServing)))
+        .map(why -> abort(upgrade, why, stillServing))
         .orElseGet(() -> new RoleDecision.Hold(Reason.UPGRADING));
   }
 
@@ -77,8 +85,8 @@ final class UpgradeDecision {
     }
     return new RoleDecision.Propose(
         upgrade.stage() == Upgrade.Stage.CONVERTING
-            ? new LedgerEvent.UpgradeConverted()
-            : new LedgerEvent.UpgradeCommitted());
+            ? new UpgradeEvent.Converted()
+            : new UpgradeEvent.Committed());
   }
 
   private static Optional<String> failure(RoleView view) {
@@ -103,12 +111,15 @@ final class UpgradeDecision {
         : Optional.empty();
   }
 
-  private static RoleDecision abort(String why) {
-    return new RoleDecision.Propose(new LedgerEvent.UpgradeAborted(why, false));
+  private static RoleDecision abort(Upgrade upgrade, String why, boolean stillServing) {
+    return new RoleDecision.Propose(
+        upgrade.online().isPresent()
+            ? new UpgradeEvent.SwitchCanceled(why, stillServing)
+            : new UpgradeEvent.Aborted(why, stillServing));
   }
 
   /**
-   * Grants to a node that runs the new version. Each of them has every write, because none is
+   * Grants to a node that runs the chosen version. Each of them has every write, because none is
    * acknowledged before the first promotion is committed (U5).
    */
   static RoleDecision grant(RoleView view, Phase.Revoked revoked, List<NodeReport> answers) {
@@ -141,5 +152,21 @@ final class UpgradeDecision {
         && view.dataNodes().stream()
             .flatMap(node -> view.fresh(node).stream())
             .anyMatch(report -> report.problem().isEmpty() && !answers.contains(report));
+  }
+
+  /**
+   * After a canceled switch, the source gets time to start again, because any other primary would
+   * end the upgrade (U7).
+   */
+  static boolean waitsForSource(RoleView view, Phase.Revoked revoked, List<NodeReport> answers) {
+    Duration waited = view.now().since(view.leaderMemory().phaseSince());
+    return revoked.reason() == RevokeReason.SWITCHOVER_ABORTED
+        && waited.compareTo(view.lease().suspectTime()) < 0
+        && view.state()
+            .upgrade()
+            .filter(Upgrade::isReplicating)
+            .flatMap(upgrade -> view.fresh(upgrade.source()))
+            .filter(report -> !answers.contains(report))
+            .isPresent();
   }
 }

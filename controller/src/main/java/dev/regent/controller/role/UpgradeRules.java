@@ -6,7 +6,7 @@ import dev.regent.protocol.Lsn;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTags;
 import dev.regent.protocol.command.Command;
-import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.event.UpgradeEvent;
 import dev.regent.protocol.message.CommandResult.Kind;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresView;
@@ -24,23 +24,34 @@ final class UpgradeRules {
   static Verdict decide(RoleView view, Command.OfUpgrade command) {
     Optional<Upgrade> running = view.state().upgrade().filter(Upgrade::isRunning);
     return switch (command) {
-      case Command.StartUpgrade start ->
-          running.map(UpgradeRules::busy).orElseGet(() -> start(view, start));
+      case Command.StartUpgrade(var plan, String by) ->
+          start(view, plan, new UpgradeEvent.Started(plan, by));
+      case Command.StartOnlineUpgrade(var plan, String by) ->
+          start(view, plan, new UpgradeEvent.StartedOnline(plan, by));
+      case Command.SwitchUpgrade order -> OnlineUpgradeRules.startSwitch(view, order);
+      case Command.KeepUpgrade(String by) -> OnlineUpgradeRules.keep(view, by);
+      case Command.ReportUpgrade report -> OnlineUpgradeRules.reported(view, report);
       case Command.AbortUpgrade(String by) ->
           running
-              .map(one -> abort(one, by))
+              .map(one ->
+                  one.online().isPresent() ? OnlineUpgradeRules.abort(view, by) : abort(one, by))
               .orElseGet(() -> conflict("no upgrade of PostgreSQL is under way"));
       case Command.FinishUpgrade finish ->
           view.state()
               .upgradeIn(Upgrade.Stage.FINISHING)
               .filter(one -> one.id().equals(finish.upgrade()))
-              .map(_ ->
-                  ScheduleRules.whenSettled(view, new LedgerEvent.UpgradeFinished(finish.report())))
+              .map(_ -> ScheduleRules.whenSettled(view, new UpgradeEvent.Finished(finish.report())))
               .orElseGet(() -> conflict("that upgrade is not waiting to be finished"));
     };
   }
 
   static Verdict busy(Upgrade running) {
+    if (running.online().isPresent()) {
+      return conflict(
+          "an online upgrade to PostgreSQL %d is under way; first end it with"
+                  .formatted(running.plan().to())
+              + " regent upgrade-postgres --finish or --abort");
+    }
     return conflict(
         ("an upgrade to PostgreSQL %d is under way; wait for it with"
                 + " regent upgrade-postgres --to %1$d")
@@ -48,37 +59,44 @@ final class UpgradeRules {
   }
 
   private static Verdict abort(Upgrade running, String by) {
-    return running.isReversible()
-        ? new Verdict.Do(new LedgerEvent.UpgradeAborted(by + " aborted it", false))
+    return running.isUndecided()
+        ? new Verdict.Do(new UpgradeEvent.Aborted(by + " aborted it", false))
         : conflict("the upgrade has passed its point of no return, so it cannot be aborted");
   }
 
-  private static Verdict start(RoleView view, Command.StartUpgrade start) {
-    UpgradePlan plan = start.plan();
+  private static Verdict start(RoleView view, UpgradePlan plan, UpgradeEvent event) {
+    Optional<Upgrade> running = view.state().upgrade().filter(Upgrade::isRunning);
+    if (running.isPresent()) {
+      return busy(running.get());
+    }
     if (plan.to() <= plan.from()) {
       return CommandRules.refuse(
           Kind.INVALID,
           "PostgreSQL %d is not newer than %d, and pg_upgrade cannot downgrade"
               .formatted(plan.to(), plan.from()));
     }
+    return conflictingWork(view.state(), plan)
+        .map(UpgradeRules::conflict)
+        .orElseGet(() -> whenAllAreFit(view, event));
+  }
+
+  /** Proposes the event if the primary is writable and every standby is streaming. */
+  static Verdict whenAllAreFit(RoleView view, UpgradeEvent event) {
     if (!(view.state().phase() instanceof Phase.Primary primary)) {
       return CommandRules.conflict(
           view, "an upgrade needs a serving primary, and a cluster that is not paused");
     }
     Optional<NodeReport> source = view.fresh(primary.holder()).filter(NodeReport::isWritable);
-    return conflictingWork(view.state(), plan)
-        .map(UpgradeRules::conflict)
-        .or(() ->
-            source
-                .map(report -> unfitNode(view, report))
-                .orElseGet(() -> Optional.of("the primary is not writable; see regent status"))
-                .map(why -> CommandRules.refuse(Kind.UNFIT, why)))
-        .orElseGet(() -> new Verdict.Do(new LedgerEvent.UpgradeStarted(plan, start.by())));
+    return source
+        .map(report -> unfitNode(view, report))
+        .orElseGet(() -> Optional.of("the primary is not writable; see regent status"))
+        .map(why -> CommandRules.refuse(Kind.UNFIT, why))
+        .orElseGet(() -> new Verdict.Do(event));
   }
 
   private static Optional<String> conflictingWork(DatabaseState state, UpgradePlan plan) {
     if (state.site().isPresent()) {
-      return Optional.of("a cluster with a second site cannot be upgraded in place");
+      return Optional.of("a cluster with a second site cannot be upgraded");
     }
     if (state.restore().filter(one -> !(one.stage() instanceof Restore.Failed)).isPresent()) {
       return Optional.of("a restore is in progress; accept it, or run regent restore --discard");
@@ -146,7 +164,7 @@ final class UpgradeRules {
         : Optional.empty();
   }
 
-  private static Verdict conflict(String why) {
+  static Verdict conflict(String why) {
     return CommandRules.refuse(Kind.CONFLICT, why);
   }
 }

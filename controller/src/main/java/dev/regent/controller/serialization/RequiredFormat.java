@@ -58,7 +58,7 @@ final class RequiredFormat {
 
   private static int of(Instruction instruction) {
     if (instruction.upgrade().isPresent()) {
-      return Format.UPGRADES;
+      return instruction.upgrade().get().format();
     }
     if (instruction.profile().isPresent()) {
       return Format.PROFILES;

@@ -1,6 +1,7 @@
 package dev.regent.controller.voter;
 
 import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.event.UpgradeEvent;
 import dev.regent.protocol.text.MessageText;
 
 /** Describes a ledger event in one line of the log. {@code regent history} has the details. */
@@ -23,7 +24,7 @@ final class EventLog {
       case LedgerEvent.SwitchoverStarted started ->
           " target=%s by=%s".formatted(started.target(), started.by());
       case LedgerEvent.SwitchoverAborted(var reason, var _) -> ": " + reason;
-      case LedgerEvent.UpgradeAborted(var why, var _) -> ": " + why;
+      case UpgradeEvent change -> why(change);
       case LedgerEvent.SyncSetChanged(var sync, var reason) ->
           " standbys=%s required=%d reason=%s"
               .formatted(sync.members(), sync.confirmations(), MessageText.name(reason));
@@ -46,7 +47,6 @@ final class EventLog {
           LedgerEvent.ProfileChanged _,
           LedgerEvent.PoolerChanged _,
           LedgerEvent.OfRestore _,
-          LedgerEvent.OfUpgrade _,
           LedgerEvent.HookRan _ ->
           "";
     };
@@ -55,5 +55,14 @@ final class EventLog {
   private static String details(LedgerEvent.PrimaryGranted granted) {
     return " node=%s timeline=%s reason=%s"
         .formatted(granted.holder().node(), granted.timeline(), MessageText.name(granted.reason()));
+  }
+
+  private static String why(UpgradeEvent event) {
+    return switch (event) {
+      case UpgradeEvent.Aborted(var why, var _) -> ": " + why;
+      case UpgradeEvent.SwitchCanceled(var why, var _) -> ": " + why;
+      case UpgradeEvent.ReplicationEnded(var why, var _) -> ": " + why;
+      case UpgradeEvent _ -> "";
+    };
   }
 }

@@ -13,12 +13,12 @@ import dev.regent.protocol.Session;
 import dev.regent.protocol.Term;
 import dev.regent.protocol.Voter;
 import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.event.UpgradeEvent;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.message.Instruction;
 import dev.regent.protocol.message.Message;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.text.DurationFormat;
-import dev.regent.protocol.upgrade.Upgrade;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -126,7 +126,7 @@ final class Leader {
           LedgerEvent.ProfileChanged _,
           LedgerEvent.PoolerChanged _,
           LedgerEvent.OfRestore _,
-          LedgerEvent.OfUpgrade _,
+          UpgradeEvent _,
           LedgerEvent.HookRan _ ->
           Optional.empty();
     };
@@ -197,7 +197,7 @@ final class Leader {
             Instructions.task(entry.state(), session.node()),
             entry.state().serverSettings(),
             entry.state().profile(),
-            entry.state().upgrade().filter(one -> one.stage() != Upgrade.Stage.ABORTED)));
+            entry.state().upgrade().filter(one -> one.isRunning() || one.switches() > 0)));
   }
 
   /**

@@ -3,10 +3,7 @@ package dev.regent.controller.role;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.regent.controller.ledger.Ballot;
-import dev.regent.controller.role.CommandRules.Verdict;
 import dev.regent.controller.role.view.LeaderMemory;
-import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.TimelineId;
@@ -29,22 +26,11 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("B1 to B5: the commands and the steps of a restore")
-class B1RestoreTest {
+class B1RestoreTest extends LedgerSteps {
   private static final RestoreTarget TARGET = new RestoreTarget.Time(Given.WALL);
   private static final RestorePoint POINT =
       new RestorePoint(Given.at(Given.TL2, 500), Optional.empty(), "full");
   private static final Command ACCEPT = new Command.AcceptRestore(Optional.empty(), "ann");
-
-  private ViewBuilder reports = ViewBuilder.in(Given.primary()).report(primary()).report(standby());
-  private Entry entry = reports.build().entry();
-
-  private static ReportBuilder primary() {
-    return ReportBuilder.primary(Given.A);
-  }
-
-  private static ReportBuilder standby() {
-    return ReportBuilder.standby(Given.B);
-  }
 
   @BeforeEach
   void setUpBackups() {
@@ -185,26 +171,5 @@ class B1RestoreTest {
 
   private Restore restore() {
     return entry.state().restore().orElseThrow();
-  }
-
-  private void give(Command command) {
-    assertThat(CommandRules.decide(view(), command))
-        .isInstanceOfSatisfying(Verdict.Do.class, verdict -> commit(verdict.event()));
-  }
-
-  private String refusal(Command command) {
-    return ((Verdict.Refuse) CommandRules.decide(view(), command)).refusal().message();
-  }
-
-  private LedgerEvent decided() {
-    return ((RoleDecision.Propose) FailoverDecision.decide(view())).event();
-  }
-
-  private void commit(LedgerEvent event) {
-    entry = Ballot.propose(entry, entry.revision().term(), event, Given.WALL);
-  }
-
-  private RoleView view() {
-    return reports.buildAt(entry);
   }
 }

@@ -2,13 +2,10 @@ package dev.regent.controller.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.controller.ledger.Ballot;
 import dev.regent.controller.role.CommandRules.Verdict;
-import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.command.Command;
-import dev.regent.protocol.event.LedgerEvent;
-import dev.regent.protocol.journal.Entry;
+import dev.regent.protocol.event.UpgradeEvent;
 import dev.regent.protocol.upgrade.Upgrade;
 import dev.regent.protocol.upgrade.UpgradePlan;
 import java.util.Optional;
@@ -16,22 +13,11 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 @DisplayName("U1 to U5: the commands and the steps of a major upgrade")
-class U1UpgradeTest {
+class U1UpgradeTest extends LedgerSteps {
   private static final UpgradePlan PLAN = new UpgradePlan(15, 18, new SystemId("18"));
   private static final Command START = new Command.StartUpgrade(PLAN, "ann");
   private static final Command ABORT = new Command.AbortUpgrade("ann");
   private static final long END = 5000;
-
-  private ViewBuilder reports = ViewBuilder.in(Given.primary()).report(primary()).report(standby());
-  private Entry entry = reports.build().entry();
-
-  private static ReportBuilder primary() {
-    return ReportBuilder.primary(Given.A);
-  }
-
-  private static ReportBuilder standby() {
-    return ReportBuilder.standby(Given.B);
-  }
 
   @Test
   @DisplayName("U1: a downgrade, an absent standby and a second upgrade are refused")
@@ -57,7 +43,7 @@ class U1UpgradeTest {
     stopWithStandbyAt(END - 1);
     assertThat(FailoverDecision.decide(view())).isEqualTo(new RoleDecision.Hold(Reason.UPGRADING));
     stopWithStandbyAt(END);
-    assertThat(decided()).isInstanceOf(LedgerEvent.UpgradeSealed.class);
+    assertThat(decided()).isInstanceOf(UpgradeEvent.Sealed.class);
   }
 
   @Test
@@ -103,26 +89,5 @@ class U1UpgradeTest {
 
   private Upgrade upgrade() {
     return entry.state().upgrade().orElseThrow();
-  }
-
-  private void give(Command command) {
-    assertThat(CommandRules.decide(view(), command))
-        .isInstanceOfSatisfying(Verdict.Do.class, verdict -> commit(verdict.event()));
-  }
-
-  private String refusal(Command command) {
-    return ((Verdict.Refuse) CommandRules.decide(view(), command)).refusal().message();
-  }
-
-  private LedgerEvent decided() {
-    return ((RoleDecision.Propose) FailoverDecision.decide(view())).event();
-  }
-
-  private void commit(LedgerEvent event) {
-    entry = Ballot.propose(entry, entry.revision().term(), event, Given.WALL);
-  }
-
-  private RoleView view() {
-    return reports.buildAt(entry);
   }
 }

@@ -11,6 +11,7 @@ import dev.regent.protocol.SystemId;
 import dev.regent.protocol.backup.BackupPlan;
 import dev.regent.protocol.backup.BackupSchedule;
 import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.event.UpgradeEvent;
 import dev.regent.protocol.journal.Abridgement;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.journal.JournalEvent;
@@ -136,7 +137,7 @@ class StoredSamplesTest {
 
   @Test
   void aJournalOfEachOlderFormatCanStartAnUpgrade() throws IOException {
-    var start = new LedgerEvent.UpgradeStarted(new UpgradePlan(15, 18, new SystemId("18")), "ann");
+    var start = new UpgradeEvent.Started(new UpgradePlan(15, 18, new SystemId("18")), "ann");
     Set<String> migrated = new HashSet<>();
     for (Path sample : stored()) {
       if (WireFormat.decode(Files.readAllBytes(sample), manifest(sample))
@@ -146,7 +147,7 @@ class StoredSamplesTest {
         DatabaseState started = StateChange.apply(serving, entry.revision(), start);
         assertThat(started.format()).isEqualTo(Format.UPGRADES);
         assertThat(started.sync()).isEqualTo(entry.state().sync());
-        var abort = new LedgerEvent.UpgradeAborted("a test", true);
+        var abort = new UpgradeEvent.Aborted("a test", true);
         DatabaseState aborted = StateChange.apply(started, entry.revision(), abort);
         assertThat(aborted).usingRecursiveComparison().ignoringFields("upgrade").isEqualTo(serving);
         migrated.add(manifest(sample));
@@ -155,6 +156,28 @@ class StoredSamplesTest {
     assertThat(migrated)
         .containsAll(
             IntStream.range(Format.FIRST, Format.UPGRADES)
+                .mapToObj("journal-event/%d"::formatted)
+                .toList());
+  }
+
+  @Test
+  void aJournalOfEachOlderFormatCanStartAnOnlineUpgrade() throws IOException {
+    var start = new UpgradeEvent.StartedOnline(new UpgradePlan(15, 18, new SystemId("18")), "ann");
+    Set<String> migrated = new HashSet<>();
+    for (Path sample : stored()) {
+      if (WireFormat.decode(Files.readAllBytes(sample), manifest(sample))
+              instanceof JournalEvent.EntryAccepted(Entry entry)
+          && entry.state().format() < Format.ONLINE_UPGRADES) {
+        DatabaseState serving = serving(entry.state());
+        DatabaseState started = StateChange.apply(serving, entry.revision(), start);
+        assertThat(started.format()).isEqualTo(Format.ONLINE_UPGRADES);
+        assertThat(started).usingRecursiveComparison().ignoringFields("upgrade").isEqualTo(serving);
+        migrated.add(manifest(sample));
+      }
+    }
+    assertThat(migrated)
+        .containsAll(
+            IntStream.range(Format.FIRST, Format.ONLINE_UPGRADES)
                 .mapToObj("journal-event/%d"::formatted)
                 .toList());
   }
@@ -183,7 +206,7 @@ class StoredSamplesTest {
         old.profile(),
         Optional.empty(),
         old.pooler(),
-        old.upgrade());
+        Optional.empty());
   }
 
   /** New components may have come; none that was stored may have gone or changed. */

@@ -61,9 +61,11 @@ final class CatalogWatch implements AutoCloseable {
     requests.incrementAndGet();
   }
 
-  /** Has the primary upgrade a stanza that still belongs to the version before this upgrade. */
+  /**
+   * Has the primary upgrade a stanza that still belongs to the version that an upgrade replaced.
+   */
   void follow(Optional<Upgrade> upgrade) {
-    replaced = upgrade.filter(Upgrade::isCommitted).map(Upgrade::previous);
+    replaced = upgrade.filter(one -> one.switches() > 0).map(Upgrade::inactiveSystemId);
   }
 
   boolean isRequested() {

@@ -91,10 +91,16 @@ public sealed interface Job {
    * Orderly stop for a switchover (R3): checkpoints while writable, then fast stop within {@code
    * bound}; on the bound either an immediate stop or nothing more than an abort, as chosen. Returns
    * {@link JobResult.Stopped}. Before an upgrade the target is this node itself, and every standby
-   * is to receive the last WAL (U2).
+   * is to receive the last WAL (U2). With {@code drainsCopy}, the stop fails unless the copies of
+   * an online upgrade have every change (U8).
    */
-  record StopForSwitchover(NodeId target, Duration bound, boolean immediateOnBound)
-      implements Job {}
+  record StopForSwitchover(
+      NodeId target, Duration bound, boolean immediateOnBound, boolean drainsCopy) implements Job {
+    /** A stop that has nothing to do with an online upgrade. */
+    public StopForSwitchover(NodeId target, Duration bound, boolean immediateOnBound) {
+      this(target, bound, immediateOnBound, false);
+    }
+  }
 
   /** Something that a person ordered once; {@code ordered} tells it from others. */
   sealed interface Ordered extends Job {

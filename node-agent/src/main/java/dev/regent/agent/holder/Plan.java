@@ -260,7 +260,11 @@ final class Plan {
     return new Job.StopForSwitchover(
         handOff.target(),
         turn.setup().database().timings().switchoverStopTimeout(),
-        handOff.immediateOnBound());
+        handOff.immediateOnBound(),
+        turn.order()
+            .flatMap(Instruction::upgrade)
+            .filter(upgrade -> upgrade.isUndecided() && upgrade.online().isPresent())
+            .isPresent());
   }
 
   /**

@@ -8,7 +8,9 @@ import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.upgrade.Upgrade;
 import java.util.Optional;
 
-/** Chooses this node's job for the stage of an upgrade that its Instruction names (U1 to U4). */
+/**
+ * Chooses this node's job for the stage of an upgrade that its Instruction names (U1 to U4, U8).
+ */
 final class UpgradeSteps {
   private UpgradeSteps() {}
 
@@ -29,14 +31,14 @@ final class UpgradeSteps {
           Optional.of(Kind.INVENTORY).filter(_ -> !isDone && isAboutToStop(turn, desired));
       case CONVERTING -> Optional.of(isSource ? Kind.CONVERT : Kind.FLUSH).filter(_ -> isDue);
       case LINKING -> Optional.of(Kind.LINK).filter(_ -> isDue);
-      case SWITCHING, FINISHING, COMPLETED ->
+      case SYNCHRONIZING, REPLICATING, SWITCHING, FINISHING, COMPLETED, ABORTED ->
           Optional.of(Kind.SWITCH)
+              .filter(_ -> upgrade.switches() > 0)
               .filter(_ -> !(desired instanceof Desired.Rest || desired instanceof Desired.Retire))
               // A crash between the two renames leaves no data directory at all.
               .filter(_ ->
                   hasOldDirectory(turn, upgrade)
                       || (turn.status() == PostgresStatus.ABSENT && !isDone));
-      case ABORTED -> Optional.empty();
     };
   }
 

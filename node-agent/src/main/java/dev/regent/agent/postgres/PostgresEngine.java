@@ -47,6 +47,7 @@ import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.postgres.standby.Cascading;
 import dev.regent.agent.postgres.standby.Rejoin;
 import dev.regent.agent.postgres.upgrade.MajorUpgrade;
+import dev.regent.agent.postgres.upgrade.online.OnlineUpgrade;
 import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.ServerSettings;
@@ -85,6 +86,7 @@ public final class PostgresEngine implements ManagedEngine {
   private final SettingsValidator judge;
   private final PgBouncers pgbouncers;
   private final MajorUpgrade upgrade;
+  private final OnlineUpgrade online;
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private final JobRunner jobs = new JobRunner();
 
@@ -102,6 +104,7 @@ public final class PostgresEngine implements ManagedEngine {
     this.directory = DataDirectory.of(server);
     this.pgbouncers = new PgBouncers(server);
     this.upgrade = new MajorUpgrade(server);
+    this.online = new OnlineUpgrade(server);
     this.sync = new SyncControl(server);
     LoginRepair logins = new LoginRepair(server);
     this.observer = new Observer(server, logins, this::changed);
@@ -183,6 +186,10 @@ public final class PostgresEngine implements ManagedEngine {
 
   public MajorUpgrade upgrade() {
     return upgrade;
+  }
+
+  public OnlineUpgrade onlineUpgrade() {
+    return online;
   }
 
   /** A new one, for its caller to close. */
@@ -273,7 +280,10 @@ public final class PostgresEngine implements ManagedEngine {
       case Job.Open() -> done(new ClientAccess(server)::open);
       case Job.Close() -> done(server::close);
       case Job.Checkpoint() -> done(() -> server.sql().runWithin(CHECKPOINT_LIMIT, "CHECKPOINT"));
-      case Job.StopForSwitchover stop -> new Switchover(server, pgbouncers).run(stop);
+      case Job.StopForSwitchover stop -> {
+        hasSuccessor &= !stop.drainsCopy();
+        yield new Switchover(server, pgbouncers, online.drain(stop)).run(stop);
+      }
       case Job.Restart _ -> done(this::restart);
       case Job.CopyAnew copy -> done(() -> rejoin().reinitialize(copy));
       case Job.RestoreStep step -> done(() -> restoreStep(step));
@@ -314,7 +324,11 @@ public final class PostgresEngine implements ManagedEngine {
     hasSuccessor &= step.kind() == Job.UpgradeStep.Kind.INVENTORY;
     clientsWait = true;
     try {
-      upgrade.run(step, this::starter);
+      if (step.upgrade().online().isPresent()) {
+        online.run(step);
+      } else {
+        upgrade.run(step, this::starter);
+      }
     } finally {
       if (step.kind() == Job.UpgradeStep.Kind.SWITCH) {
         major = OptionalInt.empty();

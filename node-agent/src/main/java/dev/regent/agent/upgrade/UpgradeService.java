@@ -7,6 +7,7 @@ import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.settings.SignedSettings;
 import dev.regent.agent.postgres.upgrade.Aftercare;
 import dev.regent.agent.postgres.upgrade.UpgradeSurvey;
+import dev.regent.agent.postgres.upgrade.online.ReplicationChecks;
 import dev.regent.agent.process.Failure;
 import dev.regent.config.settings.parameters.RemovedSettings;
 import dev.regent.controller.http.upgrade.UpgradeAccess;
@@ -59,6 +60,7 @@ public final class UpgradeService implements UpgradeAccess {
   /** Belongs to the periodic thread. */
   private Optional<Command.FinishUpgrade> finished = Optional.empty();
 
+  private Optional<CopyWorker> worker = Optional.empty();
   private boolean hasStarted;
   private String lastFailure = "";
 
@@ -110,13 +112,23 @@ public final class UpgradeService implements UpgradeAccess {
       if (asked.step() == UpgradeCheck.Step.CANCEL) {
         if (asked.systemId().isPresent()) {
           engine.upgrade().cancel(asked.systemId().get());
+          engine.onlineUpgrade().cancel(asked.systemId().get());
         }
-        return new Answer(
-            true, from, false, List.of(), List.of(), Optional.empty(), Optional.empty());
+        return Answer.of(from, List.of());
+      }
+      Optional<Upgrade> running =
+          link.committed().get().flatMap(DatabaseState::upgrade).filter(Upgrade::isRunning);
+      if (asked.step() == UpgradeCheck.Step.SWITCH) {
+        return running.filter(Upgrade::isReplicating).isEmpty()
+            ? Answer.refused(from, "no online upgrade is waiting for a switch; see regent status")
+            : Answer.of(from, forReaders(engine.onlineUpgrade().prepareSwitch(running.get())));
       }
       Optional<Path> binaries =
           asked.binDirectory().map(Path::of).or(() -> installed.apply(asked.to()));
-      Optional<String> refusal = refusal(from, asked.to());
+      Optional<String> refusal =
+          running
+              .map(_ -> "another upgrade is under way; see regent status")
+              .or(() -> refusal(from, asked.to()));
       if (refusal.isPresent() || binaries.isEmpty()) {
         return Answer.refused(
             from,
@@ -132,7 +144,7 @@ public final class UpgradeService implements UpgradeAccess {
 
   private Optional<String> refusal(int from, int to) {
     if (server.settings().container().isPresent()) {
-      return Optional.of("PostgreSQL runs in a container, which Regent cannot upgrade in place");
+      return Optional.of("PostgreSQL runs in a container, which Regent cannot upgrade");
     }
     if (to <= from) {
       return Optional.of(
@@ -150,10 +162,17 @@ public final class UpgradeService implements UpgradeAccess {
     tidy();
     boolean prepares = asked.step() == UpgradeCheck.Step.PREPARE;
     UpgradeSurvey survey = UpgradeSurvey.of(server, binaries, asked.to(), !prepares);
-    Optional<SystemId> systemId =
-        prepares && survey.obstacles().isEmpty()
-            ? Optional.of(engine.upgrade().prepare(asked.to(), binaries, asked.systemId()))
-            : Optional.empty();
+    if (asked.online()) {
+      survey = new ReplicationChecks(server).addTo(survey, asked.to());
+    }
+    Optional<SystemId> systemId = Optional.empty();
+    if (prepares && survey.obstacles().isEmpty()) {
+      systemId =
+          Optional.of(
+              asked.online()
+                  ? engine.onlineUpgrade().prepare(asked.to(), binaries, asked.systemId())
+                  : engine.upgrade().prepare(asked.to(), binaries, asked.systemId()));
+    }
     return new Answer(
         true,
         from,
@@ -170,9 +189,10 @@ public final class UpgradeService implements UpgradeAccess {
 
   private void follow() {
     try {
+      Optional<DatabaseState> state = link.committed().get();
+      state.ifPresent(this::runWorkerIfNeeded);
       deleteLeftovers();
       tidy();
-      Optional<DatabaseState> state = link.committed().get();
       Optional<Upgrade> upgrade = state.flatMap(known -> known.upgradeIn(Upgrade.Stage.FINISHING));
       if (upgrade.isPresent()
           && link.report()
@@ -190,6 +210,21 @@ public final class UpgradeService implements UpgradeAccess {
     }
   }
 
+  private void runWorkerIfNeeded(DatabaseState state) {
+    boolean isNeeded =
+        state
+            .upgrade()
+            .filter(one ->
+                one.online().isPresent()
+                    && one.isRunning()
+                    && one.stage() != Upgrade.Stage.FINISHING)
+            .isPresent();
+    if (isNeeded != worker.isPresent()) {
+      worker.ifPresent(CopyWorker::stop);
+      worker = isNeeded ? Optional.of(CopyWorker.start(engine, link)) : Optional.empty();
+    }
+  }
+
   private synchronized void deleteLeftovers() throws IOException {
     if (!hasStarted && request.isEmpty()) {
       hasStarted = true;
@@ -197,9 +232,11 @@ public final class UpgradeService implements UpgradeAccess {
     }
   }
 
-  private void tidy() throws IOException {
+  private void tidy() throws JobFailed, IOException {
     Optional<DatabaseState> state =
-        engine.upgrade().isStaged() ? link.committed().get() : Optional.empty();
+        engine.upgrade().isStaged() || engine.onlineUpgrade().isStaged()
+            ? link.committed().get()
+            : Optional.empty();
     if (state.isPresent()) {
       boolean serves =
           link.report()
@@ -212,14 +249,25 @@ public final class UpgradeService implements UpgradeAccess {
                           .isPresent())
               .isPresent();
       engine.upgrade().tidy(state.get(), serves);
+      if (serves && state.get().upgrade().isPresent()) {
+        engine.onlineUpgrade().tidy(state.get().upgrade().get());
+      }
     }
   }
 
   private void finish(Upgrade upgrade, DatabaseState state) throws JobFailed, IOException {
     if (finished.filter(done -> done.upgrade().equals(upgrade.id())).isEmpty()) {
-      List<String> report = new ArrayList<>(new Aftercare(server).run());
-      replaceSettings(state.serverSettings().orElse(ServerSettings.NONE), upgrade.plan().to())
-          .ifPresent(report::add);
+      List<String> report = new ArrayList<>();
+      if (upgrade.online().isPresent()) {
+        engine.onlineUpgrade().uninstall();
+        report.add("schemas can be changed again");
+      }
+      if (upgrade.isCommitted()) {
+        Aftercare aftercare = new Aftercare(server);
+        report.addAll(upgrade.online().isPresent() ? aftercare.withoutAnalyze() : aftercare.run());
+        replaceSettings(state.serverSettings().orElse(ServerSettings.NONE), upgrade.plan().to())
+            .ifPresent(report::add);
+      }
       String text = MessageText.forReaders(String.join("; ", report));
       finished =
           Optional.of(

@@ -70,6 +70,10 @@ import java.util.SortedMap;
   @JsonSubTypes.Type(value = Command.StartUpgrade.class, name = "start-upgrade"),
   @JsonSubTypes.Type(value = Command.AbortUpgrade.class, name = "abort-upgrade"),
   @JsonSubTypes.Type(value = Command.FinishUpgrade.class, name = "finish-upgrade"),
+  @JsonSubTypes.Type(value = Command.StartOnlineUpgrade.class, name = "start-online-upgrade"),
+  @JsonSubTypes.Type(value = Command.SwitchUpgrade.class, name = "switch-upgrade"),
+  @JsonSubTypes.Type(value = Command.KeepUpgrade.class, name = "keep-upgrade"),
+  @JsonSubTypes.Type(value = Command.ReportUpgrade.class, name = "report-upgrade"),
   @JsonSubTypes.Type(value = Command.Once.class, name = "once"),
   @JsonSubTypes.Type(value = Command.Try.class, name = "try")
 })
@@ -92,6 +96,7 @@ public sealed interface Command {
       case AddNode _, RemoveNode _, SetVote _ -> Format.MEMBERS;
       case SetProfile _ -> Format.PROFILES;
       case SetPooler _ -> Format.POOLER;
+      case OfOnlineUpgrade _ -> Format.ONLINE_UPGRADES;
       case OfUpgrade _ -> Format.UPGRADES;
       case SetMode _ -> Format.MODE_ORDERS;
       case Switchover _, Failover _, Pause _, Resume _ -> Format.FIRST;
@@ -322,6 +327,27 @@ public sealed interface Command {
   record FinishUpgrade(
       Revision upgrade, @Limit(bytes = Limit.MESSAGE_BYTES) String report, String by)
       implements OfUpgrade {}
+
+  /** Concerns only the online method of an upgrade. */
+  sealed interface OfOnlineUpgrade extends OfUpgrade {}
+
+  /** Starts an online upgrade for which every data node has been prepared. */
+  record StartOnlineUpgrade(UpgradePlan plan, String by) implements OfOnlineUpgrade {}
+
+  /** Lets the copies take over, which must have this major version. */
+  record SwitchUpgrade(int to, String by) implements OfOnlineUpgrade {}
+
+  /** Ends an online upgrade on the new version, and with it the way back. */
+  record KeepUpgrade(String by) implements OfOnlineUpgrade {}
+
+  /**
+   * A data node reports that the copies are synchronized, or why they never will be.
+   *
+   * @param since the beginning of the stage in which the node has found that
+   */
+  record ReportUpgrade(
+      Revision since, @Limit(bytes = Limit.MESSAGE_BYTES) Optional<String> failure, String by)
+      implements OfOnlineUpgrade {}
 
   /** Is not carried out again while the ledger has a receipt of its key. */
   record Once(Command command, IdempotencyKey key) implements Command {

@@ -33,7 +33,6 @@ import dev.regent.protocol.restore.RestoreTarget;
 import dev.regent.protocol.restore.RestoreTests;
 import dev.regent.protocol.site.SiteState;
 import dev.regent.protocol.text.Limit;
-import dev.regent.protocol.upgrade.UpgradePlan;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -97,12 +96,7 @@ import java.util.SortedMap;
   @JsonSubTypes.Type(value = LedgerEvent.RestoreAbandoned.class, name = "restore-abandoned"),
   @JsonSubTypes.Type(value = LedgerEvent.RestoreFailed.class, name = "restore-failed"),
   @JsonSubTypes.Type(value = LedgerEvent.RestoreDiscarded.class, name = "restore-discarded"),
-  @JsonSubTypes.Type(value = LedgerEvent.UpgradeStarted.class, name = "upgrade-started"),
-  @JsonSubTypes.Type(value = LedgerEvent.UpgradeSealed.class, name = "upgrade-sealed"),
-  @JsonSubTypes.Type(value = LedgerEvent.UpgradeConverted.class, name = "upgrade-converted"),
-  @JsonSubTypes.Type(value = LedgerEvent.UpgradeCommitted.class, name = "upgrade-committed"),
-  @JsonSubTypes.Type(value = LedgerEvent.UpgradeAborted.class, name = "upgrade-aborted"),
-  @JsonSubTypes.Type(value = LedgerEvent.UpgradeFinished.class, name = "upgrade-finished"),
+  @JsonSubTypes.Type(UpgradeEvent.class),
   @JsonSubTypes.Type(value = LedgerEvent.HookRan.class, name = "hook-ran")
 })
 public sealed interface LedgerEvent {
@@ -357,27 +351,8 @@ public sealed interface LedgerEvent {
   /** An administrator ended the restore. */
   record RestoreDiscarded(String by) implements OfRestore {}
 
-  /** An upgrade of PostgreSQL moves on (U1 to U5). */
-  sealed interface OfUpgrade extends LedgerEvent {}
-
-  /** Authorizes the stop of the primary (U1). */
-  record UpgradeStarted(UpgradePlan plan, String by) implements OfUpgrade {}
-
-  /** Every data node has the old version's last WAL, and the primary is revoked (U2). */
-  record UpgradeSealed(WalPosition end) implements OfUpgrade {}
-
-  /** The source has converted the catalogs, and the other nodes can fetch them. */
-  record UpgradeConverted() implements OfUpgrade {}
-
-  /** The point of no return: every data node has a complete new directory (U4). */
-  record UpgradeCommitted() implements OfUpgrade {}
-
-  /** The upgrade ends on the old version, whose primary may never have stopped (U3). */
-  record UpgradeAborted(@Limit(bytes = Limit.MESSAGE_BYTES) String why, boolean stillServing)
-      implements OfUpgrade {}
-
-  /** The new primary has done the work that follows an upgrade. */
-  record UpgradeFinished(@Limit(bytes = Limit.MESSAGE_BYTES) String report) implements OfUpgrade {}
+  /** An upgrade of PostgreSQL moves on. The events have a file of their own. */
+  sealed interface OfUpgrade extends LedgerEvent permits UpgradeEvent {}
 
   /** A program of the operator's ended; for people, decides nothing. */
   record HookRan(HookResult result) implements LedgerEvent {}

@@ -26,7 +26,8 @@ import java.util.Optional;
  * @param task what to do once to PostgreSQL now, if anything
  * @param serverSettings PostgreSQL's settings for all data nodes; empty until somebody sets some
  * @param profile the profile that overrides the timings of the node's file (V8)
- * @param upgrade the latest upgrade of PostgreSQL, unless it was aborted
+ * @param upgrade the latest upgrade of PostgreSQL, unless it ended without having changed the
+ *     version
  */
 public record Instruction(
     Session receiver,

@@ -47,6 +47,7 @@ public enum WarningCode {
   SUBSCRIBER_AHEAD("subscriber-ahead"),
   UNLINKED("unlinked"),
   UNSIGNED_SETTINGS("unsigned-settings"),
+  UPGRADE_COPY("upgrade-copy"),
   VIP("vip"),
   VOLUME_FULL("volume-full"),
   VOTER_WENT_BACK("voter-went-back");

@@ -180,7 +180,7 @@ public record DatabaseState(
   /** The format that whoever is to read this state must know (M17). */
   public int format() {
     if (upgrade.isPresent()) {
-      return Format.UPGRADES;
+      return upgrade.get().format();
     }
     if (pooler.isPresent()) {
       return Format.POOLER;

@@ -8,6 +8,7 @@ import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.RevokeReason;
+import dev.regent.protocol.event.UpgradeEvent;
 import dev.regent.protocol.site.SiteState;
 import java.util.Optional;
 
@@ -51,7 +52,7 @@ public final class StateChange {
       case LedgerEvent.SiteChanged changed -> SiteChange.changed(state, changed);
       case LedgerEvent.OfSchedule change -> ScheduleChange.changed(state, revision, change);
       case LedgerEvent.OfRestore change -> RestoreChange.changed(state, revision, change);
-      case LedgerEvent.OfUpgrade change -> UpgradeChange.changed(state, revision, change);
+      case UpgradeEvent change -> UpgradeChange.changed(state, revision, change);
       case LedgerEvent.OfBackups change -> BackupChange.changed(state, revision, change);
       // The state names the format, and an older release cannot read this event.
       case LedgerEvent.HookRan _ -> state.withSchedule(state.scheduled());
@@ -96,7 +97,7 @@ public final class StateChange {
         state.site().stream().allMatch(SiteState::isActive), "only the active site grants (X1)");
     Invariants.require(
         state.upgrade().stream()
-            .noneMatch(one -> one.isReversible() || one.hasReplaced(granted.systemId())),
+            .noneMatch(one -> one.isUndecided() || one.hasReplaced(granted.systemId())),
         "nothing is granted during an upgrade, and no old server after it (U1, U4)");
     Invariants.require(
         granted.timeline().compareTo(state.highestTimeline()) > 0,
@@ -291,10 +292,11 @@ public final class StateChange {
     Token token = new Token(revision);
     Promotion last =
         new Promotion(requested.holder().node(), token, requested.timeline(), requested.position());
+    DatabaseState next = UpgradeChange.servedBy(state, revision, requested.holder().node());
     return requested
         .ttl()
-        .map(state::with)
-        .orElse(state)
+        .map(next::with)
+        .orElse(next)
         .with(last)
         .with(SyncSet.ALONE, Optional.empty())
         .with(new Phase.Resuming(token, requested.holder()));

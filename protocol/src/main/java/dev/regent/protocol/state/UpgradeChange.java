@@ -6,43 +6,64 @@ import dev.regent.protocol.Revision;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.RevokeReason;
+import dev.regent.protocol.event.UpgradeEvent;
+import dev.regent.protocol.upgrade.OnlineProgress;
 import dev.regent.protocol.upgrade.Upgrade;
 import dev.regent.protocol.upgrade.Upgrade.Stage;
 import dev.regent.protocol.upgrade.UpgradePlan;
 import java.util.Optional;
 
-/** How the events of an upgrade of PostgreSQL change the state (U1 to U5). */
+/** How the events of an upgrade of PostgreSQL change the state (U1 to U9). */
 final class UpgradeChange {
   private UpgradeChange() {}
 
-  static DatabaseState changed(
-      DatabaseState state, Revision revision, LedgerEvent.OfUpgrade event) {
+  static DatabaseState changed(DatabaseState state, Revision revision, UpgradeEvent event) {
     return switch (event) {
-      case LedgerEvent.UpgradeStarted(var plan, var _) -> started(state, revision, plan);
-      case LedgerEvent.UpgradeSealed _ -> sealed(state, revision);
-      case LedgerEvent.UpgradeConverted() ->
+      case UpgradeEvent.Started(var plan, var _) -> stopping(state, begun(state, revision, plan));
+      case UpgradeEvent.Sealed _ -> sealed(state, revision);
+      case UpgradeEvent.Converted() ->
           state.with(in(state, Stage.CONVERTING).in(Stage.LINKING, revision));
-      case LedgerEvent.UpgradeCommitted() -> committed(state, revision);
-      case LedgerEvent.UpgradeAborted abort -> aborted(state, revision, abort);
-      case LedgerEvent.UpgradeFinished _ ->
-          state.with(in(state, Stage.FINISHING).in(Stage.COMPLETED, revision));
+      case UpgradeEvent.Committed() -> committed(state, revision);
+      case UpgradeEvent.Aborted abort -> aborted(state, revision, abort);
+      case UpgradeEvent.Finished _ -> state.with(finished(in(state, Stage.FINISHING), revision));
+      case UpgradeEvent.StartedOnline(var plan, var _) ->
+          state.with(
+              begun(state, revision, plan)
+                  .in(Stage.SYNCHRONIZING, revision)
+                  .with(OnlineProgress.NONE));
+      case UpgradeEvent.Synchronized() ->
+          state.with(in(state, Stage.SYNCHRONIZING).in(Stage.REPLICATING, revision));
+      case UpgradeEvent.SwitchStarted _ ->
+          stopping(state, in(state, Stage.REPLICATING).in(Stage.STOPPING, revision));
+      case UpgradeEvent.SwitchCanceled cancel -> canceled(state, revision, cancel);
+      case UpgradeEvent.ReplicationEnded(String why, boolean failed) ->
+          replicationEnded(state, revision, Optional.of(why).filter(_ -> failed));
     };
   }
 
-  /** The primary stops as in a switchover, but to itself. */
-  private static DatabaseState started(DatabaseState state, Revision revision, UpgradePlan plan) {
+  private static Upgrade begun(DatabaseState state, Revision revision, UpgradePlan plan) {
     Invariants.require(
         state.phase() instanceof Phase.Primary
             && state.upgrade().filter(Upgrade::isRunning).isEmpty(),
         "one upgrade at a time starts under a serving primary (U1)");
-    Phase.Primary primary = (Phase.Primary) state.phase();
-    NodeId source = primary.holder().node();
+    NodeId source = ((Phase.Primary) state.phase()).holder().node();
     SystemId previous = state.systemId().orElseThrow();
+    return new Upgrade(
+        revision, plan, previous, source, Stage.STOPPING, revision, Optional.empty());
+  }
+
+  /** The primary stops as in a switchover, but to itself. */
+  private static DatabaseState stopping(DatabaseState state, Upgrade upgrade) {
+    Invariants.require(
+        state.phase() instanceof Phase.Primary serving
+            && serving.holder().node().equals(upgrade.source()),
+        "the source of the upgrade serves (U7)");
+    Phase.Primary primary = (Phase.Primary) state.phase();
     return state
-        .with(new Upgrade(revision, plan, previous, source, Stage.STOPPING, revision))
+        .with(upgrade)
         .with(
             new Phase.SwitchingOver(
-                primary.token(), primary.holder(), primary.timeline(), source, false));
+                primary.token(), primary.holder(), primary.timeline(), upgrade.source(), false));
   }
 
   /** Ends the primary's token. S and the last promotion stay, in case the upgrade is aborted. */
@@ -65,39 +86,106 @@ final class UpgradeChange {
   }
 
   private static DatabaseState committed(DatabaseState state, Revision revision) {
-    Upgrade upgrade = in(state, Stage.LINKING);
-    Invariants.require(state.phase() instanceof Phase.Revoked, "no old server has a token (U4)");
-    return state.with(upgrade.in(Stage.SWITCHING, revision)).with(upgrade.plan().systemId());
+    Optional<OnlineProgress> online = state.upgrade().flatMap(Upgrade::online);
+    // The copies are complete as soon as the primary has stopped, so one event does both steps.
+    DatabaseState revoked = online.isPresent() ? sealed(state, revision) : state;
+    Invariants.require(revoked.phase() instanceof Phase.Revoked, "no old server has a token (U4)");
+    Upgrade before = in(state, online.isPresent() ? Stage.STOPPING : Stage.LINKING);
+    Upgrade next =
+        online
+            .map(last -> before.with(new OnlineProgress(last.switches() + 1, last.failure())))
+            .orElse(before)
+            .in(Stage.SWITCHING, revision);
+    return revoked.with(next).with(next.activeSystemId());
   }
 
   private static DatabaseState aborted(
-      DatabaseState state, Revision revision, LedgerEvent.UpgradeAborted abort) {
-    Optional<Upgrade> upgrade = state.upgrade().filter(Upgrade::isReversible);
+      DatabaseState state, Revision revision, UpgradeEvent.Aborted abort) {
+    Optional<Upgrade> upgrade =
+        state.upgrade().filter(one -> one.isUndecided() && one.online().isEmpty());
     Invariants.require(upgrade.isPresent(), "no upgrade is aborted after its commit (U4)");
     DatabaseState next = state.with(upgrade.orElseThrow().in(Stage.ABORTED, revision));
-    return state.phase() instanceof Phase.SwitchingOver
-        ? StateChange.apply(
-            next,
-            revision,
-            new LedgerEvent.SwitchoverAborted(abort.why(), Optional.of(abort.stillServing())))
-        : next;
+    return notStopping(next, revision, abort.why(), abort.stillServing());
   }
 
-  /** The first promotion of the new version orders a full backup, because no older one fits it. */
+  private static DatabaseState canceled(
+      DatabaseState state, Revision revision, UpgradeEvent.SwitchCanceled cancel) {
+    Upgrade upgrade = in(state, Stage.STOPPING);
+    Invariants.require(upgrade.online().isPresent(), "only an online upgrade has a switch");
+    return notStopping(
+        state.with(upgrade.in(Stage.SYNCHRONIZING, revision)),
+        revision,
+        cancel.why(),
+        cancel.stillServing());
+  }
+
+  private static DatabaseState notStopping(
+      DatabaseState state, Revision revision, String why, boolean stillServing) {
+    return state.phase() instanceof Phase.SwitchingOver
+        ? StateChange.apply(
+            state, revision, new LedgerEvent.SwitchoverAborted(why, Optional.of(stillServing)))
+        : state;
+  }
+
+  private static DatabaseState replicationEnded(
+      DatabaseState state, Revision revision, Optional<String> failure) {
+    Optional<Upgrade> upgrade = state.upgrade().filter(Upgrade::isReplicating);
+    Invariants.require(upgrade.isPresent(), "replication does not end during a switch (U9)");
+    return state.with(finishing(upgrade.orElseThrow(), revision, failure));
+  }
+
+  private static Upgrade finishing(Upgrade upgrade, Revision revision, Optional<String> failure) {
+    return upgrade
+        .with(new OnlineProgress(upgrade.switches(), failure))
+        .in(Stage.FINISHING, revision);
+  }
+
+  private static Upgrade finished(Upgrade upgrade, Revision revision) {
+    return upgrade.in(upgrade.isCommitted() ? Stage.COMPLETED : Stage.ABORTED, revision);
+  }
+
+  /** The first promotion of another version orders a full backup, because no older one fits it. */
   static DatabaseState promoted(DatabaseState state, Revision revision) {
+    DatabaseState next =
+        state
+            .upgradeIn(Stage.SWITCHING)
+            .map(upgrade ->
+                BackupChange.startedOver(state, revision)
+                    .with(
+                        upgrade.in(
+                            upgrade.online().isPresent() ? Stage.SYNCHRONIZING : Stage.FINISHING,
+                            revision)))
+            .orElse(state);
     return state
-        .upgradeIn(Stage.SWITCHING)
-        .map(upgrade ->
-            BackupChange.startedOver(state, revision).with(upgrade.in(Stage.FINISHING, revision)))
+        .phase()
+        .lastHolder()
+        .map(holder -> servedBy(next, revision, holder.node()))
+        .orElse(next);
+  }
+
+  /**
+   * Ends an online upgrade when another node becomes the primary. The copies may have changes that
+   * this node lacks, and it does not have their replication slots (U7).
+   */
+  static DatabaseState servedBy(DatabaseState state, Revision revision, NodeId primary) {
+    return state
+        .upgrade()
+        .filter(upgrade -> upgrade.isReplicating() && !upgrade.source().equals(primary))
+        .map(_ -> replicationEnded(state, revision, Optional.of(primary + " became the primary")))
         .orElse(state);
   }
 
-  /** Ends an uncommitted upgrade when the majority is lost (L9). */
+  /** Ends an online or uncommitted upgrade when the majority is lost (L9). */
   static DatabaseState forgotten(DatabaseState state, Revision revision) {
+    Optional<String> why = Optional.of("the cluster was recovered from one node");
     return state
         .upgrade()
-        .filter(Upgrade::isReversible)
-        .map(upgrade -> state.with(upgrade.in(Stage.ABORTED, revision)))
+        .filter(upgrade -> upgrade.isUndecided() || upgrade.isReplicating())
+        .map(upgrade ->
+            upgrade.online().isPresent()
+                ? finishing(upgrade, revision, why)
+                : upgrade.in(Stage.ABORTED, revision))
+        .map(state::with)
         .orElse(state);
   }
 

@@ -1,30 +1,43 @@
 package dev.regent.protocol.upgrade;
 
+import dev.regent.protocol.Format;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.SystemId;
+import java.util.Optional;
 
 /**
- * The latest upgrade of PostgreSQL, whether it is under way or has ended (U1 to U5).
+ * The latest upgrade of PostgreSQL, whether it is under way or has ended (U1 to U9).
  *
  * @param id the revision at which the upgrade started
  * @param previous the system identifier of the old version
- * @param source the old version's last primary, which runs pg_upgrade
+ * @param source the primary at the start, which runs pg_upgrade
  * @param since the revision at which the stage began
+ * @param online absent for an upgrade in place
  */
 public record Upgrade(
-    Revision id, UpgradePlan plan, SystemId previous, NodeId source, Stage stage, Revision since) {
+    Revision id,
+    UpgradePlan plan,
+    SystemId previous,
+    NodeId source,
+    Stage stage,
+    Revision since,
+    Optional<OnlineProgress> online) {
   /** How far an upgrade has come. */
   public enum Stage {
+    /** Online only: the data nodes build their copies, or connect them again. */
+    SYNCHRONIZING,
+    /** Online only: the copies follow the primary, and the operator can switch to them. */
+    REPLICATING,
     /** The primary shuts down, and the standbys receive its last WAL. */
     STOPPING,
     /** The source runs pg_upgrade on a copy of the catalogs. */
     CONVERTING,
     /** Each node builds a new data directory beside its old one. */
     LINKING,
-    /** The point of no return has passed, and a node with the new version is to be promoted. */
+    /** The change of version is committed, and a node with that version is to be promoted. */
     SWITCHING,
-    /** The new version serves, and its primary updates statistics and extensions. */
+    /** The final version serves, and its primary does the last steps. */
     FINISHING,
     /** The upgrade is complete. */
     COMPLETED,
@@ -34,7 +47,12 @@ public record Upgrade(
 
   /** Returns this upgrade in a stage that begins at {@code revision}. */
   public Upgrade in(Stage next, Revision revision) {
-    return new Upgrade(id, plan, previous, source, next, revision);
+    return new Upgrade(id, plan, previous, source, next, revision, online);
+  }
+
+  /** Returns this online upgrade with other progress. */
+  public Upgrade with(OnlineProgress next) {
+    return new Upgrade(id, plan, previous, source, stage, since, Optional.of(next));
   }
 
   /** Returns whether the upgrade has not ended yet. */
@@ -42,18 +60,57 @@ public record Upgrade(
     return stage != Stage.COMPLETED && stage != Stage.ABORTED;
   }
 
-  /** Returns whether the point of no return has passed (U4). */
+  /** Returns whether the ledger has chosen the new version. Online, a switch back undoes that. */
   public boolean isCommitted() {
-    return stage == Stage.SWITCHING || stage == Stage.FINISHING || stage == Stage.COMPLETED;
+    return online
+        .map(OnlineProgress::isOnNewVersion)
+        .orElse(stage == Stage.SWITCHING || stage == Stage.FINISHING || stage == Stage.COMPLETED);
   }
 
-  /** Returns whether a directory with this system identifier must never be promoted (U4). */
+  /** Returns the major version that the ledger has chosen. */
+  public int activeVersion() {
+    return isCommitted() ? plan.to() : plan.from();
+  }
+
+  /** Returns the other major version. */
+  public int inactiveVersion() {
+    return isCommitted() ? plan.from() : plan.to();
+  }
+
+  /** Returns the system identifier of the version that the ledger has chosen. */
+  public SystemId activeSystemId() {
+    return isCommitted() ? plan.systemId() : previous;
+  }
+
+  /** Returns the system identifier of the other version, which must not be promoted (U4). */
+  public SystemId inactiveSystemId() {
+    return isCommitted() ? previous : plan.systemId();
+  }
+
+  /** Returns how often the two versions have changed places. */
+  public int switches() {
+    return online.map(OnlineProgress::switches).orElse(isCommitted() ? 1 : 0);
+  }
+
+  /** Returns whether a directory with this system identifier has been replaced by the other one. */
   public boolean hasReplaced(SystemId directory) {
-    return isCommitted() && previous.equals(directory);
+    return switches() > 0 && inactiveSystemId().equals(directory);
   }
 
-  /** Returns whether the upgrade is under way and can still end on the old version (U3). */
-  public boolean isReversible() {
-    return isRunning() && !isCommitted();
+  /**
+   * Returns whether the primary stops or has stopped for a change that is not committed yet (U3).
+   */
+  public boolean isUndecided() {
+    return stage == Stage.STOPPING || stage == Stage.CONVERTING || stage == Stage.LINKING;
+  }
+
+  /** Returns whether the copies of an online upgrade are to follow a serving primary. */
+  public boolean isReplicating() {
+    return stage == Stage.SYNCHRONIZING || stage == Stage.REPLICATING;
+  }
+
+  /** Returns the format that a reader of this record must know (M17). */
+  public int format() {
+    return online.isPresent() ? Format.ONLINE_UPGRADES : Format.UPGRADES;
   }
 }

@@ -20,7 +20,8 @@ public final class MutantList {
           "sync",
           "members",
           "postgres",
-          "restore");
+          "restore",
+          "upgrade");
 
   private MutantList() {}
 

@@ -102,7 +102,7 @@ public final class Chaos {
     if (!world.settings().spares().isEmpty()) {
       keepOrdering(FaultKind.MEMBERS, 9 * Nanos.SECOND);
     }
-    Stream.of(FaultKind.RESTORE, FaultKind.UPGRADE)
+    Stream.of(FaultKind.RESTORE, FaultKind.UPGRADE, FaultKind.ONLINE_UPGRADE)
         .filter(kinds::contains)
         .forEach(kind -> keepOrdering(kind, 4 * Nanos.SECOND));
   }
@@ -182,6 +182,7 @@ public final class Chaos {
       case MEMBERS -> act(random.oneOf(ORDERS), node.id().name());
       case RESTORE -> restore();
       case UPGRADE -> act(random.percent(10) ? StepVerb.ABORT_UPGRADE : StepVerb.UPGRADE);
+      case ONLINE_UPGRADE -> act(UpgradeSteps.nextOnlineStep(world, random.percent(15)));
     }
   }
 

@@ -241,6 +241,9 @@ public final class Director {
     actions.put(StepVerb.DISCARD_RESTORE, _ -> ask(new Command.DiscardRestore(BY)));
     actions.put(StepVerb.UPGRADE, _ -> UpgradeSteps.start(world));
     actions.put(StepVerb.ABORT_UPGRADE, _ -> UpgradeSteps.abort(world));
+    actions.put(StepVerb.UPGRADE_ONLINE, _ -> UpgradeSteps.startOnline(world));
+    actions.put(StepVerb.SWITCH_VERSIONS, _ -> UpgradeSteps.switchVersions(world));
+    actions.put(StepVerb.FINISH_UPGRADE, _ -> UpgradeSteps.keep(world));
   }
 
   private static Command task(Scene scene, NodeTask.Kind kind) {

@@ -59,5 +59,7 @@ public enum FaultKind {
   /** An operator starts, accepts or discards a restore. */
   RESTORE,
   /** An operator starts or aborts an upgrade of PostgreSQL. */
-  UPGRADE
+  UPGRADE,
+  /** An operator starts an online upgrade, switches between its versions, or ends it. */
+  ONLINE_UPGRADE
 }

@@ -1,15 +1,20 @@
 package dev.regent.simulation.script;
 
+import dev.regent.protocol.NodeId;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.upgrade.Upgrade;
 import dev.regent.protocol.upgrade.UpgradePlan;
+import dev.regent.simulation.scenario.StepVerb;
 import dev.regent.simulation.world.World;
 import dev.regent.simulation.world.base.Nanos;
+import dev.regent.simulation.world.node.Node;
+import dev.regent.simulation.world.postgres.Postgres;
+import java.util.List;
 import java.util.Optional;
 
-/** An operator who upgrades a simulated cluster, and the new primary that reports the end. */
+/** An operator who upgrades a simulated cluster, and the reports of its primary. */
 public final class UpgradeSteps {
   private static final String BY = "the scenario";
   private static final int FIRST_VERSION = 13;
@@ -18,36 +23,97 @@ public final class UpgradeSteps {
 
   /** Orders an upgrade to the next major version. */
   public static void start(World world) {
+    ask(world, new Command.StartUpgrade(nextPlan(world), BY));
+    reportLater(world);
+  }
+
+  /** Orders an online upgrade to the next major version. */
+  public static void startOnline(World world) {
+    ask(world, new Command.StartOnlineUpgrade(nextPlan(world), BY));
+    reportLater(world);
+  }
+
+  /** Lets the version of an online upgrade take over that does not serve. */
+  public static void switchVersions(World world) {
+    running(world)
+        .ifPresent(upgrade -> {
+          Optional.of(world.node(upgrade.source()))
+              .flatMap(Node::postgres)
+              .ifPresent(source -> source.upgrade().copiesAreOn(dataNodes(world)));
+          ask(world, new Command.SwitchUpgrade(upgrade.inactiveVersion(), BY));
+        });
+  }
+
+  private static List<NodeId> dataNodes(World world) {
+    Optional<DatabaseState> state = world.database().filter(known -> known.members().isPresent());
+    return state
+        .map(known ->
+            world.servers().stream()
+                .map(Postgres::node)
+                .filter(node -> known.member(node).isPresent())
+                .toList())
+        .orElse(world.settings().dataNodes());
+  }
+
+  /** Ends an online upgrade on the new version. */
+  public static void keep(World world) {
+    ask(world, new Command.KeepUpgrade(BY));
+  }
+
+  /** Returns what an operator can do next with an online upgrade. */
+  static StepVerb nextOnlineStep(World world, boolean ends) {
+    return running(world)
+        .map(upgrade -> upgrade.isCommitted() ? StepVerb.FINISH_UPGRADE : StepVerb.ABORT_UPGRADE)
+        .map(end -> ends ? end : StepVerb.SWITCH_VERSIONS)
+        .orElse(StepVerb.UPGRADE_ONLINE);
+  }
+
+  private static UpgradePlan nextPlan(World world) {
     int from =
         world
             .database()
             .flatMap(DatabaseState::upgrade)
-            .map(UpgradeSteps::version)
+            .map(Upgrade::activeVersion)
             .orElse(FIRST_VERSION);
-    var plan = new UpgradePlan(from, from + 1, new SystemId(Long.toString(world.now())));
-    world.leader().ifPresent(leader -> leader.ask(new Command.StartUpgrade(plan, BY)));
-    finishLater(world);
+    return new UpgradePlan(from, from + 1, new SystemId(Long.toString(world.now())));
   }
 
   static void abort(World world) {
-    world.leader().ifPresent(leader -> leader.ask(new Command.AbortUpgrade(BY)));
+    ask(world, new Command.AbortUpgrade(BY));
   }
 
-  private static int version(Upgrade last) {
-    return last.isCommitted() ? last.plan().to() : last.plan().from();
+  private static void ask(World world, Command command) {
+    world.leader().ifPresent(leader -> leader.ask(command));
   }
 
-  private static void finishLater(World world) {
-    world.sim().agenda().after(4 * Nanos.SECOND, () -> finish(world));
+  private static Optional<Upgrade> running(World world) {
+    return world.database().flatMap(DatabaseState::upgrade).filter(Upgrade::isRunning);
   }
 
-  private static void finish(World world) {
-    Optional<Upgrade> running =
-        world.database().flatMap(DatabaseState::upgrade).filter(Upgrade::isRunning);
-    if (running.isPresent()) {
-      var finish = new Command.FinishUpgrade(running.get().id(), "nothing was left to do", BY);
-      world.leader().ifPresent(leader -> leader.ask(finish));
-      finishLater(world);
+  private static void reportLater(World world) {
+    world.sim().agenda().after(4 * Nanos.SECOND, () -> report(world));
+  }
+
+  private static void report(World world) {
+    running(world)
+        .ifPresent(upgrade -> {
+          if (upgrade.stage() == Upgrade.Stage.SYNCHRONIZING) {
+            ask(world, new Command.ReportUpgrade(upgrade.since(), Optional.empty(), BY));
+          } else if (upgrade.stage() == Upgrade.Stage.FINISHING) {
+            ask(world, new Command.FinishUpgrade(upgrade.id(), "nothing was left to do", BY));
+          }
+          reportLater(world);
+        });
+  }
+
+  /** Lets events happen one by one until the upgrade is in a stage. */
+  public static void stepUntil(Cluster cluster, Upgrade.Stage stage) {
+    long end = cluster.world().now() + 60 * Nanos.SECOND;
+    while (cluster.state().upgradeIn(stage).isEmpty()) {
+      if (!cluster.world().step(end)) {
+        throw new AssertionError(
+            "the upgrade does not reach %s: %s".formatted(stage, cluster.state()));
+      }
     }
   }
 }

@@ -81,7 +81,8 @@ abstract class Deployment extends OrderedSteps {
         A,
         "cat >>data/postgresql.conf",
         "listen_addresses = '*'\nshared_buffers = 32MB\nwork_mem = 7MB\n"
-            + "unix_socket_directories = '/var/run/postgresql'\n");
+            + "unix_socket_directories = '/var/run/postgresql'\n"
+            + serverSettings());
     hosts.run(A, "cat >>data/pg_hba.conf", "host all,replication all 192.0.2.0/24 trust\n");
     startPostgres(A);
     for (NodeId node : dataNodes.subList(1, dataNodes.size())) {
@@ -93,6 +94,11 @@ abstract class Deployment extends OrderedSteps {
                   .formatted(bin, hosts.address(A), node));
       startPostgres(node);
     }
+  }
+
+  /** Returns more lines for the postgresql.conf of plain replication. */
+  String serverSettings() {
+    return "";
   }
 
   final void startPostgres(NodeId node) {

@@ -18,9 +18,16 @@ abstract class UpgradeDeployment extends Deployment {
       "SELECT (SELECT count(*) || ' ' || sum(hashtext(t::text)::bigint) FROM large t),"
           + " (SELECT count(*) || ' ' || sum(id) FROM elsewhere),"
           + " (SELECT count(*) FROM elsewhere WHERE tags -> 'n' = '7'),"
-          + " md5(lo_get(4711))";
+          + " (SELECT md5(lo_get(oid)) FROM pg_largeobject_metadata)";
 
   private String contents = "";
+
+  /** The roles when an upgrade begins. */
+  enum Victim {
+    PRIMARY,
+    STANDBY,
+    WITNESS
+  }
 
   /** Returns the binaries of a major version, as .ci/run installs them. */
   static String binaries(int major) {
@@ -104,6 +111,11 @@ abstract class UpgradeDeployment extends Deployment {
         SELECT lo_from_bytea(4711, convert_to(repeat('large object', 10000), 'UTF8'));
         """
             .formatted(DISK, megabytes * 1024));
+    rememberContents();
+  }
+
+  /** Takes what the first primary has now as the contents that every node must keep. */
+  final void rememberContents() {
     contents = query(A, CONTENTS);
   }
 
@@ -115,6 +127,13 @@ abstract class UpgradeDeployment extends Deployment {
   final void awaitWrite() {
     String before = hosts.run(CLIENT, "touch acknowledged; tail -1 acknowledged").strip();
     hosts.awaitOutput(CLIENT, "tail -1 acknowledged | grep -vx '%s'".formatted(before), "^\\d+$");
+  }
+
+  /** Returns how often an event is in a node's history. */
+  final long count(NodeId node, String event) {
+    return cluster.history(node).stream()
+        .filter(line -> line.split(" ", -1)[2].equals(event))
+        .count();
   }
 
   final int version(NodeId node) {

@@ -39,13 +39,6 @@ class UpgradeFaultsTest extends UpgradeDeployment {
   private Path directory;
   private int index;
 
-  /** The roles when the upgrade begins. */
-  enum Victim {
-    PRIMARY,
-    STANDBY,
-    WITNESS
-  }
-
   @Override
   protected void start(Path directory) throws IOException {
     this.directory = Files.setPosixFilePermissions(directory, OPEN);
@@ -98,11 +91,5 @@ class UpgradeFaultsTest extends UpgradeDeployment {
 
   private long ends(NodeId node) {
     return count(node, "upgrade-aborted") + count(node, "upgrade-finished");
-  }
-
-  private long count(NodeId node, String event) {
-    return cluster.history(node).stream()
-        .filter(line -> line.split(" ", -1)[2].equals(event))
-        .count();
   }
 }

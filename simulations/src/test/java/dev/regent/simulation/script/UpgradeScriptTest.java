@@ -1,11 +1,13 @@
 package dev.regent.simulation.script;
 
+import static dev.regent.simulation.script.UpgradeSteps.stepUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.upgrade.Upgrade;
 import dev.regent.simulation.world.base.Nanos;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -13,9 +15,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Major upgrades in the simulator (U1 to U5). Every run checks I1 and I2 after each event. */
+/** Major upgrades in the simulator (U1 to U9). Every run checks I1 and I2 after each event. */
 class UpgradeScriptTest {
   private static final Duration BOUND = Duration.ofSeconds(60);
 
@@ -72,14 +75,15 @@ class UpgradeScriptTest {
     assertThat(cluster.lost()).isZero();
   }
 
-  @Test
+  @ParameterizedTest
   @Tag("seeds")
-  void manyRandomSchedulesAreSafeAndComeGood() {
+  @EnumSource(names = {"UPGRADE", "ONLINE_UPGRADE"})
+  void manyRandomSchedulesAreSafeAndComeGood(FaultKind kind) {
     long first = Long.getLong("regent.seed", 1);
     assertThat(
             LongStream.range(first, first + Long.getLong("regent.seeds", 30))
                 .parallel()
-                .mapToObj(seed -> Trial.with(FaultKind.UPGRADE, seed, 60 * Nanos.SECOND).failure())
+                .mapToObj(seed -> Trial.with(kind, seed, 60 * Nanos.SECOND).failure())
                 .flatMap(Optional::stream)
                 .toList())
         .isEmpty();
@@ -89,10 +93,49 @@ class UpgradeScriptTest {
     return cluster.state().upgrade().orElseThrow();
   }
 
-  private static void stepUntil(Cluster cluster, Upgrade.Stage stage) {
-    long end = cluster.world().now() + Nanos.of(BOUND);
-    while (cluster.state().upgrade().filter(one -> one.stage() == stage).isEmpty()) {
-      assertThat(cluster.world().step(end)).as("%s comes: %s", stage, cluster.state()).isTrue();
+  @Test
+  void anOnlineUpgradeGoesForwardBackAndForwardWithEveryRow() {
+    Cluster cluster = Nodes.usual(3);
+    var old = cluster.state().systemId();
+    UpgradeSteps.startOnline(cluster.world());
+    for (boolean isOld : List.of(false, true, false)) {
+      stepUntil(cluster, Upgrade.Stage.REPLICATING);
+      UpgradeSteps.switchVersions(cluster.settle().world());
+      stepUntil(cluster, Upgrade.Stage.SYNCHRONIZING);
+      assertThat(cluster.state().systemId().equals(old)).isEqualTo(isOld);
     }
+    UpgradeSteps.keep(cluster.settle().world());
+    stepUntil(cluster, Upgrade.Stage.COMPLETED);
+    assertThat(cluster.settle().lost()).isZero();
+  }
+
+  static Stream<Arguments> onlineDeaths() {
+    return Stream.of(
+            Upgrade.Stage.REPLICATING,
+            Upgrade.Stage.STOPPING,
+            Upgrade.Stage.SWITCHING,
+            Upgrade.Stage.SYNCHRONIZING)
+        .flatMap(stage ->
+            Stream.of(Nodes.A, Nodes.B, Nodes.W).map(victim -> Arguments.of(stage, victim)));
+  }
+
+  @ParameterizedTest
+  @Tag("seeds")
+  @MethodSource("onlineDeaths")
+  void aNodeDiesDuringAnOnlineUpgrade(Upgrade.Stage stage, NodeId victim) {
+    Cluster cluster = Nodes.usual(20 + stage.name().length());
+    UpgradeSteps.startOnline(cluster.world());
+    stepUntil(cluster, Upgrade.Stage.REPLICATING);
+    if (stage != Upgrade.Stage.REPLICATING) {
+      UpgradeSteps.switchVersions(cluster.world());
+      stepUntil(cluster, stage);
+    }
+    cluster.powerOff(victim).runFor(Duration.ofSeconds(12));
+    cluster.expectService(BOUND);
+    cluster.powerOn(victim).settle();
+    assertThat(upgrade(cluster).isReplicating())
+        .as("the upgrade continues")
+        .isEqualTo(!victim.equals(Nodes.A));
+    assertThat(cluster.lost()).isZero();
   }
 }

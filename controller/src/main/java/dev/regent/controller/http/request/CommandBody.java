@@ -52,6 +52,8 @@ public final class CommandBody {
     DISCARD_RESTORE("discard-restore"),
     UPGRADE_POSTGRES("upgrade-postgres"),
     ABORT_UPGRADE("abort-upgrade"),
+    SWITCH_UPGRADE("switch-upgrade"),
+    FINISH_UPGRADE("finish-upgrade"),
     CANCEL("cancel");
 
     private final String path;
@@ -96,6 +98,8 @@ public final class CommandBody {
       case DISCARD_RESTORE -> new Command.DiscardRestore(fields.by());
       case UPGRADE_POSTGRES -> UpgradeBodies.start(fields);
       case ABORT_UPGRADE -> new Command.AbortUpgrade(fields.by());
+      case SWITCH_UPGRADE -> UpgradeBodies.startSwitch(fields);
+      case FINISH_UPGRADE -> new Command.KeepUpgrade(fields.by());
       case BACKUP -> BackupBodies.start(fields);
       case BACKUP_SETUP -> BackupBodies.setup(fields);
       case RESTORE_TEST -> BackupBodies.test(fields);
@@ -162,6 +166,8 @@ public final class CommandBody {
           DISCARD_RESTORE,
           UPGRADE_POSTGRES,
           ABORT_UPGRADE,
+          SWITCH_UPGRADE,
+          FINISH_UPGRADE,
           CANCEL ->
           throw new IllegalArgumentException(verb + " changes no node");
     };

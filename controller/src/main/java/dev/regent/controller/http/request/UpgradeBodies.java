@@ -18,12 +18,18 @@ public final class UpgradeBodies {
 
   static Command start(BodyFields fields) {
     String systemId = fields.required("systemId", SYSTEM_ID, DIGITS);
-    return new Command.StartUpgrade(
+    var plan =
         new UpgradePlan(
             version(fields, "from"),
             version(fields, "to"),
-            new SystemId(systemId.isEmpty() ? "0" : systemId)),
-        fields.by());
+            new SystemId(systemId.isEmpty() ? "0" : systemId));
+    return fields.flag("online")
+        ? new Command.StartOnlineUpgrade(plan, fields.by())
+        : new Command.StartUpgrade(plan, fields.by());
+  }
+
+  static Command startSwitch(BodyFields fields) {
+    return new Command.SwitchUpgrade(version(fields, "to"), fields.by());
   }
 
   public static UpgradeCheck check(BodyFields fields) {
@@ -32,7 +38,8 @@ public final class UpgradeBodies {
         fields.word("step", UpgradeCheck.Step.class).orElse(UpgradeCheck.Step.CHECK),
         version(fields, "to"),
         fields.text("binDirectory", DIRECTORY, "an absolute directory"),
-        fields.text("systemId", SYSTEM_ID, DIGITS).map(SystemId::new));
+        fields.text("systemId", SYSTEM_ID, DIGITS).map(SystemId::new),
+        fields.flag("online"));
   }
 
   private static int version(BodyFields fields, String name) {

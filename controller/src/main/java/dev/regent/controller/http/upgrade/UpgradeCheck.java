@@ -12,9 +12,15 @@ import java.util.Optional;
  * @param to the new major version
  * @param binDirectory the new binaries; by default, where the distribution puts them
  * @param systemId what the primary's preparation returned; absent in the request to the primary
+ * @param online whether the upgrade uses logical replication
  */
 public record UpgradeCheck(
-    String id, Step step, int to, Optional<String> binDirectory, Optional<SystemId> systemId) {
+    String id,
+    Step step,
+    int to,
+    Optional<String> binDirectory,
+    Optional<SystemId> systemId,
+    boolean online) {
   /** What the node is to do. */
   public enum Step {
     /** Examine the node, and rehearse the upgrade if it is the primary. This changes nothing. */
@@ -22,7 +28,9 @@ public record UpgradeCheck(
     /** Examine the node, and make it ready for the ledger's upgrade. */
     PREPARE,
     /** Remove a preparation that the ledger has not started. */
-    CANCEL
+    CANCEL,
+    /** Examine the copy of an online upgrade, and make it ready to take over. */
+    SWITCH
   }
 
   /**
@@ -49,8 +57,13 @@ public record UpgradeCheck(
 
     /** Returns the answer of a node that could not do what was asked. */
     public static Answer refused(int version, String why) {
+      return of(version, List.of(why));
+    }
+
+    /** Returns an answer that has only obstacles, if any. */
+    public static Answer of(int version, List<String> obstacles) {
       return new Answer(
-          true, version, false, List.of(why), List.of(), Optional.empty(), Optional.empty());
+          true, version, false, obstacles, List.of(), Optional.empty(), Optional.empty());
     }
   }
 }

@@ -1,18 +1,30 @@
 package dev.regent.controller.http.view;
 
 import dev.regent.controller.http.view.text.Words;
-import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.upgrade.OnlineProgress;
 import dev.regent.protocol.upgrade.Upgrade;
 import dev.regent.protocol.upgrade.UpgradePlan;
+import java.util.Optional;
 
 /**
- * The latest upgrade of PostgreSQL in the status of a database, and its events in the history.
+ * The latest upgrade of PostgreSQL in the status of a database.
  *
  * @param operation the revision at which the upgrade started
- * @param stage stopping, converting, linking, switching, finishing, completed or aborted
+ * @param stage synchronizing, replicating, stopping, converting, linking, switching, finishing,
+ *     completed or aborted
+ * @param serving the major version that the ledger has chosen
+ * @param failure why an online upgrade has ended without an operator's command
  */
 public record UpgradeView(
-    String operation, int from, int to, String stage, boolean running, String text) {
+    String operation,
+    int from,
+    int to,
+    String stage,
+    boolean running,
+    String text,
+    boolean online,
+    int serving,
+    Optional<String> failure) {
   static UpgradeView of(Upgrade upgrade) {
     UpgradePlan plan = upgrade.plan();
     return new UpgradeView(
@@ -21,13 +33,47 @@ public record UpgradeView(
         plan.to(),
         Words.of(upgrade.stage()),
         upgrade.isRunning(),
-        text(upgrade));
+        upgrade.online().isPresent() ? onlineText(upgrade) : text(upgrade),
+        upgrade.online().isPresent(),
+        upgrade.activeVersion(),
+        upgrade.online().flatMap(OnlineProgress::failure));
+  }
+
+  private static String onlineText(Upgrade upgrade) {
+    int active = upgrade.activeVersion();
+    int other = upgrade.inactiveVersion();
+    String failure =
+        upgrade
+            .online()
+            .flatMap(OnlineProgress::failure)
+            .map(why -> "; replication to PostgreSQL %d has ended: %s".formatted(other, why))
+            .orElse("");
+    return switch (upgrade.stage()) {
+      case SYNCHRONIZING ->
+          "PostgreSQL %d is serving, and the copies with %d are being synchronized"
+              .formatted(active, other);
+      case REPLICATING ->
+          "PostgreSQL %d is serving, and the copies with %d follow it; %s"
+              .formatted(
+                  active,
+                  other,
+                  upgrade.isCommitted()
+                      ? "continue with regent upgrade-postgres --finish or --switch-back"
+                      : "continue with regent upgrade-postgres --switch or --abort");
+      case STOPPING, CONVERTING, LINKING ->
+          "%s is stopping for the switch to PostgreSQL %d".formatted(upgrade.source(), other);
+      case SWITCHING -> "the data nodes are starting PostgreSQL " + active;
+      case FINISHING ->
+          "PostgreSQL %d is serving, and its primary is doing the last steps%s"
+              .formatted(active, failure);
+      case COMPLETED, ABORTED -> text(upgrade) + failure;
+    };
   }
 
   private static String text(Upgrade upgrade) {
     int to = upgrade.plan().to();
     return switch (upgrade.stage()) {
-      case STOPPING ->
+      case SYNCHRONIZING, REPLICATING, STOPPING ->
           "%s is stopping for the upgrade to PostgreSQL %d".formatted(upgrade.source(), to);
       case CONVERTING ->
           "%s is running pg_upgrade for PostgreSQL %d".formatted(upgrade.source(), to);
@@ -37,37 +83,6 @@ public record UpgradeView(
           "PostgreSQL %d is serving, and is updating statistics and extensions".formatted(to);
       case COMPLETED -> "the upgrade to PostgreSQL %d is complete".formatted(to);
       case ABORTED -> "the upgrade to PostgreSQL %d was aborted; see regent history".formatted(to);
-    };
-  }
-
-  /** Describes an event for the history. */
-  public static EventText of(LedgerEvent.OfUpgrade event) {
-    return switch (event) {
-      case LedgerEvent.UpgradeStarted(var plan, String by) ->
-          EventText.general(
-              "upgrade-started",
-              "asked by " + by,
-              "the primary stops for the upgrade from PostgreSQL %d to %d"
-                  .formatted(plan.from(), plan.to()));
-      case LedgerEvent.UpgradeSealed(var end) ->
-          EventText.general(
-              "upgrade-sealed",
-              "every data node has all WAL up to " + end,
-              "pg_upgrade runs on a copy of the catalogs");
-      case LedgerEvent.UpgradeConverted() ->
-          EventText.general(
-              "upgrade-converted",
-              "pg_upgrade succeeded",
-              "each data node builds a new data directory");
-      case LedgerEvent.UpgradeCommitted() ->
-          EventText.general(
-              "upgrade-committed",
-              "every data node has a complete new data directory",
-              "the old version will not be promoted again");
-      case LedgerEvent.UpgradeAborted(String why, boolean _) ->
-          EventText.general("upgrade-aborted", why, "the cluster stays on the old version");
-      case LedgerEvent.UpgradeFinished(String report) ->
-          EventText.general("upgrade-finished", "the new primary has done the last steps", report);
     };
   }
 }

@@ -5,6 +5,7 @@ import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.Session;
 import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.event.UpgradeEvent;
 import dev.regent.protocol.journal.Entry;
 import java.util.Collections;
 import java.util.Optional;
@@ -61,6 +62,17 @@ public record LeaderMemory(
         SettingsTransfers.NONE);
   }
 
+  private static boolean changesPhase(UpgradeEvent event) {
+    return switch (event) {
+      case UpgradeEvent.Finished _,
+          UpgradeEvent.StartedOnline _,
+          UpgradeEvent.Synchronized _,
+          UpgradeEvent.ReplicationEnded _ ->
+          false;
+      case UpgradeEvent _ -> true;
+    };
+  }
+
   /** Records a commit, which also ends the current round of report requests. */
   public LeaderMemory committing(Entry entry, MonotonicTime now) {
     boolean phaseChanges =
@@ -76,7 +88,7 @@ public record LeaderMemory(
           case LedgerEvent.OfSettings change -> false;
           case LedgerEvent.SiteChanged changed -> !changed.site().isActive();
           case LedgerEvent.OfSchedule _, LedgerEvent.OfBackups _, LedgerEvent.HookRan _ -> false;
-          case LedgerEvent.OfUpgrade change -> !(change instanceof LedgerEvent.UpgradeFinished);
+          case UpgradeEvent change -> changesPhase(change);
           case LedgerEvent.OfRestore change -> change instanceof LedgerEvent.RestoreSwitchStarted;
           case LedgerEvent.Genesis _,
               LedgerEvent.BootstrapStarted _,

@@ -34,7 +34,7 @@ function order(a, b) {
   return termA - termB || indexA - indexB;
 }
 
-const BEGINS = new Set(['switchover-started', 'restart-planned', 'primary-revoked', 'bootstrap-started', 'primary-granted', 'restore-switch-started', 'upgrade-started']);
+const BEGINS = new Set(['switchover-started', 'restart-planned', 'primary-revoked', 'bootstrap-started', 'primary-granted', 'restore-switch-started', 'upgrade-started', 'upgrade-switch-started']);
 
 /**
  * The changes of the primary, newest first.
@@ -71,9 +71,9 @@ export function changes(entries) {
       open.steps.revoked ??= at;
     } else if (entry.event === 'restore-abandoned') {
       open.abandoned = entry.why;
-    } else if (entry.event === 'upgrade-sealed') {
+    } else if (entry.event === 'upgrade-sealed' || entry.event === 'upgrade-committed') {
       open.steps.revoked ??= at;
-    } else if (entry.event === 'upgrade-aborted') {
+    } else if (entry.event === 'upgrade-aborted' || entry.event === 'upgrade-switch-canceled') {
       open.aborted = entry.why;
       if (entry.phase === 'primary') {
         open.steps.ended = at;
@@ -95,6 +95,7 @@ function begun(entry, primary) {
   const change = { revision: entry.revision, from: primary, why: entry.why, reason: entry.reason, steps: { begun: new Date(entry.at) } };
   if (entry.event === 'switchover-started') return { ...change, kind: 'switchover', target: entry.node };
   if (entry.event === 'upgrade-started') return { ...change, kind: 'upgrade' };
+  if (entry.event === 'upgrade-switch-started') return { ...change, kind: 'upgrade', online: true };
   if (entry.event === 'restart-planned') return { ...change, kind: 'restart', from: entry.node };
   if (entry.event === 'primary-revoked') return { ...change, kind: 'failover', from: entry.node };
   // What came before a grant may be older than the entries that are known here.
@@ -132,6 +133,8 @@ export function duration(change, steps) {
 /** What happened, as a sentence. */
 export function told(change) {
   const { kind, from, to, target, aborted, reason, why } = change;
+  if (change.online && aborted) return ['A switch between the versions of PostgreSQL was canceled: ', sentence(aborted)];
+  if (change.online) return to ? named`The other version of PostgreSQL took over, and ${to} is the primary.` : ['The other version of PostgreSQL is taking over.'];
   if (kind === 'upgrade' && aborted) return ['An upgrade of PostgreSQL was aborted: ', sentence(aborted)];
   if (kind === 'upgrade') return to ? named`PostgreSQL was upgraded, and ${to} is the primary.` : ['PostgreSQL is being upgraded.'];
   if (aborted) return [...named`The switchover from ${from} to ${target} was aborted: `, sentence(aborted)];

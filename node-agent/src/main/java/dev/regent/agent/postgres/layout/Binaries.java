@@ -4,7 +4,11 @@ import dev.regent.agent.os.PostgresFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Gatherers;
 
 /**
  * The directory of the server's binaries. An upgrade changes it while the daemon runs. Thread-safe.
@@ -30,9 +34,15 @@ public final class Binaries {
 
   /** Uses the binaries of a new major version from now on, also after a restart of the daemon. */
   public void upgradeTo(Layout layout, int major, Path next) throws IOException {
-    layout
-        .files()
-        .write(note(layout.data()), "%d\n%s\n%s\n".formatted(major, next, configured.orElse("")));
+    use(layout, new TreeMap<>(Map.of(major, next)), next);
+  }
+
+  /** Uses these binaries now. After a restart, the data directory's version chooses among all. */
+  public void use(Layout layout, SortedMap<Integer, Path> all, Path next) throws IOException {
+    StringBuilder text = new StringBuilder();
+    all.forEach(
+        (major, path) -> text.append("%d\n%s\n%s\n".formatted(major, path, configured.orElse(""))));
+    layout.files().writeIfDifferent(note(layout.data()), text.toString());
     directory = next;
   }
 
@@ -46,13 +56,17 @@ public final class Binaries {
       return Optional.empty();
     }
     List<String> lines = files.read(note(data)).orElse("").lines().toList();
-    boolean holds =
-        lines.size() == 3
-            && lines.get(1).matches("/\\P{Cc}+")
-            && lines.get(2).equals(configured.orElse(""))
-            && Versions.in(files, data).stream()
-                .allMatch(major -> lines.get(0).equals(major.toString()));
-    return holds ? Optional.of(Path.of(lines.get(1))) : Optional.empty();
+    Optional<String> version = Versions.in(files, data).map(Object::toString);
+    // Without a data directory, the newest version counts.
+    return lines.stream()
+        .gather(Gatherers.windowFixed(3))
+        .filter(entry ->
+            entry.size() == 3
+                && entry.get(1).matches("/\\P{Cc}+")
+                && entry.get(2).equals(configured.orElse(""))
+                && version.stream().allMatch(entry.get(0)::equals))
+        .map(entry -> Path.of(entry.get(1)))
+        .reduce((_, newer) -> newer);
   }
 
   private static Path note(Path data) {

@@ -62,6 +62,8 @@ public record PostgresSettings(
     Optional<Container> container,
     Optional<String> defaultSharedBuffers) {
 
+  private static final int PORTS = 65_535;
+
   /** Another data node. */
   public record Peer(NodeId node, Endpoint endpoint) {}
 
@@ -101,6 +103,44 @@ public record PostgresSettings(
         security,
         container,
         defaultSharedBuffers);
+  }
+
+  /**
+   * Returns the settings of a server of another version on this node, whose peers run beside the
+   * other data nodes' servers. Each one's port is higher by the offset.
+   */
+  public PostgresSettings ofVersion(Path programs, Path data, Path run, int offset) {
+    String log = String.valueOf(logFile.getFileName()).replaceFirst("(\\.log)?$", "-copy.log");
+    return new PostgresSettings(
+        database,
+        node,
+        shifted(endpoint, offset),
+        peers,
+        new Binaries(programs),
+        data,
+        run,
+        logFile.resolveSibling(log),
+        osUser,
+        secrets,
+        mode,
+        leaseTtl,
+        pgbouncers,
+        copyProgram,
+        extraSettings,
+        security.map(own ->
+            new ServerSecurity(
+                own.tls(),
+                own.authority(),
+                own.state(),
+                own.names(),
+                other -> own.isDataNode().test(shifted(other, -offset)))),
+        container,
+        defaultSharedBuffers);
+  }
+
+  /** Returns the same host with another port. Ports above 65535 continue at 1. */
+  public static Endpoint shifted(Endpoint server, int offset) {
+    return new Endpoint(server.host(), Math.floorMod(server.port() - 1 + offset, PORTS) + 1);
   }
 
   /** Whether a server there may be told passwords, and be copied. */

@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * the server is still stopping, closed to clients. {@code stopped-immediately}: it was killed after
  * the bound; what the target lacks is not known.
  */
-public record Switchover(ServerContext server, PgBouncers pgbouncers) {
+public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drain) {
   private static final Logger LOG = LoggerFactory.getLogger(Switchover.class);
   private static final Duration CHECKPOINT_LIMIT = Duration.ofMinutes(5);
   private static final Duration QUICK_CHECKPOINT = Duration.ofMillis(200);
@@ -45,6 +45,18 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers) {
   private static final long LAG_MAX_BYTES = 16L * 1024 * 1024;
   private static final Duration STEP = Duration.ofMillis(5);
   private static final Duration ANSWER = Duration.ofSeconds(1);
+
+  /** What a subscriber that takes over needs from the stop. An ordinary switchover has none. */
+  public interface Drain {
+    /** Does nothing. */
+    Drain NONE = new Drain() {};
+
+    /** Runs when no client is admitted any more. After a failure, the primary keeps serving. */
+    default void afterClose() throws JobFailed, IOException {}
+
+    /** Runs when the server has shut down. After a failure, the stop is not reported. */
+    default void afterStop(ControlFile control) throws JobFailed {}
+  }
 
   public JobResult run(Job.StopForSwitchover job) throws JobFailed, IOException {
     if (!server.processes().left().isEmpty()) {
@@ -59,6 +71,7 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers) {
           ProblemCode.NOT_SHUT_DOWN,
           "PostgreSQL did not shut down cleanly; its state is " + control.state());
     }
+    drain.afterStop(control);
     WalFiles wal = new WalFiles(server.layout().wal(), control.segmentBytes());
     return new JobResult.Stopped(
         wal.endOfRecord(server.files(), control.timeline(), control.checkpoint()));
@@ -155,6 +168,7 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers) {
   private void turnAway(Job.StopForSwitchover job) throws JobFailed, IOException {
     try {
       server.close();
+      drain.afterClose();
     } catch (JobFailed | IOException stillOpen) {
       pgbouncers.cancelPause();
       throw stillOpen;

@@ -1,6 +1,7 @@
 package dev.regent.agent.postgres.recovery;
 
 import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.layout.Versions;
 import dev.regent.agent.postgres.server.ControlFile;
 import dev.regent.agent.postgres.server.FastShutdown;
 import dev.regent.agent.postgres.server.ServerContext;
@@ -27,6 +28,9 @@ public record RecoveryMinimums(ServerContext server) {
 
   private static final Duration STOP_LIMIT = Duration.ofSeconds(5);
 
+  private static final int FIRST_WITH_ORIGIN_LIMIT = 18;
+  private static final int ORIGIN_BYTES = 16;
+
   private static final String IS_PAUSED =
       "SELECT CASE WHEN pg_is_in_recovery() THEN pg_is_wal_replay_paused() ELSE false END";
 
@@ -48,6 +52,9 @@ public record RecoveryMinimums(ServerContext server) {
   public Map<String, String> raised() throws JobFailed, IOException {
     Map<String, Integer> floors = ofWal();
     floors.put("max_replication_slots", slotsOnDisk());
+    if (Versions.of(server.layout()) >= FIRST_WITH_ORIGIN_LIMIT) {
+      floors.put("max_active_replication_origins", originsOnDisk());
+    }
     ServerParameters.least(server.peers().dataNodes())
         .forEach((setting, least) -> floors.merge(setting, least, Math::max));
     Map<String, String> raised = new LinkedHashMap<>();
@@ -73,6 +80,12 @@ public record RecoveryMinimums(ServerContext server) {
   private int slotsOnDisk() throws IOException {
     Path slots = server.layout().data().resolve("pg_replslot");
     return server.files().list(slots).size();
+  }
+
+  /** The same holds for replication origins. Their file has a header that is shorter than one. */
+  private int originsOnDisk() throws IOException {
+    Path file = server.layout().data().resolve("pg_logical/replorigin_checkpoint");
+    return server.files().exists(file) ? (int) (server.files().size(file) / ORIGIN_BYTES) : 0;
   }
 
   /** What the primary had when it wrote the WAL that was replayed last. */

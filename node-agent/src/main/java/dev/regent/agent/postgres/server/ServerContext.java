@@ -98,7 +98,12 @@ public record ServerContext(
 
   /** Returns the context of another server on this node, with its own directories and port. */
   public ServerContext beside(Path data, Path run, int port) throws IOException {
-    PostgresSettings other = settings.at(data, run, port);
+    return beside(settings.at(data, run, port));
+  }
+
+  /** The same for a server whose settings differ in more than its place. */
+  public ServerContext beside(PostgresSettings other) throws IOException {
+    Path run = other.runDirectory();
     PostgresFiles own = other.files();
     own.makeDirectory(run);
     new ServerTls(settings).copyFiles(own, run);

@@ -41,7 +41,8 @@ public final class IdleSlots {
 
   /**
    * Returns the inactive slots of a PostgreSQL server that hold something back. Regent's logical
-   * slots are left out, because they only follow other slots.
+   * slots are left out, because they only follow other slots, or belong to an upgrade that has its
+   * own warning.
    *
    * @param followed the primary's slots, whose copies on a standby never have a consumer
    */
@@ -50,7 +51,8 @@ public final class IdleSlots {
         .rows(
             "SELECT slot_name, coalesce(confirmed_flush_lsn, restart_lsn),"
                 + " coalesce(xmin, catalog_xmin) IS NOT NULL FROM pg_replication_slots"
-                + " WHERE NOT active AND restart_lsn IS NOT NULL AND slot_name !~ '^regentlogical_'"
+                + " WHERE NOT active AND restart_lsn IS NOT NULL"
+                + " AND slot_name !~ '^regent(logical|upgrade)_'"
                 + " AND (xmin IS NOT NULL OR (slot_name <> ALL (?)"
                 + " AND coalesce(confirmed_flush_lsn, restart_lsn) < CASE WHEN pg_is_in_recovery()"
                 + " THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END))"

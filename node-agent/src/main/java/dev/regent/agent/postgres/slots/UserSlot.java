@@ -17,6 +17,9 @@ public record UserSlot(String name, String plugin, Lsn position, String database
   /** Regent's own begin like this. */
   static final String OURS = "^(regent|regentlogical)_";
 
+  /** The slots of an online upgrade, which stay on one node, begin like this. */
+  public static final String OF_UPGRADE = "regentupgrade_";
+
   boolean isLogical() {
     return !plugin.isEmpty();
   }
@@ -32,9 +35,11 @@ public record UserSlot(String name, String plugin, Lsn position, String database
             "SELECT slot_name, plugin, coalesce(confirmed_flush_lsn, restart_lsn), database"
                 + " FROM pg_replication_slots s WHERE NOT temporary AND restart_lsn IS NOT NULL"
                 + " AND coalesce(to_json(s) ->> 'wal_status', '') <> 'lost' AND slot_name !~ ?"
+                + " AND NOT starts_with(slot_name, ?)"
                 + " AND NOT (pg_is_in_recovery() AND coalesce(to_json(s) ->> 'synced' = 'true',"
                 + " false)) ORDER BY slot_name",
-            OURS)) {
+            OURS,
+            OF_UPGRADE)) {
       slots.add(new UserSlot(row.get(0), row.get(1), Lsn.parse(row.get(2)), row.get(3)));
     }
     return slots;

@@ -20,6 +20,15 @@ public record Aftercare(ServerContext server) {
   private static final Duration LOCK_LIMIT = Duration.ofSeconds(2);
   private static final int FIRST_THAT_KEEPS_STATISTICS = 18;
 
+  /** Only updates the extensions, for databases that have their statistics already. */
+  public List<String> withoutAnalyze() throws JobFailed {
+    List<String> report = new ArrayList<>();
+    for (String database : new Databases(server).names()) {
+      updateExtensions(database, report);
+    }
+    return report.stream().map(Quote::forMessage).toList();
+  }
+
   /** Returns what was done, and what the operator has to do, one sentence for each. */
   public List<String> run() throws JobFailed {
     List<String> report = new ArrayList<>();

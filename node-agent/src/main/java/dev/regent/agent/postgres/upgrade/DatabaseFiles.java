@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  *
  * @param tablespaces the names of the links in {@code pg_tblspc}
  */
-record DatabaseFiles(
+public record DatabaseFiles(
     List<String> directories,
     SortedMap<String, BasicFileAttributes> files,
     List<String> tablespaces) {
@@ -85,7 +85,8 @@ record DatabaseFiles(
   }
 
   /** Returns the directories that hold this major version's files in a cluster's tablespaces. */
-  static List<Path> inTablespaces(PostgresFiles access, Path data, int major) throws IOException {
+  public static List<Path> inTablespaces(PostgresFiles access, Path data, int major)
+      throws IOException {
     List<Path> found = new ArrayList<>();
     Path links = data.resolve(TABLESPACES);
     for (Path link : access.isDirectory(links) ? access.list(links) : List.<Path>of()) {

@@ -9,17 +9,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Runs statements in every database of this node's server that accepts connections. */
-record Databases(ServerContext server) {
+public record Databases(ServerContext server) {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
-  List<String> names() throws JobFailed {
+  public List<String> names() throws JobFailed {
     return column(
         "postgres",
         "SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2 ORDER BY 1");
   }
 
   /** Opens a session that is patient enough for large catalogs. */
-  SqlSession open(String database) throws JobFailed {
+  public SqlSession open(String database) throws JobFailed {
     SqlSession session = server.sessions().in(server.sessions().own(), database);
     try {
       session.run("SET statement_timeout = ?", LIMIT.toMillis());
@@ -31,14 +31,14 @@ record Databases(ServerContext server) {
   }
 
   /** Returns the first column of a query in one database. */
-  List<String> column(String database, @CompileTimeConstant String query) throws JobFailed {
+  public List<String> column(String database, @CompileTimeConstant String query) throws JobFailed {
     try (SqlSession session = open(database)) {
       return session.rows(query).stream().map(List::getFirst).toList();
     }
   }
 
   /** Returns the rows of a query in all databases, one after the other. */
-  List<List<String>> rows(@CompileTimeConstant String query) throws JobFailed {
+  public List<List<String>> rows(@CompileTimeConstant String query) throws JobFailed {
     List<List<String>> rows = new ArrayList<>();
     for (String database : names()) {
       try (SqlSession session = open(database)) {
@@ -49,7 +49,7 @@ record Databases(ServerContext server) {
   }
 
   /** Returns the sum of a query's value over all databases. */
-  long sum(@CompileTimeConstant String query) throws JobFailed {
+  public long sum(@CompileTimeConstant String query) throws JobFailed {
     return rows(query).stream().mapToLong(row -> Long.parseLong(row.getFirst())).sum();
   }
 }

@@ -32,7 +32,7 @@ import java.util.regex.Pattern;
  * them. An included file that has such a setting is therefore copied into the file that includes
  * it.
  */
-final class NewConfiguration {
+public final class NewConfiguration {
   private static final int MOST_NESTED = 10;
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final Pattern SETTING =
@@ -45,7 +45,7 @@ final class NewConfiguration {
   private final List<String> changes = new ArrayList<>();
   private final List<Path> includedDirectories = new ArrayList<>();
 
-  NewConfiguration(ServerContext live, Path binaries, int major) {
+  public NewConfiguration(ServerContext live, Path binaries, int major) {
     this.live = live;
     this.files = live.files();
     this.binaries = binaries;
@@ -53,7 +53,7 @@ final class NewConfiguration {
   }
 
   /** Writes the files, has the new version read them, and returns what was changed. */
-  List<String> write(Path target, Path run) throws JobFailed, IOException {
+  public List<String> write(Path target, Path run) throws JobFailed, IOException {
     Layout layout = live.layout();
     new NodeFiles(DataDirectory.of(live)).copyAll(target);
     for (String name : List.of("postgresql.conf", "postgresql.auto.conf")) {

@@ -11,19 +11,19 @@ import java.util.List;
 import java.util.Optional;
 
 /** Finds what the databases hold that an upgrade would lose, or that pg_upgrade refuses. */
-record PrimaryChecks(ServerContext server) {
+public record PrimaryChecks(ServerContext server) {
   /** Returns what stands in the way, each with its remedy. */
-  List<String> obstacles() throws JobFailed {
+  public List<String> obstacles() throws JobFailed {
     List<String> found = new ArrayList<>();
     named(
             "SELECT slot_name FROM pg_replication_slots WHERE slot_type = 'logical'"
-                + " AND NOT temporary AND slot_name !~ '^regentlogical_'")
+                + " AND NOT temporary AND slot_name !~ '^regent(logical|upgrade)_'")
         .ifPresent(names ->
             found.add(
                 "the logical replication slots %s would be lost; let their consumers catch up, drop"
                         .formatted(names)
                     + " them, and create them again afterwards"));
-    named("SELECT subname FROM pg_subscription")
+    named("SELECT subname FROM pg_subscription WHERE subname !~ '^regent_upgrade_'")
         .ifPresent(names ->
             found.add(
                 ("the subscriptions %s would lose their positions;"

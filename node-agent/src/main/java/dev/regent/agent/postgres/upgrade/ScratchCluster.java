@@ -19,7 +19,7 @@ import java.util.TreeMap;
  * background worker, archives nothing, and shares no file with the live server.
  */
 record ScratchCluster(Workspace space, Path directory, Path binaries, int major) {
-  private static final Duration LIMIT = Duration.ofMinutes(10);
+  private static final Duration LIMIT = Duration.ofDays(1);
   private static final int FIRST_WITH_CHECKSUMS = 18;
 
   /** Creates the cluster, and returns its system identifier. */

@@ -2,6 +2,7 @@ package dev.regent.simulation.search.lease;
 
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.event.UpgradeEvent;
 import dev.regent.protocol.journal.Entry;
 
 /** What must be so in the world before a leader proposes an event: only what safety rests on. */
@@ -58,7 +59,7 @@ enum ProposalPreconditions {
           LedgerEvent.ProfileChanged _,
           LedgerEvent.PoolerChanged _,
           LedgerEvent.OfRestore _,
-          LedgerEvent.OfUpgrade _,
+          UpgradeEvent _,
           LedgerEvent.HookRan _ ->
           NONE;
     };

@@ -96,7 +96,7 @@ public final class Postgres {
     directory = next;
   }
 
-  SimUpgrade upgrade() {
+  public SimUpgrade upgrade() {
     return upgrade;
   }
 

@@ -2,9 +2,12 @@ package dev.regent.simulation.world.postgres;
 
 import dev.regent.agent.engine.Job;
 import dev.regent.protocol.Lsn;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.Revision;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.report.ProblemCode;
 import dev.regent.protocol.upgrade.Upgrade;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -12,10 +15,14 @@ import java.util.Optional;
  * engine also compares each node's last checkpoint with the source's; the model leaves that out, so
  * that a fault in U2 shows as lost rows.
  */
-final class SimUpgrade {
+public final class SimUpgrade {
   private final Postgres postgres;
   private Optional<Catalogs> catalogs = Optional.empty();
   private Optional<SimDirectory> ready = Optional.empty();
+  private Optional<Upgrade> handover = Optional.empty();
+  private List<NodeId> copies = List.of();
+  private Revision exchangedFor = Revision.NONE;
+  private int switches;
 
   /** What pg_upgrade made: a new system identifier, and WAL that begins after the old. */
   private record Catalogs(SystemId systemId, Lsn end) {}
@@ -26,12 +33,39 @@ final class SimUpgrade {
 
   void run(Job.UpgradeStep job, JobRun run, EngineModel engine) {
     switch (job.kind()) {
-      case INVENTORY -> run.after(postgres.sim().delay(10, 200), run::done);
+      case INVENTORY -> {
+        handover = Optional.of(job.upgrade());
+        run.after(postgres.sim().delay(10, 200), run::done);
+      }
       case CONVERT -> convert(job.upgrade(), run, engine);
       case FLUSH -> engine.startAlone(run, run::done);
       case LINK -> run.after(postgres.sim().delay(100, 1_000), () -> link(job.upgrade(), run));
       case SWITCH -> engine.kill(run, () -> exchange(job.upgrade(), run));
     }
+  }
+
+  /** Names the nodes that have a copy for an online upgrade whose source this node is. */
+  public void copiesAreOn(List<NodeId> nodes) {
+    copies = nodes;
+  }
+
+  /** Gives the copy on every data node this stopped primary's rows, if all can be reached (U8). */
+  boolean drain(Lsn end) {
+    List<Postgres> others =
+        copies.stream()
+            .filter(node -> !node.equals(postgres.node()))
+            .flatMap(node -> postgres.reachable(node).stream())
+            .map(SimPostmaster::home)
+            .toList();
+    if (handover.isEmpty() || others.size() + 1 != copies.size()) {
+      return false;
+    }
+    Wal wal = postgres.directory().orElseThrow().wal;
+    SystemId next = handover.get().inactiveSystemId();
+    ready = Optional.of(new SimDirectory(next, wal.upgraded(end)));
+    others.forEach(
+        one -> one.upgrade().ready = Optional.of(new SimDirectory(next, wal.upgraded(end))));
+    return true;
   }
 
   private void convert(Upgrade upgrade, JobRun run, EngineModel engine) {
@@ -70,16 +104,24 @@ final class SimUpgrade {
 
   /** The two renames are separate steps, so that a crash can leave no data directory at all. */
   private void exchange(Upgrade upgrade, JobRun run) {
-    if (postgres.directory().filter(own -> own.systemId.equals(upgrade.previous())).isPresent()) {
+    if (upgrade.id().equals(exchangedFor) && upgrade.switches() < switches) {
+      run.fail(ProblemCode.UPGRADE_FAILED, "the instruction is older than the last switch", true);
+      return;
+    }
+    exchangedFor = upgrade.id();
+    switches = upgrade.switches();
+    if (postgres.directory().filter(own -> upgrade.hasReplaced(own.systemId)).isPresent()) {
       postgres.put(Optional.empty());
     }
     run.after(
         postgres.sim().delay(1, 30),
         () -> {
-          if (postgres.directory().isEmpty()) {
-            postgres.put(ready.filter(one -> one.systemId.equals(upgrade.plan().systemId())));
+          Optional<SimDirectory> next =
+              ready.filter(one -> one.systemId.equals(upgrade.activeSystemId()));
+          if (postgres.directory().isEmpty() && next.isPresent()) {
+            postgres.put(next);
+            ready = Optional.empty();
           }
-          ready = Optional.empty();
           run.done();
         });
   }

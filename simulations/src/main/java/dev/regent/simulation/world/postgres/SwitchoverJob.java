@@ -23,6 +23,8 @@ final class SwitchoverJob {
   void run(Job.StopForSwitchover job, JobRun run) {
     if (postgres.isAnythingLeft()) {
       stop(job, run);
+    } else if (job.drainsCopy()) {
+      run.fail(ProblemCode.UPGRADE_FAILED, "it stopped before the copies had everything", false);
     } else {
       run.after(sim.delay(1, 5), () -> read(run));
     }
@@ -70,7 +72,7 @@ final class SwitchoverJob {
               () -> server.life().isEnded() || isGoneOrThere(job, server),
               sim.now() + Nanos.of(job.bound()),
               () -> boundReached(job, run),
-              () -> ended(run, server, end));
+              () -> ended(job, run, server, end));
         });
   }
 
@@ -80,13 +82,17 @@ final class SwitchoverJob {
         : server.sender(job.target()).map(Stream::isCaughtUp).orElse(true);
   }
 
-  private void ended(JobRun run, SimPostmaster server, Lsn end) {
+  private void ended(Job.StopForSwitchover job, JobRun run, SimPostmaster server, Lsn end) {
     if (server.life().isEnded()) {
       run.fail(ProblemCode.NOT_SHUT_DOWN, "it ended before its shutdown checkpoint", false);
     } else {
       postgres.stopped(server);
       postgres.directory().ifPresent(directory -> directory.shutDownAt = Optional.of(end));
-      run.end(new JobResult.Stopped(end));
+      if (job.drainsCopy() && !postgres.upgrade().drain(end)) {
+        run.fail(ProblemCode.UPGRADE_FAILED, "a copy cannot be reached", false);
+      } else {
+        run.end(new JobResult.Stopped(end));
+      }
     }
   }
 

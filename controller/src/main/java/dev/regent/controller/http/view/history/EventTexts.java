@@ -5,7 +5,6 @@ import dev.regent.controller.http.view.PhaseView;
 import dev.regent.controller.http.view.RestoreView;
 import dev.regent.controller.http.view.ScheduleTexts;
 import dev.regent.controller.http.view.StatusViews;
-import dev.regent.controller.http.view.UpgradeView;
 import dev.regent.controller.http.view.text.EventReasons;
 import dev.regent.controller.http.view.text.Words;
 import dev.regent.protocol.HookResult;
@@ -14,6 +13,7 @@ import dev.regent.protocol.Session;
 import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.Voter;
 import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.event.UpgradeEvent;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.pooler.PoolerPort;
 import dev.regent.protocol.site.SiteState;
@@ -53,7 +53,7 @@ final class EventTexts {
       case LedgerEvent.OfSettings change -> SettingsTexts.of(change);
       case LedgerEvent.OfSchedule change -> ScheduleTexts.of(change);
       case LedgerEvent.OfRestore change -> RestoreView.of(change);
-      case LedgerEvent.OfUpgrade change -> UpgradeView.of(change);
+      case UpgradeEvent change -> UpgradeTexts.of(change);
       case LedgerEvent.OfBackups change -> BackupTexts.of(change);
       case LedgerEvent.SiteChanged changed ->
           EventText.general("site-changed", changed.why(), text(changed.site()));

@@ -6,6 +6,7 @@ import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.ScheduleEnd;
+import dev.regent.protocol.event.UpgradeEvent;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.restore.Restore;
 import dev.regent.protocol.restore.Restores;
@@ -95,6 +96,19 @@ public record OperationView(String operation, String state, List<HistoryView.Ent
     }
   }
 
+  private static State ofUpgrade(UpgradeEvent begun, DatabaseState now) {
+    Upgrade upgrade = now.upgrade().orElseThrow();
+    boolean isReplicating = upgrade.stage() == Upgrade.Stage.REPLICATING;
+    return switch (begun) {
+      case UpgradeEvent.Started _ ->
+          state(
+              upgrade.stage() != Upgrade.Stage.ABORTED, upgrade.stage() == Upgrade.Stage.COMPLETED);
+      case UpgradeEvent.StartedOnline _ -> state(upgrade.isReplicating(), isReplicating);
+      case UpgradeEvent.ReplicationEnded _ -> state(true, !upgrade.isRunning());
+      case UpgradeEvent _ -> serves(Optional.empty(), now);
+    };
+  }
+
   private static State judge(Entry begun, DatabaseState now) {
     return switch (begun.event()) {
       case LedgerEvent.SwitchoverStarted started -> serves(Optional.of(started.target()), now);
@@ -104,11 +118,7 @@ public record OperationView(String operation, String state, List<HistoryView.Ent
       case LedgerEvent.ModeOrdered order ->
           state(now.wantedMode() == order.mode(), now.mode() == order.mode());
       case LedgerEvent.OfRestore _ -> ofRestore(begun, now);
-      case LedgerEvent.UpgradeStarted _ ->
-          state(
-              now.upgradeIn(Upgrade.Stage.ABORTED).isEmpty(),
-              now.upgradeIn(Upgrade.Stage.COMPLETED).isPresent());
-      case LedgerEvent.OfUpgrade _ -> serves(Optional.empty(), now);
+      case UpgradeEvent event -> ofUpgrade(event, now);
       case LedgerEvent.OfMembers change -> ofMembers(change, begun.revision(), now);
       case LedgerEvent.OfBackups _ -> ofBackups(begun, now);
       case LedgerEvent.Paused _,

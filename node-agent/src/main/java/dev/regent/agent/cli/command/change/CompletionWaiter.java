@@ -136,7 +136,9 @@ public final class CompletionWaiter {
     String text = StatusText.stage(work);
     boolean isDue =
         !stage.equals(phase) || outcome.elapsed().minus(phaseSince).compareTo(LONG) >= 0;
-    if (isDue && !text.equals(told) && !stage.matches("ready|abandoned|failed|completed|aborted")) {
+    if (isDue
+        && !text.equals(told)
+        && !stage.matches("ready|replicating|abandoned|failed|completed|aborted")) {
       phase = stage;
       phaseSince = outcome.elapsed();
       told = text;

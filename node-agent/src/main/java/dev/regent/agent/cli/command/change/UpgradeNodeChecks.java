@@ -23,6 +23,7 @@ final class UpgradeNodeChecks {
   private final String path;
   private final int to;
   private final Optional<String> binaries;
+  private final boolean isOnline;
   private final String id = UUID.randomUUID().toString();
 
   /** The data nodes that answer, the primary first. */
@@ -32,11 +33,12 @@ final class UpgradeNodeChecks {
   private final List<String> notes = new ArrayList<>();
   private Optional<JsonObject> primary = Optional.empty();
 
-  UpgradeNodeChecks(OutcomeReporter outcome, String path, int to, Optional<String> binaries) {
-    this.outcome = outcome;
-    this.path = path;
+  UpgradeNodeChecks(UpgradeWatch watch, int to) {
+    this.outcome = watch.outcome();
+    this.path = watch.path();
     this.to = to;
-    this.binaries = binaries;
+    this.binaries = watch.request().arguments().value(UpgradePostgresCommand.BINARIES.name());
+    this.isOnline = watch.has(UpgradePostgresCommand.ONLINE);
   }
 
   List<String> obstacles() {
@@ -73,6 +75,15 @@ final class UpgradeNodeChecks {
       obstacles.add(
           "data checksums are enabled on only some of the data nodes; run regent reinit for the"
               + " standbys that differ from the primary");
+    }
+  }
+
+  /** Makes the copies of an online upgrade ready for a switch, the primary's last. */
+  void checkCopies(JsonObject status) {
+    find(status);
+    for (String node : nodes.sequencedKeySet().reversed()) {
+      outcome.step("check", "checking the copy on " + node);
+      ask(node, "switch", Optional.empty());
     }
   }
 
@@ -119,6 +130,9 @@ final class UpgradeNodeChecks {
   private Optional<JsonObject> ask(String node, String step, Optional<String> systemId) {
     JsonBuilder body = new JsonBuilder().text("id", id).text("step", step).number("to", to);
     binaries.ifPresent(directory -> body.text("binDirectory", directory));
+    if (isOnline) {
+      body.flag("online", true);
+    }
     systemId.ifPresent(digits -> body.text("systemId", digits));
     while (true) {
       Optional<JsonObject> answer =

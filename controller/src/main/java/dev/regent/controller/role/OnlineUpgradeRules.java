@@ -1,0 +1,97 @@
+package dev.regent.controller.role;
+
+import dev.regent.controller.role.CommandRules.Verdict;
+import dev.regent.controller.role.view.RoleView;
+import dev.regent.protocol.command.Command;
+import dev.regent.protocol.event.UpgradeEvent;
+import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.state.Phase;
+import dev.regent.protocol.upgrade.Upgrade;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Decides the commands of an online upgrade that is under way (U7 to U9). */
+final class OnlineUpgradeRules {
+  private OnlineUpgradeRules() {}
+
+  static Verdict startSwitch(RoleView view, Command.SwitchUpgrade order) {
+    return whileReplicating(
+        view,
+        upgrade -> {
+          if (order.to() != upgrade.inactiveVersion()) {
+            return UpgradeRules.conflict(
+                "PostgreSQL %d is serving, and the copies have %d"
+                    .formatted(upgrade.activeVersion(), upgrade.inactiveVersion()));
+          }
+          return upgrade.stage() == Upgrade.Stage.REPLICATING
+              ? UpgradeRules.whenAllAreFit(view, new UpgradeEvent.SwitchStarted(order.by()))
+              : UpgradeRules.conflict("the copies are not synchronized yet; see regent status");
+        });
+  }
+
+  static Verdict keep(RoleView view, String by) {
+    return whileReplicating(
+        view,
+        upgrade ->
+            upgrade.isCommitted()
+                ? end(view, by + " finished the upgrade", false)
+                : UpgradeRules.conflict(
+                    "the old version is serving; run regent upgrade-postgres with --switch or"
+                        + " --abort"));
+  }
+
+  static Verdict abort(RoleView view, String by) {
+    return whileReplicating(
+        view,
+        upgrade ->
+            upgrade.isCommitted()
+                ? UpgradeRules.conflict(
+                    "the new version is serving; run regent upgrade-postgres with --switch-back or"
+                        + " --finish")
+                : end(view, by + " aborted the upgrade", false));
+  }
+
+  /** A report from an earlier stage says nothing about the copies as they are now. */
+  static Verdict reported(RoleView view, Command.ReportUpgrade report) {
+    return whileReplicating(
+        view,
+        upgrade -> {
+          if (!upgrade.since().equals(report.since())
+              || (report.failure().isEmpty() && upgrade.stage() != Upgrade.Stage.SYNCHRONIZING)) {
+            return UpgradeRules.conflict("the upgrade has moved on since that report");
+          }
+          return report
+              .failure()
+              .map(why -> end(view, report.by() + ": " + why, true))
+              .orElseGet(() -> ScheduleRules.whenSettled(view, new UpgradeEvent.Synchronized()));
+        });
+  }
+
+  private static Verdict end(RoleView view, String why, boolean failed) {
+    return ScheduleRules.whenSettled(view, new UpgradeEvent.ReplicationEnded(why, failed));
+  }
+
+  private static Verdict whileReplicating(RoleView view, Function<Upgrade, Verdict> rule) {
+    Optional<Upgrade> running =
+        view.state().upgrade().filter(one -> one.isRunning() && one.online().isPresent());
+    if (running.isEmpty()) {
+      return UpgradeRules.conflict("no online upgrade of PostgreSQL is under way");
+    }
+    return running
+        .filter(Upgrade::isReplicating)
+        .map(rule)
+        .orElseGet(() ->
+            UpgradeRules.conflict(
+                "the upgrade is switching or finishing; wait until regent status shows that it has"
+                    + " done so"));
+  }
+
+  /** Refuses a switchover that would end an online upgrade, unless the primary is shutting down. */
+  static Optional<Verdict> refusalOfSwitchover(RoleView view, Phase.Primary primary) {
+    return view.state()
+        .upgrade()
+        .filter(Upgrade::isReplicating)
+        .filter(_ -> view.fresh(primary.holder()).filter(NodeReport::announcesStop).isEmpty())
+        .map(UpgradeRules::busy);
+  }
+}

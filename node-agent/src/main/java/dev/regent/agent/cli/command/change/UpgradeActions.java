@@ -1,0 +1,124 @@
+package dev.regent.agent.cli.command.change;
+
+import dev.regent.agent.cli.client.ApiRevision;
+import dev.regent.agent.cli.client.JsonObject;
+import dev.regent.agent.cli.command.change.CompletionCondition.Progress;
+import dev.regent.agent.cli.command.change.OutcomeReporter.End;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** What an operator does with an upgrade that is under way: switch, finish or abort. */
+record UpgradeActions(UpgradeWatch watch, JsonObject status) {
+  private static final String SWITCH = "switch-upgrade";
+
+  /** Lets the version take over that this field of the upgrade names. */
+  int switchTo(String field) {
+    if (online().isEmpty()) {
+      return refuseWithoutUpgrade();
+    }
+    String version = online().get().shown(field);
+    if (online().get().shown("serving").equals(version)) {
+      return watch.outcome().end(End.DONE, online().get().shown("text"));
+    }
+    int to = Integer.parseInt(version);
+    UpgradeNodeChecks nodes = new UpgradeNodeChecks(watch, to);
+    watch.refusal(SWITCH, watch.body().number("to", to)).ifPresent(nodes.obstacles()::add);
+    nodes.checkCopies(status);
+    if (!nodes.obstacles().isEmpty()) {
+      return watch.refuse(nodes.obstacles());
+    }
+    if (watch.has(UpgradePostgresCommand.CHECK)) {
+      return watch.outcome().end(End.POSSIBLE, "PostgreSQL %d can take over".formatted(to));
+    }
+    return watch.confirmed(
+        "Direct sessions will be disconnected, and unlogged tables will be emptied.",
+        () ->
+            watch
+                .call(SWITCH, watch.body().number("to", to))
+                .give(
+                    accepted -> follow(accepted, upgrade -> switched(accepted, upgrade, version))));
+  }
+
+  private Progress switched(ApiRevision accepted, JsonObject upgrade, String version) {
+    String stage = upgrade.shown("stage");
+    if (!upgrade.shown("serving").equals(version)) {
+      return stage.equals("stopping")
+          ? new Progress.Going()
+          : new Progress.Missed(
+              "the switch was canceled, and PostgreSQL %s keeps serving: %s"
+                  .formatted(
+                      upgrade.shown("serving"),
+                      watch
+                          .entry(accepted, "upgrade-switch-canceled", "why")
+                          .orElse("see regent history")));
+    }
+    if (upgrade.text("failure").isPresent()) {
+      return new Progress.Missed(upgrade.shown("text"));
+    }
+    return stage.matches("switching|synchronizing")
+        ? new Progress.Going()
+        : new Progress.Reached(upgrade.shown("text"));
+  }
+
+  int finish() {
+    if (online().isEmpty()) {
+      return refuseWithoutUpgrade();
+    }
+    return watch
+        .refusal("finish-upgrade", watch.body())
+        .map(why -> watch.outcome().end(End.REFUSED, why))
+        .orElseGet(() ->
+            watch.confirmed(
+                "The old version's data will be deleted, and there will be no way back.",
+                () ->
+                    watch
+                        .call("finish-upgrade", watch.body())
+                        .give(accepted ->
+                            follow(
+                                accepted,
+                                upgrade ->
+                                    upgrade.is("running")
+                                        ? new Progress.Going()
+                                        : watch.completed(accepted, upgrade)))));
+  }
+
+  int abort() {
+    return watch
+        .call("abort-upgrade", watch.body())
+        .give(accepted ->
+            online().isEmpty()
+                ? watch
+                    .outcome()
+                    .end(
+                        End.DONE,
+                        "the upgrade is aborted, and the cluster returns to the old version")
+                : follow(
+                    accepted,
+                    upgrade ->
+                        upgrade.is("running")
+                            ? new Progress.Going()
+                            : new Progress.Reached(
+                                "the upgrade is aborted, and the cluster stays on PostgreSQL "
+                                    + upgrade.shown("from"))));
+  }
+
+  private int follow(ApiRevision accepted, Function<JsonObject, Progress> judgement) {
+    return watch.follow(accepted, online().orElseThrow().shown("operation"), judgement);
+  }
+
+  private Optional<JsonObject> online() {
+    return status.object("upgrade").filter(one -> one.is("online") && one.is("running"));
+  }
+
+  private int refuseWithoutUpgrade() {
+    return watch
+        .outcome()
+        .end(
+            End.REFUSED,
+            "no online upgrade is under way"
+                + status
+                    .object("upgrade")
+                    .map(last -> "; " + last.shown("text"))
+                    .orElse("; start one with --to VERSION --online"));
+  }
+}

@@ -1,0 +1,118 @@
+package dev.regent.agent.cli.command.change;
+
+import dev.regent.agent.cli.client.ApiRevision;
+import dev.regent.agent.cli.client.JsonBuilder;
+import dev.regent.agent.cli.client.JsonObject;
+import dev.regent.agent.cli.client.NodeReply;
+import dev.regent.agent.cli.command.Confirmation;
+import dev.regent.agent.cli.command.DatabaseCommand;
+import dev.regent.agent.cli.command.change.CompletionCondition.Progress;
+import dev.regent.agent.cli.command.change.OutcomeReporter.End;
+import dev.regent.agent.cli.syntax.Option;
+import dev.regent.agent.cli.terminal.Units;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.IntSupplier;
+import java.util.stream.Collectors;
+
+/**
+ * What the steps of {@code regent upgrade-postgres} have in common: they ask for consent, give a
+ * command, and follow the upgrade in the status.
+ *
+ * @param path of the database in the HTTP API
+ */
+record UpgradeWatch(OutcomeReporter outcome, String path, Confirmation consent) {
+  private static final Duration TIMEOUT = Duration.ofDays(1);
+
+  DatabaseCommand.Request request() {
+    return outcome.request();
+  }
+
+  boolean has(Option option) {
+    return request().arguments().has(option.name());
+  }
+
+  JsonBuilder body() {
+    return new JsonBuilder().text("by", request().terminal().person());
+  }
+
+  CommandCall call(String verb, JsonBuilder body) {
+    return new CommandCall(outcome, path + "/" + verb, body.end());
+  }
+
+  /** Returns why the coordinator would refuse a command, for example because a standby lags. */
+  Optional<String> refusal(String verb, JsonBuilder body) {
+    NodeReply reply = request().nodes().command(path + "/" + verb, body.flag("dryRun", true).end());
+    if (reply instanceof NodeReply.Answered answer) {
+      return Optional.of(answer).filter(one -> one.code() != 200).map(NodeReply.Answered::message);
+    }
+    return Optional.of("the coordinator did not answer; see regent status");
+  }
+
+  int refuse(List<String> obstacles) {
+    return outcome.end(
+        End.REFUSED,
+        obstacles.stream()
+            .distinct()
+            .map(obstacle -> "\n  - " + obstacle)
+            .collect(
+                Collectors.joining("", "nothing was changed, because of these obstacles:", "")));
+  }
+
+  /** Does the step unless the operator declines the question. */
+  int confirmed(String question, IntSupplier step) {
+    boolean isDeclined =
+        consent
+            .personToAsk(request())
+            .filter(person -> !person.confirm(question + " Continue?", request().terminal()))
+            .isPresent();
+    return isDeclined ? outcome.end(End.REFUSED, Confirmation.DECLINED) : step.getAsInt();
+  }
+
+  /** Waits until the judgement of the upgrade that began with this operation is final. */
+  int follow(ApiRevision accepted, String operation, Function<JsonObject, Progress> judgement) {
+    if (has(ChangeDefinition.NO_WAIT)) {
+      return outcome.end(End.ACCEPTED, "accepted at revision " + accepted);
+    }
+    Duration timeout =
+        request()
+            .arguments()
+            .value(UpgradePostgresCommand.LIMIT.name())
+            .flatMap(Units::duration)
+            .orElse(TIMEOUT);
+    return new CompletionWaiter(outcome, path, timeout)
+        .withStagesOf("upgrade")
+        .until(
+            accepted,
+            status ->
+                status
+                    .object("upgrade")
+                    .filter(one -> one.shown("operation").equals(operation))
+                    .map(judgement)
+                    .orElseGet(() ->
+                        new Progress.Missed(
+                            "another upgrade has started since; see regent history")));
+  }
+
+  /** Describes a completed upgrade, with what its primary has reported to this operation. */
+  Progress completed(ApiRevision operation, JsonObject upgrade) {
+    boolean hasBackups =
+        request().nodes().read(path).flatMap(read -> read.json().object("backups")).isPresent();
+    return new Progress.Reached(
+        "the cluster runs PostgreSQL "
+            + upgrade.shown("to")
+            + entry(operation, "upgrade-finished", "details").map("; "::concat).orElse("")
+            + (hasBackups ? "; regent backup list shows its first backup" : ""));
+  }
+
+  /** Returns a field of an event in the history of an operation. */
+  Optional<String> entry(ApiRevision operation, String event, String field) {
+    return request().nodes().read(path + "/operations/" + operation).stream()
+        .flatMap(read -> read.json().objects("entries").stream())
+        .filter(entry -> entry.shown("event").equals(event))
+        .map(entry -> entry.shown(field))
+        .findFirst();
+  }
+}

@@ -1,0 +1,89 @@
+package dev.regent.agent.postgres.upgrade;
+
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.layout.Layout;
+import dev.regent.agent.postgres.process.Tool;
+import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.postgres.server.StartValues;
+import dev.regent.protocol.Lsn;
+import dev.regent.protocol.SystemId;
+import dev.regent.protocol.upgrade.UpgradePlan;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Upgrades a base backup with pg_upgrade, beside the live server and without touching it. */
+public record CopyConversion(ServerContext server) {
+  private static final Duration LIMIT = Duration.ofMinutes(1);
+
+  /** Creates the new version's cluster, and returns its system identifier. */
+  public SystemId prepare(Path binaries, int to) throws JobFailed, IOException {
+    space().create();
+    return new ScratchCluster(space(), space().newCatalogs(), binaries, to)
+        .create(ClusterTraits.read(server));
+  }
+
+  /** Returns where the base backup belongs. */
+  public Path backup() throws IOException {
+    return space().oldCatalogs();
+  }
+
+  /** Returns whether the preparation is there and unused. pg_upgrade can use it only once. */
+  public boolean isPrepared() throws IOException {
+    return server.files().isDirectory(space().newCatalogs()) && !server.files().exists(backup());
+  }
+
+  /** Recovers the backup, upgrades it, moves it into the target, and returns the end of its WAL. */
+  public Lsn run(Path binaries, UpgradePlan plan, Path target) throws JobFailed, IOException {
+    ClusterTraits traits = ClusterTraits.read(server);
+    Lsn end =
+        recover(
+            new ScratchCluster(space(), backup(), server.settings().binDirectory(), plan.from()),
+            traits);
+    ScratchCluster next = new ScratchCluster(space(), space().newCatalogs(), binaries, plan.to());
+    new Conversion(next, plan.from(), traits).upgrade();
+    for (Path part : DatabaseFiles.inTablespaces(server.files(), backup(), plan.from())) {
+      server.files().deleteTree(part);
+    }
+    // PostgreSQL's user may have no right to rename an entry beside the data directory.
+
+    List<String> move = new ArrayList<>(List.of("mv", "--target-directory=" + target));
+    server.files().list(next.directory()).forEach(entry -> move.add(entry.toString()));
+    server.helpers().runBeside(Tool.other("mv"), move, "", LIMIT);
+    delete();
+    return end;
+  }
+
+  /** Crash recovery replays exactly the WAL in the backup, and needs no new timeline. */
+  private Lsn recover(ScratchCluster old, ClusterTraits traits) throws JobFailed, IOException {
+    server.files().delete(backup().resolve(Layout.SIGNAL));
+    server.files().delete(Layout.recoverySignal(backup()));
+    server.files().delete(backup().resolve("postgresql.auto.conf"));
+    old.configure(traits);
+    old.control("start");
+    String end =
+        StartValues.valueIn(
+            old.run(
+                "psql",
+                List.of(
+                    "-XAt",
+                    "--host=" + space().run(),
+                    "--username=" + traits.superuser(),
+                    "--dbname=template1",
+                    "--command=SELECT pg_catalog.pg_last_wal_replay_lsn()"),
+                LIMIT));
+    old.control("stop");
+    return Lsn.parse(end);
+  }
+
+  /** Ends the temporary servers, and deletes what is left of the conversion. */
+  public void delete() throws IOException {
+    space().delete();
+  }
+
+  private Workspace space() {
+    return new Workspace(server, "upgrade_online");
+  }
+}

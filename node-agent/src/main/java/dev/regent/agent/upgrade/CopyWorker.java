@@ -1,0 +1,94 @@
+package dev.regent.agent.upgrade;
+
+import dev.regent.agent.postgres.PostgresEngine;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.postgres.upgrade.online.OnlineUpgrade;
+import dev.regent.agent.process.Failure;
+import dev.regent.controller.task.Periodic;
+import dev.regent.protocol.command.Command;
+import dev.regent.protocol.report.ProblemCode;
+import dev.regent.protocol.report.WarningCode;
+import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.text.MessageText;
+import dev.regent.protocol.upgrade.Upgrade;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+
+/** The thread that looks after this node's copy during an online upgrade, and tells the ledger. */
+final class CopyWorker {
+  private static final Duration WHILE_SYNCHRONIZING = Duration.ofMillis(300);
+  private static final Duration WHILE_REPLICATING = Duration.ofSeconds(2);
+
+  /** Trouble that ends sooner is part of every start. */
+  private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+  private final OnlineUpgrade online;
+  private final ServerContext server;
+  private final UpgradeService.Link link;
+  private final Thread thread =
+      Thread.ofPlatform().daemon().name("upgrade-copy").unstarted(this::work);
+  private Optional<String> failure = Optional.empty();
+  private long healthyAt;
+
+  private CopyWorker(PostgresEngine engine, UpgradeService.Link link) {
+    this.online = engine.onlineUpgrade();
+    this.server = engine.server();
+    this.link = link;
+    this.healthyAt = server.waits().now();
+  }
+
+  static CopyWorker start(PostgresEngine engine, UpgradeService.Link link) {
+    CopyWorker worker = new CopyWorker(engine, link);
+    worker.thread.start();
+    return worker;
+  }
+
+  /** Cancels the work. The copy's server ends with the thread. */
+  void stop() {
+    thread.interrupt();
+  }
+
+  private void work() {
+    Periodic.repeat(
+        WHILE_REPLICATING,
+        () ->
+            link.committed()
+                .get()
+                .flatMap(DatabaseState::upgrade)
+                .filter(Upgrade::isReplicating)
+                .map(this::maintain)
+                .orElse(WHILE_SYNCHRONIZING));
+    server.warnings().set(WarningCode.UPGRADE_COPY, Optional.empty());
+  }
+
+  private Duration maintain(Upgrade upgrade) {
+    if (failure.isPresent() || isSynchronized(upgrade)) {
+      link.ask()
+          .accept(
+              new Command.ReportUpgrade(upgrade.since(), failure, server.settings().node().name()));
+    }
+    return upgrade.stage() == Upgrade.Stage.SYNCHRONIZING ? WHILE_SYNCHRONIZING : WHILE_REPLICATING;
+  }
+
+  private boolean isSynchronized(Upgrade upgrade) {
+    try {
+      boolean isSynchronized = online.maintain(upgrade);
+      healthyAt = server.waits().now();
+      server.warnings().set(WarningCode.UPGRADE_COPY, Optional.empty());
+      return isSynchronized;
+    } catch (JobFailed | IOException failed) {
+      String why = MessageText.forReaders(Failure.describe(failed));
+      if (failed instanceof JobFailed known
+          && known.code() == ProblemCode.UPGRADE_FAILED
+          && !known.result().retry()) {
+        failure = Optional.of(why);
+      }
+      if (server.waits().passed(healthyAt, PATIENCE) && !thread.isInterrupted()) {
+        server.warnings().set(WarningCode.UPGRADE_COPY, Optional.of(why));
+      }
+      return false;
+    }
+  }
+}

@@ -1,0 +1,60 @@
+package dev.regent.protocol.event;
+
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import dev.regent.protocol.WalPosition;
+import dev.regent.protocol.text.Limit;
+import dev.regent.protocol.upgrade.UpgradePlan;
+
+/** The events of an upgrade of PostgreSQL, in place (U1 to U5) or online (U6 to U9). */
+@JsonSubTypes({
+  @JsonSubTypes.Type(value = UpgradeEvent.Started.class, name = "upgrade-started"),
+  @JsonSubTypes.Type(value = UpgradeEvent.Sealed.class, name = "upgrade-sealed"),
+  @JsonSubTypes.Type(value = UpgradeEvent.Converted.class, name = "upgrade-converted"),
+  @JsonSubTypes.Type(value = UpgradeEvent.Committed.class, name = "upgrade-committed"),
+  @JsonSubTypes.Type(value = UpgradeEvent.Aborted.class, name = "upgrade-aborted"),
+  @JsonSubTypes.Type(value = UpgradeEvent.Finished.class, name = "upgrade-finished"),
+  @JsonSubTypes.Type(value = UpgradeEvent.StartedOnline.class, name = "upgrade-started-online"),
+  @JsonSubTypes.Type(value = UpgradeEvent.Synchronized.class, name = "upgrade-synchronized"),
+  @JsonSubTypes.Type(value = UpgradeEvent.SwitchStarted.class, name = "upgrade-switch-started"),
+  @JsonSubTypes.Type(value = UpgradeEvent.SwitchCanceled.class, name = "upgrade-switch-canceled"),
+  @JsonSubTypes.Type(
+      value = UpgradeEvent.ReplicationEnded.class,
+      name = "upgrade-replication-ended")
+})
+public sealed interface UpgradeEvent extends LedgerEvent.OfUpgrade {
+  /** Authorizes the stop of the primary for an upgrade in place (U1). */
+  record Started(UpgradePlan plan, String by) implements UpgradeEvent {}
+
+  /** Every data node has the old version's last WAL, and the primary is revoked (U2). */
+  record Sealed(WalPosition end) implements UpgradeEvent {}
+
+  /** The source has converted the catalogs, and the other nodes can fetch them. */
+  record Converted() implements UpgradeEvent {}
+
+  /** Every data node has all the data in the other version, which serves from now on (U4, U8). */
+  record Committed() implements UpgradeEvent {}
+
+  /** An upgrade in place ends on the old version, whose primary may never have stopped (U3). */
+  record Aborted(@Limit(bytes = Limit.MESSAGE_BYTES) String why, boolean stillServing)
+      implements UpgradeEvent {}
+
+  /** The primary has done the work that follows an upgrade. */
+  record Finished(@Limit(bytes = Limit.MESSAGE_BYTES) String report) implements UpgradeEvent {}
+
+  /** Each data node is to build a copy with the new version, while the old one serves (U6). */
+  record StartedOnline(UpgradePlan plan, String by) implements UpgradeEvent {}
+
+  /** The copies on all data nodes receive the primary's changes. */
+  record Synchronized() implements UpgradeEvent {}
+
+  /** Authorizes the stop of the primary, so that the copies can take over (U8). */
+  record SwitchStarted(String by) implements UpgradeEvent {}
+
+  /** The version that served keeps serving, and its primary may never have stopped. */
+  record SwitchCanceled(@Limit(bytes = Limit.MESSAGE_BYTES) String why, boolean stillServing)
+      implements UpgradeEvent {}
+
+  /** The version that serves stays for good, because of a failure or an operator's command (U9). */
+  record ReplicationEnded(@Limit(bytes = Limit.MESSAGE_BYTES) String why, boolean failed)
+      implements UpgradeEvent {}
+}

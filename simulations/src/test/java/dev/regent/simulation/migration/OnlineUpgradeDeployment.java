@@ -1,0 +1,55 @@
+package dev.regent.simulation.migration;
+
+import dev.regent.protocol.NodeId;
+import java.util.List;
+
+/** A deployment that logical replication can carry, with a second database and 100 sequences. */
+abstract class OnlineUpgradeDeployment extends UpgradeDeployment {
+  static final String UPGRADE = "regent upgrade-postgres --yes ";
+
+  @Override
+  String serverSettings() {
+    return "wal_level = logical\n";
+  }
+
+  /** Removes what the online method refuses. */
+  final void makeReplicable() {
+    hosts.run(
+        A,
+        "psql -Xq -v ON_ERROR_STOP=1 -U postgres",
+        """
+        SELECT lo_unlink(4711);
+        ALTER TABLE elsewhere ADD PRIMARY KEY (id);
+        CREATE ROLE ann LOGIN PASSWORD 'first';
+        CREATE DATABASE "other's" OWNER ann;
+        \\connect "other's" ann
+        SELECT format('CREATE SEQUENCE s%s', n) FROM generate_series(1, 100) n \\gexec
+        CREATE TABLE notes (id int DEFAULT nextval('s1'), body text);
+        ALTER TABLE notes REPLICA IDENTITY FULL;
+        """);
+    rememberContents();
+    for (NodeId target : List.of(B, A)) {
+      hosts.run(A, "regent switchover --target " + target);
+      awaitRedundant();
+    }
+  }
+
+  /** Runs a statement in the second database as its owner, and returns the output or the error. */
+  final String asOwner(NodeId node, String sql) {
+    return hosts.run(node, "psql -XAtq -U ann -d \"other's\" 2>&1 || true", sql).strip();
+  }
+
+  /** Waits until no node has a copy, and nothing of the upgrade is left in the databases. */
+  final void assertNothingIsLeft() {
+    for (NodeId node : dataNodes) {
+      hosts.awaitOutput(
+          node, "ls -d *.regent_upgrade_online* data.regent_version_* 2>/dev/null | wc -l", "^0$");
+      awaitValue(
+          node,
+          "SELECT (SELECT count(*) FROM pg_publication) + (SELECT count(*) FROM pg_subscription)"
+              + " + (SELECT count(*) FROM pg_event_trigger)"
+              + " + (SELECT count(*) FROM pg_replication_slots WHERE slot_name ~ 'upgrade')",
+          "0");
+    }
+  }
+}
