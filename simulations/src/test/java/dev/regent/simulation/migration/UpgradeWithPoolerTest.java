@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.protocol.NodeId;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Upgrades a secured cluster whose clients use the managed pooler. */
 @Tag("major-upgrade")
-class UpgradeWithPoolerTest extends UpgradeDeployment {
+class UpgradeWithPoolerTest extends OnlineUpgradeDeployment {
   private static final String LOGIN =
       "'host=192.0.2.11,192.0.2.12 port=6432 user=app password=secret dbname=postgres'";
 
@@ -23,10 +25,12 @@ class UpgradeWithPoolerTest extends UpgradeDeployment {
   @Override
   protected void start(Path directory) throws IOException {
     deploy(directory, 17, 1, A, B);
+    makeReplicable();
     secure();
     query(
         A,
         "CREATE ROLE app LOGIN PASSWORD 'secret'; CREATE TABLE pooled (id int);"
+            + " ALTER TABLE pooled REPLICA IDENTITY FULL;"
             + " GRANT ALL ON pooled TO app");
     hosts.run(
         A,
@@ -35,13 +39,27 @@ class UpgradeWithPoolerTest extends UpgradeDeployment {
     hosts.run(A, "regent switchover --target b");
     hosts.await(A, "regent pooler enable");
     hosts.awaitOutput(A, "regent status", "b is the primary, redundant");
-  }
-
-  @Test
-  void thePoolersClientsWaitAndSeeNoError() {
     hosts.write(CLIENT, "load.sql", "INSERT INTO pooled VALUES (0)");
     hosts.start(CLIENT, "load", "pgbench -n -c 4 -R 50 -T 9999 -f load.sql " + LOGIN);
     awaitLoad();
+  }
+
+  @Test
+  @Order(1)
+  void thePoolersClientsSeeNoErrorInASwitchAndBack() {
+    hosts.run(A, upgradeCommand(18) + " --online --yes");
+    for (String option : List.of("--switch", "--switch-back")) {
+      hosts.run(A, UPGRADE + option);
+      awaitLoad();
+    }
+    assertThat(hosts.run(A, UPGRADE + "--abort")).contains("stays on PostgreSQL 17");
+    assertThat(hosts.run(CLIENT, "cat load.log")).doesNotContain("error");
+    assertNothingIsLeft();
+  }
+
+  @Test
+  @Order(2)
+  void thePoolersClientsWaitAndSeeNoError() {
     System.out.println(hosts.run(A, upgradeCommand(18) + " --yes 2>&1"));
     assertThat(hosts.run(CLIENT, "cat load.log")).doesNotContain("error");
     awaitLoad();

@@ -66,7 +66,8 @@ public record UpgradeView(
       case FINISHING ->
           "PostgreSQL %d is serving, and its primary is doing the last steps%s"
               .formatted(active, failure);
-      case COMPLETED, ABORTED -> text(upgrade) + failure;
+      case COMPLETED -> text(upgrade) + failure;
+      case ABORTED -> "the upgrade to PostgreSQL %d was aborted%s".formatted(other, failure);
     };
   }
 

@@ -41,6 +41,8 @@ function draw() {
   show(byId('steer'), steer(status));
   show(byId('profile'), leaseAdvice(status).map((text) => el('p', { class: 'quiet' }, text)));
   show(byId('membership'), membership(status).map(({ text, odd }) => el('p', { class: odd ? 'odd' : 'quiet' }, text)));
+  byId('upgrade').hidden = !status.upgrade?.running;
+  if (status.upgrade) show(byId('upgrade-text'), [sentence(status.upgrade.text)]);
   const later = status.scheduled ?? [];
   byId('later').hidden = later.length === 0;
   show(byId('later-list'), later.map(scheduled));

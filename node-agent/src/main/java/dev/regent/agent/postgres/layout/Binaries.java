@@ -6,8 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 
 /**
@@ -34,15 +33,27 @@ public final class Binaries {
 
   /** Uses the binaries of a new major version from now on, also after a restart of the daemon. */
   public void upgradeTo(Layout layout, int major, Path next) throws IOException {
-    use(layout, new TreeMap<>(Map.of(major, next)), next);
+    remember(layout, List.of(Map.entry(major, next)));
+    use(next);
   }
 
-  /** Uses these binaries now. After a restart, the data directory's version chooses among all. */
-  public void use(Layout layout, SortedMap<Integer, Path> all, Path next) throws IOException {
-    StringBuilder text = new StringBuilder();
-    all.forEach(
-        (major, path) -> text.append("%d\n%s\n%s\n".formatted(major, path, configured.orElse(""))));
-    layout.files().writeIfDifferent(note(layout.data()), text.toString());
+  /**
+   * Notes the binaries of several versions, among which a later daemon chooses the data
+   * directory's. If there is no data directory, it takes the last.
+   */
+  public void remember(Layout layout, List<Map.Entry<Integer, Path>> versions) throws IOException {
+    layout
+        .files()
+        .writeIfDifferent(
+            note(layout.data()),
+            versions.stream()
+                .map(one ->
+                    "%d\n%s\n%s\n".formatted(one.getKey(), one.getValue(), configured.orElse("")))
+                .collect(Collectors.joining()));
+  }
+
+  /** Uses these binaries until the daemon ends. */
+  public void use(Path next) {
     directory = next;
   }
 
@@ -57,7 +68,7 @@ public final class Binaries {
     }
     List<String> lines = files.read(note(data)).orElse("").lines().toList();
     Optional<String> version = Versions.in(files, data).map(Object::toString);
-    // Without a data directory, the newest version counts.
+
     return lines.stream()
         .gather(Gatherers.windowFixed(3))
         .filter(entry ->
@@ -66,7 +77,7 @@ public final class Binaries {
                 && entry.get(2).equals(configured.orElse(""))
                 && version.stream().allMatch(entry.get(0)::equals))
         .map(entry -> Path.of(entry.get(1)))
-        .reduce((_, newer) -> newer);
+        .reduce((_, later) -> later);
   }
 
   private static Path note(Path data) {

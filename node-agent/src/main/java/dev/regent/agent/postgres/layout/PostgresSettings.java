@@ -110,7 +110,7 @@ public record PostgresSettings(
    * other data nodes' servers. Each one's port is higher by the offset.
    */
   public PostgresSettings ofVersion(Path programs, Path data, Path run, int offset) {
-    String log = String.valueOf(logFile.getFileName()).replaceFirst("(\\.log)?$", "-copy.log");
+
     return new PostgresSettings(
         database,
         node,
@@ -119,7 +119,7 @@ public record PostgresSettings(
         new Binaries(programs),
         data,
         run,
-        logFile.resolveSibling(log),
+        logFile.resolveSibling("copy." + logFile.getFileName()),
         osUser,
         secrets,
         mode,

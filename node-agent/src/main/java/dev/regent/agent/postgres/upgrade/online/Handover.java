@@ -119,7 +119,10 @@ final class Handover implements Switchover.Drain, AutoCloseable {
     next.dropSlots();
     next.createSlots(switches + 1);
     shared().copy().runWithin(CHECKPOINT_LIMIT, "CHECKPOINT");
-    OnlineUpgrade.requireNone(lag().stream().toList());
+    // This also loads what the markers need while clients wait.
+    if (!sendMarkers(true)) {
+      throw OnlineUpgrade.failed(behind());
+    }
   }
 
   @Override

@@ -3,14 +3,15 @@ package dev.regent.agent.postgres.upgrade.online;
 import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.protocol.SystemId;
+import dev.regent.protocol.upgrade.Upgrade;
 import dev.regent.protocol.upgrade.UpgradePlan;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The online upgrade for which this node has been prepared. It is stored beside the data directory.
@@ -60,13 +61,14 @@ record OnlinePlan(UpgradePlan plan, Path oldBinaries, Path newBinaries, int swit
     return major == plan.to() ? newBinaries : oldBinaries;
   }
 
-  /** Has the live server use the binaries of one version, and a later daemon the matching ones. */
-  void useBinaries(ServerContext live, int major) throws IOException {
+  /** Lets a later daemon find the binaries of either version. */
+  void rememberBinaries(ServerContext live, Upgrade upgrade) throws IOException {
     live.settings()
         .binaries()
-        .use(
+        .remember(
             live.layout(),
-            new TreeMap<>(Map.of(plan.from(), oldBinaries, plan.to(), newBinaries)),
-            binaries(major));
+            Stream.of(upgrade.inactiveVersion(), upgrade.activeVersion())
+                .map(major -> Map.entry(major, binaries(major)))
+                .toList());
   }
 }

@@ -120,7 +120,7 @@ public final class OnlineUpgrade {
         return false;
       }
       endHandover();
-      own.useBinaries(server, upgrade.activeVersion());
+      own.rememberBinaries(server, upgrade);
       return keeper(own, upgrade.inactiveVersion()).maintain(upgrade);
     }
   }
@@ -135,6 +135,7 @@ public final class OnlineUpgrade {
   public List<String> prepareSwitch(Upgrade upgrade) throws JobFailed, IOException {
     try (var _ = locked()) {
       CopyServer copy = runningCopy(upgrade);
+      requireNone(new ReplicationChecks(server).restoreCommand().stream().toList());
       copy.directory()
           .refreshConfiguration(
               copy.server().settings().binDirectory(), copy.server().layout().run());
@@ -224,7 +225,7 @@ public final class OnlineUpgrade {
         .isPresent()) {
       setAside(upgrade.inactiveVersion());
     }
-    own.useBinaries(server, upgrade.activeVersion());
+    server.settings().binaries().use(own.binaries(upgrade.activeVersion()));
     if (live.isAbsent() && next.directory().exists()) {
       next.stop();
       DataDirectory.of(next.server()).keepStandbySignal();
@@ -282,6 +283,10 @@ public final class OnlineUpgrade {
       } else {
         copy.delete();
       }
+      server
+          .settings()
+          .binaries()
+          .upgradeTo(server.layout(), upgrade.activeVersion(), server.settings().binDirectory());
       forget();
     }
   }

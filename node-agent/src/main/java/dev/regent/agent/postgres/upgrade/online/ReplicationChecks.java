@@ -53,9 +53,10 @@ public record ReplicationChecks(ServerContext server) {
     return new UpgradeSurvey(survey.checksums(), obstacles, notes, survey.pause());
   }
 
-  private List<String> ofNode(int to) throws IOException {
+  private List<String> ofNode(int to) throws JobFailed, IOException {
     List<String> found =
         new ArrayList<>(new CopyDirectory(server, to).lackOfSpace().stream().toList());
+    restoreCommand().ifPresent(found::add);
     int port =
         PostgresSettings.shifted(server.settings().endpoint(), CopyServer.PORT_OFFSET).port();
     try (var _ = new ServerSocket(port)) {
@@ -65,6 +66,16 @@ public record ReplicationChecks(ServerContext server) {
           "the copy needs port %d, which is in use; stop the program that uses it".formatted(port));
     }
     return found;
+  }
+
+  /** The two versions give their WAL files the same names, and recovery would mix them up. */
+  Optional<String> restoreCommand() throws JobFailed {
+    return databases().column("postgres", "SHOW restore_command").stream()
+        .filter(command -> !command.isEmpty())
+        .findFirst()
+        .map(_ ->
+            "restore_command could fetch the other version's WAL; remove that setting until the"
+                + " upgrade has ended");
   }
 
   /** Nothing listens there yet, so a refusal shows that no firewall drops the packets. */
@@ -269,6 +280,12 @@ public record ReplicationChecks(ServerContext server) {
           "PostgreSQL before 16 applies replicated changes as a superuser, so the functions of"
               + " ordinary roles in indexes and constraints run with a superuser's rights in the"
               + " copy");
+    }
+    if (!server.files().exists(server.layout().archiveSettings())
+        && !databases().column("postgres", "SHOW archive_mode").contains("off")) {
+      notes.add(
+          "your archive_command will receive the WAL of whichever version serves; take a new base"
+              + " backup after each switch");
     }
     return notes;
   }
