@@ -2,6 +2,7 @@ package dev.regent.simulation.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.protocol.NodeId;
 import dev.regent.simulation.harness.control.Signals;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,6 +21,21 @@ class OnlineUpgradeTest extends OnlineUpgradeDeployment {
   @Override
   protected void start(Path directory) throws IOException {
     deploy(directory, FROM, 20, A, B);
+  }
+
+  /** Each node has its WAL outside the data directory, and a directory of the operator's inside. */
+  @Override
+  void startReplication() {
+    super.startReplication();
+    for (NodeId node : dataNodes) {
+      hosts.run(
+          node,
+          AS_POSTGRES
+              + bin
+              + "/pg_ctl stop -D data && mv data/pg_wal wal && ln -s $PWD/wal data/pg_wal"
+              + " && install -d -o postgres data/pg_archive");
+      startPostgres(node);
+    }
   }
 
   @Test
@@ -130,7 +146,12 @@ class OnlineUpgradeTest extends OnlineUpgradeDeployment {
     assertThat(run(UPGRADE + "--finish")).contains("the cluster runs PostgreSQL " + TO);
     assertNothingIsLeft();
     assertThat(asOwner(A, "CREATE TABLE more ()")).isEmpty();
-    assertThat(hosts.run(A, "ls tablespace")).isEmpty();
+    for (NodeId node : dataNodes) {
+      assertThat(
+              hosts.run(
+                  node, "find tablespace wal -type f; readlink data/pg_wal; ls -d data/pg_archive"))
+          .isEqualToIgnoringWhitespace(DISK + "/wal.regent_version_" + TO + " data/pg_archive");
+    }
     assertThat(
             query(
                 A,

@@ -59,6 +59,16 @@ class UpgradeWithPoolerTest extends OnlineUpgradeDeployment {
 
   @Test
   @Order(2)
+  void thePoolersClientsSeeNoErrorWhenAnUpgradeInPlaceIsAborted() {
+    hosts.run(A, upgradeCommand(18) + " --yes --no-wait && " + UPGRADE + "--abort");
+    awaitRedundant();
+    awaitLoad();
+    assertThat(hosts.run(CLIENT, "cat load.log")).doesNotContain("error");
+    assertThat(dataNodes).map(this::version).containsOnly(17);
+  }
+
+  @Test
+  @Order(3)
   void thePoolersClientsWaitAndSeeNoError() {
     System.out.println(hosts.run(A, upgradeCommand(18) + " --yes 2>&1"));
     assertThat(hosts.run(CLIENT, "cat load.log")).doesNotContain("error");

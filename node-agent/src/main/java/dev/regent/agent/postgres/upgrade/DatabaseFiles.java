@@ -98,4 +98,15 @@ public record DatabaseFiles(
     }
     return found;
   }
+
+  /** A setting can name a directory in the data directory, as an archive_command often does. */
+  public static void linkOperatorsDirectories(PostgresFiles access, Path data, Path target)
+      throws IOException {
+    for (Path entry : access.list(data)) {
+      String name = String.valueOf(entry.getFileName());
+      if (access.isDirectory(entry) && !name.matches(TOP_LEVEL + "|(pg_)?log")) {
+        new FileTrees(access).linkMissing(entry, target.resolve(name));
+      }
+    }
+  }
 }

@@ -45,18 +45,8 @@ record NewDirectory(ServerContext server, StagedUpgrade staged) {
     new NewConfiguration(server, staged.binaries(), staged.plan().to()).write(path(), space.run());
     // The check needed this file, and the bundle brings it again.
     files().deleteUnsynced(path().resolve("PG_VERSION"));
-    linkOperatorsDirectories();
+    DatabaseFiles.linkOperatorsDirectories(files(), live().data(), path());
     DataDirectory.of(server).mark(path());
-  }
-
-  /** A setting can name a directory in the data directory, as an archive_command often does. */
-  private void linkOperatorsDirectories() throws IOException {
-    for (Path entry : files().list(live().data())) {
-      String name = String.valueOf(entry.getFileName());
-      if (files().isDirectory(entry) && !name.matches(DatabaseFiles.TOP_LEVEL + "|(pg_)?log")) {
-        new FileTrees(files()).linkMissing(entry, path().resolve(name));
-      }
-    }
   }
 
   /** Adds the database to the directory that {@link #begin} made, and writes all of it to disk. */

@@ -114,6 +114,7 @@ record CopyDirectory(ServerContext live, int major) {
       files().deleteTree(draft());
     }
     configure(path(), binaries, run);
+    DatabaseFiles.linkOperatorsDirectories(files(), live.layout().data(), path());
   }
 
   private void configure(Path target, Path binaries, Path run) throws JobFailed, IOException {
