@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * @param checkpoint the old version's last checkpoint, which every node must have reached (U2)
  * @param checksums the old control file's checksum version
  * @param files how many files the bundle has
- * @param bytes their total size
+ * @param bytes their total size, or no limit if an earlier release has not stated it
  * @param tablespaces the old OID for each new one
  * @param relations the old path for each new one
  */
@@ -38,7 +38,7 @@ record Manifest(
   byte[] encoded() {
     StringBuilder text =
         new StringBuilder(
-            "%s %s %s %d %d\n".formatted(systemId, checkpoint, checksums, files, bytes));
+            "%s %s %s %d\nbytes %d\n".formatted(systemId, checkpoint, checksums, files, bytes));
     directories.forEach(name -> text.append("directory " + name + "\n"));
     tablespaces.forEach((next, old) -> text.append("tablespace " + next + " " + old + "\n"));
     relations.forEach((next, old) -> text.append("relation " + next + " " + old + "\n"));
@@ -51,9 +51,7 @@ record Manifest(
             .lines()
             .toList();
     if (lines.size() < 2
-        || !lines
-            .getFirst()
-            .matches("\\d{1,20} \\p{XDigit}{1,8}/\\p{XDigit}{1,8} \\d \\d{1,9} \\d{1,18}")
+        || !lines.getFirst().matches("\\d{1,20} \\p{XDigit}{1,8}/\\p{XDigit}{1,8} \\d \\d{1,9}")
         || !lines.getLast().equals(END)) {
       throw new IOException(bundle + " has no complete list of its files");
     }
@@ -63,7 +61,12 @@ record Manifest(
         Lsn.parse(head[1]),
         head[2],
         Integer.parseInt(head[3]),
-        Long.parseLong(head[4]),
+        words(lines, "bytes", 2)
+            .map(line -> line[1])
+            .filter(size -> size.matches("\\d{1,18}"))
+            .map(Long::valueOf)
+            .findFirst()
+            .orElse(Long.MAX_VALUE),
         words(lines, "directory", 2).map(line -> line[1]).toList(),
         pairs(lines, "tablespace"),
         pairs(lines, "relation"));
