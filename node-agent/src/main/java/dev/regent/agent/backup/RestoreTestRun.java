@@ -11,6 +11,7 @@ import dev.regent.agent.postgres.restore.RestoredCopy;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.sql.PlainSql;
 import dev.regent.agent.postgres.sql.SqlSession;
+import dev.regent.agent.postgres.upgrade.Databases;
 import dev.regent.agent.process.Failure;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.restore.RestorePoint;
@@ -110,6 +111,7 @@ record RestoreTestRun(
       return "the data was not checked, because PostgreSQL 13 has no pg_amcheck";
     }
     copy.promote(copy.highestArchivedTimeline().next());
+    updateAmcheck(new Databases(copy.server()));
     PlainSql login = copy.sql();
     List<String> command =
         List.of(
@@ -124,5 +126,16 @@ record RestoreTestRun(
             "--username=" + login.role());
     var _ = copy.server().helpers().run(Tool.other("pg_amcheck"), command, CHECK_LIMIT);
     return "pg_amcheck found no corruption";
+  }
+
+  /** After a major upgrade, the extension can be too old for pg_amcheck. */
+  private static void updateAmcheck(Databases databases) throws JobFailed {
+    for (String database : databases.names()) {
+      try (SqlSession session = databases.open(database)) {
+        if (session.isTrue("SELECT count(*) > 0 FROM pg_extension WHERE extname = 'amcheck'")) {
+          session.run("ALTER EXTENSION amcheck UPDATE");
+        }
+      }
+    }
   }
 }

@@ -61,7 +61,7 @@ class UpgradeWithPoolerTest extends OnlineUpgradeDeployment {
   @Order(2)
   void thePoolersClientsSeeNoErrorWhenAnUpgradeInPlaceIsAborted() {
     hosts.run(A, upgradeCommand(18) + " --yes --no-wait && " + UPGRADE + "--abort");
-    awaitRedundant();
+    hosts.awaitOutput(A, "regent status", "is the primary, redundant");
     awaitLoad();
     assertThat(hosts.run(CLIENT, "cat load.log")).doesNotContain("error");
     assertThat(dataNodes).map(this::version).containsOnly(17);
