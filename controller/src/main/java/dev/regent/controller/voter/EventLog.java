@@ -9,7 +9,8 @@ final class EventLog {
   private EventLog() {}
 
   static String describe(LedgerEvent event) {
-    return "event=" + MessageText.kind(event) + details(event);
+    String family = event instanceof UpgradeEvent ? "upgrade-" : "";
+    return "event=" + family + MessageText.kind(event) + details(event);
   }
 
   private static String details(LedgerEvent event) {

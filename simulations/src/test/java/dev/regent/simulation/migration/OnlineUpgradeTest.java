@@ -98,7 +98,11 @@ class OnlineUpgradeTest extends OnlineUpgradeDeployment {
   void aSwitchIsRefusedWhileTheCopyDiffers() {
     String postmaster = postmaster(A);
     query(A, "CREATE ROLE bob; SELECT lo_create(1)");
-    assertThat(refusal(UPGRADE + "--switch")).contains("the role bob", "there are large objects");
+    hosts.run(A, "psql -X -U postgres -d \"other's\" -c 'REASSIGN OWNED BY ann TO bob'");
+    assertThat(refusal(UPGRADE + "--switch"))
+        .contains(
+            "the role bob", "the relation public.notes in other's", "there are large objects");
+    hosts.run(A, "psql -X -U postgres -d \"other's\" -c 'REASSIGN OWNED BY bob TO ann'");
     query(A, "DROP ROLE bob; SELECT lo_unlink(1)");
     assertThat(postmaster(A)).isEqualTo(postmaster);
   }

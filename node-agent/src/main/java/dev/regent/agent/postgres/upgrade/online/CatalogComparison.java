@@ -36,13 +36,16 @@ record CatalogComparison(SqlSession live, SqlSession copy) {
           + " ''), ' ') FROM unnest(setconfig) one) FROM pg_db_role_setting LEFT JOIN pg_database d"
           + " ON d.oid = setdatabase";
 
-  /** The tables of one database, in case a superuser has got past the event triggers. */
+  /**
+   * The tables of one database, for changes that get past the event triggers, as REASSIGN OWNED
+   * does.
+   */
   private static final String RELATIONS =
-      "SELECT 'the relation ' || c.oid::regclass || ' in ' || current_database(),"
-          + " relkind::text || (SELECT coalesce(string_agg(attname || ' '"
-          + " || format_type(atttypid, atttypmod), ',' ORDER BY attnum), '') FROM pg_attribute"
-          + " WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped) FROM pg_class c"
-          + " WHERE relkind IN ('r', 'p', 'm', 'S') AND relpersistence = 'p' AND c.oid >= 16384";
+      "SELECT 'the relation ' || c.oid::regclass || ' in ' || current_database(), relkind::text ||"
+          + " relowner::regrole::text || (SELECT coalesce(string_agg(attname || ' ' ||"
+          + " format_type(atttypid, atttypmod), ',' ORDER BY attnum), '') FROM pg_attribute WHERE"
+          + " attrelid = c.oid AND attnum > 0 AND NOT attisdropped) FROM pg_class c WHERE relkind"
+          + " IN ('r', 'p', 'm', 'S') AND relpersistence = 'p' AND c.oid >= 16384";
 
   /** Gives the copy's roles the passwords that have been set on the live server since. */
   void copyPasswords() throws JobFailed {

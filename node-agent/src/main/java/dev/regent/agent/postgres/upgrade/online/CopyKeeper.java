@@ -2,6 +2,7 @@ package dev.regent.agent.postgres.upgrade.online;
 
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.job.Waits;
 import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.agent.postgres.recovery.RecoveryMinimums;
 import dev.regent.agent.postgres.sql.SqlSession;
@@ -12,17 +13,23 @@ import dev.regent.protocol.Revision;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.upgrade.Upgrade;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
 /** Builds this node's copy, and keeps it running and following. One thread calls it repeatedly. */
 final class CopyKeeper {
+  private static final Duration RETRY = Duration.ofSeconds(30);
+
   private final CopyServer copy;
 
   /** The stage for which the running server has been set up. */
   private Optional<Revision> connectedFor = Optional.empty();
 
   private int databases;
+  private Optional<FailedAttempt> lastAttempt = Optional.empty();
+
+  private record FailedAttempt(long endedAt, String why) {}
 
   CopyKeeper(CopyServer copy) {
     this.copy = copy;
@@ -47,7 +54,7 @@ final class CopyKeeper {
         throw OnlineUpgrade.failed(copy.directory().path() + " is missing");
       }
       copy.live().requireWritable();
-      build(() -> new CopyBuilder(copy).fromLiveServer(upgrade.plan()));
+      makeFirstCopy(upgrade);
     }
     boolean isNewStage = !connectedFor.equals(Optional.of(upgrade.since()));
     if (isNewStage || !copy.isRunning()) {
@@ -120,13 +127,14 @@ final class CopyKeeper {
   }
 
   /** Returns false while the source is still making its own copy. */
-  private boolean cloneSource(Job.Upstream upstream, Upgrade upgrade) throws JobFailed {
+  private boolean cloneSource(Job.Upstream upstream, Upgrade upgrade)
+      throws JobFailed, IOException {
     try (SqlSession source = copy.server().sessions().in(upstream.endpoint(), "postgres")) {
       String found = source.value("SELECT system_identifier FROM pg_control_system()");
       if (!Long.toUnsignedString(Long.parseLong(found)).equals(upstream.systemId().digits())) {
         throw OnlineUpgrade.notNow("another PostgreSQL server listens on " + upstream.endpoint());
       }
-      build(() -> new CopyBuilder(copy).fromSource(upstream, source));
+      copyFrom(upstream, source);
       return true;
     } catch (JobFailed.Sql notYet) {
       if (upgrade.stage() == Upgrade.Stage.SYNCHRONIZING && notYet.state().matches("08001|57P03")) {
@@ -145,16 +153,29 @@ final class CopyKeeper {
     }
   }
 
-  private interface Build {
-    void run() throws JobFailed, IOException;
-  }
-
-  /** A copy is not attempted twice, because each attempt loads the machine and fills its disk. */
-  private static void build(Build build) throws JobFailed {
+  /** pg_upgrade uses up the preparation, so the source cannot try a second time. */
+  private void makeFirstCopy(Upgrade upgrade) throws JobFailed {
     try {
-      build.run();
+      new CopyBuilder(copy).fromLiveServer(upgrade.plan());
     } catch (JobFailed | IOException failed) {
       throw OnlineUpgrade.failed("the copy could not be made: " + Failure.describe(failed));
     }
+  }
+
+  /** No failure of a standby ends the upgrade. It pauses, because each attempt loads both nodes. */
+  private void copyFrom(Job.Upstream upstream, SqlSession source) throws JobFailed, IOException {
+    Waits waits = copy.server().waits();
+    if (lastAttempt.filter(last -> !waits.passed(last.endedAt(), RETRY)).isEmpty()) {
+      // The live server must answer, which takes a while after the node's start.
+      copy.live().sessions().fresh().close();
+      try {
+        new CopyBuilder(copy).fromSource(upstream, source);
+        return;
+      } catch (JobFailed | IOException failed) {
+        lastAttempt = Optional.of(new FailedAttempt(waits.now(), Failure.describe(failed)));
+        copy.directory().deleteDraft();
+      }
+    }
+    throw OnlineUpgrade.notNow("the copy could not be made: " + lastAttempt.orElseThrow().why());
   }
 }
