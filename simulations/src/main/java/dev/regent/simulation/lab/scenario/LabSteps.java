@@ -161,7 +161,10 @@ public final class LabSteps {
         StepVerb.ACCEPT_RESTORE,
         StepVerb.DISCARD_RESTORE,
         StepVerb.UPGRADE,
-        StepVerb.ABORT_UPGRADE);
+        StepVerb.ABORT_UPGRADE,
+        StepVerb.UPGRADE_ONLINE,
+        StepVerb.SWITCH_VERSIONS,
+        StepVerb.FINISH_UPGRADE);
     hurt(StepVerb.LOAD, HostOperation.LOAD);
     hurt(StepVerb.END_LOAD, HostOperation.END_LOAD);
     hurt(StepVerb.TAKE_CONNECTIONS, HostOperation.TAKE_CONNECTIONS);
