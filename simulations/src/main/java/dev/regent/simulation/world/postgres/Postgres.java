@@ -382,7 +382,7 @@ public final class Postgres {
   /** Those of these rows that a crash would take away. */
   public BitSet unflushed(BitSet rows) {
     BitSet missing = (BitSet) rows.clone();
-    directory.ifPresent(found -> missing.andNot(found.wal.flushedRows()));
+    directory.or(upgrade::incoming).ifPresent(found -> missing.andNot(found.wal.flushedRows()));
     return missing;
   }
 

@@ -23,6 +23,7 @@ public final class SimUpgrade {
   private List<NodeId> copies = List.of();
   private Revision exchangedFor = Revision.NONE;
   private int switches;
+  private boolean isBetweenRenames;
 
   /** What pg_upgrade made: a new system identifier, and WAL that begins after the old. */
   private record Catalogs(SystemId systemId, Lsn end) {}
@@ -102,6 +103,11 @@ public final class SimUpgrade {
     }
   }
 
+  /** Returns the directory that is about to take the place of one that has been set aside. */
+  Optional<SimDirectory> incoming() {
+    return ready.filter(_ -> isBetweenRenames);
+  }
+
   /** The two renames are separate steps, so that a crash can leave no data directory at all. */
   private void exchange(Upgrade upgrade, JobRun run) {
     if (upgrade.id().equals(exchangedFor) && upgrade.switches() < switches) {
@@ -112,6 +118,7 @@ public final class SimUpgrade {
     switches = upgrade.switches();
     if (postgres.directory().filter(own -> upgrade.hasReplaced(own.systemId)).isPresent()) {
       postgres.put(Optional.empty());
+      isBetweenRenames = true;
     }
     run.after(
         postgres.sim().delay(1, 30),
@@ -122,6 +129,7 @@ public final class SimUpgrade {
             postgres.put(next);
             ready = Optional.empty();
           }
+          isBetweenRenames = false;
           run.done();
         });
   }
