@@ -47,8 +47,11 @@ public final class Format {
   /** Online upgrades of PostgreSQL's major version. */
   public static final int ONLINE_UPGRADES = 11;
 
+  /** The profile lan. */
+  public static final int LAN_PROFILE = 12;
+
   /** The newest that this release reads. */
-  public static final int NEWEST = ONLINE_UPGRADES;
+  public static final int NEWEST = LAN_PROFILE;
 
   private Format() {}
 }

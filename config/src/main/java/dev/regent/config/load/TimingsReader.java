@@ -40,7 +40,7 @@ final class TimingsReader {
             section.value("fence-budget", Forms.DURATION),
             section.value("guard-budget", Forms.DURATION));
     return holds("regent.cell.lease", LeaseTimingRules.violations(lease))
-        ? lease.timings()
+        ? lease.timings().withPatience(Profile.of(profile).lease().leastPatience())
         : Profile.DEFAULT.lease();
   }
 

@@ -5,6 +5,7 @@ import dev.regent.config.settings.check.ValueFormats;
 import dev.regent.config.settings.timing.ElectionTimings;
 import dev.regent.config.settings.timing.LeaseTimings;
 import dev.regent.protocol.DatabaseName;
+import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.Invariants;
 import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeId;
@@ -66,5 +67,14 @@ public record ClusterSettings(
                 Optional.empty(),
                 Optional.empty()))
         .toList();
+  }
+
+  /**
+   * Returns where a node answers lease renewals by UDP. The first database has the number of the
+   * cluster port, and each further database has the next number.
+   */
+  public Endpoint keeperEndpoint(NodeSettings node, DatabaseName database) {
+    int index = databases.stream().map(DatabaseSettings::name).toList().indexOf(database);
+    return new Endpoint(node.host(), Math.min(node.clusterPort() + index, Character.MAX_VALUE));
   }
 }

@@ -41,14 +41,15 @@ public final class SettingsHash {
   }
 
   private static String text(LeaseTimings lease) {
-    return "lease %s,%s,%s,%d,%s,%s"
+    return "lease %s,%s,%s,%d,%s,%s%s"
         .formatted(
             lease.ttl(),
             lease.renewInterval(),
             lease.suspectTime(),
             lease.clockRateBound(),
             lease.fenceBudget(),
-            lease.guardBudget());
+            lease.guardBudget(),
+            lease.isShorterThanPatience() ? "," + lease.patience() : "");
   }
 
   private static String text(ElectionTimings election) {

@@ -26,6 +26,7 @@ import java.util.stream.Stream;
  *   <li>{@code restartDeadline >= suspectTime}: otherwise it would never be reached (R5).
  *   <li>{@code restartFirst <= restartDeadline}: past the deadline the holder gives up by itself.
  *   <li>{@code candidateWait < suspectTime}.
+ *   <li>The profile lan has a synchronous mode (H5).
  * </ol>
  */
 final class TimingRules {
@@ -47,7 +48,8 @@ final class TimingRules {
             belowSuspectTime(clockwork, database, "standby-grace"),
             belowSuspectTime(clockwork, database, "candidate-wait"),
             deadlineIsReachable(clockwork.lease(), database),
-            firstEndsBeforeTheDeadline(database))
+            firstEndsBeforeTheDeadline(database),
+            shortLeaseIsSynchronous(clockwork.lease(), database))
         .flatMap(Optional::stream);
   }
 
@@ -81,7 +83,7 @@ final class TimingRules {
   }
 
   static Duration longestStop(LeaseTimings lease) {
-    return lease.suspectTime().plus(lease.fenceAfter()).minus(lease.renewInterval());
+    return lease.patience().plus(lease.fenceAfter()).minus(lease.renewInterval());
   }
 
   private static Optional<Violation> graceIsNoShorterThanABeat(
@@ -137,6 +139,17 @@ final class TimingRules {
                 .formatted(
                     Durations.text(timings.restartFirst()),
                     Durations.text(timings.restartDeadline()))));
+  }
+
+  private static Optional<Violation> shortLeaseIsSynchronous(
+      LeaseTimings lease, DatabaseSettings database) {
+    return unless(
+        !lease.isShorterThanPatience() || database.mode().isSynchronous(),
+        new Violation(
+            List.of(Keys.database(database.name(), "mode"), "regent.profile"),
+            "with the profile lan, only a synchronous standby keeps a stalled primary"
+                + " from acknowledging writes",
+            "the mode availability or protection, or another profile"));
   }
 
   private static Optional<Violation> unless(boolean holds, Violation violation) {

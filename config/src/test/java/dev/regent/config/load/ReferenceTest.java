@@ -29,7 +29,7 @@ class ReferenceTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"default, 1", "fast, 2", "relaxed, 3"})
+  @CsvSource({"default, 1", "fast, 2", "relaxed, 3", "lan, 4"})
   void documentationHasTheTimingsOfEachProfile(String profile, int column) throws IOException {
     String manual = Files.readString(Path.of("../docs/configuration.md"));
     Config timings =
@@ -37,7 +37,7 @@ class ReferenceTest {
     for (String key : timings.entrySet().stream().map(Map.Entry::getKey).toList()) {
       Pattern row =
           Pattern.compile(
-              "`(?:regent\\.cluster\\.)?%s` \\| ([^|]+) \\| ([^|]+) \\| ([^|]+) \\|"
+              "`(?:regent\\.cluster\\.)?%s` \\| ([^|]+) \\| ([^|]+) \\| ([^|]+) \\| ([^|]+) \\|"
                   .formatted(key));
       assertThat(row.matcher(manual).results())
           .as(key)

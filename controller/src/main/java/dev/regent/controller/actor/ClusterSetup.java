@@ -2,12 +2,15 @@ package dev.regent.controller.actor;
 
 import dev.regent.config.settings.ClusterSettings;
 import dev.regent.controller.journal.Journal;
+import dev.regent.controller.keeper.KeeperLink;
 import dev.regent.controller.tls.MemberTls;
+import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -23,6 +26,7 @@ import java.util.random.RandomGenerator;
  * @param random not for secrets; draws incarnations
  * @param latest the cell as the file says now, which counts for who is let in; must not block
  * @param tls of a secured cell
+ * @param keepers gives the link to the keeper of each database
  */
 public record ClusterSetup(
     ClusterSettings cell,
@@ -34,4 +38,5 @@ public record ClusterSetup(
     InstantSource wall,
     RandomGenerator random,
     Supplier<ClusterSettings> latest,
-    Optional<MemberTls> tls) {}
+    Optional<MemberTls> tls,
+    Function<DatabaseName, KeeperLink> keepers) {}

@@ -55,6 +55,7 @@ record SharedParts(
         given.wall(),
         given.random(),
         given.journal()::diagnosis,
-        new MarkFile(given.state().resolve(database.name().name())));
+        new MarkFile(given.state().resolve(database.name().name())),
+        given.keepers().apply(database.name()));
   }
 }

@@ -53,7 +53,10 @@ public final class LeaseRules {
     if (request.terms().filter(terms -> !allows(state.get(), terms, clock)).isPresent()) {
       return new Verdict.Refused(Refusal.PROFILE_UNKNOWN);
     }
-    MonotonicTime until = clock.now().plus(ttl(request, state.get(), clock));
+    MonotonicTime until =
+        clock
+            .now()
+            .plus(ttl(request.terms().map(Message.LeaseTerms::ttl), state.get(), clock.ttl()));
     return new Verdict.Given(slot.granted(request.token(), request.session(), until));
   }
 
@@ -67,12 +70,9 @@ public final class LeaseRules {
         && terms.ttl().compareTo(clock.ttl()) <= 0;
   }
 
-  private static Duration ttl(Message.LeaseRequest request, DatabaseState state, Clock clock) {
-    return request
-        .terms()
-        .map(Message.LeaseTerms::ttl)
-        .or(() -> state.profile().flatMap(_ -> state.unnamedTtl()))
-        .orElse(clock.ttl());
+  /** Returns the TTL that a voter grants for a request (V8). */
+  public static Duration ttl(Optional<Duration> requested, DatabaseState state, Duration maximum) {
+    return requested.or(() -> state.profile().flatMap(_ -> state.unnamedTtl())).orElse(maximum);
   }
 
   /** Returns whether the token is granted to exactly this session and is not revoked (V2). */

@@ -85,6 +85,10 @@ public final class CommandRules {
     if (!(view.state().phase() instanceof Phase.Primary primary)) {
       return conflict(view, "a switchover needs a serving primary");
     }
+    if (UnattendedPrimary.isUnattended(view)) {
+      return conflict(
+          view, "the primary's daemon does not answer; start it, or use regent failover");
+    }
     if (switchover
         .target()
         .flatMap(view.settings()::server)
@@ -382,6 +386,6 @@ public final class CommandRules {
   }
 
   private static String suspectTime(RoleView view) {
-    return DurationFormat.of(view.lease().suspectTime());
+    return DurationFormat.of(view.lease().patience());
   }
 }

@@ -81,8 +81,8 @@ public final class FailoverDecision {
   /**
    * Returns why the holder can no longer serve under this token, regardless of PostgreSQL's state.
    *
-   * <p>Only silence at a majority of the voters, or the holder's own report, counts (R1). It is not
-   * enough that the leader cannot reach the holder.
+   * <p>Only silence at a majority of the voters, or the holder's own report, counts (R1, G6). It is
+   * not enough that the leader cannot reach the holder.
    */
   static Optional<RevokeReason> lostHolder(RoleView view, Token token, Session holder) {
     Optional<NodeReport> report = view.fresh(holder.node());
@@ -99,7 +99,9 @@ public final class FailoverDecision {
     if (dead) {
       return Optional.of(RevokeReason.LEASE_LOST);
     }
-    return view.isSilent(token) ? Optional.of(RevokeReason.SILENT) : Optional.empty();
+    return view.isSilent(token) || UnattendedPrimary.isOverdue(view, holder.node())
+        ? Optional.of(RevokeReason.SILENT)
+        : Optional.empty();
   }
 
   /** Returns the reason if the primary's agent reports that PostgreSQL is not writable (R1, R5). */

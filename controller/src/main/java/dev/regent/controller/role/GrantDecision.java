@@ -88,7 +88,7 @@ final class GrantDecision {
                 .report(node)
                 .filter(report -> report.isWithin(view.election().electionTimeout(), view.now()))
                 .isPresent();
-    return isChosen ? view.lease().suspectTime() : view.settings().timings().candidateWait();
+    return isChosen ? view.lease().patience() : view.settings().timings().candidateWait();
   }
 
   private static RoleDecision choose(

@@ -22,6 +22,10 @@ public final class LeaderPlacement {
    * @param order the voters in order of preference as leader, with witnesses first
    */
   public static Optional<RoleDecision> decide(RoleView view, List<NodeId> order) {
+    // A change of the voters would end the permits, and no daemon could obtain new ones (G7).
+    if (UnattendedPrimary.isUnattended(view)) {
+      return Optional.empty();
+    }
     return replaceVoter(view)
         .or(() -> MemberChangeDecision.decide(view))
         .or(() -> outOfTouch(view))
@@ -66,8 +70,7 @@ public final class LeaderPlacement {
       return Optional.empty();
     }
     boolean young =
-        view.now().since(view.leaderMemory().leadingSince()).compareTo(view.lease().suspectTime())
-            < 0;
+        view.now().since(view.leaderMemory().leadingSince()).compareTo(view.lease().patience()) < 0;
     if (young || isInTouch(view, primary.get())) {
       return Optional.empty();
     }
@@ -83,15 +86,14 @@ public final class LeaderPlacement {
   }
 
   /**
-   * Returns whether a voter is seeing the primary's renewals. The opposite direction is checked
-   * separately. One round may be missing. If more are missing, the primary may be dead and R1 about
-   * to hold, and a transfer now would delay that failover by an election.
+   * Returns whether a voter is seeing the renewals of the primary's daemon. The opposite direction
+   * is checked separately. One round may be missing. If more are missing, the primary may be dead
+   * and R1 about to hold, and a transfer now would delay that failover by an election.
    */
   private static boolean renewsAt(RoleView view, NodeId voter) {
     return view.observations()
         .slot(voter)
-        .map(slot ->
-            Duration.ofMillis(slot.what().slot().silentMillis()).plus(view.now().since(slot.at())))
+        .map(slot -> slot.what().slot().daemonSilence().plus(view.now().since(slot.at())))
         .filter(silence -> silence.compareTo(view.lease().oneRenewalLost()) < 0)
         .isPresent();
   }
@@ -115,7 +117,7 @@ public final class LeaderPlacement {
   private static boolean isInTouch(RoleView view, NodeId primary) {
     return view.leaderMemory()
             .touchedAt()
-            .filter(at -> view.now().since(at).compareTo(view.lease().suspectTime()) < 0)
+            .filter(at -> view.now().since(at).compareTo(view.lease().patience()) < 0)
             .isPresent()
         || saysSo(view, primary);
   }
@@ -125,7 +127,7 @@ public final class LeaderPlacement {
         .flatMap(NodeReport::leader)
         .filter(heard ->
             heard.term().equals(view.entry().revision().term())
-                && heard.silentMillis() < view.lease().suspectTime().toMillis())
+                && heard.silentMillis() < view.lease().patience().toMillis())
         .isPresent();
   }
 

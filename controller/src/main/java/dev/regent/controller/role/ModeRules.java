@@ -37,6 +37,10 @@ final class ModeRules {
 
   private static Optional<String> impossible(
       RoleView view, ProtectionMode mode, int confirmations) {
+    if (!mode.isSynchronous() && view.lease().isShorterThanPatience()) {
+      return Optional.of(
+          "the profile lan needs a synchronous mode; first run regent set-profile fast");
+    }
     int standbys = view.dataNodes().size() - 1;
     boolean possible = !mode.isSynchronous() || confirmations <= standbys;
     return confirmations > 0 && possible

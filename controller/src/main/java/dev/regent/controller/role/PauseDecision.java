@@ -71,12 +71,19 @@ final class PauseDecision {
    * left: a majority has granted none since the pause, and the earlier ones must have expired.
    */
   static boolean mayTakeTtl(RoleView view) {
-    return nextTtl(view).equals(view.ttl()) || LeaderPlacement.isLongSince(view);
+    return nextTtl(view).equals(view.ttl()) || isLeaseOver(view);
+  }
+
+  /**
+   * A guard that has not heard of the pause keeps renewing, and its slots are then not free (G1).
+   */
+  private static boolean isLeaseOver(RoleView view) {
+    return LeaderPlacement.isLongSince(view) && view.areSlotsFree();
   }
 
   /** A profile works under any higher maximum TTL, so an early resume keeps the maximum (V8). */
   private static Duration nextTtl(RoleView view) {
-    return view.state().profile().isPresent() && !LeaderPlacement.isLongSince(view)
+    return view.state().profile().isPresent() && !isLeaseOver(view)
         ? view.ttl()
         : view.lease().ttl();
   }

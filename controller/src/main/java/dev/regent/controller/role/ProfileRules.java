@@ -33,6 +33,12 @@ final class ProfileRules {
     if (state.profile().map(ProfileOrder::name).equals(Optional.of(order.profile()))) {
       return CommandRules.conflict(view, "this profile is already set");
     }
+    if (Profile.of(order.profile()).lease().isShorterThanPatience()
+        && !(state.mode().isSynchronous() && state.wantedMode().isSynchronous())) {
+      return CommandRules.refuse(
+          CommandResult.Kind.UNFIT,
+          "the profile lan needs a synchronous mode; first run regent set-mode availability");
+    }
     Duration ttl = Profile.of(order.profile()).lease().ttl();
     return view.dataNodes().stream()
         .flatMap(node -> obstacle(view, node, ttl).stream())

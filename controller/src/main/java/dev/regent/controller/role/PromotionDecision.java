@@ -60,7 +60,7 @@ final class PromotionDecision {
    * keeps replaying.
    */
   private static boolean isOvertaken(RoleView view, Phase.Granted granted) {
-    Duration another = view.lease().suspectTime().multipliedBy(2);
+    Duration another = view.lease().patience().multipliedBy(2);
     Optional<NodeReport> holder =
         view.fresh(granted.holder())
             .filter(report -> report.postgres().status() == PostgresStatus.STANDBY)

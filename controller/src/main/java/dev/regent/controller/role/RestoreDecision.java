@@ -59,7 +59,7 @@ final class RestoreDecision {
 
   private static Optional<String> silence(RoleView view, NodeId node) {
     Duration leading = view.now().since(view.leaderMemory().leadingSince());
-    return view.fresh(node).isEmpty() && leading.compareTo(view.lease().suspectTime()) > 0
+    return view.fresh(node).isEmpty() && leading.compareTo(view.lease().patience()) > 0
         ? Optional.of(node + " stopped reporting before its copy became the primary")
         : Optional.empty();
   }

@@ -96,7 +96,7 @@ final class SwitchoverDecision {
         && view.fresh(switching.target()).isEmpty()) {
       return Optional.of(
           "no report from %s within %s"
-              .formatted(switching.target(), DurationFormat.of(view.lease().suspectTime())));
+              .formatted(switching.target(), DurationFormat.of(view.lease().patience())));
     }
     return problem.or(() ->
         overdue

@@ -124,9 +124,7 @@ final class SyncDecision {
             .health(node)
             .filter(health ->
                 health.isLost(
-                    view.settings().timings().standbyGrace(),
-                    view.lease().suspectTime(),
-                    view.now()))
+                    view.settings().timings().standbyGrace(), view.lease().patience(), view.now()))
             .isPresent();
     boolean missing =
         view.leaderMemory()

@@ -106,7 +106,7 @@ final class UpgradeDecision {
 
   private static Optional<String> silence(RoleView view, NodeId node) {
     Duration leading = view.now().since(view.leaderMemory().leadingSince());
-    return view.fresh(node).isEmpty() && leading.compareTo(view.lease().suspectTime()) > 0
+    return view.fresh(node).isEmpty() && leading.compareTo(view.lease().patience()) > 0
         ? Optional.of(node + " stopped reporting")
         : Optional.empty();
   }
@@ -161,7 +161,7 @@ final class UpgradeDecision {
   static boolean waitsForSource(RoleView view, Phase.Revoked revoked, List<NodeReport> answers) {
     Duration waited = view.now().since(view.leaderMemory().phaseSince());
     return revoked.reason() == RevokeReason.SWITCHOVER_ABORTED
-        && waited.compareTo(view.lease().suspectTime()) < 0
+        && waited.compareTo(view.lease().patience()) < 0
         && view.state()
             .upgrade()
             .filter(Upgrade::isReplicating)

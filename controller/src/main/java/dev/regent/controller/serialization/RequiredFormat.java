@@ -14,6 +14,7 @@ import dev.regent.protocol.message.Desired;
 import dev.regent.protocol.message.Envelope;
 import dev.regent.protocol.message.Instruction;
 import dev.regent.protocol.message.Message;
+import dev.regent.protocol.upgrade.Upgrade;
 
 /** The lowest {@link Format} whose releases read a value whole (M17). */
 final class RequiredFormat {
@@ -57,11 +58,10 @@ final class RequiredFormat {
   }
 
   private static int of(Instruction instruction) {
-    if (instruction.upgrade().isPresent()) {
-      return instruction.upgrade().get().format();
-    }
-    if (instruction.profile().isPresent()) {
-      return Format.PROFILES;
+    if (instruction.upgrade().isPresent() || instruction.profile().isPresent()) {
+      return Math.max(
+          instruction.upgrade().map(Upgrade::format).orElse(Format.FIRST),
+          instruction.profile().map(order -> order.name().format()).orElse(Format.FIRST));
     }
     if (instruction.task().filter(NodeTask::isOfRestore).isPresent()) {
       return Format.BACKUPS;

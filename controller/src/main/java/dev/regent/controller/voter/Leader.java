@@ -159,7 +159,7 @@ final class Leader {
    * heartbeat, which the agent must hear several times per suspect time (R7).
    */
   private static boolean misses(Turn turn, Leadership.Leading leading, NodeReport report) {
-    Duration often = turn.setup().lease().suspectTime().dividedBy(WORDS_A_SUSPECT_TIME);
+    Duration often = turn.setup().lease().patience().dividedBy(WORDS_A_SUSPECT_TIME);
     return report
         .leader()
         .filter(heard -> heard.term().equals(leading.term()))

@@ -3,6 +3,7 @@ package dev.regent.controller.voter;
 import dev.regent.controller.lease.LeaseRules;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.message.Message;
+import java.util.Optional;
 
 /** Grants, renews and frees this voter's lease slot, without persisting anything (V1 to V4, V6). */
 final class LeaseControl {
@@ -23,7 +24,8 @@ final class LeaseControl {
                 request.round(),
                 turn.replica().signature(),
                 state.orElseThrow().voters().since(),
-                request.terms().map(Message.LeaseTerms::ttl)));
+                request.terms().map(Message.LeaseTerms::ttl),
+                Optional.empty()));
       }
       case LeaseRules.Verdict.Refused refused ->
           turn.send(

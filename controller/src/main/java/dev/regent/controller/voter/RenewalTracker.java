@@ -2,6 +2,7 @@ package dev.regent.controller.voter;
 
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.Token;
+import dev.regent.protocol.permit.Extension;
 import java.util.Optional;
 
 /**
@@ -11,9 +12,20 @@ import java.util.Optional;
  * @param since the time of the last renewal, or from which silence is counted
  * @param opinionFrom the time before which the voter has no opinion about silence (V3)
  * @param told whether the leader has been told that the silence exceeded the suspect time
+ * @param daemonSince like {@code since}, but without the renewals at the keeper (G7)
  */
 public record RenewalTracker(
-    Optional<Token> token, MonotonicTime since, MonotonicTime opinionFrom, boolean told) {
+    Optional<Token> token,
+    MonotonicTime since,
+    MonotonicTime opinionFrom,
+    boolean told,
+    MonotonicTime daemonSince) {
+  /** Creates a tracker that has seen no later renewal at the keeper. */
+  public RenewalTracker(
+      Optional<Token> token, MonotonicTime since, MonotonicTime opinionFrom, boolean told) {
+    this(token, since, opinionFrom, told, since);
+  }
+
   /** Watches the given token. If it differs from the current one, silence is counted from now. */
   RenewalTracker on(Optional<Token> next, MonotonicTime now) {
     return token.equals(next) ? this : new RenewalTracker(next, now, opinionFrom, false);
@@ -23,7 +35,21 @@ public record RenewalTracker(
     return new RenewalTracker(token, now, opinionFrom, false);
   }
 
+  RenewalTracker extended(Extension extension) {
+    boolean isNews =
+        token.equals(Optional.of(extension.terms().token())) && since.isBefore(extension.at());
+    return isNews
+        ? new RenewalTracker(token, extension.at(), opinionFrom, false, daemonSince)
+        : this;
+  }
+
   RenewalTracker telling() {
-    return new RenewalTracker(token, since, opinionFrom, true);
+    return new RenewalTracker(token, since, opinionFrom, true, daemonSince);
+  }
+
+  Optional<Long> daemonSilentMillis(MonotonicTime now) {
+    return daemonSince.equals(since)
+        ? Optional.empty()
+        : Optional.of(now.since(daemonSince).toMillis());
   }
 }

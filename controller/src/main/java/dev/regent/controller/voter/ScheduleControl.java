@@ -70,8 +70,7 @@ final class ScheduleControl {
    * valid command.
    */
   private static boolean knowsEnough(RoleView view) {
-    return view.now()
-        .isAtLeast(view.leaderMemory().leadingSince().plus(view.lease().suspectTime()));
+    return view.now().isAtLeast(view.leaderMemory().leadingSince().plus(view.lease().patience()));
   }
 
   private static void give(Turn turn, RoleView view, Scheduled next) {

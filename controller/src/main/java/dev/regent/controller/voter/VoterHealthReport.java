@@ -70,7 +70,7 @@ public final class VoterHealthReport {
 
   private VoterHealth health(Voter voter, SlotReport slot, List<Warning> warnings) {
     Optional<String> unable = Optional.empty();
-    Duration suspect = leader.setup().lease().suspectTime();
+    Duration suspect = leader.setup().lease().patience();
     if (warnings.stream().anyMatch(warning -> warning.is(WarningCode.NOT_WRITABLE))) {
       unable = Optional.of("cannot write its files");
     } else if (!slot.opinion()) {

@@ -94,6 +94,21 @@ public record VoterState(
   public record Exchange(
       long number, List<Voter> vector, List<Voter> confirmed, MonotonicTime startedAt) {}
 
+  VoterState with(LeaseSlot nextSlot, RenewalTracker nextWatch) {
+    return new VoterState(
+        setup,
+        replica,
+        highestTerm,
+        leadership,
+        nextSlot,
+        nextWatch,
+        observations,
+        asks,
+        formation,
+        leaderMemory,
+        proposer);
+  }
+
   /** Returns the leader, as far as this voter knows. */
   public Optional<NodeId> leader() {
     return switch (leadership) {
@@ -136,7 +151,8 @@ public record VoterState(
         slot.remaining(now).toMillis(),
         watch.token(),
         now.since(watch.since()).toMillis(),
-        now.isAtLeast(watch.opinionFrom()) && replica.isVoter());
+        now.isAtLeast(watch.opinionFrom()) && replica.isVoter(),
+        watch.daemonSilentMillis(now));
   }
 
   /** Returns this voter's own slot report, in the form in which observations store it. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.config.settings.ClusterSettings;
 import dev.regent.config.settings.local.JournalSettings;
 import dev.regent.controller.journal.Journal;
+import dev.regent.controller.keeper.KeeperLink;
 import dev.regent.controller.role.view.Membership;
 import dev.regent.controller.tls.MemberTls;
 import dev.regent.controller.voter.VoterState;
@@ -76,7 +77,8 @@ final class LocalNodes implements AutoCloseable {
         Instant::now,
         new Random(),
         latest,
-        tls.apply(node));
+        tls.apply(node),
+        _ -> KeeperLink.NONE);
   }
 
   void stop(NodeId node) {

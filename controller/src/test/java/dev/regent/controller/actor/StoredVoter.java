@@ -12,6 +12,7 @@ import dev.regent.controller.actor.voter.DatabasePorts;
 import dev.regent.controller.actor.voter.DatabaseSetup;
 import dev.regent.controller.actor.voter.VoterView;
 import dev.regent.controller.journal.Journal;
+import dev.regent.controller.keeper.KeeperLink;
 import dev.regent.controller.voter.VoterInput;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.journal.JournalEvent;
@@ -57,7 +58,8 @@ final class StoredVoter implements AutoCloseable {
             Instant::now,
             new Random(1),
             journal::diagnosis,
-            new KeptMark());
+            new KeptMark(),
+            KeeperLink.NONE);
     this.reader = kit.createTestProbe();
     this.voter =
         kit.spawn(

@@ -56,7 +56,7 @@ class EvidenceStatusTest {
   void theAdviceAddsUpTheSilencesOfAllNodes() {
     assertThat(advice(13, "FAST").get("profiles"))
         .map(profile -> text(profile, "profile", "failovers"))
-        .containsExactly("fast 2", "default 0", "relaxed 0");
+        .containsExactly("lan 0", "fast 2", "default 0", "relaxed 0");
     assertThat(server.get("/metrics").body())
         .containsPattern("regent_profile_failovers\\{.*profile=\"fast\"} 2\n")
         .containsPattern("regent_profile_advised\\{.*profile=\"default\"} 1\n");
@@ -67,7 +67,7 @@ class EvidenceStatusTest {
   @Test
   void aShorterLeaseIsAdvisedOnlyAfterADay() {
     assertThat(text(advice(11), "shortestSafe")).isEqualTo("null");
-    assertThat(text(advice(12), "shortestSafe")).isEqualTo("fast");
+    assertThat(text(advice(12), "shortestSafe")).isEqualTo("lan");
   }
 
   /** Both data nodes were the primary for that long, and had one silence too long for these. */

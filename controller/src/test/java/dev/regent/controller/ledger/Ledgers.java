@@ -96,6 +96,6 @@ final class Ledgers {
         new Term(9),
         voter,
         Optional.of(accepted),
-        new SlotReport(Optional.empty(), true, 0, Optional.empty(), 0, true));
+        new SlotReport(Optional.empty(), true, 0, Optional.empty(), 0, true, Optional.empty()));
   }
 }

@@ -95,7 +95,9 @@ class H6PauseTest {
     RoleView early =
         view.leaderMemory(LeaderMemory.since(ViewBuilder.ago(old.minusNanos(1)))).build();
     assertThat(refused(early, RESUME)).isEqualTo(Kind.CONFLICT);
-    RoleView late = view.leaderMemory(LeaderMemory.since(ViewBuilder.ago(old))).build();
+    RoleView renewed = view.leaderMemory(LeaderMemory.since(ViewBuilder.ago(old))).build();
+    assertThat(refused(renewed, RESUME)).isEqualTo(Kind.CONFLICT);
+    RoleView late = view.slotsFree().build();
     LedgerEvent.ResumeRequested event = (LedgerEvent.ResumeRequested) accepted(late, RESUME);
     assertThat(event.ttl()).contains(Given.LEASE.ttl());
     assertThat(StateChange.apply(late.state(), Given.REVISION, event).ttl())

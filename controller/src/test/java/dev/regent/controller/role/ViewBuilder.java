@@ -260,7 +260,7 @@ final class ViewBuilder {
   }
 
   static SlotReport free() {
-    return new SlotReport(Optional.empty(), true, 0, Optional.empty(), 0, true);
+    return new SlotReport(Optional.empty(), true, 0, Optional.empty(), 0, true, Optional.empty());
   }
 
   static SlotReport renewed(Token token) {
@@ -268,7 +268,8 @@ final class ViewBuilder {
   }
 
   static SlotReport silent(Token token, long millis, boolean opinion) {
-    return new SlotReport(Optional.of(token), false, 1500, Optional.of(token), millis, opinion);
+    return new SlotReport(
+        Optional.of(token), false, 1500, Optional.of(token), millis, opinion, Optional.empty());
   }
 
   private DatabaseSettings settings() {

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.regent.controller.ledger.Ballot;
 import dev.regent.controller.role.Given;
 import dev.regent.protocol.Format;
+import dev.regent.protocol.ProfileName;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.backup.BackupPlan;
 import dev.regent.protocol.backup.BackupSchedule;
@@ -17,11 +18,13 @@ import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.journal.JournalEvent;
 import dev.regent.protocol.pooler.PoolerPlan;
 import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.state.ProfileOrder;
 import dev.regent.protocol.state.StateChange;
 import dev.regent.protocol.upgrade.UpgradePlan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -178,6 +181,29 @@ class StoredSamplesTest {
     assertThat(migrated)
         .containsAll(
             IntStream.range(Format.FIRST, Format.ONLINE_UPGRADES)
+                .mapToObj("journal-event/%d"::formatted)
+                .toList());
+  }
+
+  @Test
+  void aJournalOfEachOlderFormatCanTakeTheProfileLan() throws IOException {
+    Set<String> migrated = new HashSet<>();
+    for (Path sample : stored()) {
+      if (WireFormat.decode(Files.readAllBytes(sample), manifest(sample))
+          instanceof JournalEvent.EntryAccepted(Entry entry)) {
+        var lan = new ProfileOrder(ProfileName.LAN, entry.revision(), Duration.ofSeconds(4));
+        DatabaseState changed = entry.state().with(lan);
+        assertThat(changed.format()).isEqualTo(Format.LAN_PROFILE);
+        assertThat(changed)
+            .usingRecursiveComparison()
+            .ignoringFields("profile")
+            .isEqualTo(entry.state());
+        migrated.add(manifest(sample));
+      }
+    }
+    assertThat(migrated)
+        .containsAll(
+            IntStream.range(Format.FIRST, Format.LAN_PROFILE)
                 .mapToObj("journal-event/%d"::formatted)
                 .toList());
   }

@@ -243,6 +243,7 @@ class L1AskingTest {
                 round,
                 Given.voter(Given.B),
                 Given.REVISION,
+                Optional.empty(),
                 Optional.empty()),
             new Message.LeaseRefused(Given.T1, Given.ON_A, round, "why"),
             new Message.ReleaseAck(Given.T1, Given.ON_A, round, Given.voter(Given.B)),

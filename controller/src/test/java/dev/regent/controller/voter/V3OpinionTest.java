@@ -153,7 +153,8 @@ class V3OpinionTest {
   void aSlotIsKeptWithWhatWasAccepted() {
     Cell cell = Cell.formed();
     Term term = cell.leading(Given.W).term();
-    SlotReport free = new SlotReport(Optional.empty(), true, 0, Optional.empty(), 0, true);
+    SlotReport free =
+        new SlotReport(Optional.empty(), true, 0, Optional.empty(), 0, true, Optional.empty());
     cell.tell(
         Given.B,
         Given.W,

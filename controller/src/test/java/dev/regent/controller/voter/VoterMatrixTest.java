@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 @DisplayName("L5: a voter is total: every input has a defined answer in every state")
 class VoterMatrixTest {
   private static final SlotReport SLOT =
-      new SlotReport(Optional.empty(), true, 0, Optional.empty(), 0, true);
+      new SlotReport(Optional.empty(), true, 0, Optional.empty(), 0, true, Optional.empty());
   private static final List<Term> TERMS = List.of(new Term(1), new Term(3), new Term(9));
 
   @Test
@@ -228,7 +228,13 @@ class VoterMatrixTest {
     return List.of(
         new Message.LeaseRequest(Given.T1, Given.ON_A, new Round(1)),
         new Message.LeaseAck(
-            Given.T1, Given.ON_A, new Round(1), Given.voter(Given.B), revision, Optional.empty()),
+            Given.T1,
+            Given.ON_A,
+            new Round(1),
+            Given.voter(Given.B),
+            revision,
+            Optional.empty(),
+            Optional.empty()),
         new Message.LeaseRefused(Given.T1, Given.ON_A, new Round(1), "why"),
         new Message.Release(Given.T1, Given.ON_A, new Round(1)),
         new Message.ReleaseAck(Given.T1, Given.ON_A, new Round(1), Given.voter(Given.B)),

@@ -69,6 +69,9 @@ final class AgentEffectRunner {
             .forEach(node -> send(node, message));
       }
       case AgentEffect.Arm arm -> arm(arm, state);
+      case AgentEffect.Renew(var plan) -> ports.guard().renew(plan);
+      case AgentEffect.AskRenewal(var at) ->
+          tell(new AgentInput.Renewing(at, ports.guard().renewal()));
       case AgentEffect.MarkDead(var token) -> warnIfRefused(ports.guard().markDead(token));
       case AgentEffect.Obey(var instruction) -> {
         warnIfRefused(ports.guard().obey(instruction.revision()));
@@ -138,9 +141,11 @@ final class AgentEffectRunner {
     boolean accepted = ports.guard().arm(arm.token(), arm.deadline()) instanceof Guard.Answer.Done;
     MonotonicTime asked = new MonotonicTime(state.lease().round().bootTimeNanos());
     ports.measures().renewals().add(ports.clock().get().since(asked));
-    context
-        .getSelf()
-        .tell(new AgentCommand.Input(new AgentInput.Armed(arm.token(), arm.deadline(), accepted)));
+    tell(new AgentInput.Armed(arm.token(), arm.deadline(), accepted));
+  }
+
+  private void tell(AgentInput input) {
+    context.getSelf().tell(new AgentCommand.Input(input));
   }
 
   /**

@@ -78,6 +78,7 @@ public final class Daemon implements AutoCloseable {
   private final List<DataNode> dataNodes = new ArrayList<>();
   private final List<ActorSystem<?>> agents = new ArrayList<>();
   private final DirectoryLock lock;
+  private final Keepers keepers;
   private final Journal journal;
   private final Optional<MemberTls> tls;
   private final ClusterSystem cell;
@@ -94,6 +95,7 @@ public final class Daemon implements AutoCloseable {
     awaitVolumes();
     this.lock = DirectoryLock.inside(Path.of(settings.local().stateDirectory()));
     createDirectories();
+    this.keepers = new Keepers(settings);
     CompletableFuture<List<DataNode>> opening =
         CompletableFuture.supplyAsync(this::openDataNodes, Thread::startVirtualThread);
     CompletableFuture<Optional<MemberTls>> readying =
@@ -143,7 +145,8 @@ public final class Daemon implements AutoCloseable {
       Runtime.getRuntime().addShutdownHook(new Thread(daemon::end, "stop"));
       daemon.handleSignals();
       services.forEach((name, taker) -> daemon.listen(run -> RootSocket.open(run, name, taker)));
-      LOG.info("ready node={} http={}", settings.local().self(), daemon.http());
+      NodeSettings self = settings.cell().node(settings.local().self()).orElseThrow();
+      LOG.info("ready node={} http={}", self.id(), self.httpEndpoint());
       Supervisor.of(System.getenv())
           .map(it -> new SupervisorHeartbeat(it, () -> daemon.cell.system().executionContext()))
           .ifPresent(SupervisorHeartbeat::start);
@@ -215,13 +218,15 @@ public final class Daemon implements AutoCloseable {
   }
 
   private List<DataNode> openDataNodes() {
-    var start = new DataNode.Start(started, clock, latest);
+    var start = new DataNode.Start(started, clock, latest, keepers);
     List<DataNode> opened = new ArrayList<>();
     try {
       for (DatabaseSettings database : settings.cell().databases()) {
         Optional<LocalPostgres> postgres = settings.local().postgres(database.name());
         if (postgres.isPresent()) {
           opened.add(openDataNode(database, postgres.get(), start));
+        } else {
+          keepers.serve(database.name(), clock);
         }
       }
       return opened;
@@ -282,7 +287,8 @@ public final class Daemon implements AutoCloseable {
             InstantSource.system(),
             new SecureRandom(),
             latest,
-            tls));
+            tls,
+            keepers::link));
   }
 
   /** Tells this machine from another (L6); the state directory counts where there is no id. */
@@ -372,10 +378,6 @@ public final class Daemon implements AutoCloseable {
 
   private HttpOptions forCommands(MemberTls keys) {
     return HttpOptions.of(settings.cell(), settings.local(), keys, latest);
-  }
-
-  private String http() {
-    return settings.cell().node(settings.local().self()).orElseThrow().httpEndpoint().toString();
   }
 
   @Override

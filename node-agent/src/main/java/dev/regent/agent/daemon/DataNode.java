@@ -118,6 +118,7 @@ final class DataNode implements AutoCloseable {
       GuardClient guard =
           GuardLauncher.attach(
               guardSettings, LOG::info, new DownReport(database, start.cell(), start.clock()::now));
+      start.keepers().place(database.name()).ifPresent(it -> RenewalWatch.startKeeper(guard, it));
       if (engineSettings.security().isEmpty()) {
         SignedSettings.setAside(guardSettings.stateDirectory());
       }
@@ -142,8 +143,7 @@ final class DataNode implements AutoCloseable {
   /** Starts the agent; from here on the node takes part. */
   ActorSystem<AgentCommand> start(
       ClusterSystem cell, ClusterSettings settings, AgentWiring wiring) {
-    BackupLink link =
-        new BackupLink(cell, database.name(), () -> report().map(Observations.Heard::what));
+    BackupLink link = new BackupLink(cell, database.name(), this::lastReport);
     var poolerLink =
         new PoolerService.Link(cell.view(database.name()), link::committed, wiring.clock()::now);
     pooler = postgres().map(it -> new PoolerService(it, poolerLink));
@@ -219,6 +219,9 @@ final class DataNode implements AutoCloseable {
         new SilenceFile(Path.of(wiring.stateDirectory(), database.name().name()), log);
     housekeeping.add(
         Periodic.start("silences-" + database.name(), SilenceFile.INTERVAL, file::save));
+    housekeeping.add(
+        new RenewalWatch(guard, engine.warnings(), this::lastReport, log)
+            .start(database.name(), wiring.clock().now()));
     return log;
   }
 
@@ -241,9 +244,7 @@ final class DataNode implements AutoCloseable {
                 .resolve());
     cell.registerAgent(
         database.name(), envelope -> agent.tell(new AgentCommand.Delivered(envelope)));
-    stopper.complete(
-        new ServerStopper(
-            engine, agent, () -> report().map(Observations.Heard::what), guard.holding().paused()));
+    stopper.complete(new ServerStopper(engine, agent, this::lastReport, guard));
     return agent;
   }
 
@@ -267,7 +268,10 @@ final class DataNode implements AutoCloseable {
    * @param cell this node's part of it, once that is up
    */
   record Start(
-      CompletableFuture<ClusterSystem> cell, BootClock clock, Supplier<ClusterSettings> latest) {}
+      CompletableFuture<ClusterSystem> cell,
+      BootClock clock,
+      Supplier<ClusterSettings> latest,
+      Keepers keepers) {}
 
   /** What an agent's actor needs of its daemon. */
   record AgentWiring(
@@ -308,6 +312,10 @@ final class DataNode implements AutoCloseable {
   /** The agent's last report, for the health paths. */
   Optional<Observations.Heard<NodeReport>> report() {
     return Optional.ofNullable(latest.get());
+  }
+
+  private Optional<NodeReport> lastReport() {
+    return report().map(Observations.Heard::what);
   }
 
   /** Empty in a cell without an authority. */

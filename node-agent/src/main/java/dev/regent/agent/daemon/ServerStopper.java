@@ -5,10 +5,13 @@ import dev.regent.agent.actor.AgentCommand;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.engine.ManagedEngine;
+import dev.regent.agent.guard.Guard;
+import dev.regent.agent.guard.core.RenewalStatus;
 import dev.regent.agent.shutdown.StoppableServer;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.WarningCode;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -28,19 +31,19 @@ final class ServerStopper implements StoppableServer {
   private final ManagedEngine engine;
   private final ActorRef<AgentCommand> agent;
   private final Supplier<Optional<NodeReport>> report;
-  private final boolean startedPaused;
+  private final Guard guard;
   private final AtomicBoolean stopping = new AtomicBoolean();
 
-  /** Until the agent's first {@code report}, {@code startedPaused} says whether it is paused. */
+  /** Until the agent's first {@code report}, the guard says whether it is paused. */
   ServerStopper(
       ManagedEngine engine,
       ActorRef<AgentCommand> agent,
       Supplier<Optional<NodeReport>> report,
-      boolean startedPaused) {
+      Guard guard) {
     this.engine = engine;
     this.agent = agent;
     this.report = report;
-    this.startedPaused = startedPaused;
+    this.guard = guard;
   }
 
   /** Stops the server in the background, or returns why it does not. */
@@ -65,7 +68,16 @@ final class ServerStopper implements StoppableServer {
 
   @Override
   public boolean isPaused() {
-    return report.get().map(NodeReport::paused).orElse(startedPaused);
+    return report.get().map(NodeReport::paused).orElse(guard.holding().paused());
+  }
+
+  /** A guard that has to be replaced can only be replaced on a standby, so it does not count. */
+  @Override
+  public boolean outlastsDaemon() {
+    boolean isOutdated =
+        report.get().flatMap(NodeReport::warnings).orElse(List.of()).stream()
+            .anyMatch(one -> one.is(WarningCode.GUARD));
+    return !isOutdated && guard.renewal().filter(RenewalStatus::selfSufficient).isPresent();
   }
 
   @Override

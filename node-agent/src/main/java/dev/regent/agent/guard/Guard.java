@@ -1,5 +1,7 @@
 package dev.regent.agent.guard;
 
+import dev.regent.agent.guard.core.RenewalPlan;
+import dev.regent.agent.guard.core.RenewalStatus;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.Session;
@@ -77,6 +79,17 @@ public interface Guard extends AutoCloseable {
    * data directory is killed that the guard did not itself start in recovery.
    */
   Answer pause(boolean paused);
+
+  /**
+   * Has the guard renew the armed token by itself too (G4). A guard of an older release ignores
+   * this, and the daemon's renewals are then the only ones.
+   */
+  default void renew(RenewalPlan plan) {}
+
+  /** Returns the state of the guard's own renewals, or nothing if it makes none (G5). */
+  default Optional<RenewalStatus> renewal() {
+    return Optional.empty();
+  }
 
   /** Called, from any thread, when the guard reports its PostgreSQL child exited or was killed. */
   void onPostgresGone(Runnable gone);

@@ -75,7 +75,8 @@ public final class Agent {
         from.paused(),
         from.order(),
         new AgentState.Contact(Optional.empty(), Term.ZERO, now),
-        Lease.none(from.ended()),
+        Lease.none(from.ended())
+            .with(from.armed().isPresent() ? Delegation.INHERITED : Delegation.NONE),
         from.order().isPresent() ? Facts.NONE.awaitingWritable(now) : Facts.NONE,
         from.armed().isPresent() ? AgentState.Work.IDLE.maybePromoting() : AgentState.Work.IDLE,
         Optional.empty(),
@@ -98,12 +99,15 @@ public final class Agent {
       case AgentInput.Observed observed -> Outcomes.observed(turn, observed);
       case AgentInput.JobEnded ended -> Outcomes.ended(turn, ended);
       case AgentInput.Armed armed -> LeaseHolder.armed(turn, armed);
+      case AgentInput.Renewing answer -> DelegationRules.answered(turn, answer);
       case AgentInput.Fenced fenced -> LeaseHolder.fenced(turn, fenced);
       case AgentInput.GuardFired fired -> LeaseHolder.guardFired(turn);
     }
     LeaseHolder.act(turn);
-    Planner.act(turn);
-    Reporter.act(turn);
+    if (!DelegationRules.awaitsGuard(turn)) {
+      Planner.act(turn);
+      Reporter.act(turn);
+    }
     return turn.done();
   }
 

@@ -1,6 +1,7 @@
 package dev.regent.agent.holder;
 
 import dev.regent.agent.engine.Job;
+import dev.regent.agent.guard.core.RenewalPlan;
 import dev.regent.protocol.Milestone;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
@@ -20,6 +21,12 @@ public sealed interface AgentEffect {
 
   /** Feeds the guard a new deadline. The answer arrives as {@link AgentInput.Armed}. */
   record Arm(Token token, MonotonicTime deadline) implements AgentEffect {}
+
+  /** Gives the guard what it needs to renew the lease by itself (G4). */
+  record Renew(RenewalPlan plan) implements AgentEffect {}
+
+  /** Asks the guard for its deadline. The answer arrives as {@link AgentInput.Renewing} (G5). */
+  record AskRenewal(MonotonicTime at) implements AgentEffect {}
 
   /** Tells the guard never to arm this token again (V7). */
   record MarkDead(Token token) implements AgentEffect {}

@@ -2,10 +2,12 @@ package dev.regent.agent.holder;
 
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.engine.Observation;
+import dev.regent.agent.guard.core.RenewalStatus;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.message.Message;
+import java.util.Optional;
 
 /** An event to which an agent reacts. */
 public sealed interface AgentInput {
@@ -26,6 +28,9 @@ public sealed interface AgentInput {
 
   /** The guard has accepted or refused the deadline of a renewal (H3). */
   record Armed(Token token, MonotonicTime deadline, boolean accepted) implements AgentInput {}
+
+  /** The guard's answer to the {@link AgentEffect.AskRenewal} of the given time. */
+  record Renewing(MonotonicTime askedAt, Optional<RenewalStatus> status) implements AgentInput {}
 
   /** Fencing has ended. It is confirmed if no process of the data directory is left. */
   record Fenced(boolean confirmed) implements AgentInput {}

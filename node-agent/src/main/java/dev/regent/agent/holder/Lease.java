@@ -23,6 +23,7 @@ import java.util.TreeSet;
  * @param lately the voters that acknowledged the previous round
  * @param nextRound when the next round is sent
  * @param dead the tokens of this session that must never be requested again
+ * @param delegation the guard's share in the renewals (G4)
  */
 public record Lease(
     Optional<Token> token,
@@ -32,7 +33,8 @@ public record Lease(
     List<Voter> acks,
     List<Voter> lately,
     MonotonicTime nextRound,
-    List<Token> dead) {
+    List<Token> dead,
+    Delegation delegation) {
 
   /** Returns the state in which no lease is held or requested. */
   public static Lease none(List<Token> dead) {
@@ -44,7 +46,8 @@ public record Lease(
         List.of(),
         List.of(),
         MonotonicTime.ZERO,
-        List.copyOf(dead));
+        List.copyOf(dead),
+        Delegation.NONE);
   }
 
   /** Starts requesting a token immediately. */
@@ -57,11 +60,13 @@ public record Lease(
         List.of(),
         List.of(),
         now,
-        dead);
+        dead,
+        token.isEmpty() ? delegation : Delegation.NONE);
   }
 
   Lease sending(Round next, MonotonicTime nextRoundAt) {
-    return new Lease(token, validUntil, armedUntil, next, List.of(), acks, nextRoundAt, dead);
+    return new Lease(
+        token, validUntil, armedUntil, next, List.of(), acks, nextRoundAt, dead, delegation);
   }
 
   /** Discards the current round, and has the next one sent immediately. */
@@ -80,11 +85,28 @@ public record Lease(
       all.add(voter);
     }
     return new Lease(
-        token, validUntil, armedUntil, round, List.copyOf(all), lately, nextRound, dead);
+        token,
+        validUntil,
+        armedUntil,
+        round,
+        List.copyOf(all),
+        lately,
+        nextRound,
+        dead,
+        delegation);
   }
 
   Lease armed(MonotonicTime valid, MonotonicTime deadline) {
-    return new Lease(token, valid, deadline, round, acks, lately, nextRound, dead);
+    return new Lease(token, valid, deadline, round, acks, lately, nextRound, dead, delegation);
+  }
+
+  Lease with(Delegation next) {
+    return new Lease(token, validUntil, armedUntil, round, acks, lately, nextRound, dead, next);
+  }
+
+  /** Returns whether the lease was held, and has not been renewed in time (H2). */
+  boolean hasRunOut(MonotonicTime now) {
+    return !validUntil.equals(MonotonicTime.ZERO) && now.isAtLeast(validUntil);
   }
 
   /** Marks a token as dead, because its right to write has been interrupted (V7). */

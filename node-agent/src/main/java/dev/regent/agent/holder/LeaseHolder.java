@@ -42,6 +42,7 @@ final class LeaseHolder {
               .formatted(DurationFormat.of(offset.minus(known).abs())));
       MonotonicTime limit = turn.now().plus(turn.setup().lease().fenceBudget());
       turn.become(turn.lease().restartingRound(turn.now()).endingBy(limit));
+      turn.become(turn.lease().with(turn.lease().delegation().afterJump(turn.now())));
     }
   }
 
@@ -52,14 +53,18 @@ final class LeaseHolder {
   static void act(AgentTurn turn) {
     wantedToken(turn).ifPresentOrElse(token -> seek(turn, token), () -> letGo(turn));
     Lease lease = turn.lease();
-    boolean held = !lease.validUntil().equals(MonotonicTime.ZERO);
-    if (held && turn.now().isAtLeast(lease.validUntil())) {
+    if (DelegationRules.awaitsGuard(turn)) {
+      if (lease.delegation().askedAt().isBefore(lease.validUntil())) {
+        DelegationRules.ask(turn);
+      }
+    } else if (lease.hasRunOut(turn.now())) {
       lose(turn, "no majority renewed the lease in time");
     } else if (lease.token().isPresent() && isPastItsTime(turn)) {
       lose(turn, "PostgreSQL has not been writable for too long under this lease");
     } else if (lease.token().isPresent() && turn.now().isAtLeast(lease.nextRound())) {
       sendRound(turn, lease.token().get());
     }
+    DelegationRules.delegate(turn);
   }
 
   /** Returns the token to request. Only a committed Instruction can name one (H1). */
@@ -101,7 +106,7 @@ final class LeaseHolder {
   private static boolean isPastItsTime(AgentTurn turn) {
     Facts facts = turn.facts();
     RoleTimings timings = turn.setup().database().timings();
-    Duration suspectTime = turn.setup().lease().suspectTime();
+    Duration suspectTime = turn.setup().lease().patience();
     Duration over =
         switch (turn.desired().orElse(new Desired.Observe())) {
           case Desired.Lead lead ->
@@ -124,6 +129,9 @@ final class LeaseHolder {
   }
 
   private static void sendRound(AgentTurn turn, Token token) {
+    if (!turn.order().orElseThrow().voters().isMajority(turn.lease().acks())) {
+      DelegationRules.ask(turn);
+    }
     Round round = new Round(turn.now().nanos());
     turn.become(turn.lease().sending(round, turn.now().plus(turn.setup().lease().renewInterval())));
     turn.sendVoters(new Message.LeaseRequest(token, turn.session(), round, terms(turn)));
@@ -162,10 +170,10 @@ final class LeaseHolder {
     boolean before = voters.get().isMajority(lease.acks());
     Lease counted = lease.acked(ack.voter());
     turn.become(counted);
+    LeaseTimings timings = turn.setup().lease();
+    Duration ttl = requested.or(() -> turn.order().flatMap(Instruction::ttl)).orElse(timings.ttl());
+    DelegationRules.permitted(turn, ack, timings.guardAfter(ttl));
     if (!before && voters.get().isMajority(counted.acks())) {
-      LeaseTimings timings = turn.setup().lease();
-      Duration ttl =
-          requested.or(() -> turn.order().flatMap(Instruction::ttl)).orElse(timings.ttl());
       MonotonicTime sentAt = new MonotonicTime(ack.round().bootTimeNanos());
       turn.effect(new AgentEffect.Arm(ack.token(), sentAt.plus(timings.guardAfter(ttl))));
     }
@@ -183,24 +191,33 @@ final class LeaseHolder {
           "the guard refused to be armed, because it has fenced this node or knows a newer token");
       return;
     }
-    boolean first = lease.validUntil().equals(MonotonicTime.ZERO);
-    LeaseTimings timings = turn.setup().lease();
-    Duration earlier = timings.guardAfter().minus(timings.fenceAfter());
-    boolean cutShort = lease.validUntil().plus(earlier).isBefore(lease.armedUntil());
+
+    boolean cutShort = lease.validUntil().plus(fenceLead(turn)).isBefore(lease.armedUntil());
     if (cutShort
         && turn.order().filter(order -> order.voters().isMajority(lease.acks())).isEmpty()) {
       // This answers a round from before the clock jumped, which confirms nothing.
       return;
     }
-    turn.become(lease.armed(armed.deadline().minus(earlier), armed.deadline()));
+    hold(turn, armed.token(), armed.deadline());
+  }
+
+  /** Returns how long before the guard's deadline the daemon fences (H2). */
+  private static Duration fenceLead(AgentTurn turn) {
+    return turn.setup().lease().guardAfter().minus(turn.setup().lease().fenceAfter());
+  }
+
+  /** Holds the lease, now that the guard is known to be armed until {@code deadline}. */
+  static void hold(AgentTurn turn, Token token, MonotonicTime deadline) {
+    boolean first = turn.lease().validUntil().equals(MonotonicTime.ZERO);
+    turn.become(turn.lease().armed(deadline.minus(fenceLead(turn)), deadline));
     if (turn.paused()) {
       // The guard has durably ended its pause before it accepted this deadline (H6).
       turn.pausing(false);
     }
     refreshVip(turn);
     if (first) {
-      turn.note("lease held token=" + armed.token());
-      turn.reached(Milestone.LEASED, armed.token());
+      turn.note("lease held token=" + token);
+      turn.reached(Milestone.LEASED, token);
       turn.reportSoon();
     }
   }

@@ -35,7 +35,7 @@ final class Outcomes {
                 observed.observation(),
                 observed.begun(),
                 turn.now(),
-                turn.setup().lease().suspectTime()));
+                turn.setup().lease().patience()));
     if (!before.map(Outcomes::news).equals(turn.facts().observed().map(Outcomes::news))) {
       turn.reportSoon();
     }
@@ -166,7 +166,7 @@ final class Outcomes {
     turn.become(turn.work().settled());
     turn.become(
         turn.facts()
-            .seen(after, turn.now(), turn.now(), turn.setup().lease().suspectTime())
+            .seen(after, turn.now(), turn.now(), turn.setup().lease().patience())
             .with(
                 new NodeReport.Promoted(
                     promoted.token(), promoted.timeline(), promoted.endOfRecovery())));

@@ -150,7 +150,7 @@ final class Planner {
         && turn.facts()
             .hungSince()
             .map(since -> turn.now().since(MonotonicTime.max(since, advanced)))
-            .filter(silent -> silent.compareTo(turn.setup().lease().suspectTime()) >= 0)
+            .filter(silent -> silent.compareTo(turn.setup().lease().patience()) >= 0)
             .isPresent();
   }
 }

@@ -81,8 +81,7 @@ final class Reporter {
             && state
                 .facts()
                 .hungSince()
-                .filter(
-                    since -> now.since(since).compareTo(state.setup().lease().suspectTime()) < 0)
+                .filter(since -> now.since(since).compareTo(state.setup().lease().patience()) < 0)
                 .isPresent();
     boolean leads = state.lease().isLive(now);
     return early

@@ -1,5 +1,6 @@
 package dev.regent.agent.holder;
 
+import dev.regent.agent.guard.core.VipLifetime;
 import dev.regent.config.settings.timing.LeaseTimings;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.message.Desired;
@@ -7,7 +8,6 @@ import java.time.Duration;
 
 /** Keeps the VIP on a node that has the lease and admits clients (P1). */
 final class VipRules {
-  private static final Duration MARGIN = Duration.ofMillis(1500);
 
   private VipRules() {}
 
@@ -26,17 +26,10 @@ final class VipRules {
     return desired instanceof Desired.Serve || desired instanceof Desired.HandOff;
   }
 
-  /**
-   * Returns the address lifetime that the kernel enforces as a backstop: floor(remaining lease -
-   * 1.5 s). Zero means no lifetime. It is used if the result would not outlast two renewals,
-   * because one late renewal would then remove the VIP from a healthy primary.
-   */
   private static Duration lifetime(AgentTurn turn) {
     LeaseTimings timings = turn.setup().lease();
     MonotonicTime leaseEnd = turn.lease().armedUntil().plus(timings.guardBudget());
-    Duration whole = Duration.ofSeconds(leaseEnd.since(turn.now()).minus(MARGIN).toSeconds());
-    boolean outlasts = whole.compareTo(timings.renewInterval().multipliedBy(2)) > 0;
-    return outlasts ? whole : Duration.ZERO;
+    return VipLifetime.of(leaseEnd.since(turn.now()), timings.renewInterval());
   }
 
   static boolean isHeld(AgentTurn turn) {

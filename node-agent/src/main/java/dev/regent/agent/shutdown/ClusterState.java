@@ -143,7 +143,7 @@ record ClusterState(
   private Stream<NodeReport> others() {
     return access.view(database.name()).stream()
         .flatMap(voter -> voter.observations().reports().values().stream())
-        .filter(heard -> heard.isWithin(timings().lease().suspectTime(), now()))
+        .filter(heard -> heard.isWithin(timings().lease().patience(), now()))
         .map(Observations.Heard::what)
         .filter(report -> !report.session().node().equals(self));
   }

@@ -41,13 +41,18 @@ record DatabaseShutdown(ClusterState cluster, Optional<StoppableServer> server) 
   }
 
   /**
-   * Prepares for a restart of the daemon. A standby keeps running. A primary that cannot switch
-   * over stops, because the guard would kill it if the next daemon started too slowly.
+   * Prepares for a restart of the daemon. A standby keeps running, and so does a primary whose
+   * guard renews the lease. Any other primary switches over. If it cannot, it stops, because the
+   * guard would kill it if the next daemon started too slowly.
    *
    * @return whether PostgreSQL was stopped. Its guard must then end too, because the deadline of
    *     the old lease would kill the server that the next daemon starts.
    */
   boolean prepareRestart() throws InterruptedException {
+    if (server.filter(StoppableServer::outlastsDaemon).isPresent()) {
+      LOG.info("{}: PostgreSQL stays the primary while the daemon restarts", name());
+      return false;
+    }
     switchOver();
     if (!isManaged() || !cluster.isPrimary()) {
       return false;

@@ -5,6 +5,9 @@ public interface StoppableServer {
   /** Whether the database is paused on this node. A daemon that exits leaves it running then. */
   boolean isPaused();
 
+  /** Whether this is a primary whose guard would keep the lease while the daemon restarts (G4). */
+  boolean outlastsDaemon();
+
   /** Sets whether this node's reports say that it is stopping. */
   void announceStop(boolean stopping);
 

@@ -1,5 +1,6 @@
 package dev.regent.agent.silence;
 
+import dev.regent.config.settings.timing.LeaseTimings;
 import dev.regent.config.settings.timing.Profile;
 import dev.regent.protocol.ProfileName;
 import dev.regent.protocol.report.SilenceSummary;
@@ -42,6 +43,11 @@ public final class SilenceLog {
     millisByDay.merge(day(wall.instant()), time.toMillis(), Long::sum);
   }
 
+  /** Records a time between two renewals that the guard has measured. */
+  public void renewalWasLate(Duration length) {
+    silent(length, false, false);
+  }
+
   void silent(Duration length, boolean postgres, boolean cutShort) {
     Silence silence = new Silence(wall.instant(), length.toMillis(), postgres, cutShort);
     add(new Content(List.of(silence), Map.of()));
@@ -73,9 +79,13 @@ public final class SilenceLog {
   }
 
   private int failovers(ProfileName name) {
-    long tolerated = Profile.of(name).lease().toleratedSilence().toMillis();
+    LeaseTimings lease = Profile.of(name).lease();
+    long renewal = lease.toleratedSilence().toMillis();
+    long hang = lease.isShorterThanPatience() ? lease.patience().toMillis() : renewal;
     return (int)
-        silences.stream().filter(one -> one.cutShort() || one.millis() >= tolerated).count();
+        silences.stream()
+            .filter(one -> one.cutShort() || one.millis() >= (one.postgres() ? hang : renewal))
+            .count();
   }
 
   /** Also drops what lies days ahead, which a wrong clock has left behind. */

@@ -1,5 +1,6 @@
 package dev.regent.agent.silence;
 
+import dev.regent.agent.guard.core.RenewalGaps;
 import dev.regent.agent.holder.AgentEffect;
 import dev.regent.agent.holder.AgentInput;
 import dev.regent.agent.holder.AgentState;
@@ -11,6 +12,8 @@ import dev.regent.protocol.message.Desired;
 import dev.regent.protocol.message.Instruction;
 import dev.regent.protocol.message.Message;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -19,11 +22,12 @@ import java.util.Optional;
  *
  * <p>The time between renewals is measured as the holder measures it when it decides to fence
  * itself: from the sending of one round that a majority acknowledged until the next such majority.
- * If the lease is lost first, the silence lasts until the node hears a leader again.
+ * If the lease is lost first, the silence lasts until the node hears a leader again. A guard that
+ * renews too sees both paths, so it measures the gaps that do not end the lease.
  */
 public final class SilenceWatch {
 
-  /** No profile would cause a failover after a shorter silence. */
+  /** Shorter silences matter only under a short renew interval. */
   private static final Duration SHORTEST = Duration.ofSeconds(1);
 
   private final SilenceLog log;
@@ -44,6 +48,14 @@ public final class SilenceWatch {
 
   private void watchRenewals(AgentInput input, AgentStep step, MonotonicTime now) {
     Optional<Token> token = step.next().lease().token();
+    if (input instanceof AgentInput.Renewing(_, var status) && status.isPresent()) {
+      last =
+          last.map(known ->
+              new Renewal(
+                  known.token(),
+                  MonotonicTime.max(known.sentAt(), status.get().round()),
+                  known.interval()));
+    }
     if (!(input instanceof AgentInput.Received(_, Message message))) {
       return;
     }
@@ -51,8 +63,10 @@ public final class SilenceWatch {
         && step.effects().stream().anyMatch(AgentEffect.Arm.class::isInstance)) {
       MonotonicTime sentAt = new MonotonicTime(ack.round().bootTimeNanos());
       last.ifPresent(before -> {
-        log.served(sentAt.since(before.sentAt()));
-        end(before, now);
+        log.served(Collections.max(List.of(Duration.ZERO, sentAt.since(before.sentAt()))));
+        if (!step.next().lease().delegation().active()) {
+          end(before, now);
+        }
       });
       last =
           Optional.of(
@@ -67,7 +81,8 @@ public final class SilenceWatch {
   private void end(Renewal before, MonotonicTime now) {
     Duration extra = before.interval().minus(Profile.RELAXED.lease().renewInterval());
     Duration silence = now.since(before.sentAt()).minus(extra.isPositive() ? extra : Duration.ZERO);
-    if (silence.compareTo(SHORTEST) >= 0) {
+    if (silence.compareTo(SHORTEST) >= 0
+        || silence.compareTo(before.interval().plus(RenewalGaps.UNUSUAL)) >= 0) {
       log.silent(silence, false, false);
     }
   }

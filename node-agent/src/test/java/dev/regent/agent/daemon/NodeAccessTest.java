@@ -9,6 +9,7 @@ import dev.regent.config.load.LoadResult;
 import dev.regent.controller.actor.ClusterSetup;
 import dev.regent.controller.actor.ClusterSystem;
 import dev.regent.controller.journal.Journal;
+import dev.regent.controller.keeper.KeeperLink;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.message.CommandResult;
@@ -92,6 +93,7 @@ class NodeAccessTest {
         Instant::now,
         new Random(1),
         settings::cell,
-        Optional.empty());
+        Optional.empty(),
+        _ -> KeeperLink.NONE);
   }
 }

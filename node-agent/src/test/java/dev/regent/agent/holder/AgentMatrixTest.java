@@ -161,7 +161,13 @@ class AgentMatrixTest {
     return List.of(
         new Message.ReportRequest(Node.SESSION, Node.revision(12), 1),
         new Message.LeaseAck(
-            Node.T1, Node.SESSION, round, Node.voter(Node.B), Node.revision(1), Optional.empty()),
+            Node.T1,
+            Node.SESSION,
+            round,
+            Node.voter(Node.B),
+            Node.revision(1),
+            Optional.empty(),
+            Optional.empty()),
         new Message.LeaseRefused(Node.T1, Node.SESSION, round, "why"),
         new Message.ReleaseAck(Node.T1, Node.SESSION, round, Node.voter(Node.B)),
         new Message.Beat(new Term(3), Revision.NONE, 1, Optional.empty()));

@@ -238,7 +238,7 @@ final class Node {
   Message.LeaseAck ack(NodeId voter, Round round) {
     Token token = state.lease().token().orElse(T1);
     return new Message.LeaseAck(
-        token, SESSION, round, voter(voter), voters.since(), Optional.empty());
+        token, SESSION, round, voter(voter), voters.since(), Optional.empty(), Optional.empty());
   }
 
   /** A majority acks the current round, and the guard acks its feed. */

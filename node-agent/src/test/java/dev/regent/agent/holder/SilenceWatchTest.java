@@ -44,7 +44,7 @@ class SilenceWatchTest {
     renewAfter(1199);
     renewAfter(1200);
 
-    assertThat(failovers()).containsExactly(1, 0, 0);
+    assertThat(failovers()).containsExactly(2, 1, 0, 0);
   }
 
   @Test
@@ -52,7 +52,7 @@ class SilenceWatchTest {
     node.after(Duration.ofSeconds(4)).wake();
     node.after(Duration.ofSeconds(2)).told(12, Node.follow(Remedy.REWIND));
 
-    assertThat(failovers()).containsExactly(1, 1, 0);
+    assertThat(failovers()).containsExactly(1, 1, 1, 0);
     assertThat(log.summary().longest().getFirst().millis()).isEqualTo(6000);
   }
 
@@ -60,11 +60,11 @@ class SilenceWatchTest {
   void aHangThatAFailoverEndsCountsAgainstEveryProfile() {
     hang();
     node.sees(PostgresStatus.PRIMARY);
-    assertThat(failovers()).containsExactly(1, 0, 0);
+    assertThat(failovers()).containsExactly(0, 1, 0, 0);
 
     hang();
     node.told(12, Node.follow(Remedy.REWIND));
-    assertThat(failovers()).containsExactly(2, 1, 1);
+    assertThat(failovers()).containsExactly(1, 2, 1, 1);
   }
 
   private void hang() {

@@ -108,10 +108,23 @@ class V5LeaseTest {
     Session earlier = new Session(Node.A, 3, 1);
     for (Voter voter : List.of(Node.voter(Node.A), Node.voter(Node.W))) {
       node.hears(
-          new Message.LeaseAck(Node.T1, earlier, round, voter, Node.revision(1), Optional.empty()));
+          new Message.LeaseAck(
+              Node.T1,
+              earlier,
+              round,
+              voter,
+              Node.revision(1),
+              Optional.empty(),
+              Optional.empty()));
       node.hears(
           new Message.LeaseAck(
-              Node.T2, Node.SESSION, round, voter, Node.revision(1), Optional.empty()));
+              Node.T2,
+              Node.SESSION,
+              round,
+              voter,
+              Node.revision(1),
+              Optional.empty(),
+              Optional.empty()));
     }
     assertThat(node.of(AgentEffect.Arm.class)).isEmpty();
     assertThat(node.state.lease().acks()).isEmpty();
@@ -126,13 +139,25 @@ class V5LeaseTest {
     Revision newer = Node.revision(12);
     node.hears(
         new Message.LeaseAck(
-            Node.T1, Node.SESSION, round, Node.voter(Node.A), newer, Optional.empty()));
+            Node.T1,
+            Node.SESSION,
+            round,
+            Node.voter(Node.A),
+            newer,
+            Optional.empty(),
+            Optional.empty()));
     node.hears(node.ack(Node.B));
     assertThat(node.of(AgentEffect.Arm.class)).isEmpty();
     Voter lost = new Voter(Node.W, new Incarnation(99), "machine");
     node.hears(
         new Message.LeaseAck(
-            Node.T1, Node.SESSION, round, lost, Node.revision(1), Optional.empty()));
+            Node.T1,
+            Node.SESSION,
+            round,
+            lost,
+            Node.revision(1),
+            Optional.empty(),
+            Optional.empty()));
     assertThat(node.of(AgentEffect.Arm.class)).isEmpty();
   }
 

@@ -59,6 +59,7 @@ class V8HolderTest {
         plain.round(),
         plain.voter(),
         plain.votersSince(),
-        Optional.of(TTL));
+        Optional.of(TTL),
+        Optional.empty());
   }
 }

@@ -94,7 +94,7 @@ public sealed interface Command {
       case Once once -> once.command().format();
       case Try tried -> Math.max(Format.SETTINGS, tried.command().format());
       case AddNode _, RemoveNode _, SetVote _ -> Format.MEMBERS;
-      case SetProfile _ -> Format.PROFILES;
+      case SetProfile order -> order.profile().format();
       case SetPooler _ -> Format.POOLER;
       case OfOnlineUpgrade _ -> Format.ONLINE_UPGRADES;
       case OfUpgrade _ -> Format.UPGRADES;

@@ -17,6 +17,7 @@ import dev.regent.protocol.Voter;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
+import dev.regent.protocol.permit.Permit;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.text.Limit;
 import java.time.Duration;
@@ -202,15 +203,25 @@ public sealed interface Message
   /** The TTL that a holder asks for, and the revision at which its profile was set (V8). */
   record LeaseTerms(Duration ttl, Revision since) {}
 
-  /** Grants the lease. It names the voter's voter set (L7), and the TTL that was asked for (V8). */
+  /**
+   * Grants the lease. It names the voter's voter set (L7), and the TTL that was asked for (V8).
+   *
+   * @param permit empty from a voter that has no keeper (G1)
+   */
   record LeaseAck(
       Token token,
       Session session,
       Round round,
       Voter voter,
       Revision votersSince,
-      Optional<Duration> ttl)
-      implements Message {}
+      Optional<Duration> ttl,
+      Optional<Permit> permit)
+      implements Message {
+
+    public LeaseAck with(Permit issued) {
+      return new LeaseAck(token, session, round, voter, votersSince, ttl, Optional.of(issued));
+    }
+  }
 
   /** The slot is not given, and why. */
   record LeaseRefused(Token token, Session session, Round round, String reason)

@@ -1,6 +1,7 @@
 package dev.regent.protocol.message;
 
 import dev.regent.protocol.Token;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -12,6 +13,8 @@ import java.util.Optional;
  * @param watched the token whose renewals this voter watches: the accepted state's
  * @param silentMillis since the last renewal of {@code watched}
  * @param opinion false for one maximum TTL plus the suspect time after a restart (V3)
+ * @param daemonSilentMillis since the last renewal that came from the holder's daemon. It is empty
+ *     if the last renewal did, and from a release without keepers (G7).
  */
 public record SlotReport(
     Optional<Token> token,
@@ -19,4 +22,11 @@ public record SlotReport(
     long remainingMillis,
     Optional<Token> watched,
     long silentMillis,
-    boolean opinion) {}
+    boolean opinion,
+    Optional<Long> daemonSilentMillis) {
+
+  /** Returns how long the holder's daemon has not renewed at this voter. */
+  public Duration daemonSilence() {
+    return Duration.ofMillis(daemonSilentMillis.orElse(silentMillis));
+  }
+}

@@ -21,6 +21,7 @@ public enum WarningCode {
   LOCAL_OVERRIDE("local-override"),
   LOGIN_REFUSED("login-refused"),
   MOUNT_POINT("mount-point"),
+  NO_DATAGRAMS("no-datagrams"),
   NO_LOGICAL_ANCHOR("no-logical-anchor"),
   NO_WATCHDOG("no-watchdog"),
   NODE_ADDRESS("node-address"),

@@ -179,15 +179,18 @@ public record DatabaseState(
 
   /** The format that whoever is to read this state must know (M17). */
   public int format() {
+    return Math.max(
+        formatWithoutProfile(), profile.map(order -> order.name().format()).orElse(Format.FIRST));
+  }
+
+  private int formatWithoutProfile() {
     if (upgrade.isPresent()) {
       return upgrade.get().format();
     }
     if (pooler.isPresent()) {
       return Format.POOLER;
     }
-    if (profile.isPresent()) {
-      return Format.PROFILES;
-    }
+
     if (backups.isPresent()) {
       return Format.BACKUPS;
     }
@@ -283,7 +286,7 @@ public record DatabaseState(
     return changed(draft -> draft.backups = Optional.of(next));
   }
 
-  DatabaseState with(ProfileOrder next) {
+  public DatabaseState with(ProfileOrder next) {
     return changed(draft -> draft.profile = Optional.of(next));
   }
 

@@ -87,10 +87,9 @@ final class BlockingGuard extends CommandedGuard {
   public void close() {}
 
   @Override
-  protected Answer answer(GuardCommand command, Duration limit) {
+  protected dev.regent.agent.guard.core.Answer exchange(GuardCommand command, Duration limit) {
     return strands
         .<dev.regent.agent.guard.core.Answer>await(limit, then -> ask(command, then))
-        .map(CommandedGuard::translate)
         .orElseThrow(() -> new GuardLost("no answer to " + command + " within " + limit));
   }
 }

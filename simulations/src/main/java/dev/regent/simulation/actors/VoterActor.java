@@ -61,7 +61,8 @@ final class VoterActor implements VoterHost {
             clock::wall,
             process.sim().random()::next,
             () -> "a simulated disk",
-            process.disk());
+            process.disk(),
+            process.parts().keeper().link());
     Behavior<DatabaseCommand> actor =
         DatabaseActor.create(
             about, new DatabasePorts(this::send, view, new Milestones(clock::wall)));

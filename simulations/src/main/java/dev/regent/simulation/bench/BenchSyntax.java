@@ -74,7 +74,8 @@ final class BenchSyntax {
               Option.value(
                   "--settings",
                   "LIST",
-                  "Use each system's default settings, or with fast the fastest that it allows."),
+                  "Use default, fast or lan. With the last two, Regent uses that profile"
+                      + " and the other systems use their shortest timers."),
               Option.value("--mode", "LIST", "Use sync (the default) or async replication."),
               NAME,
               JSON,

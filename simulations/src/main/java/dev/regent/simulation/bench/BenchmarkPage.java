@@ -40,16 +40,19 @@ public record BenchmarkPage(Report failover, SortedMap<String, IdleUsage> usage,
   private static final Pattern VERSION = Pattern.compile("\\d+(\\.\\d+)+");
 
   private static final Map<String, String> TITLES =
-      Map.of(
-          "postmaster-killed", "PostgreSQL crashes on the primary",
-          "switchover", "Planned switchover",
-          "node-killed", "The primary's machine crashes",
-          "cable-pulled", "The primary's network link goes down",
-          "daemon-frozen", "The daemon on the primary hangs",
-          "replication-cut", "The data nodes cannot reach each other",
-          "witness-killed", "The third machine crashes",
-          "data-disk-stalled", "The primary's disk stalls",
-          "replay-conflict", "PostgreSQL crashes while a query blocks replay");
+      Map.ofEntries(
+          Map.entry("postmaster-killed", "PostgreSQL crashes on the primary"),
+          Map.entry("switchover", "Planned switchover"),
+          Map.entry("node-killed", "The primary's machine crashes"),
+          Map.entry("cable-pulled", "The primary's network link goes down"),
+          Map.entry("daemon-frozen", "The daemon on the primary hangs"),
+          Map.entry("replication-cut", "The data nodes cannot reach each other"),
+          Map.entry("witness-killed", "The third machine crashes"),
+          Map.entry("data-disk-stalled", "The primary's disk stalls"),
+          Map.entry("daemon-killed", "The daemon on the primary is killed"),
+          Map.entry("daemons-killed", "All daemons are killed"),
+          Map.entry("all-restarted", "All three machines restart"),
+          Map.entry("replay-conflict", "PostgreSQL crashes while a query blocks replay"));
 
   public BenchmarkPage {
     usage = new TreeMap<>(usage);

@@ -11,6 +11,7 @@ import dev.regent.protocol.Token;
 import dev.regent.protocol.message.Envelope;
 import dev.regent.protocol.message.Instruction;
 import dev.regent.protocol.message.Message;
+import dev.regent.protocol.permit.Extension;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;
 import dev.regent.protocol.state.VoterSet;
@@ -19,11 +20,14 @@ import dev.regent.simulation.world.base.Inspector;
 import dev.regent.simulation.world.base.Nanos;
 import dev.regent.simulation.world.node.AgentHost;
 import dev.regent.simulation.world.node.Node;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * V1 and V3: two tokens never overlap at one voter, whatever lives it had in between. V2: a slot is
@@ -31,11 +35,15 @@ import java.util.TreeMap;
  * its slots closed to everybody else.
  */
 public final class OneToken implements Inspector {
+  /** A voter shows an extension after its next write, during which more of them can happen. */
+  private static final int RECENT_EXTENSIONS = 256;
+
   private final World world;
   private final SortedMap<NodeId, Given> given = new TreeMap<>();
   private final SortedMap<NodeId, MonotonicTime> decisions = new TreeMap<>();
   private final SortedMap<NodeId, LeaseSlot> slots = new TreeMap<>();
   private final SortedMap<NodeId, Phase> phases = new TreeMap<>();
+  private final SortedMap<NodeId, Deque<MonotonicTime>> extensions = new TreeMap<>();
   private final List<Seat> seats;
 
   /** What a voter gave last, and the virtual time until which it said so. */
@@ -68,12 +76,39 @@ public final class OneToken implements Inspector {
     Optional<Phase> now = state.replica().state().map(DatabaseState::phase);
     Optional<Phase> before = Optional.ofNullable(phases.get(node));
     now.ifPresentOrElse(phase -> phases.put(node, phase), () -> phases.remove(node));
-    if (!slot.equals(slots.put(node, slot)) && slot instanceof LeaseSlot.Held held) {
+    if (!slot.equals(slots.put(node, slot))
+        && slot instanceof LeaseSlot.Held held
+        && !isExtension(node, held)) {
       if (!isNamed(before, held) && !isNamed(now, held)) {
         throw new Violation("V2: %s gives %s, not named in %s".formatted(node, held, now));
       }
       give(node, held.token(), state);
     }
+  }
+
+  /** G1: a keeper extends no token while another one holds the slot. */
+  @Override
+  public void extended(NodeId node, Extension extension) {
+    Given before = given.get(node);
+    Token token = extension.terms().token();
+
+    if (before != null
+        && !before.token().equals(token)
+        && world.now() + Nanos.MILLI < before.until()) {
+      throw new Violation("V1: the keeper of %s extends %s over %s".formatted(node, token, before));
+    }
+    long until = virtual(node, extension.until());
+    given.put(node, new Given(token, before == null ? until : Math.max(until, before.until())));
+    Deque<MonotonicTime> recent = extensions.computeIfAbsent(node, _ -> new ArrayDeque<>());
+    recent.addFirst(extension.until());
+    if (recent.size() > RECENT_EXTENSIONS) {
+      recent.removeLast();
+    }
+  }
+
+  /** Returns whether the voter only shows what its keeper did earlier. */
+  private boolean isExtension(NodeId node, LeaseSlot.Held held) {
+    return extensions.containsKey(node) && extensions.get(node).contains(held.until());
   }
 
   /**
@@ -147,8 +182,9 @@ public final class OneToken implements Inspector {
   private void requireMajority(NodeId holder, Armed now) {
     long end = virtual(holder, now.deadline().plus(world.guardBudget(world.node(holder))));
     boolean isCovered =
-        Majority.of(
-            countedBy(holder), voter -> isHeld(voter.node(), now.token(), end - Nanos.MILLI));
+        countedBy(holder)
+            .anyMatch(voters ->
+                Majority.of(voters, voter -> isHeld(voter.node(), now.token(), end - Nanos.MILLI)));
     if (!isCovered) {
       throw new Violation(
           "V5: %s is armed with %s until %s, longer than a majority keeps its slots: %s"
@@ -156,15 +192,22 @@ public final class OneToken implements Inspector {
     }
   }
 
-  /** The voters that the holder's own Instruction names, where it shows them. */
-  private VoterSet countedBy(NodeId holder) {
-    return world
-        .node(holder)
-        .agent()
-        .flatMap(AgentHost::state)
-        .flatMap(AgentState::order)
-        .map(Instruction::voters)
-        .orElseGet(() -> world.database().orElseThrow().voters());
+  /** Returns the voters of the holder's Instruction, and those of its guard's plan. */
+  private Stream<VoterSet> countedBy(NodeId holder) {
+    Node node = world.node(holder);
+    Optional<VoterSet> daemons =
+        node.agent()
+            .flatMap(AgentHost::state)
+            .flatMap(AgentState::order)
+            .map(Instruction::voters)
+            .or(() -> world.database().map(DatabaseState::voters));
+    Stream<VoterSet> guards =
+        node
+            .guard()
+            .flatMap(guard -> guard.state().renewal())
+            .map(one -> one.plan().voters())
+            .stream();
+    return Stream.concat(daemons.stream(), guards);
   }
 
   /** Whether a voter is closed to every other token at least until then. */

@@ -50,7 +50,8 @@ record IncidentCell(WorldSettings settings, List<String> assumed) {
             WRITES_EACH_MILLIS,
             List.of(),
             List.of(),
-            Fidelity.CORE);
+            Fidelity.CORE,
+            false);
     return new IncidentCell(settings, assumed);
   }
 

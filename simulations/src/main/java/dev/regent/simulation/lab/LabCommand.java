@@ -37,6 +37,7 @@ import dev.regent.simulation.lab.scenario.TrialFile;
 import dev.regent.simulation.lab.scenario.TrialRecord;
 import dev.regent.simulation.lab.trial.ChangeTrial;
 import dev.regent.simulation.lab.trial.SitesTrial;
+import dev.regent.simulation.lab.trial.Soak;
 import dev.regent.simulation.lab.trial.Torture;
 import dev.regent.simulation.lab.trial.TwoSites;
 import dev.regent.simulation.lab.trial.UpgradeTrial;
@@ -118,23 +119,22 @@ public final class LabCommand implements SubCommand {
       case "run" -> run(site, chosen(words, rest, terminal), screen);
       case "table" -> table(rest, terminal);
       case "torture" -> torture(site, words, screen);
+      case "soak" -> soak(site, words, screen);
       case "change" -> change(site, words, screen);
       case "sites" -> sites(site, words, screen);
       case "upgrade" -> upgrade(site, shape(words), next(site, rest, terminal), screen);
       case "list" -> list(terminal);
       default ->
           throw new CommandWords.Wrong(
-              "specify up, down, shell, run, table, torture, change, sites, upgrade or list;"
+              "specify up, down, shell, run, table, torture, soak, change, sites, upgrade or list;"
                   + " see regent help lab");
     };
   }
 
   private static Profile profile(CommandWords words) throws CommandWords.Wrong {
-    return switch (words.text("--profile").orElse("default")) {
-      case "default" -> Profile.DEFAULT;
-      case "fast" -> Profile.FAST;
-      default -> throw new CommandWords.Wrong("--profile must be default or fast");
-    };
+    return Profile.named(words.text("--profile").orElse("default"))
+        .orElseThrow(
+            () -> new CommandWords.Wrong("--profile must be lan, fast, default or relaxed"));
   }
 
   private static ClusterShape shape(CommandWords words) throws CommandWords.Wrong {
@@ -324,6 +324,16 @@ public final class LabCommand implements SubCommand {
     Network.check();
     try (DirectoryLock _ = lock(site)) {
       return Lab.with(site, shape, lab -> Torture.run(lab, seed, length, screen));
+    }
+  }
+
+  private static int soak(LabSetup site, CommandWords words, Screen screen)
+      throws CommandWords.Wrong, IOException {
+    Duration length = Duration.ofMinutes(words.number("--minutes", 2));
+    ClusterShape shape = shape(words);
+    Network.check();
+    try (DirectoryLock _ = lock(site)) {
+      return Lab.with(site, shape, lab -> Soak.run(lab, length, screen));
     }
   }
 

@@ -31,6 +31,9 @@ final class LabHelp {
 
       torture: Inject random faults under load, and check the clients' history.
 
+      soak: Keep all CPUs and the disk busy, kill daemons and lose packets. Count the failovers, and
+      print what regent lease advise predicted. The exit code is 1 if there was a failover.
+
       change: Add and remove nodes and change the replication mode while clients write, and report
       the effect of each change on them.
 
@@ -67,7 +70,7 @@ final class LabHelp {
                   Option.value(
                       "--profile",
                       "NAME",
-                      "For up, torture and change: use the timing profile default or fast."),
+                      "For up, torture, soak and change: use this timing profile, such as fast."),
                   Option.value(
                       "--data-nodes",
                       "N",
@@ -78,7 +81,8 @@ final class LabHelp {
                   Option.value(
                       "--json", "FILE", "For run: append a line to this file after each scenario."),
                   Option.flag("--continue", "For run: skip the scenarios that FILE already has."),
-                  Option.value("--minutes", "N", "For torture: run this long. The default is 2."),
+                  Option.value(
+                      "--minutes", "N", "For torture and soak: run this long. The default is 2."),
                   Option.value(
                       "--seed", "SEED", "For torture: seed the random faults. The default is 1.")),
               "COMMAND")

@@ -16,6 +16,7 @@ public final class MutantList {
           "lease",
           "holder",
           "guard",
+          "keeper",
           "roles",
           "sync",
           "members",

@@ -28,7 +28,8 @@ public final class ScenarioReader {
           "confirmations",
           "profile",
           "seed",
-          "writes-every");
+          "writes-every",
+          "guards-renew");
   private static final List<String> SCHEME = List.of("model", "expect");
   private static final List<String> REAL = List.of("why", "expect");
   private static final long WRITES_EACH_MILLIS = 20;
@@ -71,7 +72,8 @@ public final class ScenarioReader {
         WRITES_EACH_MILLIS,
         usual.priorities(),
         usual.spares(),
-        usual.fidelity());
+        usual.fidelity(),
+        usual.guardsRenew());
   }
 
   private Scenario scenario(String id) throws BadScenario {
@@ -134,7 +136,8 @@ public final class ScenarioReader {
             cell.text("writes-every").map(it -> millis(cell, it)).orElse(usual.writesEach()),
             priorities(cell),
             nodes(cell, "spares").orElse(usual.spares()),
-            usual.fidelity());
+            usual.fidelity(),
+            cell.text("guards-renew").map(it -> guardsRenew(cell, it)).orElse(false));
     int voters = settings.dataNodes().size() + settings.witnesses().size();
     if (voters != 3 && voters != 5) {
       cell.refuseKey("data-nodes", voters + " voters", "3 or 5 nodes together");
@@ -171,14 +174,18 @@ public final class ScenarioReader {
   }
 
   private static Profile profile(ScenarioText cell, String word) {
-    return switch (word) {
-      case "default" -> Profile.DEFAULT;
-      case "fast" -> Profile.FAST;
-      default -> {
-        cell.refuseKey("profile", "no such profile: " + word, "default, fast");
-        yield Profile.DEFAULT;
-      }
-    };
+    return Profile.named(word)
+        .orElseGet(() -> {
+          cell.refuseKey("profile", "no such profile: " + word, "lan, fast, default, relaxed");
+          return Profile.DEFAULT;
+        });
+  }
+
+  private static boolean guardsRenew(ScenarioText cell, String word) {
+    if (!word.equals("true") && !word.equals("false")) {
+      cell.refuseKey("guards-renew", "not a truth value: " + word, "true, false");
+    }
+    return word.equals("true");
   }
 
   private static long seed(ScenarioText cell, String word) {

@@ -1,6 +1,5 @@
 package dev.regent.simulation.scenario;
 
-import dev.regent.config.settings.timing.Profile;
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.world.WorldSettings;
 import java.time.Duration;
@@ -31,8 +30,8 @@ public final class ScenarioWriter {
     }
     text.append("  mode = %s%n".formatted(cell.mode().name().toLowerCase(Locale.ROOT)));
     text.append("  confirmations = %d%n".formatted(cell.confirmations()));
-    text.append(
-        "  profile = %s%n".formatted(cell.profile().equals(Profile.FAST) ? "fast" : "default"));
+    text.append("  profile = %s%n".formatted(cell.profile().word()));
+    text.append(cell.guardsRenew() ? "  guards-renew = true\n" : "");
     text.append("  seed = %d%n".formatted(cell.seed()));
     text.append("  writes-every = %dms%n}%n".formatted(cell.writesEach()));
     text.append("start = %s%n".formatted(scenario.cold() ? "cold" : "settled"));

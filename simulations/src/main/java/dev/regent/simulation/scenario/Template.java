@@ -31,7 +31,7 @@ record Template(List<String> words) {
         case TIME -> Times.parse(word).isPresent();
         case PERCENT -> word.matches("(100|[0-9]{1,2})%?");
         case NUMBER -> word.matches("[0-9]{1,4}");
-        case PROFILE -> word.matches("fast|default|relaxed");
+        case PROFILE -> word.matches("lan|fast|default|relaxed");
         case MODE -> word.matches("performance|availability|protection");
       };
     }

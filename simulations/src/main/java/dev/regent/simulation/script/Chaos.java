@@ -29,7 +29,7 @@ public final class Chaos {
 
   private static final List<String> MODES = List.of("performance", "availability", "protection");
 
-  private static final List<String> PROFILES = List.of("fast", "default", "relaxed");
+  private static final List<String> PROFILES = List.of("lan", "fast", "default", "relaxed");
   private static final List<StepVerb> ORDERS =
       List.of(
           StepVerb.ADD_NODE,

@@ -23,6 +23,10 @@ public final class Variants {
       settings = settings.in(ProtectionMode.PROTECTION);
     }
     settings = random.percent(25) ? settings.with(Profile.FAST) : settings;
+    if (random.percent(80)) {
+      settings = settings.withGuardsRenewing();
+      settings = random.percent(15) ? settings.with(Profile.LAN) : settings;
+    }
     // By the seed, not by chance: the others are what they were without it.
     return seed / 2 % SEEDS_FOR_ONE_WITH_SPARES == 1
         ? settings.withSpares(List.of(new NodeId("d"), new NodeId("e")))

@@ -2,10 +2,12 @@ package dev.regent.simulation.search;
 
 import dev.regent.simulation.search.model.Bounds;
 import dev.regent.simulation.search.model.GrantSequence;
+import dev.regent.simulation.search.model.KeeperBounds;
 import dev.regent.simulation.search.model.LeaseBounds;
 import dev.regent.simulation.search.model.LedgerBounds;
 import dev.regent.simulation.search.model.VoterChange;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** What is searched, and the bounds that are worth it; each is searched by itself. */
 public enum Layer {
@@ -54,6 +56,19 @@ public enum Layer {
           lease(GrantSequence.SHORTER, 0, 2, 0),
           lease(GrantSequence.PAUSE, 1, 2, 0));
     }
+  },
+
+  /** V1, G1 and G2 at a voter with a keeper. */
+  KEEPER {
+    @Override
+    public List<Bounds> small() {
+      return keepers(3, 1);
+    }
+
+    @Override
+    public List<Bounds> large() {
+      return keepers(6, 2);
+    }
   };
 
   private static final long MOST = 20_000_000;
@@ -63,6 +78,12 @@ public enum Layer {
 
   /** Within some minutes and 3 GB. */
   public abstract List<Bounds> large();
+
+  private static List<Bounds> keepers(int ticks, int faults) {
+    return Stream.of(GrantSequence.values())
+        .<Bounds>map(plot -> new KeeperBounds(plot, ticks, faults, MOST))
+        .toList();
+  }
 
   private static Bounds lease(GrantSequence plot, int ticks, int rounds, int crashes) {
     return new LeaseBounds(plot, 1, ticks, rounds, crashes, LeaseBounds.SLOWER, MOST);

@@ -1,9 +1,11 @@
 package dev.regent.simulation.search;
 
+import dev.regent.simulation.search.keeper.KeeperSpace;
 import dev.regent.simulation.search.lease.LeaseSpace;
 import dev.regent.simulation.search.ledger.LedgerSpace;
 import dev.regent.simulation.search.model.Bounds;
 import dev.regent.simulation.search.model.DecisionFunctions;
+import dev.regent.simulation.search.model.KeeperBounds;
 import dev.regent.simulation.search.model.LeaseBounds;
 import dev.regent.simulation.search.model.LedgerBounds;
 import dev.regent.simulation.search.state.Space;
@@ -36,6 +38,7 @@ public final class Search {
     Space space =
         switch (bounds) {
           case LedgerBounds ledger -> new LedgerSpace(ledger, core);
+          case KeeperBounds keeper -> new KeeperSpace(keeper);
           case LeaseBounds lease -> new LeaseSpace(lease, core);
         };
     return Explorer.explore(space, bounds.mostStates(), watch);

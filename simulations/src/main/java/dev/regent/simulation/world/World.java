@@ -15,6 +15,7 @@ import dev.regent.simulation.world.base.SplitMix;
 import dev.regent.simulation.world.base.WorldProbe;
 import dev.regent.simulation.world.node.Node;
 import dev.regent.simulation.world.node.Segment;
+import dev.regent.simulation.world.node.SimKeeper;
 import dev.regent.simulation.world.node.VoterHost;
 import dev.regent.simulation.world.postgres.Postgres;
 import java.time.Duration;
@@ -24,6 +25,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** A cell in virtual time. */
@@ -70,10 +72,13 @@ public final class World {
             "machine-" + id,
             settings.members(id),
             Optional.empty());
+    NodeClock clock = clock();
+    Function<NodeId, SimKeeper> keepers = other -> node(other).keeper();
     return new Node(
-        new Node.Identity(sim, clock(), setup, settings.fidelity(), segment),
+        new Node.Identity(sim, clock, setup, settings.fidelity(), segment),
         Optional.ofNullable(servers.get(id)),
-        this::carry);
+        this::carry,
+        new SimKeeper(sim, id, clock, Optional.of(keepers).filter(_ -> settings.guardsRenew())));
   }
 
   private NodeClock clock() {
@@ -184,8 +189,10 @@ public final class World {
   /** What is left of a lease at the guard's deadline, at least, under any profile set so far. */
   public Duration guardBudget(Node node) {
     Duration own = node.lease().guardBudget();
-    return database().flatMap(DatabaseState::profile).isPresent()
-        ? Collections.min(List.of(own, Profile.FAST.lease().guardBudget()))
+    return allNodes.stream()
+            .flatMap(each -> each.disk().recovered().state().stream())
+            .anyMatch(state -> state.profile().isPresent())
+        ? Collections.min(List.of(own, Profile.LAN.lease().guardBudget()))
         : own;
   }
 

@@ -8,6 +8,7 @@ import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.journal.JournalEvent;
 import dev.regent.protocol.message.Envelope;
+import dev.regent.protocol.permit.Extension;
 import dev.regent.simulation.world.base.Inspector;
 import dev.regent.simulation.world.base.WorldProbe;
 import java.util.ArrayList;
@@ -107,6 +108,13 @@ final class WorldProbes implements Inspector {
   public void read(NodeId node, BitSet rows) {
     for (WorldProbe probe : all) {
       probe.read(node, rows);
+    }
+  }
+
+  @Override
+  public void extended(NodeId node, Extension extension) {
+    for (WorldProbe probe : all) {
+      probe.extended(node, extension);
     }
   }
 }

@@ -25,6 +25,8 @@ import java.util.stream.Stream;
  * @param priorities of the data nodes, in their order; 100 where there is none
  * @param spares data nodes that run, and that the others have not heard of: they can be added
  * @param fidelity what runs the cores on its nodes
+ * @param guardsRenew whether the voters have keepers (G1). Without them the cluster behaves as it
+ *     does behind a firewall that drops the datagrams.
  */
 public record WorldSettings(
     long seed,
@@ -37,7 +39,8 @@ public record WorldSettings(
     long writesEach,
     List<Integer> priorities,
     List<NodeId> spares,
-    Fidelity fidelity) {
+    Fidelity fidelity,
+    boolean guardsRenew) {
 
   private static final int USUAL_PRIORITY = 100;
 
@@ -54,7 +57,8 @@ public record WorldSettings(
         60,
         List.of(),
         List.of(),
-        Fidelity.CORE);
+        Fidelity.CORE,
+        false);
   }
 
   public WorldSettings in(ProtectionMode other) {
@@ -69,7 +73,8 @@ public record WorldSettings(
         writesEach,
         priorities,
         spares,
-        fidelity);
+        fidelity,
+        guardsRenew);
   }
 
   public WorldSettings with(Profile other) {
@@ -84,7 +89,8 @@ public record WorldSettings(
         writesEach,
         priorities,
         spares,
-        fidelity);
+        fidelity,
+        guardsRenew);
   }
 
   public WorldSettings at(Fidelity other) {
@@ -99,7 +105,8 @@ public record WorldSettings(
         writesEach,
         priorities,
         spares,
-        other);
+        other,
+        guardsRenew);
   }
 
   /** The same, where this many standbys are to confirm each write. */
@@ -115,7 +122,25 @@ public record WorldSettings(
         writesEach,
         priorities,
         spares,
-        fidelity);
+        fidelity,
+        guardsRenew);
+  }
+
+  /** The same with keepers. */
+  public WorldSettings withGuardsRenewing() {
+    return new WorldSettings(
+        seed,
+        dataNodes,
+        witnesses,
+        mode,
+        confirmations,
+        profile,
+        clocksDiffer,
+        writesEach,
+        priorities,
+        spares,
+        fidelity,
+        true);
   }
 
   /** Three data nodes and no witness. */
@@ -131,7 +156,8 @@ public record WorldSettings(
         writesEach,
         priorities,
         spares,
-        fidelity);
+        fidelity,
+        guardsRenew);
   }
 
   /** The same with machines that wait to be added. */
@@ -147,7 +173,8 @@ public record WorldSettings(
         writesEach,
         priorities,
         waiting,
-        fidelity);
+        fidelity,
+        guardsRenew);
   }
 
   /** As the file of a node has it: a spare's names itself, too. */

@@ -18,7 +18,7 @@ class BenchPlanTest {
         .containsExactly(
             "regent default sync", "patroni default sync", "pg_auto_failover default sync");
     assertThat(plan.strikes())
-        .hasSize(9)
+        .hasSize(12)
         .startsWith(new FaultUnderLoad("postmaster-killed", "none"));
   }
 

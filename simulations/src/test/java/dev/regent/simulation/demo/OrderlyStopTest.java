@@ -15,6 +15,8 @@ import dev.regent.simulation.harness.control.Signals;
 import dev.regent.simulation.harness.os.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,6 +44,7 @@ class OrderlyStopTest {
   @Test
   void plannedStopsNeedNoCrashRecovery(@TempDir Path directory) throws Exception {
     ClusterPlan plan = DemoCellTest.plan(directory);
+    List<DatagramSocket> taken = takeKeeperPorts(plan);
     try (LocalCluster cluster = new LocalCluster(plan, text -> {})) {
       cluster.start(false, OrderlyStopTest::startAsService);
       cluster.awaitReady();
@@ -53,11 +56,36 @@ class OrderlyStopTest {
       NodeId primary = primary(cluster);
       primaryWithoutAStandbyStops(cluster);
       restartWithoutAStandbyEndsTheGuard(cluster, primary);
+      taken.forEach(DatagramSocket::close);
+      restartKeepsAPrimaryWhoseGuardRenews(cluster);
 
       assertThat(crashes(plan)).as(warnings(plan)).isEqualTo(crashes);
     } finally {
+      taken.forEach(DatagramSocket::close);
       new ClusterFiles(plan).clear();
     }
+  }
+
+  /** Without keepers, the cluster works as it does behind a firewall that drops datagrams. */
+  private static List<DatagramSocket> takeKeeperPorts(ClusterPlan plan) throws IOException {
+    List<DatagramSocket> taken = new ArrayList<>();
+    for (NodePlan node : plan.nodes()) {
+      taken.add(new DatagramSocket(new InetSocketAddress(node.address(), node.ports().cluster())));
+    }
+    return taken;
+  }
+
+  private static void restartKeepsAPrimaryWhoseGuardRenews(LocalCluster cluster) {
+    cluster.nodes().forEach(node -> cluster.control(node).release());
+    awaitRedundant(cluster);
+    NodeId primary = primary(cluster);
+    List<Optional<Long>> postmasters = cluster.servers().stream().map(Signals::postmaster).toList();
+    signal(cluster, Signals.INTERRUPT, cluster.nodes());
+    Await.pass(cluster.timings().lease());
+    cluster.nodes().forEach(node -> cluster.control(node).release());
+    awaitRedundant(cluster);
+    assertThat(primary(cluster)).isEqualTo(primary);
+    assertThat(cluster.servers()).map(Signals::postmaster).isEqualTo(postmasters);
   }
 
   private static void restartOfThePrimarySwitchesOver(LocalCluster cluster) {

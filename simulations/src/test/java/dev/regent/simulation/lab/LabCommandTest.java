@@ -14,12 +14,13 @@ class LabCommandTest {
 
   @Test
   void wrongWordsAreSaid() {
-    refuses("specify up, down, shell, run, table, torture, change, sites, upgrade or list", "");
+    refuses(
+        "specify up, down, shell, run, table, torture, soak, change, sites, upgrade or list", "");
     refuses("sites takes no --profile", "sites", "--profile", "fast");
     refuses("unknown option --ids (did you mean --id?); see regent help lab", "up", "--ids", "x");
     refuses(
         "--id must be 1 to 12 lowercase letters and digits, got: My-Lab", "up", "--id", "My-Lab");
-    refuses("--profile must be default or fast", "up", "--profile", "slow");
+    refuses("--profile must be lan, fast, default or relaxed", "up", "--profile", "slow");
     refuses("--data-nodes must be 2 or 3", "up", "--data-nodes", "9");
     refuses("--spares must be 0 to 3, got: 4", "up", "--spares", "4");
     refuses("there is no scenario, fault or file P-nothing", "run", "P-nothing");

@@ -165,6 +165,7 @@ final class BrokenCores {
                 state.lease().round(),
                 ack.voter(),
                 ack.votersSince(),
+                Optional.empty(),
                 Optional.empty()))
         : input;
   }

@@ -55,7 +55,7 @@ public final class LeaseTimingRules {
      */
     public LeaseTimings timings() {
       return new LeaseTimings(
-          ttl, renewInterval, suspectTime, clockRateBound, fenceBudget, guardBudget);
+          ttl, renewInterval, suspectTime, clockRateBound, fenceBudget, guardBudget, Duration.ZERO);
     }
 
     Duration validity() {

@@ -16,6 +16,7 @@ import java.util.List;
  * @param clockRateBound rho in percent: the largest difference of two clocks' rates (V5)
  * @param fenceBudget time that the daemon's own fence needs before the lease ends (H2)
  * @param guardBudget time that the guard's kill needs before the lease ends (H3)
+ * @param leastPatience a lower bound for {@link #patience}, which is zero except in the profile lan
  */
 public record LeaseTimings(
     Duration ttl,
@@ -23,13 +24,33 @@ public record LeaseTimings(
     Duration suspectTime,
     int clockRateBound,
     Duration fenceBudget,
-    Duration guardBudget) {
+    Duration guardBudget,
+    Duration leastPatience) {
 
   public LeaseTimings {
     InvalidSettings.throwIfAny(
         LeaseTimingRules.violations(
             new LeaseTimingRules.Lease(
                 ttl, renewInterval, suspectTime, clockRateBound, fenceBudget, guardBudget)));
+  }
+
+  /**
+   * Returns how long a query, a flush, a standby or a daemon's report may take. A very short
+   * suspect time suits only the guard's datagrams.
+   */
+  public Duration patience() {
+    return isShorterThanPatience() ? leastPatience : suspectTime;
+  }
+
+  /** Returns whether this is the lease of the profile lan, which needs a synchronous mode. */
+  public boolean isShorterThanPatience() {
+    return suspectTime.compareTo(leastPatience) < 0;
+  }
+
+  /** Returns these timings with a lower bound for their patience. */
+  public LeaseTimings withPatience(Duration least) {
+    return new LeaseTimings(
+        ttl, renewInterval, suspectTime, clockRateBound, fenceBudget, guardBudget, least);
   }
 
   /** The lease's validity at its holder, counted from the sending of the round (V5). */
@@ -67,7 +88,8 @@ public record LeaseTimings(
   LeaseTimings allowingFor(int rho) {
     int bound = Math.max(rho, clockRateBound);
     Duration suspect = Collections.min(List.of(suspectTime, validity(ttl, bound).minusMillis(1)));
-    return new LeaseTimings(ttl, renewInterval, suspect, bound, fenceBudget, guardBudget);
+    return new LeaseTimings(
+        ttl, renewInterval, suspect, bound, fenceBudget, guardBudget, leastPatience);
   }
 
   static Duration oneRenewalLost(Duration renewInterval, Duration fenceBudget) {

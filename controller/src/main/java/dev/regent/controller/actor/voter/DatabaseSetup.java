@@ -1,6 +1,7 @@
 package dev.regent.controller.actor.voter;
 
 import dev.regent.controller.journal.HighWaterMarkStore;
+import dev.regent.controller.keeper.KeeperLink;
 import dev.regent.controller.voter.VoterSetup;
 import dev.regent.protocol.MonotonicTime;
 import java.time.InstantSource;
@@ -15,6 +16,7 @@ import java.util.random.RandomGenerator;
  * @param random draws a new journal's incarnation, and where this life's question numbers begin
  * @param diagnosis what to say of the journal when a write to it failed
  * @param secondPlace remembers how far the voter had come (L6)
+ * @param keeper extends the voter's grant while the daemon is away (G1)
  */
 public record DatabaseSetup(
     VoterLogic logic,
@@ -23,4 +25,5 @@ public record DatabaseSetup(
     InstantSource wall,
     RandomGenerator random,
     Supplier<String> diagnosis,
-    HighWaterMarkStore secondPlace) {}
+    HighWaterMarkStore secondPlace,
+    KeeperLink keeper) {}

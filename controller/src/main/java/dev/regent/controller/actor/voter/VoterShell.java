@@ -53,7 +53,11 @@ final class VoterShell {
     List<VoterInput> inputs = new ArrayList<>(due);
     due.clear();
     input.ifPresent(inputs::add);
-    VoterStep all = new VoterStep(state, List.of(), List.of(), List.of());
+    return setup.keeper().decide(state, now, current -> decideAll(current, inputs, now));
+  }
+
+  private VoterStep decideAll(VoterState current, List<VoterInput> inputs, MonotonicTime now) {
+    VoterStep all = new VoterStep(current, List.of(), List.of(), List.of());
     for (VoterInput one : inputs) {
       all = join(all, setup.logic().decide(all.next(), one, now, setup.wall().instant()));
     }

@@ -34,7 +34,7 @@ public record LocalNode(
   /** The report, if it is younger than the suspect time: an older one says nothing about now. */
   public Optional<NodeReport> fresh() {
     return report
-        .filter(heard -> heard.isWithin(voter.setup().lease().suspectTime(), now))
+        .filter(heard -> heard.isWithin(voter.setup().lease().patience(), now))
         .map(Observations.Heard::what);
   }
 

@@ -27,7 +27,7 @@ public final class BodyFields {
   private static final NodeId NOBODY = new NodeId("nobody");
 
   private static final Pattern NODE = Pattern.compile("[A-Za-z][A-Za-z0-9_-]{0,39}");
-  private static final Pattern PROFILE = Pattern.compile("fast|default|relaxed");
+  private static final Pattern PROFILE = Pattern.compile("lan|fast|default|relaxed");
   private static final Pattern MODE = Pattern.compile("performance|availability|protection");
   private static final Pattern BY = Pattern.compile("[^\\p{Cc}\\p{Zl}\\p{Zp}]{1,100}");
 
@@ -137,7 +137,7 @@ public final class BodyFields {
   }
 
   ProfileName profile(String name) {
-    String allowed = "fast, default or relaxed";
+    String allowed = "lan, fast, default or relaxed";
     Optional<String> word = text(name, PROFILE, allowed);
     if (field(name).isEmpty()) {
       problems.add("field %s is missing: %s".formatted(name, allowed));

@@ -59,11 +59,14 @@ public record LeaseAdvice(
     long observed = nodes.values().stream().mapToLong(SilenceSummary::observedMillis).sum();
     List<ProfileView> profiles =
         Stream.of(ProfileName.values()).map(name -> profile(name, nodes.values())).toList();
+    boolean isSynchronous =
+        voter.replica().state().filter(state -> state.mode().isSynchronous()).isPresent();
     int unavoidable = profiles.getLast().failovers();
     Optional<ProfileView> safe =
-        profiles.stream()
-            .filter(one -> one.failovers() == unavoidable)
-            .findFirst()
+        profiles.reversed().stream()
+            .takeWhile(one -> one.failovers() == unavoidable)
+            .filter(one -> isSynchronous || !one.profile().equals(Words.of(ProfileName.LAN)))
+            .reduce((_, shorter) -> shorter)
             .filter(one -> one.ttlMs() >= ttl.toMillis() || observed >= ENOUGH.toMillis());
     return new LeaseAdvice(
         observed,

@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 /**
  * The timings that are in force.
  *
- * @param profile fast, default or relaxed, or custom if the configuration file sets other values
+ * @param profile lan, fast, default or relaxed, or custom if the configuration file sets other
+ *     values
  * @param maximumTtlMs how long a voter grants no lease after its daemon has started (V3)
  */
 public record LeaseView(String profile, long ttlMs, long maximumTtlMs, LeaseAdvice advice) {

@@ -59,7 +59,7 @@ public final class NodeViews {
         endpoint(node),
         isSyncMember(node),
         Optional.of(now.since(heard.at()).toMillis()),
-        heard.isWithin(voter.setup().lease().suspectTime(), now),
+        heard.isWithin(voter.setup().lease().patience(), now),
         Words.of(postgres.status()),
         report.isWritable(),
         report.open(),

@@ -59,14 +59,14 @@ public record PoolerView(int port, Optional<Integer> poolSize, List<PortView> po
           voter
               .observations()
               .report(node.node())
-              .filter(heard -> heard.isWithin(voter.setup().lease().suspectTime(), now))
+              .filter(heard -> heard.isWithin(voter.setup().lease().patience(), now))
               .map(Observations.Heard::what);
       for (PoolerPort kind : PoolerPort.values()) {
         ports.add(port(node, plan, kind, report));
       }
     }
     voter.observations().reports().values().stream()
-        .filter(heard -> heard.isWithin(voter.setup().lease().suspectTime(), now))
+        .filter(heard -> heard.isWithin(voter.setup().lease().patience(), now))
         .map(Observations.Heard::what)
         .flatMap(report -> machines(report, plan))
         .forEach(ports::add);

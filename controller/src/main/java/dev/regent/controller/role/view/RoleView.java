@@ -62,7 +62,7 @@ public record RoleView(
   public Optional<NodeReport> fresh(NodeId node) {
     return observations
         .report(node)
-        .filter(heard -> heard.isWithin(lease.suspectTime(), now))
+        .filter(heard -> heard.isWithin(lease.patience(), now))
         .map(Observations.Heard::what);
   }
 

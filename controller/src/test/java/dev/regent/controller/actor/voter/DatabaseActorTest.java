@@ -15,6 +15,7 @@ import dev.regent.controller.actor.Script;
 import dev.regent.controller.actor.Script.Answer;
 import dev.regent.controller.actor.metrics.Milestones;
 import dev.regent.controller.journal.Journal;
+import dev.regent.controller.keeper.KeeperLink;
 import dev.regent.controller.lease.LeaseSlot;
 import dev.regent.controller.serialization.Specimens;
 import dev.regent.controller.voter.Effect;
@@ -207,7 +208,8 @@ class DatabaseActorTest {
             Instant::now,
             new Random(1),
             () -> "a test",
-            secondPlace);
+            secondPlace,
+            KeeperLink.NONE);
     return actors
         .kit()
         .spawn(

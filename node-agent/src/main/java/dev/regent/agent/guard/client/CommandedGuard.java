@@ -1,14 +1,18 @@
 package dev.regent.agent.guard.client;
 
 import dev.regent.agent.guard.Guard;
+import dev.regent.agent.guard.core.Answer.Renewing;
 import dev.regent.agent.guard.core.Armed;
 import dev.regent.agent.guard.core.GuardCommand;
 import dev.regent.agent.guard.core.KillMode;
 import dev.regent.agent.guard.core.Launch;
+import dev.regent.agent.guard.core.RenewalPlan;
+import dev.regent.agent.guard.core.RenewalStatus;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.Token;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * A guard as commands to its core, each with the time in which it has to be answered; how they get
@@ -26,7 +30,24 @@ public abstract class CommandedGuard implements Guard {
    *
    * @throws GuardLost when it is not answered within the limit
    */
-  protected abstract Answer answer(GuardCommand command, Duration limit);
+  protected abstract dev.regent.agent.guard.core.Answer exchange(
+      GuardCommand command, Duration limit);
+
+  private Answer answer(GuardCommand command, Duration limit) {
+    return translate(exchange(command, limit));
+  }
+
+  @Override
+  public void renew(RenewalPlan plan) {
+    var _ = exchange(new GuardCommand.Renew(plan), ANSWER);
+  }
+
+  @Override
+  public Optional<RenewalStatus> renewal() {
+    return exchange(new GuardCommand.AskRenewal(), ANSWER) instanceof Renewing(var status)
+        ? status
+        : Optional.empty();
+  }
 
   @Override
   public Answer arm(Token token, MonotonicTime deadline) {
@@ -78,7 +99,7 @@ public abstract class CommandedGuard implements Guard {
 
   protected static Answer translate(dev.regent.agent.guard.core.Answer answer) {
     return switch (answer) {
-      case dev.regent.agent.guard.core.Answer.Done() -> new Answer.Done();
+      case dev.regent.agent.guard.core.Answer.Done(), Renewing(_) -> new Answer.Done();
       case dev.regent.agent.guard.core.Answer.Refused(String reason) -> new Answer.Refused(reason);
     };
   }

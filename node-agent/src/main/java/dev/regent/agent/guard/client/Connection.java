@@ -1,7 +1,6 @@
 package dev.regent.agent.guard.client;
 
 import dev.regent.agent.guard.core.Answer;
-import dev.regent.agent.guard.core.GuardCommand;
 import dev.regent.agent.guard.wire.FromGuard;
 import dev.regent.agent.guard.wire.Wire;
 import java.io.DataInputStream;
@@ -16,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongFunction;
 
 /**
  * One pipe to a guard: frames out, frames in, answers matched to requests.
@@ -45,10 +45,10 @@ final class Connection implements AutoCloseable {
     return welcome;
   }
 
-  /** Sends a command. */
-  CompletableFuture<Answer> ask(GuardCommand command) throws IOException {
+  /** Sends the frame that {@code framing} makes for a new request number. */
+  CompletableFuture<Answer> ask(LongFunction<ByteBuffer> framing) throws IOException {
     long request = requests.incrementAndGet();
-    ByteBuffer frame = Wire.ask(request, command);
+    ByteBuffer frame = framing.apply(request);
     // The guard would close the connection, and the daemon would end.
     if (frame.remaining() > Wire.HEADER_BYTES + Wire.MAX_BODY_BYTES) {
       return CompletableFuture.completedFuture(

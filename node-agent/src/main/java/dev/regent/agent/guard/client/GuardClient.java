@@ -3,12 +3,16 @@ package dev.regent.agent.guard.client;
 import dev.regent.agent.guard.core.Armed;
 import dev.regent.agent.guard.core.GuardCommand;
 import dev.regent.agent.guard.wire.FromGuard;
+import dev.regent.agent.guard.wire.ToGuard;
+import dev.regent.agent.guard.wire.Wire;
 import dev.regent.agent.process.Failure;
+import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.Session;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.text.DurationFormat;
 import dev.regent.protocol.text.MessageText;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +20,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 
 /**
  * The guard over its pipe. Callers on any thread; answers come in any order.
@@ -134,20 +139,30 @@ public final class GuardClient extends CommandedGuard {
   }
 
   @Override
-  protected Answer answer(GuardCommand command, Duration deadline) {
+  protected dev.regent.agent.guard.core.Answer exchange(GuardCommand command, Duration deadline) {
+    return exchange(request -> Wire.ask(request, command), MessageText.kind(command), deadline);
+  }
+
+  /** Has the guard run this node's keeper (G1). A guard of an older release refuses. */
+  public Answer keep(Path permits, Endpoint endpoint) {
+    return translate(
+        exchange(
+            request -> Wire.keep(new ToGuard.Keep(request, permits.toString(), endpoint)),
+            "Keep",
+            WELCOME));
+  }
+
+  private dev.regent.agent.guard.core.Answer exchange(
+      LongFunction<ByteBuffer> frame, String what, Duration deadline) {
     if (listeners.isLost()) {
       throw new GuardLost(listeners.reason());
     }
     try {
-      return translate(await(connection.ask(command), deadline));
+      return await(connection.ask(frame), deadline);
     } catch (IOException | ExecutionException broken) {
       lose("the guard is gone or serves a newer daemon: " + Failure.describe(broken));
     } catch (TimeoutException silent) {
-      lose(
-          "the guard did not answer "
-              + MessageText.kind(command)
-              + " within "
-              + DurationFormat.of(deadline));
+      lose("the guard did not answer " + what + " within " + DurationFormat.of(deadline));
     }
     throw new GuardLost(listeners.reason());
   }

@@ -32,4 +32,10 @@ public sealed interface GuardCommand {
 
   /** Disarms the guard for a committed pause, or ends the pause (H6). */
   record Pause(boolean paused) implements GuardCommand {}
+
+  /** Has the guard renew the armed token at the keepers too (G4). */
+  record Renew(RenewalPlan plan) implements GuardCommand {}
+
+  /** Asks how far the guard's own renewals have moved the deadline (G5). */
+  record AskRenewal() implements GuardCommand {}
 }

@@ -24,6 +24,9 @@ final class GuardCommandRules {
           GuardStep.to(
               state.withVip(GuardRules.unwanted(state.vip())),
               new GuardEffect.DropVip(Optional.of(asker)));
+      case GuardCommand.Renew(RenewalPlan plan) -> RenewalRules.plan(state, asker, plan, now);
+      case GuardCommand.AskRenewal() ->
+          GuardStep.to(state, new GuardEffect.Reply(asker, RenewalRules.status(state, now)));
       case GuardCommand.Pause(boolean paused) ->
           GuardStep.to(state, new GuardEffect.Store(asker, paused, Optional.empty()));
     };
@@ -48,7 +51,8 @@ final class GuardCommandRules {
     if (state.paused()) {
       return GuardStep.to(state, new GuardEffect.Store(asker, false, Optional.of(offered)));
     }
-    return done(state.arm(offered), asker);
+    Optional<Renewal> fed = state.renewal().map(one -> one.fed(offered.deadline(), now));
+    return done(state.arm(offered).withRenewal(fed), asker);
   }
 
   // Marks a token as dead. If it is the armed token, the VIP is removed immediately (P1), even one

@@ -1,11 +1,14 @@
 package dev.regent.agent.guard.core;
 
+import dev.regent.protocol.Round;
 import dev.regent.protocol.Token;
+import dev.regent.protocol.permit.Permit;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**
- * An action for the guard process to perform. Effects are started in order. All but the first four
+ * An action for the guard process to perform. Effects are started in order. All but the first five
  * take time; they must not delay the next decision, and each reports its end as an input.
  */
 public sealed interface GuardEffect {
@@ -20,6 +23,9 @@ public sealed interface GuardEffect {
 
   /** Tells the daemon that its PostgreSQL server has exited. */
   record ReportGone(long connection) implements GuardEffect {}
+
+  /** Sends each keeper a datagram that asks it to extend its voter's grant (G4). */
+  record SendRound(Round round, List<Permit> permits) implements GuardEffect {}
 
   /**
    * Kills every process of the data directory.

@@ -1,7 +1,9 @@
 package dev.regent.agent.guard.core;
 
 import dev.regent.protocol.MonotonicTime;
+import dev.regent.protocol.Round;
 import dev.regent.protocol.Token;
+import dev.regent.protocol.permit.PermitKey;
 import java.util.List;
 import java.util.Optional;
 
@@ -81,6 +83,12 @@ public sealed interface GuardInput {
 
   /** The watchdog could not be fed or stopped. Whether it is counting has not changed. */
   record WatchdogFailed(String reason) implements WatchdogEnd {}
+
+  /** A keeper has acknowledged a round, in a datagram that this key authenticates (G3). */
+  record Acknowledged(PermitKey key, Round round) implements GuardInput {}
+
+  /** A daemon of a release without keepers has connected, and would not see these renewals (G8). */
+  record RenewalsUnwanted() implements GuardInput {}
 
   /** Time has passed. */
   record Tick() implements GuardInput {}

@@ -20,7 +20,8 @@ public final class GuardRules {
   /** Processes one input. The caller must read {@code now} after it has read the input. */
   public static GuardStep decide(GuardState state, GuardInput input, MonotonicTime now) {
     GuardStep expired = expire(state, now);
-    return WatchdogRules.tend(expired.then(handle(expired.next(), input, now)), now);
+    GuardStep handled = expired.then(handle(expired.next(), input, now));
+    return WatchdogRules.tend(RenewalRules.tend(handled, now), now);
   }
 
   /**
@@ -60,6 +61,8 @@ public final class GuardRules {
       case GuardInput.VipEnded it -> OutcomeRules.vipEnded(state, it);
       case GuardInput.Scanned it -> WatchRules.scanned(state, it);
       case GuardInput.WatchdogEnd end -> WatchdogRules.ended(state, end, now);
+      case GuardInput.Acknowledged ack -> RenewalRules.acknowledged(state, ack, now);
+      case GuardInput.RenewalsUnwanted() -> GuardStep.to(state.withRenewal(Optional.empty()));
       case GuardInput.Tick() -> WatchRules.tick(state, now);
     };
   }

@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param paused whether a pause is committed, during which nothing is armed or killed (H6)
  * @param vip the state of the VIP
  * @param watchdog the state of the kernel watchdog (H4)
+ * @param renewal the guard's own renewal of the armed token (G4)
  */
 public record GuardState(
     Session session,
@@ -26,7 +27,9 @@ public record GuardState(
     RunningOperations work,
     boolean paused,
     VipState vip,
-    Watchdog watchdog) {
+    Watchdog watchdog,
+    Optional<Renewal> renewal) {
+
   public GuardState {
     Invariants.require(!paused || rights.armed().isEmpty(), "a paused guard is disarmed (H6)");
   }
@@ -47,7 +50,8 @@ public record GuardState(
         RunningOperations.IDLE,
         paused,
         vip,
-        watchdog);
+        watchdog,
+        Optional.empty());
   }
 
   /** Returns the latest time at which the guard must be woken. */
@@ -55,7 +59,8 @@ public record GuardState(
     boolean looks = isWatching() && !work.scanning() && work.kills() == 0;
     Optional<MonotonicTime> deadline = rights.armed().map(Armed::deadline);
     Optional<MonotonicTime> scan = looks ? Optional.of(work.nextScan()) : Optional.empty();
-    return earlier(earlier(deadline, scan), rights.armed().flatMap(watchdog::wakeAt));
+    Optional<MonotonicTime> feed = rights.armed().flatMap(watchdog::wakeAt);
+    return earlier(earlier(deadline, scan), earlier(feed, renewal.map(Renewal::nextRound)));
   }
 
   private static Optional<MonotonicTime> earlier(
@@ -71,11 +76,13 @@ public record GuardState(
   }
 
   GuardState withDaemon(Optional<Long> connection) {
-    return new GuardState(session, connection, obeyed, rights, server, work, paused, vip, watchdog);
+    return new GuardState(
+        session, connection, obeyed, rights, server, work, paused, vip, watchdog, renewal);
   }
 
   GuardState withObeyed(Revision revision) {
-    return new GuardState(session, daemon, revision, rights, server, work, paused, vip, watchdog);
+    return new GuardState(
+        session, daemon, revision, rights, server, work, paused, vip, watchdog, renewal);
   }
 
   /** Arms the guard with an accepted token. From now on, a server may be writable. */
@@ -85,28 +92,39 @@ public record GuardState(
 
   GuardState withRights(KnownTokens changed) {
     return new GuardState(
-        session, daemon, obeyed, changed, server, work.nextEpoch(), paused, vip, watchdog);
+        session, daemon, obeyed, changed, server, work.nextEpoch(), paused, vip, watchdog, renewal);
   }
 
+  /** Only a promoted server stays open, so an exit or a new start ends the unattended renewal. */
   GuardState withServer(ServerProcess changed) {
+    Optional<Renewal> kept =
+        changed instanceof ServerProcess.Promoted ? renewal : renewal.map(Renewal::closed);
     return new GuardState(
-        session, daemon, obeyed, rights, changed, work.nextEpoch(), paused, vip, watchdog);
+        session, daemon, obeyed, rights, changed, work.nextEpoch(), paused, vip, watchdog, kept);
+  }
+
+  GuardState withRenewal(Optional<Renewal> changed) {
+    return new GuardState(
+        session, daemon, obeyed, rights, server, work, paused, vip, watchdog, changed);
   }
 
   GuardState withWork(RunningOperations changed) {
-    return new GuardState(session, daemon, obeyed, rights, server, changed, paused, vip, watchdog);
+    return new GuardState(
+        session, daemon, obeyed, rights, server, changed, paused, vip, watchdog, renewal);
   }
 
   GuardState withPaused(boolean is) {
     return new GuardState(
-        session, daemon, obeyed, rights, server, work.nextEpoch(), is, vip, watchdog);
+        session, daemon, obeyed, rights, server, work.nextEpoch(), is, vip, watchdog, renewal);
   }
 
   GuardState withVip(VipState is) {
-    return new GuardState(session, daemon, obeyed, rights, server, work, paused, is, watchdog);
+    return new GuardState(
+        session, daemon, obeyed, rights, server, work, paused, is, watchdog, renewal);
   }
 
   GuardState withWatchdog(Watchdog changed) {
-    return new GuardState(session, daemon, obeyed, rights, server, work, paused, vip, changed);
+    return new GuardState(
+        session, daemon, obeyed, rights, server, work, paused, vip, changed, renewal);
   }
 }

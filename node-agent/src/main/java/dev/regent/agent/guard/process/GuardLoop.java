@@ -11,6 +11,7 @@ import dev.regent.agent.guard.core.RequestId;
 import dev.regent.agent.guard.wire.FromGuard;
 import dev.regent.agent.guard.wire.ToGuard;
 import dev.regent.agent.guard.wire.Wire;
+import dev.regent.agent.keeper.KeeperSocket;
 import dev.regent.agent.process.Failure;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -27,16 +28,19 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 /**
  * The thread that decides: daemons' words, ends of effects and time go in, one after the other.
  *
- * <p>It does nothing that can block. A wait is at most 100 ms, because it does not count the time
- * of a suspended machine, and the deadline does.
+ * <p>It does nothing that can block. An armed guard waits at most 100 ms, because it does not count
+ * the time of a suspended machine, and the deadline does.
  */
 final class GuardLoop {
   private static final Duration LONGEST_WAIT = Duration.ofMillis(100);
+  private static final Duration LONGEST_WAIT_UNARMED = Duration.ofMillis(500);
   private static final long NANOS_PER_MILLI = 1_000_000L;
 
   private final BootClock clock;
   private final GuardLog log;
   private final Selector selector;
+  private final GuardKeeper keeper;
+  private final Queue<GuardEffect.Reply> replies = new ConcurrentLinkedQueue<>();
   private final Queue<GuardInput> inbox = new ConcurrentLinkedQueue<>();
   private final Map<Long, Pipe> pipes = new HashMap<>();
   private volatile GuardState state;
@@ -47,6 +51,7 @@ final class GuardLoop {
     this.clock = clock;
     this.log = log;
     this.selector = Selector.open();
+    this.keeper = new GuardKeeper(selector, clock, log);
   }
 
   /** From any thread: something ended. */
@@ -74,11 +79,15 @@ final class GuardLoop {
       for (GuardInput input = inbox.poll(); input != null; input = inbox.poll()) {
         step(input, runner);
       }
+      for (GuardEffect reply = replies.poll(); reply != null; reply = replies.poll()) {
+        perform(reply, runner);
+      }
     }
   }
 
   private long waitMillis() {
-    long longest = LONGEST_WAIT.toMillis();
+    long longest =
+        (state.rights().armed().isPresent() ? LONGEST_WAIT : LONGEST_WAIT_UNARMED).toMillis();
     return state
         .wakeAt()
         .map(at -> at.since(clock.now()).toNanos())
@@ -93,6 +102,8 @@ final class GuardLoop {
     }
     if (key.attachment() instanceof Pipe pipe) {
       read(pipe, runner);
+    } else if (key.attachment() instanceof KeeperSocket socket) {
+      keeper.receive(socket, ack -> step(ack, runner));
     } else {
       accept(server);
     }
@@ -121,7 +132,15 @@ final class GuardLoop {
 
   private void hear(Pipe pipe, ToGuard word, GuardEffectRunner runner) throws IOException {
     switch (word) {
-      case ToGuard.Hello(int version) -> hello(pipe, version, runner);
+      case ToGuard.Hello hello -> hello(pipe, hello, runner);
+      case ToGuard.Keep keep ->
+          keeper.start(
+              keep,
+              answer -> {
+                replies.add(
+                    new GuardEffect.Reply(new RequestId(pipe.id(), keep.request()), answer));
+                selector.wakeup();
+              });
       case ToGuard.Ask ask ->
           step(
               new GuardInput.Asked(new RequestId(pipe.id(), ask.request()), ask.command()), runner);
@@ -134,8 +153,12 @@ final class GuardLoop {
   }
 
   // Another version reads no more than the version, and takes nothing over.
-  private void hello(Pipe pipe, int version, GuardEffectRunner runner) throws IOException {
-    if (version == Wire.VERSION) {
+  private void hello(Pipe pipe, ToGuard.Hello hello, GuardEffectRunner runner) throws IOException {
+    if (!hello.knowsKeepers()) {
+      keeper.stop();
+      step(new GuardInput.RenewalsUnwanted(), runner);
+    }
+    if (hello.version() == Wire.VERSION) {
       step(new GuardInput.TakeOver(pipe.id()), runner);
     } else {
       pipe.send(welcome());
@@ -168,6 +191,7 @@ final class GuardLoop {
           send(connection, Wire.frame(new FromGuard.PostgresGone()));
       case GuardEffect.ClosePipe(long connection) ->
           close(connection, "a newer daemon has connected");
+      case GuardEffect.SendRound round -> keeper.send(round);
       case GuardEffect.KillAll kill -> runner.kill(kill);
       case GuardEffect.StartPostgres start -> runner.start(start);
       case GuardEffect.SignalPromote promote -> runner.promote(promote);

@@ -4,6 +4,7 @@ import dev.regent.agent.guard.core.Armed;
 import dev.regent.agent.guard.core.GuardCommand;
 import dev.regent.agent.guard.core.KillMode;
 import dev.regent.agent.guard.core.Launch;
+import dev.regent.agent.guard.core.RenewalPlan;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.Token;
@@ -32,7 +33,8 @@ final class CommandCodec {
         Fields.putToken(out, token);
         out.writeLong(lifetime.toMillis());
       }
-      case GuardCommand.DropVip() -> {}
+      case GuardCommand.Renew(RenewalPlan plan) -> RenewalCodec.putPlan(out, plan);
+      case GuardCommand.DropVip(), GuardCommand.AskRenewal() -> {}
       case GuardCommand.Pause(boolean paused) -> out.writeBoolean(paused);
     }
   }
@@ -58,7 +60,9 @@ final class CommandCodec {
           Optional.of(new GuardCommand.AddVip(Fields.token(in), Duration.ofMillis(in.readLong())));
       case DROP_VIP -> Optional.of(new GuardCommand.DropVip());
       case PAUSE -> Optional.of(new GuardCommand.Pause(in.readBoolean()));
-      case HELLO, WELCOME, ANSWERED, POSTGRES_GONE -> Optional.empty();
+      case RENEW -> Optional.of(new GuardCommand.Renew(RenewalCodec.plan(in)));
+      case ASK_RENEWAL -> Optional.of(new GuardCommand.AskRenewal());
+      case KEEP, HELLO, WELCOME, ANSWERED, POSTGRES_GONE, RENEWING -> Optional.empty();
     };
   }
 
@@ -86,6 +90,8 @@ final class CommandCodec {
       case GuardCommand.AddVip it -> Verb.ADD_VIP;
       case GuardCommand.DropVip it -> Verb.DROP_VIP;
       case GuardCommand.Pause it -> Verb.PAUSE;
+      case GuardCommand.Renew it -> Verb.RENEW;
+      case GuardCommand.AskRenewal it -> Verb.ASK_RENEWAL;
     };
   }
 

@@ -1,11 +1,19 @@
 package dev.regent.agent.guard.wire;
 
 import dev.regent.agent.guard.core.GuardCommand;
+import dev.regent.protocol.Endpoint;
 
 /** What a daemon says. */
 public sealed interface ToGuard {
-  /** The first word on a pipe: take me over, I speak that version. */
-  record Hello(int version) implements ToGuard {}
+  /**
+   * The first message on a pipe, with which a daemon takes the guard over.
+   *
+   * @param knowsKeepers false from a release that would overlook a keeper's extensions (G8)
+   */
+  record Hello(int version, boolean knowsKeepers) implements ToGuard {}
+
+  /** Asks the guard to run the keeper with this file of permits, at this UDP endpoint (G1). */
+  record Keep(long request, String permits, Endpoint endpoint) implements ToGuard {}
 
   /** A command; the request number comes back with the answer. */
   record Ask(long request, GuardCommand command) implements ToGuard {}

@@ -14,10 +14,14 @@ enum Verb {
   ADD_VIP(7),
   DROP_VIP(8),
   PAUSE(9),
+  RENEW(10),
+  ASK_RENEWAL(11),
+  KEEP(12),
   HELLO(100),
   WELCOME(101),
   ANSWERED(102),
-  POSTGRES_GONE(103);
+  POSTGRES_GONE(103),
+  RENEWING(104);
 
   private final int number;
 

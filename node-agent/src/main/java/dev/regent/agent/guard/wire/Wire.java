@@ -42,6 +42,17 @@ public final class Wire {
     return frame(out -> {
       out.writeByte(Verb.HELLO.number());
       out.writeInt(version);
+      out.writeBoolean(true);
+    });
+  }
+
+  /** Returns the frame of a request to run the keeper. */
+  public static ByteBuffer keep(ToGuard.Keep keep) {
+    return frame(out -> {
+      out.writeByte(Verb.KEEP.number());
+      out.writeLong(keep.request());
+      Fields.putText(out, keep.permits());
+      RenewalCodec.putEndpoint(out, keep.endpoint());
     });
   }
 
@@ -65,8 +76,11 @@ public final class Wire {
   public static ToGuard toGuard(byte[] body) throws IOException {
     DataInputStream in = new DataInputStream(new ByteArrayInputStream(body));
     int verb = in.readUnsignedByte();
+    if (verb == Verb.KEEP.number()) {
+      return new ToGuard.Keep(in.readLong(), Fields.text(in), RenewalCodec.endpoint(in));
+    }
     return verb == Verb.HELLO.number()
-        ? new ToGuard.Hello(in.readInt())
+        ? new ToGuard.Hello(in.readInt(), in.available() > 0 && in.readBoolean())
         : CommandCodec.read(verb, in);
   }
 
@@ -82,7 +96,21 @@ public final class Wire {
       case WELCOME -> welcome(in);
       case ANSWERED -> new FromGuard.Answered(in.readLong(), answer(in));
       case POSTGRES_GONE -> new FromGuard.PostgresGone();
-      case HELLO, ARM, MARK_DEAD, OBEY, START, PROMOTE, KILL, ADD_VIP, DROP_VIP, PAUSE ->
+      case RENEWING ->
+          new FromGuard.Answered(in.readLong(), new Answer.Renewing(RenewalCodec.status(in)));
+      case HELLO,
+          ARM,
+          MARK_DEAD,
+          OBEY,
+          START,
+          PROMOTE,
+          KILL,
+          ADD_VIP,
+          DROP_VIP,
+          PAUSE,
+          RENEW,
+          ASK_RENEWAL,
+          KEEP ->
           throw new IOException("a guard does not say " + verb.get());
     };
   }
@@ -144,10 +172,12 @@ public final class Wire {
 
   private static void putAnswer(DataOutputStream out, FromGuard.Answered answered)
       throws IOException {
-    out.writeByte(Verb.ANSWERED.number());
+    out.writeByte(
+        (answered.answer() instanceof Answer.Renewing ? Verb.RENEWING : Verb.ANSWERED).number());
     out.writeLong(answered.request());
     switch (answered.answer()) {
       case Answer.Done() -> out.writeBoolean(true);
+      case Answer.Renewing(var status) -> RenewalCodec.putStatus(out, status);
       case Answer.Refused(String reason) -> {
         out.writeBoolean(false);
         Fields.putText(out, MessageText.shorten(reason, Limit.MESSAGE_BYTES));

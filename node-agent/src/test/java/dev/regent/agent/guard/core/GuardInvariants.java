@@ -186,6 +186,7 @@ final class GuardInvariants {
       case GuardEffect.ClosePipe it -> Optional.empty();
       case GuardEffect.ReportGone it -> Optional.empty();
       case GuardEffect.Scan it -> Optional.empty();
+      case GuardEffect.SendRound it -> Optional.empty();
       case GuardEffect.WatchdogChange it -> Optional.empty();
     };
   }

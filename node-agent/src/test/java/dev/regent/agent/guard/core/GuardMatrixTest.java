@@ -105,7 +105,8 @@ class GuardMatrixTest {
         work,
         false,
         VipState.ABSENT,
-        Watchdog.NONE);
+        Watchdog.NONE,
+        Optional.empty());
   }
 
   private static List<KnownTokens> rights() {

@@ -76,7 +76,7 @@ final class AutoFailoverFiles {
   static String monitorSettings(Level level) {
     return switch (level) {
       case DEFAULT -> "";
-      case FAST -> lines(fastest());
+      case FAST, LAN -> lines(fastest());
     };
   }
 

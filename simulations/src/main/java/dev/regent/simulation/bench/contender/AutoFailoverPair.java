@@ -127,7 +127,7 @@ final class AutoFailoverPair implements Contender {
         "create",
         AutoFailoverFiles.createNode(
             node.name(), seat(node), stage.address(stage.witness()), mode));
-    if (level == Level.FAST) {
+    if (level != Level.DEFAULT) {
       hosts.run(
           node, "config", AutoFailoverFiles.setPartitionTimeout(data, FAST_PARTITION_SECONDS));
     }

@@ -7,7 +7,9 @@ public enum Level {
   /** As it is shipped. */
   DEFAULT,
   /** The fastest that it allows and works with. */
-  FAST;
+  FAST,
+  /** Regent's profile lan. The other products have nothing shorter than their fastest settings. */
+  LAN;
 
   /** As people write it. */
   public String id() {

@@ -27,7 +27,7 @@ final class PatroniFiles {
     static Timers of(Level level) {
       return switch (level) {
         case DEFAULT -> new Timers(30, 10, 10);
-        case FAST -> new Timers(20, 1, 3);
+        case FAST, LAN -> new Timers(20, 1, 3);
       };
     }
   }

@@ -52,7 +52,7 @@ public final class ProgramVersions {
       case PG_AUTO_FAILOVER ->
           switch (entry.level()) {
             case DEFAULT -> "as shipped";
-            case FAST -> AutoFailoverFiles.fastest().toString();
+            case FAST, LAN -> AutoFailoverFiles.fastest().toString();
           };
     };
   }

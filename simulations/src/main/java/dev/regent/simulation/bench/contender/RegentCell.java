@@ -33,6 +33,7 @@ final class RegentCell implements Contender {
         switch (level) {
           case DEFAULT -> Profile.DEFAULT;
           case FAST -> Profile.FAST;
+          case LAN -> Profile.LAN;
         };
     return switch (mode) {
       case SYNC -> ClusterPlan.Terms.usual(profile);

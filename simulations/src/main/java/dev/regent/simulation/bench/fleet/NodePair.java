@@ -15,6 +15,7 @@ import dev.regent.simulation.world.base.Sim;
 import dev.regent.simulation.world.node.Fidelity;
 import dev.regent.simulation.world.node.Node;
 import dev.regent.simulation.world.node.Segment;
+import dev.regent.simulation.world.node.SimKeeper;
 import dev.regent.simulation.world.node.VoterHost;
 import dev.regent.simulation.world.postgres.Postgres;
 import java.util.List;
@@ -66,7 +67,13 @@ final class NodePair {
       NodeClock clock = new NodeClock(sim.agenda(), 1, 0);
       Node.Identity identity =
           new Node.Identity(sim, clock, setup, Fidelity.CORE_ON_CALM_DISKS, segment);
-      nodes.put(id, new Node(identity, Optional.of(server), network));
+      nodes.put(
+          id,
+          new Node(
+              identity,
+              Optional.of(server),
+              network,
+              new SimKeeper(sim, id, clock, Optional.empty())));
     });
   }
 

@@ -14,6 +14,7 @@ import java.util.List;
 /** All faults of the benchmark. */
 public final class BenchFaults {
   private static final Duration MINUTE = Duration.ofMinutes(1);
+  private static final Duration RESTART = Duration.ofSeconds(10);
   private static final Duration SWITCHOVER_LIMIT = Duration.ofMinutes(2);
 
   private static final List<BenchFault> ALL =
@@ -40,6 +41,10 @@ public final class BenchFaults {
               MINUTE,
               at -> Disks.freeze(at.stage().place(), at.primaryNode()),
               at -> Disks.thaw(at.stage().place(), at.primaryNode())),
+          BenchFault.of(
+              "daemon-killed", RESTART, at -> killDaemons(at, List.of(at.primaryNode())), at -> {}),
+          BenchFault.of("daemons-killed", RESTART, at -> killDaemons(at, nodes(at)), at -> {}),
+          BenchFault.of("all-restarted", Duration.ZERO, BenchFaults::restartAll, at -> {}),
           new BenchFault("replay-conflict", Duration.ZERO, BenchFaults::holdReplay));
 
   private BenchFaults() {}
@@ -49,9 +54,9 @@ public final class BenchFaults {
     return ALL.stream().map(BenchFault::name).toList();
   }
 
-  /** Returns whether the fault lasts a fixed time, however soon clients can write again. */
+  /** Returns whether the fault lasts a minute, however soon clients can write again. */
   public static boolean isLasting(String name) {
-    return !named(name).lasts().isZero();
+    return named(name).lasts().equals(MINUTE);
   }
 
   /** Whether data nodes need a disk that can be stalled. */
@@ -94,6 +99,24 @@ public final class BenchFaults {
   private static void kill(RolesBeforeFault at, NodeId node) {
     at.contender().hold(node);
     at.stage().killAll(node);
+  }
+
+  private static List<NodeId> nodes(RolesBeforeFault at) {
+    return List.of(at.primaryNode(), at.standbyNode(), at.stage().witness());
+  }
+
+  /** Their supervisors start them again. */
+  private static void killDaemons(RolesBeforeFault at, List<NodeId> nodes) {
+    nodes.stream()
+        .flatMap(node -> at.contender().daemon(node).stream())
+        .toList()
+        .forEach(Signals::kill);
+  }
+
+  private static void restartAll(RolesBeforeFault at) {
+    nodes(at).forEach(at.contender()::hold);
+    nodes(at).forEach(at.stage()::killAll);
+    nodes(at).forEach(at.contender()::release);
   }
 
   private static void freezeDaemon(RolesBeforeFault at) {

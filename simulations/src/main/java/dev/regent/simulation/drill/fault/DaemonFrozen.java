@@ -7,9 +7,9 @@ import dev.regent.simulation.harness.control.Timings;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The primary's daemon is stopped for 30 s and then goes on; its guard and PostgreSQL run. */
+/** The primary's daemon is stopped for 20 s. Its guard keeps the lease meanwhile (G4). */
 record DaemonFrozen() implements Fault {
-  private static final Duration FOR = Duration.ofSeconds(30);
+  private static final Duration FOR = Duration.ofSeconds(20);
 
   @Override
   public String name() {
@@ -18,7 +18,7 @@ record DaemonFrozen() implements Fault {
 
   @Override
   public Effect effect() {
-    return Effect.MOVES;
+    return Effect.STAYS;
   }
 
   @Override

@@ -17,6 +17,7 @@ public final class Faults {
                 Simple.nodeKilled(),
                 new DaemonFrozen(),
                 Simple.daemonKilled(),
+                Simple.daemonsKilled(),
                 Simple.daemonStopped(),
                 new StoppedByHand(),
                 Simple.postgresHung(),

@@ -43,6 +43,19 @@ record Simple(String name, Effect effect, Consumer<Scene> strike, Consumer<Scene
         scene -> {});
   }
 
+  /** The daemons of all nodes are killed at once, and started again. */
+  static Fault daemonsKilled() {
+    return new Simple(
+        "daemons-killed",
+        Effect.STAYS,
+        scene ->
+            scene
+                .cell()
+                .nodes()
+                .forEach(node -> scene.cell().control(node).daemon().ifPresent(Signals::kill)),
+        scene -> {});
+  }
+
   /** The primary's daemon is told to end, and started again. */
   static Fault daemonStopped() {
     return new Simple(

@@ -1,6 +1,5 @@
 package dev.regent.simulation.harness.cluster;
 
-import dev.regent.config.settings.timing.Profile;
 import dev.regent.simulation.harness.os.CannotStart;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -195,7 +194,7 @@ public final class ClusterFiles {
     }
     """
         .formatted(
-            plan.terms().profile().equals(Profile.FAST) ? "fast" : "default",
+            plan.terms().profile().word(),
             nodes.stream().map(ClusterFiles::address).collect(Collectors.joining()),
             plan.secured() ? new NodeKeys(plan).text() : "",
             ClusterPlan.DATABASE,

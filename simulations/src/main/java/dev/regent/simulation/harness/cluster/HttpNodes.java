@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.StreamSupport;
 import javax.net.ssl.HttpsURLConnection;
@@ -135,6 +136,16 @@ public final class HttpNodes {
     } catch (IOException noAnswer) {
       return new CommandAnswer(0, "%s did not answer: %s".formatted(node, noAnswer.getMessage()));
     }
+  }
+
+  /** Returns how many failovers each profile would have caused, according to one node. */
+  public Map<String, Integer> predictedFailovers(URI node) {
+    Map<String, Integer> counts = new TreeMap<>();
+    get(node, database)
+        .orElse(MissingNode.getInstance())
+        .at("/lease/advice/profiles")
+        .forEach(one -> counts.put(one.path("profile").asText(), one.path("failovers").asInt()));
+    return counts;
   }
 
   /** A line for each transition, oldest first. */

@@ -209,4 +209,25 @@ public final class Network {
       processes(host).forEach(process -> Libc.kill(process, Libc.SIGSTOP));
     }
   }
+
+  /** Makes every node drop the guards' renewals from other hosts, or lets them pass again. */
+  public void dropDatagrams(boolean drops) {
+    String table = "inet regent_lab_datagrams";
+    String removal = "table %s\ndelete table %s\n".formatted(table, table);
+    String rules =
+        """
+        table %s {
+          chain arriving {
+            type filter hook input priority 0; iifname "%s" udp dport 7400 drop
+          }
+        }
+        """
+            .formatted(table, Topology.DEVICE);
+    for (Host host : topology.nodes()) {
+      setRules(host.name(), drops ? removal + rules : removal)
+          .ifPresent(problem -> {
+            throw new DrillFailed(problem);
+          });
+    }
+  }
 }

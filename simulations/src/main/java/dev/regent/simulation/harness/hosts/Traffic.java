@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 /** What of the packets on a way a cut concerns. */
 public enum Traffic {
   ALL(""),
-  /** The daemons' messages and their membership. */
+  /** The daemons' messages, their membership, and the guards' renewals. */
   CONTROL("7400-7401"),
   /** Replication, and whatever else PostgreSQL's port carries. */
   REPLICATION("5432");
@@ -21,6 +21,8 @@ public enum Traffic {
   List<String> matches() {
     return ports.isEmpty()
         ? List.of("")
-        : Stream.of("dport", "sport").map(side -> " tcp %s %s".formatted(side, ports)).toList();
+        : Stream.of("dport", "sport")
+            .map(side -> " meta l4proto { tcp, udp } th %s %s".formatted(side, ports))
+            .toList();
   }
 }

@@ -74,6 +74,7 @@ final class ScenarioRun {
    * @throws DrillFailed when it could not even begin
    */
   static LabOutcome run(Scenario scenario, Lab lab, AcknowledgedRows promised, int number) {
+    lab.network().dropDatagrams(!scenario.settings().guardsRenew());
     RedundancyWatch.awaitCalm(lab.cell(), CALM_LIMIT);
     return new ScenarioRun(scenario, lab).run(promised, number);
   }

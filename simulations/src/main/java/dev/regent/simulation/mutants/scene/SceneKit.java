@@ -21,7 +21,16 @@ public final class SceneKit {
 
   /** Two data nodes and a witness, at rest: a is the primary, w leads. */
   public static Cluster usual(long seed) {
-    Cluster cluster = Cluster.settled(WorldSettings.usual(seed));
+    return settled(WorldSettings.usual(seed));
+  }
+
+  /** The same with keepers, so that the guard of a renews the lease too. */
+  public static Cluster renewing(long seed) {
+    return settled(WorldSettings.usual(seed).withGuardsRenewing());
+  }
+
+  private static Cluster settled(WorldSettings settings) {
+    Cluster cluster = Cluster.settled(settings);
     cluster.until("w leads", seconds(60), () -> cluster.leader().equals(W));
     require(cluster.primary().equals(A), "a is the primary at first");
     return cluster;

@@ -4,6 +4,7 @@ import dev.regent.agent.guard.core.Armed;
 import dev.regent.agent.guard.core.GuardState;
 import dev.regent.agent.guard.core.RunningOperations;
 import dev.regent.agent.holder.AgentState;
+import dev.regent.agent.holder.Delegation;
 import dev.regent.agent.holder.Facts;
 import dev.regent.agent.holder.Lease;
 import dev.regent.agent.holder.Progress;
@@ -82,7 +83,8 @@ record DataNodeState(AgentState agent, GuardState guard, Server server) {
         lease.acks().stream().sorted(Comparator.comparing(Voter::node)).toList(),
         List.of(),
         lease.nextRound(),
-        lease.dead());
+        lease.dead(),
+        Delegation.NONE);
   }
 
   private static Facts facts(Facts facts) {
@@ -127,6 +129,7 @@ record DataNodeState(AgentState agent, GuardState guard, Server server) {
             work.starting(), work.promoting(), work.kills(), false, MonotonicTime.ZERO, 0),
         state.paused(),
         state.vip(),
-        state.watchdog());
+        state.watchdog(),
+        Optional.empty());
   }
 }

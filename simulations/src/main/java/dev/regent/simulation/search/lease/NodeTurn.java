@@ -148,6 +148,8 @@ final class NodeTurn {
           ask(new GuardCommand.Obey(instruction.revision()));
       case AgentEffect.Pause(boolean paused) -> ask(new GuardCommand.Pause(paused));
       case AgentEffect.Look() -> look();
+      // These voters issue no permits; KeeperSpace searches those.
+      case AgentEffect.Renew _, AgentEffect.AskRenewal _ -> {}
       case AgentEffect.Run _, AgentEffect.Cancel _, AgentEffect.Fence _ -> {}
       case AgentEffect.Broadcast _, AgentEffect.Reached _, AgentEffect.Note _ -> {}
       case AgentEffect.HoldVip _, AgentEffect.DropVip _, AgentEffect.TrySettings _ -> {}
@@ -239,7 +241,7 @@ final class NodeTurn {
         guard(new GuardInput.Scanned(scan.epoch(), roots, recovery));
       }
       case GuardEffect.Welcome _, GuardEffect.ClosePipe _, GuardEffect.ReportGone _ -> {}
-      case GuardEffect.VipChange _, GuardEffect.WatchdogChange _ -> {}
+      case GuardEffect.VipChange _, GuardEffect.WatchdogChange _, GuardEffect.SendRound _ -> {}
     }
   }
 

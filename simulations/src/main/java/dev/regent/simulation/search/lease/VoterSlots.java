@@ -16,7 +16,7 @@ import java.util.Optional;
  * A voter's state as far as it decides on leases: its replica and its slot. Who leads, who was
  * silent and what was reported is for role decisions; the plot stands for those.
  */
-final class VoterSlots implements VoterSteps.Forgetting {
+public final class VoterSlots implements VoterSteps.Forgetting {
   private static final MonotonicTime NEVER = MonotonicTime.ZERO.plus(Duration.ofDays(365));
 
   @Override

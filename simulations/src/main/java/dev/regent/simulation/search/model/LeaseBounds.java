@@ -37,7 +37,8 @@ public record LeaseBounds(
         Duration.ofSeconds(4),
         rho,
         Duration.ofSeconds(1),
-        Duration.ofMillis(500));
+        Duration.ofMillis(500),
+        Duration.ZERO);
   }
 
   /** What a voter's clock shows after so many ticks. */

@@ -58,7 +58,7 @@ public final class Participants {
 
   private Participants() {}
 
-  static VoterSetup voter(NodeId node, LeaseTimings lease) {
+  public static VoterSetup voter(NodeId node, LeaseTimings lease) {
     return new VoterSetup(
         node,
         DATABASE,
@@ -112,7 +112,7 @@ public final class Participants {
         node, place, place, copy, !node.equals(C), false, Optional.empty(), Optional.empty());
   }
 
-  static DatabaseName database() {
+  public static DatabaseName database() {
     return DATABASE.name();
   }
 

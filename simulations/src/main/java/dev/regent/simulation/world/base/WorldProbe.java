@@ -8,6 +8,7 @@ import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.journal.JournalEvent;
 import dev.regent.protocol.message.Envelope;
+import dev.regent.protocol.permit.Extension;
 import java.util.BitSet;
 
 /** Where a world tells what happens in it, for whoever checks. */
@@ -26,6 +27,9 @@ public interface WorldProbe {
 
   /** A voter took a step, stored what it had to, and is now this. */
   default void voter(NodeId node, VoterState state) {}
+
+  /** A keeper has extended its voter's grant, and is about to acknowledge that (G1). */
+  default void extended(NodeId node, Extension extension) {}
 
   /** A leader told somebody that the ledger is committed up to here. */
   default void claimed(NodeId leader, Revision committed) {}

@@ -16,6 +16,7 @@ import dev.regent.agent.holder.AgentStep;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.message.Envelope;
+import dev.regent.protocol.message.Instruction;
 import dev.regent.protocol.message.Message;
 import dev.regent.simulation.world.base.Life;
 import dev.regent.simulation.world.base.Nanos;
@@ -183,16 +184,12 @@ final class CoreAgent implements AgentHost {
           await(
               new GuardCommand.Arm(new dev.regent.agent.guard.core.Armed(token, deadline)),
               answer -> later(new AgentInput.Armed(token, deadline, isDone(answer))));
+      case AgentEffect.Renew(var plan) -> await(new GuardCommand.Renew(plan), CoreAgent::ignore);
+      case AgentEffect.AskRenewal(var at) ->
+          await(new GuardCommand.AskRenewal(), answer -> renewing(at, answer));
       case AgentEffect.MarkDead(var token) ->
           await(new GuardCommand.MarkDead(token), CoreAgent::ignore);
-      case AgentEffect.Obey(var instruction) -> {
-        await(
-            new GuardCommand.Obey(instruction.revision()),
-            answer -> {
-              guard.keep(instruction);
-              sim.probe().obeyed(state.session(), instruction.revision());
-            });
-      }
+      case AgentEffect.Obey(var instruction) -> obey(instruction);
       case AgentEffect.Pause(var paused) ->
           await(new GuardCommand.Pause(paused), CoreAgent::ignore);
       case AgentEffect.Run(var number, var job) ->
@@ -239,6 +236,21 @@ final class CoreAgent implements AgentHost {
     if (run != null) {
       run.cancel();
     }
+  }
+
+  private void obey(Instruction instruction) {
+    await(
+        new GuardCommand.Obey(instruction.revision()),
+        answer -> {
+          guard.keep(instruction);
+          sim.probe().obeyed(state.session(), instruction.revision());
+        });
+  }
+
+  private void renewing(MonotonicTime askedAt, Answer answer) {
+    later(
+        new AgentInput.Renewing(
+            askedAt, answer instanceof Answer.Renewing(var status) ? status : Optional.empty()));
   }
 
   private void fence() {

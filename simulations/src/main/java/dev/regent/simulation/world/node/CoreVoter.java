@@ -1,5 +1,6 @@
 package dev.regent.simulation.world.node;
 
+import dev.regent.controller.keeper.KeeperLink;
 import dev.regent.controller.role.view.Membership;
 import dev.regent.controller.voter.Effect;
 import dev.regent.controller.voter.VoterInput;
@@ -37,6 +38,7 @@ final class CoreVoter implements VoterHost {
   private final Deque<VoterInput> inbox = new ArrayDeque<>();
   private final SimTimer alarm;
   private final VoterSetup setup;
+  private final KeeperLink keeper;
   private final ToLongFunction<Sim> latency;
   private List<JournalEvent> writing = List.of();
   private boolean busy;
@@ -53,6 +55,7 @@ final class CoreVoter implements VoterHost {
     this.network = network;
     this.setup = setup;
     this.latency = latency;
+    this.keeper = parts.keeper().link();
     this.alarm = new SimTimer(sim.agenda(), life, () -> input(new VoterInput.Wake()));
     // Each life's questions have numbers of their own: a late answer finds nobody.
     this.asked = sim.now();
@@ -93,7 +96,11 @@ final class CoreVoter implements VoterHost {
   private void step(VoterInput input) {
     sim.trace().event(state.setup().self(), "voter", input);
     sim.probe().deciding(setup.self());
-    VoterStep step = VoterRules.decide(state, input, clock.now(), clock.wall());
+    VoterStep step =
+        keeper.decide(
+            state,
+            clock.now(),
+            current -> VoterRules.decide(current, input, clock.now(), clock.wall()));
     carryOut(step.early());
     if (step.persist().isEmpty()) {
       finish(step);

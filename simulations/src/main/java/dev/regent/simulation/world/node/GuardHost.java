@@ -34,6 +34,7 @@ public final class GuardHost {
   private final SimTimer alarm;
   private final SortedMap<Long, Consumer<Answer>> askers = new TreeMap<>();
   private final SimVip vip;
+  private final SimKeeper keeper;
   private final long bornAt;
   private Optional<Instruction> kept = Optional.empty();
   private Runnable gone = () -> {};
@@ -53,6 +54,7 @@ public final class GuardHost {
     this.disk = parts.disk();
     this.life = parts.life();
     this.postgres = postgres;
+    this.keeper = parts.keeper();
     this.alarm = new SimTimer(sim.agenda(), life, () -> input(new GuardInput.Tick()));
     this.vip = new SimVip(parts, this, segment);
     this.bornAt = sim.now();
@@ -121,6 +123,7 @@ public final class GuardHost {
       case GuardEffect.Welcome welcome -> {}
       case GuardEffect.ClosePipe pipe -> {}
       case GuardEffect.ReportGone report -> gone.run();
+      case GuardEffect.SendRound round -> keeper.send(round, this::input);
       case GuardEffect.KillAll kill -> kill(kill);
       case GuardEffect.StartPostgres start -> start(start);
       case GuardEffect.SignalPromote promote -> promote(promote);

@@ -30,6 +30,7 @@ public final class Node {
   private final Disk disk;
   private final Segment segment;
   private final NetworkCard card;
+  private final SimKeeper keeper;
   private boolean powered;
   private boolean frozen;
   private Optional<VoterHost> voter = Optional.empty();
@@ -37,7 +38,12 @@ public final class Node {
   private Optional<GuardHost> guard = Optional.empty();
   private Optional<Life> daemon = Optional.empty();
 
-  public Node(Identity identity, Optional<Postgres> postgres, Consumer<Envelope> network) {
+  public Node(
+      Identity identity,
+      Optional<Postgres> postgres,
+      Consumer<Envelope> network,
+      SimKeeper keeper) {
+    this.keeper = keeper;
     this.sim = identity.sim();
     this.clock = identity.clock();
     this.setup = identity.setup();
@@ -72,7 +78,10 @@ public final class Node {
     Life life = new Life(id() + " daemon");
     daemon = Optional.of(life);
     sim.trace().news(id(), "starts", "daemon");
-    Parts parts = new Parts(sim, clock, disk, life);
+    Parts parts = new Parts(sim, clock, disk, life, keeper);
+    if (postgres.isEmpty()) {
+      keeper.runIn(life);
+    }
     VoterHost host = fidelity.voter(parts, setup, network);
     voter = Optional.of(host);
     host.begin();
@@ -104,7 +113,8 @@ public final class Node {
   }
 
   private void beginGuard(Postgres own) {
-    Parts parts = new Parts(sim, clock, disk, new Life(id() + " guard"));
+    Parts parts = new Parts(sim, clock, disk, new Life(id() + " guard"), keeper);
+    keeper.runIn(parts.life());
     GuardHost fresh = new GuardHost(parts, own, segment);
     guard = Optional.of(fresh);
     fresh.begin();
@@ -201,6 +211,7 @@ public final class Node {
     frozen = false;
     card.freeze(false);
     card.dropVip();
+    keeper.powerOff();
     killDaemon();
     guard.ifPresent(found -> found.life().end());
     guard = Optional.empty();
@@ -331,6 +342,10 @@ public final class Node {
 
   public Optional<GuardHost> guard() {
     return guard;
+  }
+
+  public SimKeeper keeper() {
+    return keeper;
   }
 
   public Disk disk() {

@@ -162,7 +162,7 @@ public final class EngineModel {
 
   private static void answered(JobRun run, Answer answer, Runnable then) {
     switch (answer) {
-      case Answer.Done() -> then.run();
+      case Answer.Done(), Answer.Renewing(_) -> then.run();
       case Answer.Refused(String reason) -> run.fail(ProblemCode.GUARD_REFUSED, reason, true);
     }
   }

@@ -16,6 +16,7 @@ import dev.regent.simulation.world.base.WorldProbe;
 import dev.regent.simulation.world.node.Fidelity;
 import dev.regent.simulation.world.node.Node;
 import dev.regent.simulation.world.node.Segment;
+import dev.regent.simulation.world.node.SimKeeper;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -63,7 +64,8 @@ class NodePairTest {
         new Node(
             new Node.Identity(sim, clock, setup, Fidelity.CORE_ON_CALM_DISKS, segment),
             Optional.empty(),
-            this::carry);
+            this::carry,
+            new SimKeeper(sim, setup.self(), clock, Optional.empty()));
     duo.start();
     witness.start();
   }

@@ -31,7 +31,9 @@ class CutsTest {
   void aKindOfTrafficIsDroppedByItsPortOnEitherSide() {
     Cuts cuts = Cuts.NONE.cut(List.of(new Direction("a", "b")), Traffic.REPLICATION);
     assertThat(drops(cuts, "b"))
-        .containsExactly(FROM_A + " tcp dport 5432 drop", FROM_A + " tcp sport 5432 drop");
+        .containsExactly(
+            FROM_A + " meta l4proto { tcp, udp } th dport 5432 drop",
+            FROM_A + " meta l4proto { tcp, udp } th sport 5432 drop");
   }
 
   @Test

@@ -166,8 +166,9 @@ public final class ChangeCommands {
           "set-profile",
           "Set the length of the lease",
           """
-          Set the profile, without an outage, a pause or a restart. NAME is fast (a lease of
-          1.8 s), default (4 s) or relaxed (10 s). A shorter lease replaces a lost machine
+          Set the profile, without an outage, a pause or a restart. NAME is lan (a lease of
+          0.6 s, in the synchronous modes only), fast (1.8 s), default (4 s) or relaxed
+          (10 s). A shorter lease replaces a lost machine
           sooner, and a longer one tolerates longer stalls. The profile is stored in the ledger
           and overrides the timings in the nodes' configuration files. regent lease advise shows
           which profile is safe.

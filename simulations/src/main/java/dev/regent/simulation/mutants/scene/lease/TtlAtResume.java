@@ -9,6 +9,7 @@ import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.world.WorldSettings;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -25,7 +26,8 @@ public final class TtlAtResume implements Directed {
               Profile.DEFAULT.lease().suspectTime(),
               Profile.DEFAULT.lease().clockRateBound(),
               Profile.DEFAULT.lease().fenceBudget(),
-              Profile.DEFAULT.lease().guardBudget()),
+              Profile.DEFAULT.lease().guardBudget(),
+              Duration.ZERO),
           Profile.DEFAULT.election(),
           Profile.DEFAULT.roles());
 

@@ -1,0 +1,104 @@
+package dev.regent.controller.keeper;
+
+import dev.regent.controller.voter.Effect;
+import dev.regent.controller.voter.PermitRules;
+import dev.regent.controller.voter.VoterState;
+import dev.regent.controller.voter.VoterStep;
+import dev.regent.protocol.Endpoint;
+import dev.regent.protocol.MonotonicTime;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.message.Message;
+import dev.regent.protocol.permit.Extension;
+import dev.regent.protocol.permit.Permit;
+import dev.regent.protocol.permit.PermitKey;
+import dev.regent.protocol.permit.PermitStore;
+import dev.regent.protocol.permit.PermitTerms;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+
+/** Runs a voter's steps in agreement with its keeper (G2). */
+public sealed interface KeeperLink {
+  /** The link of a voter that has no keeper, and so issues no permit. */
+  KeeperLink NONE = new None();
+
+  /**
+   * Takes one step of the voter.
+   *
+   * @param step a pure function, which may be called twice
+   */
+  VoterStep decide(VoterState state, MonotonicTime now, Function<VoterState, VoterStep> step);
+
+  /** See {@link #NONE}. */
+  record None() implements KeeperLink {
+    @Override
+    public VoterStep decide(
+        VoterState state, MonotonicTime now, Function<VoterState, VoterStep> step) {
+      return step.apply(state);
+    }
+  }
+
+  /**
+   * A keeper that shares {@code store} with the voter.
+   *
+   * @param random draws the keys, so it must be cryptographically strong outside the simulator
+   */
+  record Shared(PermitStore store, Endpoint keeper, RandomGenerator random) implements KeeperLink {
+    /**
+     * The keeper may extend the grant while the voter decides. A step that ends the permit is
+     * therefore decided again after the permit is closed, when its last use is certain (trace T34).
+     */
+    @Override
+    public VoterStep decide(
+        VoterState state, MonotonicTime now, Function<VoterState, VoterStep> step) {
+      Optional<Extension> seen = store.read();
+      Optional<PermitTerms> open = seen.map(Extension::terms);
+      VoterStep decided = step.apply(extended(state, seen, now));
+      Optional<PermitTerms> wanted = wanted(decided, open, now);
+      if (!wanted.equals(open)) {
+        Optional<Extension> last = store.close().or(() -> seen);
+        if (!last.equals(seen)) {
+          decided = step.apply(extended(state, last, now));
+          wanted = wanted(decided, open, now);
+        }
+        wanted.ifPresent(terms -> store.open(terms, now));
+      }
+      return wanted.isPresent() ? withPermit(decided, wanted.get()) : decided;
+    }
+
+    private static VoterState extended(
+        VoterState state, Optional<Extension> extension, MonotonicTime now) {
+      return extension.map(one -> PermitRules.extended(state, one, now)).orElse(state);
+    }
+
+    /** Returns the permit that is to be open after the step. Other terms get another key (G3). */
+    private Optional<PermitTerms> wanted(
+        VoterStep step, Optional<PermitTerms> open, MonotonicTime now) {
+      VoterState next = step.next();
+      Optional<PermitTerms> wanted = open;
+      for (Effect effect : step.effects()) {
+        if (effect instanceof Effect.Send(_, Message.LeaseAck ack)) {
+          wanted =
+              open.filter(terms -> terms.equals(PermitRules.terms(next, ack, terms.key())))
+                  .or(() -> Optional.of(PermitRules.terms(next, ack, newKey())));
+        }
+      }
+      return wanted.filter(terms -> PermitRules.allows(next, terms, now));
+    }
+
+    private PermitKey newKey() {
+      return new PermitKey(random.nextLong(), random.nextLong(), random.nextLong());
+    }
+
+    private VoterStep withPermit(VoterStep step, PermitTerms terms) {
+      List<Effect> effects = new ArrayList<>(step.effects());
+      effects.replaceAll(effect ->
+          effect instanceof Effect.Send(NodeId to, Message.LeaseAck ack)
+              ? new Effect.Send(to, ack.with(new Permit(terms.key(), keeper)))
+              : effect);
+      return new VoterStep(step.next(), step.persist(), step.early(), List.copyOf(effects));
+    }
+  }
+}

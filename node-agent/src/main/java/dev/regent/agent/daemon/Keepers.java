@@ -1,0 +1,108 @@
+package dev.regent.agent.daemon;
+
+import dev.regent.agent.clock.BootClock;
+import dev.regent.agent.daemon.startup.Refused;
+import dev.regent.agent.keeper.KeeperSocket;
+import dev.regent.agent.keeper.PermitFile;
+import dev.regent.agent.process.Failure;
+import dev.regent.agent.process.Libc;
+import dev.regent.agent.process.TraversableDirectories;
+import dev.regent.config.load.LoadResult;
+import dev.regent.config.settings.DatabaseSettings;
+import dev.regent.config.settings.NodeSettings;
+import dev.regent.controller.keeper.KeeperLink;
+import dev.regent.controller.task.Periodic;
+import dev.regent.protocol.DatabaseName;
+import dev.regent.protocol.Endpoint;
+import dev.regent.protocol.permit.PermitStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.nio.channels.Selector;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Prepares the keeper of each database in which this node takes part (G1). A data node's keeper
+ * runs in its guard, and a witness's runs here.
+ */
+final class Keepers {
+  private static final Logger LOG = LoggerFactory.getLogger(Keepers.class);
+
+  private final Map<DatabaseName, Place> places = new HashMap<>();
+
+  /** Where a keeper listens, and the memory that it shares with its voter. */
+  record Place(Endpoint endpoint, Path file, PermitStore store) {}
+
+  /**
+   * Opens the permits. A node must not start without a file that its guard may still be using,
+   * because its voter would overlook the extensions in it.
+   */
+  Keepers(LoadResult.Loaded settings) throws Refused {
+    NodeSettings self = settings.cell().node(settings.local().self()).orElseThrow();
+    for (DatabaseSettings database : settings.cell().databases()) {
+      if (database.nodes().contains(self.id())) {
+        Path run = Path.of(settings.local().runDirectory(), database.name().name());
+        try {
+          open(database.name(), run, settings.cell().keeperEndpoint(self, database.name()));
+        } catch (IOException e) {
+          throw new Refused(
+              "cannot prepare the lease renewal in %s: %s".formatted(run, Failure.describe(e)), e);
+        }
+      }
+    }
+  }
+
+  private void open(DatabaseName database, Path run, Endpoint named) throws IOException {
+    TraversableDirectories.makeOwn(run);
+    Optional<Path> file = PermitFile.provide(run);
+    if (file.isEmpty()) {
+      LOG.warn(
+          "{}: neither {} nor /dev/shm is a tmpfs, so only the daemon answers lease renewals here",
+          database,
+          run);
+      return;
+    }
+    Endpoint endpoint =
+        new Endpoint(InetAddress.getByName(named.host()).getHostAddress(), named.port());
+    places.put(database, new Place(endpoint, file.get(), PermitFile.map(file.get())));
+  }
+
+  Optional<Place> place(DatabaseName database) {
+    return Optional.ofNullable(places.get(database));
+  }
+
+  KeeperLink link(DatabaseName database) {
+    return place(database)
+        .<KeeperLink>map(
+            place -> new KeeperLink.Shared(place.store(), place.endpoint(), new SecureRandom()))
+        .orElse(KeeperLink.NONE);
+  }
+
+  /** Runs a witness's keeper on a thread that ends with the daemon. */
+  void serve(DatabaseName database, BootClock clock) {
+    place(database)
+        .ifPresent(place ->
+            Periodic.start("keeper-" + database, Duration.ofSeconds(5), () -> serve(place, clock)));
+  }
+
+  private static void serve(Place place, BootClock clock) {
+    Libc.hurry();
+    try (KeeperSocket socket = KeeperSocket.open(place.endpoint(), place.store(), clock::now);
+        Selector selector = Selector.open()) {
+      socket.register(selector);
+      while (!Thread.currentThread().isInterrupted()) {
+        selector.select(_ -> {});
+        socket.receive((_, _) -> {});
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e.getMessage(), e);
+    }
+  }
+}

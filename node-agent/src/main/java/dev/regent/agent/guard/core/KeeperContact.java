@@ -1,0 +1,27 @@
+package dev.regent.agent.guard.core;
+
+import dev.regent.protocol.MonotonicTime;
+import dev.regent.protocol.NodeId;
+
+/**
+ * What a guard has heard from one keeper.
+ *
+ * @param round when the newest acknowledged round was sent, or zero
+ * @param deadline the latest deadline that this keeper's acknowledgments allow, or zero
+ * @param heardAt when it last answered, or when the guard learned of it
+ */
+public record KeeperContact(
+    RenewalPlan.Keeper keeper, MonotonicTime round, MonotonicTime deadline, MonotonicTime heardAt) {
+  NodeId node() {
+    return keeper.voter().node();
+  }
+
+  /** Counts the acknowledgment of any round, because a round trip may outlast the interval. */
+  KeeperContact acknowledged(MonotonicTime sentAt, MonotonicTime now) {
+    return new KeeperContact(
+        keeper,
+        MonotonicTime.max(round, sentAt),
+        MonotonicTime.max(deadline, sentAt.plus(keeper.validFor())),
+        now);
+  }
+}

@@ -1,0 +1,41 @@
+package dev.regent.agent.guard.core;
+
+import dev.regent.protocol.MonotonicTime;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Measures the time between the renewals that reach a guard by either path. It is evidence for the
+ * choice of a profile, and no decision depends on it.
+ *
+ * @param round when the newest successful round was sent
+ * @param latest the latest unusual gap
+ */
+public record RenewalGaps(MonotonicTime round, Optional<Gap> latest) {
+  /** No profile would cause a failover because of a renewal that is less late than this. */
+  public static final Duration UNUSUAL = Duration.ofMillis(320);
+
+  /** Gaps this close together count as one, with the length of the longest. */
+  public static final Duration APART = Duration.ofSeconds(5);
+
+  /** The time from the sending of one successful round until the next one succeeded. */
+  public record Gap(MonotonicTime endedAt, Duration length) {}
+
+  static RenewalGaps since(MonotonicTime now) {
+    return new RenewalGaps(now, Optional.empty());
+  }
+
+  RenewalGaps renewed(MonotonicTime next, Duration interval, MonotonicTime now) {
+    if (!round.isBefore(next)) {
+      return this;
+    }
+    Duration length = now.since(round);
+    boolean isNews =
+        length.compareTo(interval.plus(UNUSUAL)) >= 0
+            && latest
+                .filter(gap -> now.isBefore(gap.endedAt().plus(APART)))
+                .filter(gap -> gap.length().compareTo(length) >= 0)
+                .isEmpty();
+    return new RenewalGaps(next, isNews ? Optional.of(new Gap(now, length)) : latest);
+  }
+}

@@ -1,0 +1,20 @@
+package dev.regent.agent.guard.core;
+
+import dev.regent.protocol.MonotonicTime;
+import dev.regent.protocol.NodeId;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What a guard tells its daemon about its own renewals.
+ *
+ * @param round when the newest round that a majority of the keepers acknowledged was sent, or zero
+ * @param selfSufficient whether the lease would outlast the daemon at this moment
+ * @param unanswered the voters whose keepers have not answered for a long time
+ */
+public record RenewalStatus(
+    Armed armed,
+    MonotonicTime round,
+    boolean selfSufficient,
+    List<NodeId> unanswered,
+    Optional<RenewalGaps.Gap> gap) {}

@@ -1,0 +1,103 @@
+package dev.regent.agent.guard.process;
+
+import dev.regent.agent.clock.BootClock;
+import dev.regent.agent.guard.core.Answer;
+import dev.regent.agent.guard.core.GuardEffect;
+import dev.regent.agent.guard.core.GuardInput;
+import dev.regent.agent.guard.wire.ToGuard;
+import dev.regent.agent.keeper.KeeperSocket;
+import dev.regent.agent.keeper.PermitFile;
+import dev.regent.agent.process.Failure;
+import dev.regent.protocol.Endpoint;
+import dev.regent.protocol.permit.PermitStore;
+import java.io.IOException;
+import java.nio.channels.Selector;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+
+/**
+ * Runs this node's keeper on the guard's deciding thread. Another thread opens its file and its
+ * socket, because that may wait.
+ */
+final class GuardKeeper {
+  private final Selector selector;
+  private final BootClock clock;
+  private final GuardLog log;
+  private final Worker opener = new Worker("keeper");
+  private volatile Optional<Running> running = Optional.empty();
+
+  private record Running(Object file, Endpoint endpoint, KeeperSocket socket) {}
+
+  GuardKeeper(Selector selector, BootClock clock, GuardLog log) {
+    this.selector = selector;
+    this.clock = clock;
+    this.log = log;
+  }
+
+  /** Starts the keeper unless it already runs as requested, and answers from another thread. */
+  void start(ToGuard.Keep keep, Consumer<Answer> answer) {
+    opener.begin(() -> {
+      try {
+        open(Path.of(keep.permits()), keep.endpoint());
+        answer.accept(new Answer.Done());
+      } catch (IOException failed) {
+        stop();
+        answer.accept(new Answer.Refused(Failure.describe(failed)));
+      }
+    });
+  }
+
+  private void open(Path file, Endpoint endpoint) throws IOException {
+    Object identity = PermitFile.identity(file);
+    if (running
+        .filter(one -> one.file().equals(identity) && one.endpoint().equals(endpoint))
+        .isPresent()) {
+      return;
+    }
+    stop();
+    PermitStore store = PermitFile.map(file);
+    KeeperSocket socket = bind(endpoint, store);
+    running = Optional.of(new Running(identity, endpoint, socket));
+    socket.register(selector);
+    log.say("keeper listening: udp=" + endpoint);
+  }
+
+  /** A socket that was just closed keeps its port until the selector has dropped it. */
+  private KeeperSocket bind(Endpoint endpoint, PermitStore store) throws IOException {
+    try {
+      return KeeperSocket.open(endpoint, store, clock::now);
+    } catch (IOException stillBound) {
+      selector.wakeup();
+      LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
+      return KeeperSocket.open(endpoint, store, clock::now);
+    }
+  }
+
+  /** Stops answering, because the voter no longer looks at this keeper's file (G8). */
+  synchronized void stop() {
+    Optional<Running> ended = running;
+    running = Optional.empty();
+    try {
+      if (ended.isPresent()) {
+        ended.get().socket().close();
+      }
+    } catch (IOException failed) {
+      log.say("cannot close the keeper's socket: " + Failure.describe(failed));
+    }
+  }
+
+  void send(GuardEffect.SendRound round) {
+    running.ifPresent(one -> one.socket().send(round.round(), round.permits()));
+  }
+
+  void receive(KeeperSocket socket, Consumer<GuardInput> acknowledged) {
+    try {
+      socket.receive((key, round) -> acknowledged.accept(new GuardInput.Acknowledged(key, round)));
+    } catch (IOException failed) {
+      log.say("cannot read the keeper's socket: " + Failure.describe(failed));
+    }
+  }
+}

@@ -1,0 +1,66 @@
+package dev.regent.agent.holder;
+
+import dev.regent.agent.guard.core.RenewalPlan;
+import dev.regent.protocol.MonotonicTime;
+import dev.regent.protocol.NodeId;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The agent's view of the renewals that its guard makes under the current token (G4, G5).
+ *
+ * @param active whether the guard may have a plan, from this daemon or from the previous one
+ * @param keepers the permits that this daemon has received
+ * @param plan the plan that this daemon last gave to the guard
+ * @param askedAt when the agent last asked the guard for its deadline
+ * @param answeredFor the time of the last question that the guard has answered
+ * @param notBefore the last jump of the wall clock. Earlier rounds of the guard confirm nothing
+ *     (V5).
+ */
+public record Delegation(
+    boolean active,
+    List<RenewalPlan.Keeper> keepers,
+    Optional<RenewalPlan> plan,
+    MonotonicTime askedAt,
+    MonotonicTime answeredFor,
+    MonotonicTime notBefore) {
+  /** The guard does not renew. */
+  public static final Delegation NONE = initial(false);
+
+  /** The previous daemon may have left a plan with the guard. */
+  static final Delegation INHERITED = initial(true);
+
+  private static Delegation initial(boolean active) {
+    MonotonicTime never = MonotonicTime.ZERO;
+    return new Delegation(active, List.of(), Optional.empty(), never, never, never);
+  }
+
+  Delegation with(RenewalPlan.Keeper keeper) {
+    if (keepers.contains(keeper)) {
+      return this;
+    }
+    NodeId node = keeper.voter().node();
+    List<RenewalPlan.Keeper> all =
+        Stream.concat(
+                keepers.stream().filter(one -> !one.voter().node().equals(node)), Stream.of(keeper))
+            .toList();
+    return new Delegation(active, all, plan, askedAt, answeredFor, notBefore);
+  }
+
+  Delegation with(RenewalPlan next) {
+    return new Delegation(true, keepers, Optional.of(next), askedAt, answeredFor, notBefore);
+  }
+
+  Delegation asking(MonotonicTime now) {
+    return new Delegation(active, keepers, plan, now, answeredFor, notBefore);
+  }
+
+  Delegation answered(MonotonicTime question, boolean renews) {
+    return new Delegation(renews || plan.isPresent(), keepers, plan, askedAt, question, notBefore);
+  }
+
+  Delegation afterJump(MonotonicTime now) {
+    return new Delegation(active, keepers, plan, askedAt, answeredFor, now);
+  }
+}

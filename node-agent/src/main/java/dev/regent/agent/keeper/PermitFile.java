@@ -1,0 +1,83 @@
+package dev.regent.agent.keeper;
+
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * The file that a voter and its keeper both map.
+ *
+ * <p>It must be on a file system in memory. A write to a mapped page of a stalled disk would block
+ * the guard, which then could not kill at its deadline (trace T37). A reboot must also remove it,
+ * because it holds readings of the boot clock.
+ */
+public final class PermitFile {
+  private static final String NAME = "permit";
+  private static final Path SHARED_MEMORY = Path.of("/dev/shm");
+
+  private PermitFile() {}
+
+  /**
+   * Returns the file of a database, and creates it if needed. If the run directory is on a disk, it
+   * gets a link to a file in {@code /dev/shm}.
+   *
+   * @return nothing if this machine has no suitable file system
+   */
+  public static Optional<Path> provide(Path runDirectory) throws IOException {
+    Path place = runDirectory.resolve(NAME);
+    Path file = Files.isSymbolicLink(place) ? Files.readSymbolicLink(place) : place;
+    if (isOwn(file, runDirectory)) {
+      return Optional.of(file);
+    }
+    Files.deleteIfExists(place);
+    if (isInMemory(runDirectory)) {
+      return Optional.of(create(runDirectory, place));
+    }
+    if (!Files.isWritable(SHARED_MEMORY) || !isInMemory(SHARED_MEMORY)) {
+      return Optional.empty();
+    }
+    Path elsewhere = create(SHARED_MEMORY, SHARED_MEMORY.resolve("regent-" + UUID.randomUUID()));
+    Files.createSymbolicLink(place, elsewhere);
+    return Optional.of(elsewhere);
+  }
+
+  /** Maps a file that {@link #provide} has returned. */
+  public static PermitMemory map(Path file) throws IOException {
+    try (FileChannel channel =
+        FileChannel.open(
+            file, StandardOpenOption.READ, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
+      return new PermitMemory(
+          channel.map(FileChannel.MapMode.READ_WRITE, 0, PermitMemory.BYTES, Arena.ofAuto()));
+    }
+  }
+
+  /** Returns a value that differs between two files, even if they had the same name. */
+  public static Object identity(Path file) throws IOException {
+    return Files.getAttribute(file, "fileKey", LinkOption.NOFOLLOW_LINKS);
+  }
+
+  /** After a reboot, any user could have created the target of a link. */
+  private static boolean isOwn(Path file, Path runDirectory) throws IOException {
+    return Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
+        && Files.getOwner(file, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(runDirectory))
+        && Files.getAttribute(file, "unix:nlink", LinkOption.NOFOLLOW_LINKS).equals(1)
+        && Files.size(file) == PermitMemory.BYTES;
+  }
+
+  /** Writes the page, so that a file system that fills up later cannot fail an access to it. */
+  private static Path create(Path directory, Path file) throws IOException {
+    Path draft = Files.createTempFile(directory, "regent-", ".new");
+    Files.write(draft, new byte[PermitMemory.BYTES]);
+    return Files.move(draft, file);
+  }
+
+  private static boolean isInMemory(Path directory) throws IOException {
+    return Files.getFileStore(directory).type().equals("tmpfs");
+  }
+}

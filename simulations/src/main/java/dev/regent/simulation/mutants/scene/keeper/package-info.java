@@ -1,0 +1,5 @@
+/** Scenarios for the mutants of the guard's renewals and the keepers (G1 to G7). */
+@NullMarked
+package dev.regent.simulation.mutants.scene.keeper;
+
+import org.jspecify.annotations.NullMarked;
