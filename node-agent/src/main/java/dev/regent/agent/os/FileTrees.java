@@ -9,6 +9,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -121,6 +122,12 @@ public record FileTrees(PostgresFiles files) {
     } catch (FileAlreadyExistsException | NoSuchFileException nothingToDo) {
       // The entry is there already, or a clean-up job has just removed it.
     }
+  }
+
+  /** Moves a file or a directory to another directory of the same volume, durably. */
+  public void move(Path from, Path to) throws IOException {
+    files.asUser(from, at -> Files.move(at, to, StandardCopyOption.ATOMIC_MOVE));
+    files.syncDirectoryOf(to);
   }
 
   private interface Step {

@@ -5,6 +5,8 @@ import dev.regent.agent.os.PostgresFiles;
 import java.io.IOException;
 import java.nio.file.FileSystemLoopException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Where directories lie that people moved to another volume, by a link or by a mount. */
 public final class RelocatedDirectories {
@@ -35,6 +37,27 @@ public final class RelocatedDirectories {
   public static Path around(PostgresFiles files, Path path) throws IOException {
     Path end = end(files, path);
     return isMountPoint(files, end) ? end : end.resolveSibling(".").normalize();
+  }
+
+  /** Returns the path to which a suffix is added to name another version of a linked directory. */
+  public static Path origin(PostgresFiles files, Path link) throws IOException {
+    String name = String.valueOf(end(files, link).getFileName());
+    return around(files, link).resolve(name.replaceFirst("\\.regent_\\w+$", ""));
+  }
+
+  /** Returns the links of a data directory to its tablespaces and its WAL. */
+  public static List<Path> linksIn(PostgresFiles files, Path data) throws IOException {
+    List<Path> entries = new ArrayList<>(List.of(data.resolve("pg_wal")));
+    if (files.isDirectory(data.resolve("pg_tblspc"))) {
+      entries.addAll(files.list(data.resolve("pg_tblspc")));
+    }
+    List<Path> links = new ArrayList<>();
+    for (Path entry : entries) {
+      if (files.isSymbolicLink(entry)) {
+        links.add(entry);
+      }
+    }
+    return links;
   }
 
   /** Without links in its parents, where they are there. */

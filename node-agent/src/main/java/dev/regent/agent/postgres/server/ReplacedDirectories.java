@@ -1,6 +1,7 @@
 package dev.regent.agent.postgres.server;
 
 import dev.regent.agent.postgres.layout.Layout;
+import dev.regent.agent.postgres.layout.RelocatedDirectories;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -55,7 +56,19 @@ record ReplacedDirectories(Layout layout, DataDirectory directory) {
   /** Deletes what {@link #expire} moved. */
   void delete() throws IOException {
     for (Path place : layout.places()) {
-      layout.files().deleteTree(Layout.beside(place, EXPIRED));
+      Path expired = Layout.beside(place, EXPIRED);
+      deletePartsOnOtherVolumes(expired);
+      layout.files().deleteTree(expired);
+    }
+  }
+
+  /** The links of other replaced directories lead to places that the live server uses. */
+  private void deletePartsOnOtherVolumes(Path expired) throws IOException {
+    for (Path link : RelocatedDirectories.linksIn(layout.files(), expired)) {
+      Path part = RelocatedDirectories.end(layout.files(), link);
+      if (part.toString().matches(".*\\.regent_" + DataDirectory.KEPT_BY_UPGRADE + "\\d+")) {
+        layout.files().deleteTree(part);
+      }
     }
   }
 

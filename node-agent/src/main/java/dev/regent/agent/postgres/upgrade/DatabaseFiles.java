@@ -74,8 +74,13 @@ public record DatabaseFiles(
   }
 
   /** Returns whether this entry of a tablespace's location belongs to the major version. */
-  static boolean isOfVersion(String entry, int major) {
+  public static boolean isOfVersion(String entry, int major) {
     return entry.matches("PG_" + major + "_\\d+");
+  }
+
+  /** Returns whether PostgreSQL made this entry of a WAL directory. */
+  public static boolean isWalEntry(String entry) {
+    return entry.matches("\\p{XDigit}{8}.*|archive_status|summaries");
   }
 
   /** Returns the relation that a file belongs to, or the file's own name if it belongs to none. */

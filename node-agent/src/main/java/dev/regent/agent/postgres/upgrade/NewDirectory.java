@@ -115,13 +115,10 @@ record NewDirectory(ServerContext server, StagedUpgrade staged) {
     if (!files().isSymbolicLink(live().wal())) {
       return Optional.empty();
     }
-    String name = String.valueOf(RelocatedDirectories.end(files(), live().wal()).getFileName());
+
     return Optional.of(
-        RelocatedDirectories.around(files(), live().wal())
-            .resolve(
-                name.replaceFirst("\\.regent_\\w+$", "")
-                    + ".regent_version_"
-                    + staged.plan().to()));
+        Layout.beside(
+            RelocatedDirectories.origin(files(), live().wal()), "version_" + staged.plan().to()));
   }
 
   /** Returns the old name for each new one: every fork and segment that this node has. */

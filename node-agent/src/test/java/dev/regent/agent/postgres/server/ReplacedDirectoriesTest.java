@@ -110,4 +110,17 @@ class ReplacedDirectoriesTest {
     copies.delete();
     assertThat(copies.expire(WEEK, late)).isTrue();
   }
+
+  @Test
+  @DisplayName("D1: a kept version's parts on other volumes expire with it, and no others do")
+  void partsOnOtherVolumesExpireWithIt() throws IOException {
+    Path kept = Files.move(layout.sibling("kept"), layout.sibling("kept_upgrade_17"));
+    Path wal = Files.createDirectory(root.resolve("wal.regent_kept_upgrade_17"));
+    Path shared = Files.createDirectory(root.resolve("space"));
+    Files.createSymbolicLink(kept.resolve("pg_wal"), wal);
+    Files.createSymbolicLink(Files.createDirectory(kept.resolve("pg_tblspc")).resolve("1"), shared);
+    assertThat(copies.expire(WEEK, Instant.now().plus(WEEK).plus(MINUTE))).isTrue();
+    copies.delete();
+    assertThat(root.toFile().list()).containsOnly("data", "space");
+  }
 }

@@ -3,6 +3,7 @@ package dev.regent.agent.postgres.upgrade.online;
 import dev.regent.agent.os.PostgresFiles;
 import dev.regent.agent.os.Volumes;
 import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.agent.postgres.layout.RelocatedDirectories;
 import dev.regent.agent.postgres.process.Tool;
 import dev.regent.agent.postgres.server.DataDirectory;
@@ -15,7 +16,6 @@ import dev.regent.agent.process.Killer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,7 +32,6 @@ import java.util.stream.Stream;
 record CopyDirectory(ServerContext live, int major) {
   private static final Duration KILL_LIMIT = Duration.ofSeconds(30);
   private static final Duration SYNC_LIMIT = Duration.ofHours(12);
-  private static final String SUFFIX = ".regent_version_";
 
   /** The live server and the copy both write WAL, and must not find a volume full. */
   private static final long SPARE_BYTES = 1L << 30;
@@ -76,9 +75,7 @@ record CopyDirectory(ServerContext live, int major) {
   }
 
   private Path beside(Path location) throws IOException {
-    String name = String.valueOf(RelocatedDirectories.end(files(), location).getFileName());
-    return RelocatedDirectories.around(files(), location)
-        .resolve(name.replaceFirst("\\.regent_\\w+$", "") + SUFFIX + major);
+    return Layout.beside(RelocatedDirectories.origin(files(), location), "version_" + major);
   }
 
   /** Returns which volume is too small for a new copy, if any is. */
@@ -158,8 +155,7 @@ record CopyDirectory(ServerContext live, int major) {
     Path link = draft().resolve("pg_wal");
     if (files().isSymbolicLink(link) && files().isDirectory(link)) {
       for (Path entry : files().list(link)) {
-        if (String.valueOf(entry.getFileName())
-            .matches("\\p{XDigit}{8}.*|archive_status|summaries")) {
+        if (DatabaseFiles.isWalEntry(String.valueOf(entry.getFileName()))) {
           files().deleteTree(entry);
         }
       }
@@ -171,10 +167,7 @@ record CopyDirectory(ServerContext live, int major) {
   void keep() throws IOException {
     if (exists()) {
       kill();
-      files()
-          .rename(
-              path(),
-              live.layout().sibling(DataDirectory.KEPT_BY_UPGRADE + Instant.now().toEpochMilli()));
+      new KeptVersion(live.layout(), major).setAside(path());
     }
   }
 

@@ -1,0 +1,52 @@
+package dev.regent.agent.postgres.upgrade.online;
+
+import dev.regent.agent.os.FileTrees;
+import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.postgres.layout.Layout;
+import dev.regent.agent.postgres.layout.RelocatedDirectories;
+import dev.regent.agent.postgres.server.DataDirectory;
+import dev.regent.agent.postgres.upgrade.DatabaseFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/**
+ * Sets aside a version that has served and was given up (D1). Its tablespaces and WAL get names
+ * that no later upgrade uses, and they expire with its data directory.
+ */
+record KeptVersion(Layout layout, int major) {
+  /** Moves the directory and its parts on other volumes. It can be repeated after a crash. */
+  void setAside(Path directory) throws IOException {
+    String suffix =
+        DataDirectory.KEPT_BY_UPGRADE
+            + files().changed(directory.resolve("PG_VERSION")).toEpochMilli();
+    for (Path link : RelocatedDirectories.linksIn(files(), directory)) {
+      setAside(link, suffix);
+    }
+    files().rename(directory, layout.sibling(suffix));
+  }
+
+  private void setAside(Path link, String suffix) throws IOException {
+    Path from = RelocatedDirectories.end(files(), link);
+    String name = String.valueOf(from.getFileName());
+    if (name.endsWith(suffix) || !files().isDirectory(from)) {
+      return;
+    }
+    Path to = Layout.beside(RelocatedDirectories.origin(files(), link), suffix);
+    files().makeDirectory(to);
+    for (Path entry : files().list(from)) {
+      String part = String.valueOf(entry.getFileName());
+      if (DatabaseFiles.isOfVersion(part, major) || DatabaseFiles.isWalEntry(part)) {
+        new FileTrees(files()).move(entry, to.resolve(part));
+      }
+    }
+    files().link(link, to);
+    // A location that the operator made stays.
+    if (name.endsWith(".regent_version_" + major) && files().list(from).isEmpty()) {
+      files().delete(from);
+    }
+  }
+
+  private PostgresFiles files() {
+    return layout.files();
+  }
+}
