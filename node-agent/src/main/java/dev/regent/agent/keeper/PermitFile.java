@@ -1,5 +1,6 @@
 package dev.regent.agent.keeper;
 
+import dev.regent.agent.os.Account;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.channels.FileChannel;
@@ -32,7 +33,7 @@ public final class PermitFile {
   public static Optional<Path> provide(Path runDirectory) throws IOException {
     Path place = runDirectory.resolve(NAME);
     Path file = Files.isSymbolicLink(place) ? Files.readSymbolicLink(place) : place;
-    if (isOwn(file, runDirectory)) {
+    if ((file.equals(place) || SHARED_MEMORY.equals(file.getParent())) && isOwn(file)) {
       return Optional.of(file);
     }
     Files.deleteIfExists(place);
@@ -63,9 +64,10 @@ public final class PermitFile {
   }
 
   /** After a reboot, any user could have created the target of a link. */
-  private static boolean isOwn(Path file, Path runDirectory) throws IOException {
+  private static boolean isOwn(Path file) throws IOException {
     return Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
-        && Files.getOwner(file, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(runDirectory))
+        && Files.getAttribute(file, "unix:uid", LinkOption.NOFOLLOW_LINKS)
+            .equals(Account.SELF.uid())
         && Files.getAttribute(file, "unix:nlink", LinkOption.NOFOLLOW_LINKS).equals(1)
         && Files.size(file) == PermitMemory.BYTES;
   }

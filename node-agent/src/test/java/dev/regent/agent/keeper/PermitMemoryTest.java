@@ -1,7 +1,9 @@
 package dev.regent.agent.keeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.regent.agent.os.Account;
 import dev.regent.protocol.Incarnation;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.Revision;
@@ -112,6 +114,29 @@ class PermitMemoryTest {
     PermitFile.map(file).open(terms(3), at(10));
     Files.delete(file);
     assertThat(Files.readAllBytes(other)).containsOnly(0);
+  }
+
+  @Test
+  void aLinkOutOfSharedMemoryIsNotFollowed(@TempDir Path run) throws IOException {
+    Path other = Files.write(run.resolve("other"), new byte[PermitMemory.BYTES]);
+    Files.createSymbolicLink(run.resolve("permit"), other);
+    Path file = PermitFile.provide(run).orElseThrow();
+    Files.delete(file);
+    assertThat(other).exists();
+  }
+
+  @Test
+  void anotherUsersFileIsNotUsedEvenIfThatUserOwnsTheDirectory(@TempDir Path run)
+      throws IOException {
+    assumeTrue(Account.isRoot(), "only root can give a file away");
+    Path planted = PermitFile.provide(run).orElseThrow();
+    Files.setAttribute(planted, "unix:uid", Account.UNPRIVILEGED.uid());
+    Files.setAttribute(run, "unix:uid", Account.UNPRIVILEGED.uid());
+    Path file = PermitFile.provide(run).orElseThrow();
+    Object owner = Files.getAttribute(file, "unix:uid");
+    Files.delete(file);
+    Files.deleteIfExists(planted);
+    assertThat(owner).isEqualTo(0);
   }
 
   private static MonotonicTime at(long nanos) {
