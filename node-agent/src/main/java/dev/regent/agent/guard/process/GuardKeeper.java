@@ -29,7 +29,7 @@ final class GuardKeeper {
   private final Worker opener = new Worker("keeper");
   private volatile Optional<Running> running = Optional.empty();
 
-  private record Running(Object file, Endpoint endpoint, KeeperSocket socket) {}
+  private record Running(Object file, Endpoint endpoint, PermitStore store, KeeperSocket socket) {}
 
   GuardKeeper(Selector selector, BootClock clock, GuardLog log) {
     this.selector = selector;
@@ -60,7 +60,7 @@ final class GuardKeeper {
     stop();
     PermitStore store = PermitFile.map(file);
     KeeperSocket socket = bind(endpoint, store);
-    running = Optional.of(new Running(identity, endpoint, socket));
+    running = Optional.of(new Running(identity, endpoint, store, socket));
     socket.register(selector);
     log.say("keeper listening: udp=" + endpoint);
   }
@@ -76,8 +76,16 @@ final class GuardKeeper {
     }
   }
 
-  /** Stops answering, because the voter no longer looks at this keeper's file (G8). */
-  synchronized void stop() {
+  /**
+   * Stops answering and closes the permit, because an older voter does not know the file. An open
+   * permit would be honored again after the next upgrade, whatever that voter has granted (G8).
+   */
+  void abandon() {
+    running.ifPresent(one -> one.store().close());
+    stop();
+  }
+
+  private synchronized void stop() {
     Optional<Running> ended = running;
     running = Optional.empty();
     try {

@@ -155,7 +155,7 @@ final class GuardLoop {
   // Another version reads no more than the version, and takes nothing over.
   private void hello(Pipe pipe, ToGuard.Hello hello, GuardEffectRunner runner) throws IOException {
     if (!hello.knowsKeepers()) {
-      keeper.stop();
+      keeper.abandon();
       step(new GuardInput.RenewalsUnwanted(), runner);
     }
     if (hello.version() == Wire.VERSION) {
