@@ -43,14 +43,19 @@ final class PortChecks {
         settings.cell().databases().stream()
             .flatMap(database -> database.dataNode(self.id()).stream())
             .map(DataNodeSettings::endpoint);
-    return Stream.of(
-            ports(settings, self),
-            Stream.of(ClusterSystem.membershipEndpoint(settings.cell(), self)),
-            servers)
-        .flatMap(all -> all.map(Endpoint::port))
-        .sorted()
-        .map(port -> port + "/tcp")
-        .toList();
+    Stream<String> keepers =
+        settings.cell().databases().stream()
+            .filter(database -> database.nodes().contains(self.id()))
+            .map(database -> settings.cell().keeperEndpoint(self, database.name()).port() + "/udp");
+    Stream<String> listeners =
+        Stream.of(
+                ports(settings, self),
+                Stream.of(ClusterSystem.membershipEndpoint(settings.cell(), self)),
+                servers)
+            .flatMap(all -> all.map(Endpoint::port))
+            .sorted()
+            .map(port -> port + "/tcp");
+    return Stream.concat(listeners, keepers).toList();
   }
 
   private static Diagnosis listen(Endpoint at) {

@@ -137,7 +137,7 @@ class RpmTest extends PackagedCluster {
         findings.lines().filter(line -> line.contains("firewall-cmd")).findAny().orElseThrow();
     hosts.run(A, advice.substring(advice.indexOf("firewall-cmd")));
     assertThat(hosts.attempt(A, "regent doctor --config trial/a.conf").output())
-        .containsPattern("ok +firewalld .*5432/tcp, 7400/tcp, 7401/tcp, 7480/tcp");
+        .containsPattern("ok +firewalld .*5432/tcp, 7400/tcp, 7401/tcp, 7480/tcp.*7400/udp");
   }
 
   @Test
@@ -155,7 +155,7 @@ class RpmTest extends PackagedCluster {
   @Test
   @Order(5)
   void setupReplacesTheService() {
-    String ports = "--add-port={5432,7400-7401,7480-7482}/tcp";
+    String ports = "--add-port={5432,7400-7401,7480-7482}/tcp --add-port=7400/udp";
     machines().forEach(node -> hosts.run(node, "firewall-cmd " + ports));
     setUp();
     admitClients();
