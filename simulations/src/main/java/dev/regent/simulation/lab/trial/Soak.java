@@ -56,10 +56,14 @@ public final class Soak {
 
   /** Runs the trial, prints what it finds, and returns an exit code. */
   public static int run(Lab lab, Duration length, Screen screen) {
-    boolean passed = new Soak(lab, screen).run(length);
-    if (!passed) {
-      lab.keepFiles();
-      screen.say("the files are kept; logs: %s/*/log/".formatted(lab.cell().plan().root()));
+    boolean passed = false;
+    try {
+      passed = new Soak(lab, screen).run(length);
+    } finally {
+      if (!passed) {
+        lab.keepFiles();
+        screen.say("the files are kept; logs: %s/*/log/".formatted(lab.cell().plan().root()));
+      }
     }
     return passed ? ExitCodes.OK : ExitCodes.FAILED;
   }
