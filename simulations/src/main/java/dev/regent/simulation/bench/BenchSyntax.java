@@ -32,12 +32,13 @@ final class BenchSyntax {
                   Option.value(
                       "--runs",
                       "N",
-                      "Inject each fault N times, but once if it lasts 60 s. The default is 3."),
+                      "Inject each fault N times, but once if it lasts 60 s. The default is 5."),
                   Option.value(
                       "--only",
                       "LIST",
                       "Inject these faults. The default is postmaster-killed, switchover,"
-                          + " node-killed and cable-pulled."),
+                          + " node-killed, cable-pulled, data-disk-stalled, daemon-killed,"
+                          + " daemons-killed and all-restarted."),
                   rest(30),
                   OUT,
                   ID))

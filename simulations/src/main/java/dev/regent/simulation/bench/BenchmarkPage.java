@@ -1,5 +1,6 @@
 package dev.regent.simulation.bench;
 
+import dev.regent.simulation.bench.contender.Level;
 import dev.regent.simulation.bench.contender.Product;
 import dev.regent.simulation.bench.cost.IdleUsage;
 import dev.regent.simulation.bench.report.MarkdownReport;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -29,7 +31,7 @@ import java.util.stream.Stream;
  * The manual's benchmark page. Its fields are those of {@code results.json}, and its fixed text is
  * the resource {@code bench/page.md}.
  *
- * @param usage by product
+ * @param usage by {@link #usageKey}
  * @param idleSeconds how long the usage was measured
  */
 public record BenchmarkPage(Report failover, SortedMap<String, IdleUsage> usage, long idleSeconds) {
@@ -38,21 +40,6 @@ public record BenchmarkPage(Report failover, SortedMap<String, IdleUsage> usage,
   private static final String NOT_MEASURED = "not measured";
   private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\{(\\w+)}}");
   private static final Pattern VERSION = Pattern.compile("\\d+(\\.\\d+)+");
-
-  private static final Map<String, String> TITLES =
-      Map.ofEntries(
-          Map.entry("postmaster-killed", "PostgreSQL crashes on the primary"),
-          Map.entry("switchover", "Planned switchover"),
-          Map.entry("node-killed", "The primary's machine crashes"),
-          Map.entry("cable-pulled", "The primary's network link goes down"),
-          Map.entry("daemon-frozen", "The daemon on the primary hangs"),
-          Map.entry("replication-cut", "The data nodes cannot reach each other"),
-          Map.entry("witness-killed", "The third machine crashes"),
-          Map.entry("data-disk-stalled", "The primary's disk stalls"),
-          Map.entry("daemon-killed", "The daemon on the primary is killed"),
-          Map.entry("daemons-killed", "All daemons are killed"),
-          Map.entry("all-restarted", "All three machines restart"),
-          Map.entry("replay-conflict", "PostgreSQL crashes while a query blocks replay"));
 
   public BenchmarkPage {
     usage = new TreeMap<>(usage);
@@ -76,17 +63,15 @@ public record BenchmarkPage(Report failover, SortedMap<String, IdleUsage> usage,
             name -> Matcher.quoteReplacement(Objects.requireNonNull(values.get(name.group(1)))));
   }
 
-  /** Returns the runs of one fault on one product. */
-  static List<RunOutcome> runs(Report report, String product, String fault) {
-    return report.outcomes().stream()
-        .filter(run -> run.system().equals(product) && run.fault().equals(fault))
-        .toList();
+  /** Returns the key of a system in {@link #usage}. */
+  static String usageKey(String product, Level level) {
+    return level == Level.DEFAULT ? product : product + " " + level.id();
   }
 
   /** Returns the client outage, or nothing if no run was measured. */
-  Optional<Spread> outage(String product, String fault) {
+  Optional<Spread> outage(String product, PageRow row) {
     return Spread.of(
-        measured(runs(failover, product, fault)).map(RunOutcome.Measured::outageMs).toList());
+        measured(row.runs(failover, product)).map(RunOutcome.Measured::outageMs).toList());
   }
 
   private static Stream<RunOutcome.Measured> measured(List<RunOutcome> runs) {
@@ -98,16 +83,29 @@ public record BenchmarkPage(Report failover, SortedMap<String, IdleUsage> usage,
   }
 
   private String outages() {
-    return faults().stream()
-        .map(fault ->
-            "| %s (`%s`) | %s | %s |"
-                .formatted(TITLES.get(fault), fault, cell(REGENT, fault), cell(PATRONI, fault)))
+    return failover.outcomes().stream()
+        .map(PageRow::of)
+        .distinct()
+        .map(row ->
+            "| %s | %s | %s | %s |"
+                .formatted(row.title(), cell(REGENT, row), cell(PATRONI, row), target(row)))
         .collect(Collectors.joining("\n"));
   }
 
-  private String cell(String product, String fault) {
-    long runs = measured(runs(failover, product, fault)).count();
-    return outage(product, fault)
+  private String target(PageRow row) {
+    return row.target()
+        .map(Duration::toMillis)
+        .map(target ->
+            Spread.seconds(target)
+                + outage(REGENT, row)
+                    .map(spread -> spread.median() <= target ? ", met" : ", missed")
+                    .orElse(""))
+        .orElse("none");
+  }
+
+  private String cell(String product, PageRow row) {
+    long runs = measured(row.runs(failover, product)).count();
+    return outage(product, row)
         .map(spread -> "%s in %s".formatted(spread.text(), count(runs, "run")))
         .orElse(NOT_MEASURED);
   }
@@ -139,7 +137,13 @@ public record BenchmarkPage(Report failover, SortedMap<String, IdleUsage> usage,
   private String problems() {
     List<String> lines = new ArrayList<>();
     for (RunOutcome run : failover.outcomes()) {
-      String prefix = "- %s, `%s`, run %d: ".formatted(run.system(), run.fault(), run.run());
+      String prefix =
+          "- %s, `%s`%s, run %d: "
+              .formatted(
+                  run.system(),
+                  run.fault(),
+                  PageRow.of(run).shortest() ? ", shortest timings" : "",
+                  run.run());
       run.problems().forEach(problem -> lines.add(prefix + problem));
       run.measured()
           .map(RunOutcome.Measured::standstillMs)
@@ -166,9 +170,10 @@ public record BenchmarkPage(Report failover, SortedMap<String, IdleUsage> usage,
   }
 
   private String usageRow(String title, String format, Function<IdleUsage, Double> figure) {
-    return Stream.of(REGENT, PATRONI)
-        .map(product ->
-            Optional.ofNullable(usage.get(product))
+    return Stream.of(Level.DEFAULT, Level.LAN)
+        .flatMap(level -> Stream.of(usageKey(REGENT, level), usageKey(PATRONI, level)))
+        .map(key ->
+            Optional.ofNullable(usage.get(key))
                 .map(idle -> String.format(Locale.ROOT, format, figure.apply(idle)))
                 .orElse(NOT_MEASURED))
         .collect(Collectors.joining(" | ", "| " + title + " | ", " |"));

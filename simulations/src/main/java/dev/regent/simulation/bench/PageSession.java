@@ -28,13 +28,21 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** {@code regent bench page}: the one run from which the manual's benchmark page is generated. */
 final class PageSession {
-  private static final String FAULTS = "postmaster-killed,switchover,node-killed,cable-pulled";
+  private static final String FAULTS =
+      "postmaster-killed,switchover,node-killed,cable-pulled,data-disk-stalled,daemon-killed,"
+          + "daemons-killed,all-restarted";
+
+  /** The faults whose outage is mostly the wait for a timer. */
+  private static final Set<String> TIMED_OUT = Set.of("node-killed", "cable-pulled");
+
   private static final List<Product> PRODUCTS = List.of(Product.REGENT, Product.PATRONI);
 
   /** Patroni 3.0.2, which Debian 12 has, can lose commits after a partition. */
@@ -67,7 +75,7 @@ final class PageSession {
   static List<FaultUnderLoad> strikes(CommandWords words) throws CommandWords.Wrong {
     List<String> faults = BenchPlan.faults(words, FAULTS);
     List<FaultUnderLoad> strikes = new ArrayList<>();
-    for (long left = words.between("--runs", 3, 1, 100); left > 0; left--) {
+    for (long left = words.between("--runs", 5, 1, 100); left > 0; left--) {
       for (String fault : faults) {
         if (left == 1 || !BenchFaults.isLasting(fault)) {
           strikes.add(new FaultUnderLoad(fault, RunOutcome.NO_LOAD));
@@ -80,22 +88,30 @@ final class PageSession {
   int run() throws IOException {
     List<ComparedSystem> systems =
         PRODUCTS.stream()
-            .map(product -> new ComparedSystem(product, Level.DEFAULT, Replicated.SYNC))
+            .flatMap(product ->
+                Stream.of(Level.DEFAULT, Level.LAN)
+                    .map(level -> new ComparedSystem(product, level, Replicated.SYNC)))
             .toList();
     // All runs of a system share one cluster, because starting it takes longer than most faults.
-    new Benchmark(desk.site(), (_, _, _) -> true, this::record, this::measureIdle)
+    new Benchmark(desk.site(), PageSession::isWanted, this::record, this::measureIdle)
         .run(systems, strikes, 1);
     desk.screen().say("wrote " + desk.out().resolve("README.md"));
     return report.isRegentWell() ? ExitCodes.OK : ExitCodes.FAILED;
   }
 
+  private static boolean isWanted(ComparedSystem system, FaultUnderLoad strike, int run) {
+    return system.level() == Level.DEFAULT || TIMED_OUT.contains(strike.fault());
+  }
+
   private void measureIdle(LabHosts hosts, ComparedSystem system, Contender contender) {
-    usage.computeIfAbsent(system.product().id(), _ -> IdleUsage.measure(hosts, contender, rest));
+    usage.computeIfAbsent(
+        BenchmarkPage.usageKey(system.product().id(), system.level()),
+        _ -> IdleUsage.measure(hosts, contender, rest));
   }
 
   /** Rewrites the page after each fault, so that an interrupted run keeps what it has measured. */
   private void record(RunOutcome outcome) {
-    int earlier = BenchmarkPage.runs(report, outcome.system(), outcome.fault()).size();
+    int earlier = PageRow.of(outcome).runs(report, outcome.system()).size();
     RunOutcome numbered = outcome.asRun(earlier + 1);
     desk.screen().say(MarkdownReport.line(numbered));
     report = report.with(numbered);

@@ -31,6 +31,19 @@ class BenchmarkPageTest {
   }
 
   @Test
+  void comparesTheMedianWithTheTarget() {
+    assertThat(page(run("regent", 350, 0))).contains("| not measured | 0.35, met |");
+    assertThat(page(run("regent", 351, 0))).contains("| not measured | 0.35, missed |");
+  }
+
+  @Test
+  void theShortestTimingsHaveRowsOfTheirOwn() {
+    assertThat(page(machineLost("default", 4000), machineLost("lan", 800)))
+        .contains("(`node-killed`) | 4.00 in 1 run | not measured | none |")
+        .contains("(`node-killed`), shortest timings | 0.80 in 1 run | not measured | 0.90, met |");
+  }
+
+  @Test
   void showsLostCommitsAndRunsThatCouldNotBeChecked() {
     assertThat(page(run("regent", 400, 2), run("regent", 400, -1)))
         .contains("Regent lost **2 acknowledged commits** (**1 run could not be checked**)");
@@ -63,6 +76,12 @@ class BenchmarkPageTest {
           new RunOutcome("regent", "", "", fault, Optional.empty(), 1, Optional.empty(), List.of());
       assertThat(page(run)).contains("\n| `%s` | ".formatted(fault)).doesNotContain("| null (");
     }
+  }
+
+  private static RunOutcome machineLost(String settings, long outageMs) {
+    var measured = run("regent", outageMs, 0).measured();
+    return new RunOutcome(
+        "regent", settings, "sync", "node-killed", Optional.empty(), 1, measured, List.of());
   }
 
   private static String page(RunOutcome... runs) {

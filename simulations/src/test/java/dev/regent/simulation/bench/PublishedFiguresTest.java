@@ -37,7 +37,8 @@ class PublishedFiguresTest {
   }
 
   private String median(String fault) {
-    long tenths = Math.round(run.outage("regent", fault).orElseThrow().median() / 100.0);
+    long tenths =
+        Math.round(run.outage("regent", new PageRow(fault, false)).orElseThrow().median() / 100.0);
     return tenths / 10 + "." + tenths % 10 + " s";
   }
 }
