@@ -175,6 +175,11 @@ final class AutoFailoverPair implements Contender {
   }
 
   @Override
+  public void restartDaemon(NodeId node) {
+    run(node);
+  }
+
+  @Override
   public void switchover(NodeId from, NodeId to) {
     try (Sql monitor = monitor()) {
       monitor.run("SELECT pgautofailover.perform_failover('default', 0)");

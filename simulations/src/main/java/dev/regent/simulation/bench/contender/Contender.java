@@ -38,6 +38,9 @@ public sealed interface Contender permits RegentCell, PatroniContender, AutoFail
   /** The processes of its daemon on a data node, PostgreSQL and what runs beside not among them. */
   List<Long> daemon(NodeId node);
 
+  /** Starts a daemon that was killed, unless a supervisor does that. */
+  void restartDaemon(NodeId node);
+
   /** Asks for a switchover; returns when it was answered, or soon after it was asked. */
   void switchover(NodeId from, NodeId to);
 

@@ -126,6 +126,11 @@ final class PatroniContender implements Contender {
   }
 
   @Override
+  public void restartDaemon(NodeId node) {
+    startPatroni(node);
+  }
+
+  @Override
   public void switchover(NodeId from, NodeId to) {
     Map<String, String> request = Map.of("leader", from.name(), "candidate", to.name());
     try {

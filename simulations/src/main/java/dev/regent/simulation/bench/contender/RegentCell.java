@@ -72,6 +72,11 @@ final class RegentCell implements Contender {
   }
 
   @Override
+  public void restartDaemon(NodeId node) {
+    // The cluster's supervisor does it.
+  }
+
+  @Override
   public void switchover(NodeId from, NodeId to) {
     CommandAnswer answer = cell.switchover(to);
     if (!answer.isAccepted()) {

@@ -1,6 +1,7 @@
 package dev.regent.simulation.bench.run;
 
 import dev.regent.protocol.NodeId;
+import dev.regent.simulation.bench.contender.Contender;
 import dev.regent.simulation.drill.fault.HeldReplay;
 import dev.regent.simulation.harness.control.Signals;
 import dev.regent.simulation.harness.hosts.Disks;
@@ -9,6 +10,7 @@ import dev.regent.simulation.harness.os.DrillFailed;
 import dev.regent.simulation.harness.postgres.Sql;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 
 /** All faults of the benchmark. */
@@ -105,12 +107,19 @@ public final class BenchFaults {
     return List.of(at.primaryNode(), at.standbyNode(), at.stage().witness());
   }
 
-  /** Their supervisors start them again. */
+  /** Kills the daemons, and starts them again at once. */
   private static void killDaemons(RolesBeforeFault at, List<NodeId> nodes) {
-    nodes.stream()
-        .flatMap(node -> at.contender().daemon(node).stream())
-        .toList()
-        .forEach(Signals::kill);
+    Contender system = at.contender();
+    List<NodeId> running = nodes.stream().filter(node -> !system.daemon(node).isEmpty()).toList();
+    List<Long> killed = running.stream().flatMap(node -> system.daemon(node).stream()).toList();
+    killed.forEach(Signals::kill);
+    for (NodeId node : running) {
+      Await.until(
+          RESTART,
+          "the daemon of %s has exited".formatted(node),
+          () -> Collections.disjoint(killed, system.daemon(node)));
+      system.restartDaemon(node);
+    }
   }
 
   private static void restartAll(RolesBeforeFault at) {
