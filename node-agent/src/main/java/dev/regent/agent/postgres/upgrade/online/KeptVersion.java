@@ -35,7 +35,9 @@ record KeptVersion(Layout layout, int major) {
     files().makeDirectory(to);
     for (Path entry : files().list(from)) {
       String part = String.valueOf(entry.getFileName());
-      if (DatabaseFiles.isOfVersion(part, major) || DatabaseFiles.isWalEntry(part)) {
+      if (link.endsWith("pg_wal")
+          ? DatabaseFiles.isWalEntry(part)
+          : DatabaseFiles.isOfVersion(part, major)) {
         new FileTrees(files()).move(entry, to.resolve(part));
       }
     }

@@ -34,6 +34,14 @@ class KeptVersionTest {
   }
 
   @Test
+  void anOperatorsFileInATablespaceLocationStays() throws IOException {
+    Path copy = copyWithLocations("");
+    Path dump = write(root.resolve("space/20260101.dump"), "mine");
+    setAside(copy);
+    assertThat(dump).hasContent("mine");
+  }
+
+  @Test
   void anInterruptedAttemptIsCompleted() throws IOException {
     Path copy = copyWithLocations(".regent_version_17");
     Path obstacle = write(copy.resolve("pg_tblspc/16390.tmp/entry"), "");
