@@ -9,6 +9,11 @@ final class Defaults {
   /** Not at the root: there, all libraries' files of that name are read as one, Akka's too. */
   static final String FILE = "dev/regent/config/reference.conf";
 
+  /** Parsed once, because a secured daemon rereads its configuration every few seconds. */
+  private static final Defaults REFERENCE =
+      new Defaults(
+          ConfigFactory.parseResources(Defaults.class.getClassLoader(), FILE).getConfig("regent"));
+
   private final Config reference;
 
   private Defaults(Config reference) {
@@ -16,8 +21,7 @@ final class Defaults {
   }
 
   static Defaults fromReference() {
-    return new Defaults(
-        ConfigFactory.parseResources(Defaults.class.getClassLoader(), FILE).getConfig("regent"));
+    return REFERENCE;
   }
 
   Section.Shape regent() {

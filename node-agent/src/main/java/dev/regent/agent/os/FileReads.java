@@ -186,27 +186,31 @@ public abstract sealed class FileReads permits PostgresFiles {
   /** A whole file as {@link RawText}; empty if there is no regular file of that name. */
   public Optional<String> read(Path path) throws IOException {
     try {
-      return stat(path).filter(BasicFileAttributes::isRegularFile).isPresent()
-          ? Optional.of(RawText.decode(readBytes(path)))
-          : Optional.empty();
-    } catch (NoSuchFileException removedMeanwhile) {
+      return asUser(
+              path, at -> isRegular(at) ? Optional.of(whole(path, at)) : Optional.<byte[]>empty())
+          .map(RawText::decode);
+    } catch (NoSuchFileException missing) {
       return Optional.empty();
     }
   }
 
   /** A whole file of at most {@link #MOST_BYTES}. */
   public byte[] readBytes(Path path) throws IOException {
-    return asUser(
-        path,
-        at -> {
-          try (SeekableByteChannel file = openRegular(at)) {
-            if (file.size() > MOST_BYTES) {
-              throw new FileSystemException(
-                  path.toString(), null, "the file is larger than the limit of 4 MB");
-            }
-            return bytesAt(file, 0, MOST_BYTES);
-          }
-        });
+    return asUser(path, at -> whole(path, at));
+  }
+
+  private static byte[] whole(Path named, Path at) throws IOException {
+    try (SeekableByteChannel file = openRegular(at)) {
+      if (file.size() > MOST_BYTES) {
+        throw new FileSystemException(
+            named.toString(), null, "the file is larger than the limit of 4 MB");
+      }
+      return bytesAt(file, 0, MOST_BYTES);
+    }
+  }
+
+  private static boolean isRegular(Path path) throws IOException {
+    return Files.readAttributes(path, BasicFileAttributes.class).isRegularFile();
   }
 
   /** Up to {@code length} bytes from a position on; fewer where the file ends. */
@@ -232,7 +236,7 @@ public abstract sealed class FileReads permits PostgresFiles {
 
   /** Opening a named pipe would wait for its other end. */
   private static SeekableByteChannel openRegular(Path path) throws IOException {
-    if (!Files.readAttributes(path, BasicFileAttributes.class).isRegularFile()) {
+    if (!isRegular(path)) {
       throw new FileSystemException(path.toString(), null, "not a regular file");
     }
     return Files.newByteChannel(path);
