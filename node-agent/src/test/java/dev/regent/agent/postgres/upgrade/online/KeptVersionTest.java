@@ -41,6 +41,36 @@ class KeptVersionTest {
     assertThat(dump).hasContent("mine");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"20260101.dump", "deadbeef", SEGMENT + ".gz", "00000002.history.old"})
+  void anOperatorsFileInTheWalDirectoryStays(String name) throws IOException {
+    Path copy = copyWithLocations("");
+    Path file = write(root.resolve("wal").resolve(name), "mine");
+
+    setAside(copy);
+
+    assertThat(file).hasContent("mine");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        SEGMENT + ".partial",
+        SEGMENT + ".00000028.backup",
+        "0000000A.history",
+        "xlogtemp.4711",
+        "RECOVERYHISTORY",
+        "archive_status/" + SEGMENT + ".done"
+      })
+  void everyKindOfWalFileIsMoved(String name) throws IOException {
+    Path copy = copyWithLocations("");
+    write(root.resolve("wal").resolve(name), "");
+
+    setAside(copy);
+
+    assertThat(root.resolve("wal")).isEmptyDirectory();
+  }
+
   @Test
   void anInterruptedAttemptIsCompleted() throws IOException {
     Path copy = copyWithLocations(".regent_version_17");
