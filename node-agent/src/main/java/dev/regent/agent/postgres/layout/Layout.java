@@ -84,6 +84,11 @@ public record Layout(Path data, Path run, PostgresFiles files) {
     return directory.resolveSibling(directory.getFileName() + ".regent_" + suffix);
   }
 
+  /** Returns the suffix of the directories that an online upgrade makes for a major version. */
+  public static String versionSuffix(int major) {
+    return "version_" + major;
+  }
+
   public Path config() {
     return run.resolve("postgresql.conf");
   }

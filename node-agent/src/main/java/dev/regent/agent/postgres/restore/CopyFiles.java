@@ -120,9 +120,8 @@ record CopyFiles(Layout live, String name) {
   }
 
   private Path besideTargetOf(Path link) throws IOException {
-    String target = RelocatedDirectories.end(files(), link).getFileName().toString();
-    String base = target.replaceFirst("\\.regent_\\w+$", "");
-    Path place = unused(RelocatedDirectories.around(files(), link).resolve(base + ".regent"));
+    Path origin = RelocatedDirectories.origin(files(), link);
+    Path place = unused(origin.resolveSibling(origin.getFileName() + ".regent"));
     files().makeDirectory(place);
     return place;
   }

@@ -118,7 +118,8 @@ record NewDirectory(ServerContext server, StagedUpgrade staged) {
 
     return Optional.of(
         Layout.beside(
-            RelocatedDirectories.origin(files(), live().wal()), "version_" + staged.plan().to()));
+            RelocatedDirectories.origin(files(), live().wal()),
+            Layout.versionSuffix(staged.plan().to())));
   }
 
   /** Returns the old name for each new one: every fork and segment that this node has. */

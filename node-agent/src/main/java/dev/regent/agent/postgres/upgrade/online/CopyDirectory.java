@@ -37,12 +37,12 @@ record CopyDirectory(ServerContext live, int major) {
   private static final long SPARE_BYTES = 1L << 30;
 
   Path path() throws IOException {
-    return live.layout().sibling("version_" + major);
+    return live.layout().sibling(Layout.versionSuffix(major));
   }
 
   /** Where the copy lies until it is complete. */
   Path draft() throws IOException {
-    return live.layout().sibling("version_" + major + "_draft");
+    return live.layout().sibling(Layout.versionSuffix(major) + "_draft");
   }
 
   boolean exists() throws IOException {
@@ -75,7 +75,8 @@ record CopyDirectory(ServerContext live, int major) {
   }
 
   private Path beside(Path location) throws IOException {
-    return Layout.beside(RelocatedDirectories.origin(files(), location), "version_" + major);
+    return Layout.beside(
+        RelocatedDirectories.origin(files(), location), Layout.versionSuffix(major));
   }
 
   /** Returns which volume is too small for a new copy, if any is. */

@@ -43,7 +43,7 @@ record KeptVersion(Layout layout, int major) {
     }
     files().link(link, to);
     // A location that the operator made stays.
-    if (name.endsWith(".regent_version_" + major) && files().list(from).isEmpty()) {
+    if (name.endsWith(".regent_" + Layout.versionSuffix(major)) && files().list(from).isEmpty()) {
       files().delete(from);
     }
   }
