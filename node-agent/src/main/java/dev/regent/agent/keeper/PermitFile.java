@@ -48,6 +48,18 @@ public final class PermitFile {
     return Optional.of(elsewhere);
   }
 
+  /**
+   * Deletes the file in {@code /dev/shm} to which {@link #provide} has linked this path, if any.
+   */
+  public static void deleteTargetOf(Path link) throws IOException {
+    if (link.endsWith(NAME) && Files.isSymbolicLink(link)) {
+      Path file = Files.readSymbolicLink(link);
+      if (SHARED_MEMORY.equals(file.getParent()) && isOwn(file)) {
+        Files.delete(file);
+      }
+    }
+  }
+
   /** Maps a file that {@link #provide} has returned. */
   public static PermitMemory map(Path file) throws IOException {
     try (FileChannel channel =

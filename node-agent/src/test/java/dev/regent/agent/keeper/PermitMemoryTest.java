@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -103,6 +104,21 @@ class PermitMemoryTest {
     } finally {
       Files.delete(file);
     }
+  }
+
+  @Test
+  void onlyAPermitFileIsDeletedThroughItsLink(@TempDir Path run) throws IOException {
+    Path permit = Files.createTempFile(Path.of("/dev/shm"), "regent-", "");
+    Path other = run.resolve("other");
+    for (Path target : List.of(permit, other)) {
+      Files.write(target, new byte[PermitMemory.BYTES]);
+      Path link = Files.createSymbolicLink(run.resolve("permit"), target);
+      PermitFile.deleteTargetOf(link);
+      Files.delete(link);
+    }
+
+    assertThat(permit).doesNotExist();
+    assertThat(other).exists();
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.regent.simulation.harness.cluster;
 
+import dev.regent.agent.keeper.PermitFile;
 import dev.regent.simulation.harness.os.CannotStart;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -314,6 +315,7 @@ public final class ClusterFiles {
           @Override
           public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
               throws IOException {
+            PermitFile.deleteTargetOf(file);
             Files.delete(file);
             return FileVisitResult.CONTINUE;
           }

@@ -17,15 +17,18 @@ public final class MachineLoad implements AutoCloseable {
   private static final int BLOCKS = 32;
 
   private final List<PeriodicTask> tasks = new ArrayList<>();
-  private final Path file;
+  private final FileChannel file;
 
-  private MachineLoad(Path file) {
+  private MachineLoad(FileChannel file) {
     this.file = file;
   }
 
-  /** Starts the load. It overwrites a file of 256 MiB in {@code directory} again and again. */
+  /**
+   * Starts the load. It overwrites a file of 256 MiB in {@code directory} again and again. The file
+   * is unlinked as soon as it is open, so it does not outlive a process that is killed.
+   */
   public static MachineLoad start(Path directory) {
-    MachineLoad load = new MachineLoad(directory.resolve("machine-load"));
+    MachineLoad load = new MachineLoad(open(directory.resolve("machine-load")));
     for (int cpu = Runtime.getRuntime().availableProcessors(); cpu > 0; cpu--) {
       load.tasks.add(PeriodicTask.start("busy", Duration.ZERO, Thread::new, Thread::onSpinWait));
     }
@@ -33,21 +36,37 @@ public final class MachineLoad implements AutoCloseable {
     return load;
   }
 
+  private static FileChannel open(Path file) {
+    try {
+      return FileChannel.open(
+          file,
+          StandardOpenOption.CREATE,
+          StandardOpenOption.WRITE,
+          StandardOpenOption.DELETE_ON_CLOSE);
+    } catch (IOException failed) {
+      throw new UncheckedIOException("cannot create " + file, failed);
+    }
+  }
+
   private void write() {
     ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
-    try (FileChannel channel =
-        FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-      for (int count = 0; count < BLOCKS; count++) {
-        channel.write(block.clear());
-        channel.force(false);
+    try {
+      for (long count = 0; count < BLOCKS; count++) {
+        file.write(block.clear(), count * BLOCK_BYTES);
+        file.force(false);
       }
     } catch (IOException failed) {
-      throw new UncheckedIOException("cannot write " + file, failed);
+      throw new UncheckedIOException("cannot write the file that loads the disk", failed);
     }
   }
 
   @Override
   public void close() {
     tasks.forEach(PeriodicTask::close);
+    try {
+      file.close();
+    } catch (IOException failed) {
+      throw new UncheckedIOException("cannot close the file that loads the disk", failed);
+    }
   }
 }
