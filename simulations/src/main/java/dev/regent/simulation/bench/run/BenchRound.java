@@ -2,6 +2,7 @@ package dev.regent.simulation.bench.run;
 
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.simulation.bench.contender.Contender;
+import dev.regent.simulation.bench.contender.Level;
 import dev.regent.simulation.bench.report.RunOutcome;
 import dev.regent.simulation.harness.control.RedundancyWatch;
 import dev.regent.simulation.harness.hosts.LabHosts;
@@ -44,12 +45,14 @@ final class BenchRound {
   private final RolesBeforeFault situation;
   private final BenchFault trouble;
   private final Load load;
+  private final Duration clientTimeout;
   private final List<String> problems = new ArrayList<>();
 
   private BenchRound(RolesBeforeFault situation, Plan plan) {
     this.situation = situation;
     this.trouble = plan.trouble();
     this.load = plan.load();
+    this.clientTimeout = plan.level().clientTimeout();
   }
 
   /**
@@ -57,7 +60,7 @@ final class BenchRound {
    *
    * @param number used once in a database's life
    */
-  record Plan(BenchFault trouble, Load load, int number) {}
+  record Plan(BenchFault trouble, Load load, Level level, int number) {}
 
   /** What came of it. */
   record Result(RunOutcome.Measured measured, List<String> problems) {}
@@ -87,7 +90,7 @@ final class BenchRound {
   private Result run(int number) {
     BenchFault.Ready ready = prepare();
     StallDetector standstill = new StallDetector();
-    try (Probes probes = started(ready, () -> Probes.start(places(), number));
+    try (Probes probes = started(ready, () -> Probes.start(places(), number, clientTimeout));
         Load.Running running = started(ready, () -> load.begin(loadPlace()));
         PeriodicTask _ =
             PeriodicTask.start("standstill", StallDetector.BEAT, Thread::new, standstill);

@@ -110,7 +110,9 @@ public final class Benchmark {
       BenchFault trouble = BenchFaults.named(strike.fault());
       BenchRound.Result result =
           BenchRound.run(
-              turn.stage(), turn.contender(), new BenchRound.Plan(trouble, load, number));
+              turn.stage(),
+              turn.contender(),
+              new BenchRound.Plan(trouble, load, turn.entry().level(), number));
       if (!result.problems().isEmpty()) {
         keepLogs(turn, strike);
       }

@@ -29,11 +29,13 @@ public final class Probes implements AutoCloseable {
   private final Writer client;
   private final List<Writer> local = new ArrayList<>();
 
-  private Probes(Places places, int number) {
+  private Probes(Places places, int number, Duration clientTimeout) {
     int first = number * WRITERS_MAX;
     this.client =
         Writer.start(
-            new Writer.Plan(first, CLIENT_BEAT, places.servers()), places.login(), places.client());
+            new Writer.Plan(first, CLIENT_BEAT, places.servers(), clientTimeout),
+            places.login(),
+            places.client());
     for (Server server : places.servers()) {
       int id = first + local.size() + 1;
       var plan = new Writer.Plan(id, places.localBeat(), List.of(server));
@@ -66,7 +68,12 @@ public final class Probes implements AutoCloseable {
    * @throws DrillFailed when it cannot write
    */
   public static Probes start(Places places, int number) {
-    Probes probes = new Probes(places, number);
+    return start(places, number, Writer.ANSWER_TIMEOUT);
+  }
+
+  /** The same with a client that gives up a silent session after {@code clientTimeout}. */
+  public static Probes start(Places places, int number, Duration clientTimeout) {
+    Probes probes = new Probes(places, number, clientTimeout);
     MonotonicTime begin = ProbeClock.now();
     if (!Await.holds(START_LIMIT, () -> probes.hasWritten(begin, Optional.empty()))) {
       probes.stop();

@@ -21,9 +21,11 @@ import java.util.concurrent.locks.LockSupport;
  * tries the servers in turn. With one server it stays there, and tells when that was writable.
  */
 public final class Writer implements AutoCloseable {
+  /** How long a writer waits for an answer, unless its plan says otherwise. */
+  public static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
+
   private static final String READ_ONLY = "25006";
-  private static final Sql.Patience PATIENCE =
-      new Sql.Patience(Duration.ofMillis(250), Duration.ofSeconds(2));
+  private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(250);
 
   private final Plan plan;
   private final Login login;
@@ -45,8 +47,13 @@ public final class Writer implements AutoCloseable {
    * What a writer does.
    *
    * @param id part of the key of its rows; used once in a database's life
+   * @param answerTimeout how long a session may be silent before the writer gives it up
    */
-  public record Plan(int id, Duration beat, List<Server> servers) {
+  public record Plan(int id, Duration beat, List<Server> servers, Duration answerTimeout) {
+    public Plan(int id, Duration beat, List<Server> servers) {
+      this(id, beat, servers, ANSWER_TIMEOUT);
+    }
+
     public Plan {
       servers = List.copyOf(servers);
     }
@@ -112,7 +119,8 @@ public final class Writer implements AutoCloseable {
   private boolean connect() {
     if (session.isEmpty()) {
       try {
-        session = Optional.of(Sql.open(plan.servers().get(at).endpoint(), login, PATIENCE));
+        var patience = new Sql.Patience(CONNECT_TIMEOUT, plan.answerTimeout());
+        session = Optional.of(Sql.open(plan.servers().get(at).endpoint(), login, patience));
       } catch (SQLException notNow) {
         return false;
       }
