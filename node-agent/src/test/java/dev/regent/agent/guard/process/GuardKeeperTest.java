@@ -2,9 +2,7 @@ package dev.regent.agent.guard.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.agent.clock.BootClock;
-import dev.regent.agent.guard.core.Answer;
-import dev.regent.agent.guard.wire.ToGuard;
+import dev.regent.agent.guard.wire.Wire;
 import dev.regent.agent.keeper.PermitFile;
 import dev.regent.agent.keeper.PermitMemory;
 import dev.regent.protocol.Endpoint;
@@ -17,45 +15,59 @@ import dev.regent.protocol.permit.PermitTerms;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
-import java.nio.channels.Selector;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("process")
 class GuardKeeperTest {
   @Test
-  @DisplayName("G8: an older daemon finds the permit closed")
-  void anAbandonedKeeperClosesItsPermit(@TempDir Path run) throws Exception {
-    BootClock clock = BootClock.open();
+  @DisplayName("G8: the guard closes its permit for an older daemon, but not for a current one")
+  void anOlderDaemonFindsThePermitClosed(@TempDir Path run) throws IOException {
     Path file = Files.write(run.resolve("permit"), new byte[PermitMemory.BYTES]);
     PermitMemory voters = PermitFile.map(file);
-    Revision revision = new Revision(new Term(1), 1);
-    voters.open(
-        new PermitTerms(
-            new PermitKey(1, 2, 3),
-            new Token(revision),
-            Duration.ofSeconds(4),
-            revision,
-            new Incarnation(1)),
-        clock.now());
-    try (Selector selector = Selector.open()) {
-      GuardKeeper keeper = new GuardKeeper(selector, clock, new GuardLog());
-      CompletableFuture<Answer> answer = new CompletableFuture<>();
-      keeper.start(
-          new ToGuard.Keep(1, file.toString(), new Endpoint("127.0.0.1", freePort())),
-          answer::complete);
-      assertThat(answer.get(1, TimeUnit.MINUTES)).isEqualTo(new Answer.Done());
+    voters.open(terms(), GuardedNode.CLOCK.now());
+    try (GuardedNode node = GuardedNode.create()) {
+      Checks.done(node.attach().keep(file, new Endpoint("127.0.0.1", freePort())));
+
+      greet(node, Wire.hello(Wire.VERSION));
       assertThat(voters.read()).isPresent();
 
-      keeper.abandon();
-
+      greet(node, olderHello());
       assertThat(voters.read()).isEmpty();
     }
+  }
+
+  /** Returns when the guard has begun its answer. */
+  private static void greet(GuardedNode node, ByteBuffer hello) throws IOException {
+    try (SocketChannel pipe =
+        SocketChannel.open(UnixDomainSocketAddress.of(node.files().socket()))) {
+      pipe.write(hello);
+      assertThat(pipe.read(ByteBuffer.allocate(1))).isOne();
+    }
+  }
+
+  /** A release without keepers sends only the verb and its version. */
+  private static ByteBuffer olderHello() {
+    ByteBuffer hello = Wire.hello(Wire.VERSION);
+    return hello.putInt(0, hello.getInt(0) - 1).limit(hello.limit() - 1);
+  }
+
+  private static PermitTerms terms() {
+    Revision revision = new Revision(new Term(1), 1);
+    return new PermitTerms(
+        new PermitKey(1, 2, 3),
+        new Token(revision),
+        Duration.ofSeconds(4),
+        revision,
+        new Incarnation(1));
   }
 
   private static int freePort() throws IOException {

@@ -32,6 +32,7 @@ public final class SimKeeper {
   private PermitStore store = PermitMemory.onHeap();
   private Keeper keeper = new Keeper(store);
   private Optional<Life> process = Optional.empty();
+  private Runnable lastRequest = () -> {};
 
   /** Without {@code peers}, the voter has no keeper. */
   public SimKeeper(
@@ -69,7 +70,13 @@ public final class SimKeeper {
     }
   }
 
+  /** Delivers the last request again, as someone who has recorded it could. */
+  public void replayLastRequest() {
+    lastRequest.run();
+  }
+
   private void receive(PermitKey key, Round round, Runnable answer) {
+    lastRequest = () -> receive(key, round, answer);
     process.ifPresent(life ->
         life.run(() -> {
           if (keeper.extend(key, round, clock.now())) {
