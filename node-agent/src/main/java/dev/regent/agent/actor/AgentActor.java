@@ -101,8 +101,8 @@ public final class AgentActor {
   }
 
   private void decide(AgentInput input) {
-    MonotonicTime now = ports.clock().get();
-    AgentStep step = Agent.decide(state, input, now, ports.wall().instant());
+    ClockReading now = ClockReading.take(ports.clock(), ports.wall());
+    AgentStep step = Agent.decide(state, input, now.boot(), now.wall());
     boolean retimed = !step.next().setup().election().equals(state.setup().election());
     state = step.next();
     if (retimed) {
@@ -113,7 +113,7 @@ public final class AgentActor {
     } catch (Guard.GuardLost lost) {
       ports.lost().accept(String.valueOf(lost.getMessage()));
     }
-    silences.observe(input, step, now);
+    silences.observe(input, step, now.boot());
     schedule();
   }
 

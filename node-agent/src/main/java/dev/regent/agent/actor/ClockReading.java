@@ -1,0 +1,31 @@
+package dev.regent.agent.actor;
+
+import dev.regent.protocol.MonotonicTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.function.Supplier;
+
+/**
+ * The boot clock and the wall clock at one moment. The agent takes a change of their difference for
+ * a jump of the wall clock (V5), so a thread that is preempted between the two reads must read
+ * again.
+ */
+record ClockReading(MonotonicTime boot, Instant wall) {
+  private static final Duration TOLERANCE = Duration.ofMillis(2);
+
+  /** After this many, the last reading is used. That can only end a lease early. */
+  private static final int MAX_ATTEMPTS = 10;
+
+  static ClockReading take(Supplier<MonotonicTime> bootClock, InstantSource wallClock) {
+    MonotonicTime before = bootClock.get();
+    for (int attempt = 1; ; attempt++) {
+      Instant wall = wallClock.instant();
+      MonotonicTime after = bootClock.get();
+      if (after.since(before).compareTo(TOLERANCE) <= 0 || attempt == MAX_ATTEMPTS) {
+        return new ClockReading(after, wall);
+      }
+      before = after;
+    }
+  }
+}
