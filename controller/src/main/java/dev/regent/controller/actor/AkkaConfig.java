@@ -17,13 +17,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The settings of a cell's two ActorSystems, from Regent's own settings and nothing else. */
+/** Builds the configuration of a node's two actor systems from Regent's settings. */
 final class AkkaConfig {
   private static final String CANONICAL = "akka.remote.artery.canonical.";
 
   private AkkaConfig() {}
 
-  /** Of the system in which the voters live. */
+  /** Returns the configuration of the voters' actor system. */
   static Config ofVoters(ClusterSettings cell, NodeSettings self, Journal journal) {
     return door(self)
         .withFallback(transport(cell, self))
@@ -32,7 +32,7 @@ final class AkkaConfig {
         .resolve();
   }
 
-  /** Of one with the same door and nobody that needs a journal. */
+  /** Returns the same configuration for a system that has the inbox but no voters or journal. */
   static Config withoutVoters(ClusterSettings cell, NodeSettings self) {
     return door(self).withFallback(complete("regent-cell.conf")).resolve();
   }
@@ -44,7 +44,7 @@ final class AkkaConfig {
                 Map.of("akka.remote.artery.trusted-selection-paths", List.of(NodeInbox.PATH))));
   }
 
-  /** In a secured cell TLS, and from the address at which the others let this node in. */
+  /** In a secured cluster, enables TLS and connects from the address that the other nodes admit. */
   private static Config transport(ClusterSettings cell, NodeSettings self) {
     if (cell.security().isEmpty()) {
       return ConfigFactory.empty();
@@ -62,7 +62,7 @@ final class AkkaConfig {
     }
   }
 
-  /** Of the system that takes part in Akka Cluster. */
+  /** Returns the configuration of the system that takes part in Akka Cluster. */
   static Config ofMembership(ClusterSettings cell, NodeSettings self) {
     int quorum = quorum(cell);
     return at(membershipEndpoint(cell, self))
@@ -74,14 +74,15 @@ final class AkkaConfig {
         .resolve();
   }
 
-  /** A majority of the configured nodes. */
+  /** Returns the size of a majority of the configured nodes. */
   static int quorum(ClusterSettings cell) {
     return cell.nodes().size() / 2 + 1;
   }
 
   /**
-   * Where a node's member of the Akka cluster listens: the first port above its cluster port that
-   * nothing in the cell uses on that host. A function of the shared settings, so all nodes agree.
+   * Returns the endpoint of a node's membership system: the first port above its cluster port that
+   * the cluster does not use on that host. It depends only on the shared settings, so all nodes
+   * agree.
    */
   static Endpoint membershipEndpoint(ClusterSettings cell, NodeSettings node) {
     List<Endpoint> used = used(cell);
@@ -92,7 +93,7 @@ final class AkkaConfig {
     return at;
   }
 
-  /** All ports at which nodes of the cell listen to each other. */
+  /** Returns all TCP ports on which the nodes accept connections from each other. */
   static Set<Integer> peerPorts(ClusterSettings cell) {
     return cell.nodes().stream()
         .flatMap(node -> Stream.of(node.clusterPort(), membershipEndpoint(cell, node).port()))

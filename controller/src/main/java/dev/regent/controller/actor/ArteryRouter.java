@@ -22,13 +22,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends by Artery to the addresses of settings and ledgers: neither membership nor anybody's
- * opinion of who is down has a part in it, and no ActorRef ever crosses the wire.
+ * Sends envelopes through Artery to the addresses in the configuration and the ledgers. It ignores
+ * Akka Cluster's view of who is down, and never sends an {@code ActorRef}.
  *
- * <p>By selection and not by resolved reference: a peer that ended in order leaves its address
- * quarantined here, and only a selection passes that to greet its successor (measured: 2 s sooner).
+ * <p>It uses actor selections instead of resolved references. A peer that has shut down cleanly
+ * leaves its address quarantined, and only a selection gets past that, which reaches the restarted
+ * peer 2 s sooner.
  *
- * <p>From {@link #MANY} databases on, what goes to one node within {@link #HOLD} goes together.
+ * <p>With {@link #MANY} databases or more, envelopes to one node are batched for {@link #HOLD}.
  */
 final class ArteryRouter implements Router {
   private static final Logger LOG = LoggerFactory.getLogger(ArteryRouter.class);

@@ -34,16 +34,15 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * A cell's controller on this node: its voters, the way to the other nodes, and the membership of
- * an Akka cluster. The daemon starts it first and closes it last; the membership, for which nothing
- * waits, it joins when the rest is up.
+ * This node's voters, its connections to the other nodes, and its membership in Akka Cluster. The
+ * daemon starts it first and closes it last, and joins Akka Cluster when everything else is
+ * running.
  *
- * <p>Two ActorSystems: the voters live in one that belongs to no cluster, so that a wrong opinion
- * of the membership (a false down, a partition that only some see) never takes a voter away; it is
- * in the other one, whose verdicts only delay planned changes (R8). Each is replaced by a new one
- * when it ends by itself.
+ * <p>There are two actor systems. The voters' system is not a cluster member, so a wrong verdict of
+ * the split-brain resolver can never remove a voter. The verdicts of the membership system only
+ * cause delays (R8, G6). Each system is restarted if it terminates.
  *
- * <p><b>Failure modes.</b> {@link #start} throws {@link StartRefused} when a port is taken.
+ * <p><b>Failure modes.</b> {@link #start} throws {@link StartRefused} if a port is in use.
  */
 public final class ClusterSystem implements AutoCloseable {
   private final SharedParts parts;
@@ -84,41 +83,44 @@ public final class ClusterSystem implements AutoCloseable {
     return cell;
   }
 
-  /** Returns where a node takes part in Akka Cluster. */
+  /** Returns the endpoint at which a node takes part in Akka Cluster. */
   public static Endpoint membershipEndpoint(ClusterSettings cluster, NodeSettings node) {
     return AkkaConfig.membershipEndpoint(cluster, node);
   }
 
-  /** Begins to take part in the Akka cluster; called once, returns at once. */
+  /** Starts to join Akka Cluster in the background. It must be called only once. */
   public void join() {
     Thread.ofPlatform().daemon().name("membership").start(this::startMembership);
   }
 
-  /** Sends through whatever ActorSystem serves at the moment; may be kept for good. */
+  /** Returns a router that stays valid when the voters' actor system is restarted. */
   public Router router() {
     return envelope -> router.send(envelope);
   }
 
-  /** Where this node's agent takes its envelopes: called on an actor's thread, must not block. */
+  /**
+   * Registers the inbox of this node's agent. It is called on an actor's thread, and must not
+   * block.
+   */
   public void registerAgent(DatabaseName database, Consumer<Envelope> inbox) {
     parts.agents().register(database, inbox);
   }
 
-  /** What this node's voter is; one that says so forever where this node has no vote. */
+  /** Returns the view of this node's voter. It never has a state if the node has no such voter. */
   public VoterView view(DatabaseName database) {
     return parts.views().of(database);
   }
 
-  /** What this node did for the last changes of the primary; its agent adds its own. */
+  /** Returns the steps that this node took in recent role changes. */
   public Milestones milestones(DatabaseName database) {
     return parts.views().milestones(database);
   }
 
   /**
-   * Gives a person's command to this node's voter.
+   * Passes an operator's command to this node's voter.
    *
-   * @return its answer, or a {@link java.util.concurrent.TimeoutException}: then it is unknown
-   *     whether the command took effect
+   * @return the result, or a {@link java.util.concurrent.TimeoutException} if it is unknown whether
+   *     the command took effect
    */
   public CompletionStage<CommandResult> ask(
       DatabaseName database, Command command, Duration limit) {
@@ -131,33 +133,33 @@ public final class ClusterSystem implements AutoCloseable {
   }
 
   /**
-   * Says what a check of this node's own found, to people at every node of the database.
+   * Reports the result of a local check, so that every node's status shows it.
    *
-   * @param code of the check; what it found last replaces what it found before
-   * @param message what to mend; empty when all is well
+   * @param code identifies the check, whose latest result replaces the previous one
+   * @param message the problem, or nothing if the check has passed
    */
   public void tell(DatabaseName database, WarningCode code, Optional<String> message) {
     var found = new DatabaseCommand.Input(new VoterInput.Found(code, message));
     voters.current().tell(new RootActor.Told.Database(database, found));
   }
 
-  /** The ledger's past as this node's journal has it; reading blocks the caller. */
+  /** Returns a blocking reader of the ledger's history in this node's journal. */
   public HistoryReader history(DatabaseName database) {
     return new HistoryReader(
         parts.given().journal(), Journal.persistenceId(database, parts.self()));
   }
 
-  /** The voters' ActorSystem of the moment, for HTTP and whatever else lives as long as it. */
+  /** Returns the voters' current actor system, in which the HTTP server also runs. */
   public ActorSystem<?> system() {
     return voters.current();
   }
 
-  /** Is told of the voters' ActorSystem now, and whenever it is replaced. */
+  /** Notifies the listener of the voters' actor system now and after each restart. */
   public void listen(ClusterListener listener) {
     voters.listen(listener);
   }
 
-  /** Is told of the membership's ActorSystem now, and whenever it is replaced. */
+  /** Notifies the listener of the membership system when it has started and after each restart. */
   public void listenToMembership(ClusterListener listener) {
     var _ = membership.thenAccept(system -> system.listen(listener));
   }
@@ -211,7 +213,9 @@ public final class ClusterSystem implements AutoCloseable {
                 PeerTls.setup(AkkaConfig.ofMembership(cell, self), parts)));
   }
 
-  /** Of a secured cell: its configuration names all nodes that may come. */
+  /**
+   * Returns the filter of a secured cluster, whose configuration lists every node that may connect.
+   */
   private static Optional<AddressFilter> filter(SharedParts parts) {
     return parts
         .given()
@@ -221,7 +225,7 @@ public final class ClusterSystem implements AutoCloseable {
                 parts.given().latest().get().nodes().stream().map(NodeSettings::host).toList()));
   }
 
-  /** So that a port which is taken refuses the start, though it is needed only later. */
+  /** Makes the start fail if the port is in use, although it is bound only later. */
   private static void requireFree(Endpoint at) {
     try (var socket = new ServerSocket()) {
       socket.setReuseAddress(true);

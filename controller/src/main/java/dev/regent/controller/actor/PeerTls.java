@@ -18,10 +18,11 @@ import javax.net.ssl.SSLSession;
 import scala.Option;
 
 /**
- * TLS for Artery. Akka's own providers check dates, and know a peer by an authority.
+ * TLS for Artery. Akka's own providers cannot be used, because they check expiry dates and identify
+ * a peer by a certificate authority.
  *
- * <p>Whoever is called at a node's address has to be that node; whoever calls has to be one of the
- * cell's.
+ * <p>A server must have the key of the node at its address. A client must have the key of any node
+ * of the cluster.
  */
 final class PeerTls implements SSLEngineProvider {
   private final MemberTls tls;
@@ -35,9 +36,9 @@ final class PeerTls implements SSLEngineProvider {
   }
 
   /**
-   * What an ActorSystem of this node starts with.
+   * Returns the setup for one of this node's actor systems.
    *
-   * @param config says whether it speaks TLS; one that does and has none here does not start
+   * @param config if it enables TLS and the node has no key, the actor system does not start
    */
   static ActorSystemSetup setup(Config config, SharedParts parts) {
     ActorSystemSetup plain = ActorSystemSetup.create(BootstrapSetup.create(config));
@@ -85,7 +86,7 @@ final class PeerTls implements SSLEngineProvider {
     return verify(session);
   }
 
-  /** Again, whatever a session was resumed from. */
+  /** Checks the peer's key again, because a resumed session skips the trust manager. */
   private Option<Throwable> verify(SSLSession session) {
     return tls.caller(session).isPresent()
         ? Option.empty()

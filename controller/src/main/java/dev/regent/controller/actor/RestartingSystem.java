@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An ActorSystem that is replaced by a new one, in the same JVM, whenever it ends by itself:
- * downed, quarantined or failed. It never rejoins anything with the old one.
+ * An actor system that is replaced by a new one in the same JVM whenever it terminates, whether it
+ * was downed, was quarantined or has failed.
  */
 final class RestartingSystem<T> implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RestartingSystem.class);
@@ -26,14 +26,16 @@ final class RestartingSystem<T> implements AutoCloseable {
   private volatile ActorSystem<T> current;
   private volatile boolean closed;
 
-  /** Starts the first one; what prevents that is thrown, and tried no more. */
+  /**
+   * Starts the first actor system. If that fails, the exception is thrown and nothing is retried.
+   */
   RestartingSystem(Supplier<ActorSystem<T>> maker) {
     this.maker = maker;
     this.current = maker.get();
     watch(current);
   }
 
-  /** Starts the first one, and tries again until that succeeds or the thread is interrupted. */
+  /** Starts the first actor system, retrying until that succeeds or the thread is interrupted. */
   static <T> RestartingSystem<T> eventually(Supplier<ActorSystem<T>> maker)
       throws InterruptedException {
     Duration pause = PAUSE;
@@ -48,12 +50,12 @@ final class RestartingSystem<T> implements AutoCloseable {
     }
   }
 
-  /** The newest one; it may be about to be replaced. */
+  /** Returns the newest actor system, which may already be terminating. */
   ActorSystem<T> current() {
     return current;
   }
 
-  /** Is told of the present one at once. */
+  /** Adds a listener, and notifies it of the current actor system at once. */
   void listen(ClusterListener listener) {
     listeners.add(listener);
     listener.up(current);
@@ -104,7 +106,7 @@ final class RestartingSystem<T> implements AutoCloseable {
     return a.compareTo(b) <= 0 ? a : b;
   }
 
-  /** Ends it for good and waits a little; one that will not end is left behind. */
+  /** Terminates the actor system without a restart, and waits a limited time for that. */
   @Override
   public void close() {
     closed = true;

@@ -20,7 +20,10 @@ import dev.regent.protocol.message.Envelope;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The guardian of a cell's ActorSystem: starts a voter for each database, and the door. */
+/**
+ * The guardian of the voters' actor system. It starts the node's inbox and one voter for each
+ * database.
+ */
 final class RootActor {
   private final ActorContext<Told> context;
   private final SharedParts parts;
@@ -43,12 +46,12 @@ final class RootActor {
                     ThisActorSystemQuarantinedEvent.class, Told.Quarantined::new)));
   }
 
-  /** What the guardian is told. */
+  /** The guardian's messages. */
   sealed interface Told {
-    /** Passes something on to a database's voter; dropped where this node has none. */
+    /** A command for a database's voter. It is dropped if this node has none. */
     record Database(DatabaseName name, DatabaseCommand command) implements Told {}
 
-    /** A peer refuses this ActorSystem for good; only a new one is heard again. */
+    /** A peer has quarantined this actor system, and will accept only a new one. */
     record Quarantined(ThisActorSystemQuarantinedEvent event) implements Told {}
 
     /** Akka Cluster's view of the daemons, for every voter of this node. */
@@ -82,7 +85,9 @@ final class RootActor {
     return context.spawn(DatabaseActor.create(parts.setup(database), ports), "voter-" + name);
   }
 
-  /** On the door's thread. Dropped where this node has no such voter or agent. */
+  /**
+   * Runs on the inbox's thread. The envelope is dropped if this node has no such voter or agent.
+   */
   private void deliver(Envelope envelope) {
     if (envelope.message().isForAgent()) {
       parts.agents().deliver(envelope);

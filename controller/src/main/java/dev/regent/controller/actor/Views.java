@@ -8,7 +8,7 @@ import java.time.InstantSource;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** What each database's voter of this node is at this moment. */
+/** The current state of each of this node's voters. */
 final class Views {
   private final Map<DatabaseName, VoterView> views = new ConcurrentHashMap<>();
   private final Map<DatabaseName, Milestones> milestones = new ConcurrentHashMap<>();
@@ -22,11 +22,10 @@ final class Views {
   }
 
   /**
-   * Whether this node may begin an Akka cluster of its own when it finds none.
+   * Returns whether this node may form a new Akka cluster when it finds none.
    *
-   * <p>A node whose ledger is formed may not, even when it is first in a list of seeds: restarted
-   * while cut off, it would begin a second cluster, and two never become one. So it is a ledger's
-   * leader, of whom there is one; and before any ledger is formed, the first voter.
+   * <p>Only a ledger's leader may, or the first voter before any ledger is formed. Any other node
+   * that restarted during a partition would form a second cluster, and Akka never merges two.
    */
   boolean mayBeginCluster() {
     return views.values().stream()

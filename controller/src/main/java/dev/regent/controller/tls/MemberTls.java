@@ -23,11 +23,11 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 
 /**
- * What a machine of a secured cell speaks TLS with.
+ * Creates the TLS connections of a node in a secured cluster.
  *
- * <p><b>Guarantees.</b> Both sides show a key, and each side's is one that the configuration names:
- * of any node where this one is called, of the very node where it calls. TLS 1.3 only. Whose key is
- * taken out gets no new connection; those that it has go on.
+ * <p>Both sides present a key that the configuration lists. A server accepts the key of any node,
+ * and a client only the key of the node that it is connecting to. Only TLS 1.3 is used. When a key
+ * is removed from the configuration, new connections with it are refused, but open ones continue.
  */
 public final class MemberTls {
   private static final String VERSION = "TLSv1.3";
@@ -54,23 +54,22 @@ public final class MemberTls {
         node -> context(own, () -> security.get().key(node).stream().toList(), "Node " + node);
   }
 
-  /** Hears of each key that was shown and refused. */
+  /** Is notified of each key that was refused. */
   @FunctionalInterface
   public interface Refusals {
     /**
-     * Called during a handshake, so it must not block.
+     * Is called during a handshake, so it must not block.
      *
-     * @param who showed it, as a sentence begins
+     * @param who the peer, capitalized for the start of a sentence
      */
     void refused(String who, KeyDigest key);
   }
 
   /**
-   * That of a node.
+   * Creates the instance for a node.
    *
-   * @param security of the moment; asked during each handshake, so it must not block
-   * @throws IOException with a sentence for people, when the key is not the one that the other
-   *     nodes expect of this one
+   * @param security the current keys. It is read during each handshake, so it must not block.
+   * @throws IOException if the node's key is not the one that the configuration lists for it
    */
   public static MemberTls of(
       NodeId self, MemberKey own, Supplier<ClusterSecurity> security, Refusals refusals)
@@ -91,13 +90,13 @@ public final class MemberTls {
         new KnownKeys(known, key -> refusals.refused(who, key)));
   }
 
-  /** For somebody without a key, to call the one node that has this one. */
+  /** Returns sockets for a client that has no key and trusts only this one. */
   public static SSLSocketFactory visiting(KeyDigest node) {
     return context(new KeyManager[0], new KnownKeys(() -> List.of(node), key -> {}))
         .getSocketFactory();
   }
 
-  /** For somebody without a configuration yet, to be called by whoever knows this key. */
+  /** Returns server sockets for a node that has a key but no configuration yet. */
   public static SSLServerSocketFactory welcoming(MemberKey own) {
     return context(new KeyManager[] {new NodeKeyManager(own)}, new KnownKeys(List::of, key -> {}))
         .getServerSocketFactory();
@@ -113,7 +112,7 @@ public final class MemberTls {
     }
   }
 
-  /** For one that calls: it has to be a node of the cell. */
+  /** Returns a server engine that accepts only nodes of the cluster. */
   public SSLEngine called() {
     SSLEngine engine = called.createSSLEngine();
     engine.setUseClientMode(false);
@@ -121,7 +120,7 @@ public final class MemberTls {
     return versioned(engine);
   }
 
-  /** For one that calls and may show no key: then {@link #caller} is empty. */
+  /** Returns a server engine for HTTPS. If the client presents no key, {@link #caller} is empty. */
   public SSLEngine calledByAnybody() {
     SSLEngine engine = https.createSSLEngine();
     engine.setUseClientMode(false);
@@ -133,12 +132,12 @@ public final class MemberTls {
     return own;
   }
 
-  /** What {@link #calledByAnybody} shows from now on. */
+  /** Replaces the certificate that {@link #calledByAnybody} presents. */
   void show(NodeKeyManager keys) {
     https = forHttps(keys);
   }
 
-  /** Clients' certificates count here alone, never between nodes. */
+  /** Client certificates are accepted only for HTTPS, never between nodes. */
   private SSLContext forHttps(NodeKeyManager keys) {
     Supplier<List<KeyDigest>> known =
         () ->
@@ -152,14 +151,14 @@ public final class MemberTls {
         new KnownKeys(known, key -> refusals.refused("An unknown peer", key)));
   }
 
-  /** To call that node. */
+  /** Returns a client engine for a connection to that node. */
   public SSLEngine calling(NodeId node) {
     SSLEngine engine = context(node).createSSLEngine();
     engine.setUseClientMode(true);
     return versioned(engine);
   }
 
-  /** The same, for clients that want sockets. */
+  /** Returns sockets for connections to that node. */
   public SSLSocketFactory socketsTo(NodeId node) {
     return context(node).getSocketFactory();
   }
@@ -176,7 +175,7 @@ public final class MemberTls {
     return engine;
   }
 
-  /** The node whose key the other side has; empty when it showed none. */
+  /** Returns the node whose key the peer has presented, if any. */
   public Optional<NodeId> caller(SSLSession session) {
     return shown(session)
         .flatMap(key ->
@@ -186,7 +185,7 @@ public final class MemberTls {
                 .findFirst());
   }
 
-  /** The key that the other side has proven to have. */
+  /** Returns the key that the peer has presented, if any. */
   public static Optional<KeyDigest> shown(SSLSession session) {
     try {
       return Optional.of(MemberKey.digest(session.getPeerCertificates()[0].getPublicKey()));
@@ -196,8 +195,8 @@ public final class MemberTls {
   }
 
   /**
-   * Speaks to itself once. The first handshake of a JVM takes many times as long as the next, and
-   * would take that from the thread that renews leases.
+   * Performs one handshake in memory. A JVM's first handshake is much slower than later ones, and
+   * would otherwise delay the thread that renews leases.
    */
   public void rehearse() throws SSLException {
     Handshake.between(calling(self), called());

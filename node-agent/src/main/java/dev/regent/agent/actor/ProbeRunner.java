@@ -10,10 +10,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks at PostgreSQL, one look at a time, off the actor's thread.
+ * Probes PostgreSQL off the actor's thread, one probe at a time.
  *
- * <p><b>Failure modes.</b> A look that could not be made says that PostgreSQL does not answer, and
- * promises nothing: what the look before it saw would go on counting otherwise.
+ * <p><b>Failure modes.</b> A probe that throws reports PostgreSQL as unresponsive, because the
+ * previous result would otherwise remain in force.
  */
 final class ProbeRunner {
   private static final Logger LOG = LoggerFactory.getLogger("dev.regent.agent");
@@ -32,7 +32,7 @@ final class ProbeRunner {
     this.ports = ports;
   }
 
-  /** A look that begins from now on; if one is under way, another follows it. */
+  /** Starts a probe. If one is running, another starts when it has ended. */
   void look() {
     if (running) {
       again = true;

@@ -4,26 +4,26 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 
 /**
- * Where an {@link AgentActor}'s blocking calls run: never on the actor's own thread, and never one
- * behind another that has nothing to do with it.
+ * Runs the blocking calls of an {@link AgentActor}. They never run on the actor's thread, and never
+ * wait behind unrelated work.
  */
 public interface Workers {
-  /** Starts this work at once, beside all other. */
+  /** Starts this work immediately, in parallel with all other work. */
   Running start(String name, Runnable work);
 
-  /** Runs what it is given one at a time, in the order of asking. */
+  /** Returns an executor that runs its tasks one at a time, in order. */
   Executor inOrder(String name);
 
-  /** Work under way. */
+  /** Work that has been started. */
   @FunctionalInterface
   interface Running {
-    /** Asks it to stop as soon as that is safe; without effect once it is over. */
+    /** Asks the work to stop as soon as that is safe. It has no effect on finished work. */
     void interrupt();
   }
 
   /**
-   * A virtual thread for each, but a platform thread for what goes in order: a disk that stalls may
-   * hold the carriers of all virtual ones, and the VIP's lifetime is refreshed in order.
+   * Uses a virtual thread for each task, but a platform thread for ordered work. A stalled disk may
+   * pin all carrier threads, and the VIP's lifetime must still be refreshed.
    */
   static Workers virtualThreads() {
     return new Workers() {

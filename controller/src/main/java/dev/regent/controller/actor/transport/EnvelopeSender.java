@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Takes the envelopes for one node to the road. From any thread; nothing blocks and nothing is lost
- * here, but two that several threads send at once may overtake each other.
+ * Passes the envelopes for one node to the transport. It is thread-safe, never blocks and drops
+ * nothing, but envelopes from different threads may be reordered.
  */
 @FunctionalInterface
 public interface EnvelopeSender {
@@ -26,14 +26,14 @@ public interface EnvelopeSender {
 
   void send(Envelope envelope);
 
-  /** Everything leaves at once, alone. */
+  /** Returns a sender that sends each envelope immediately. */
   static EnvelopeSender prompt(Consumer<Bundle> road) {
     return envelope -> road.accept(new Bundle(List.of(envelope)));
   }
 
   /**
-   * Whatever comes within a while of the first leaves with it: with many databases the journey of a
-   * message costs several times what is in it.
+   * Returns a sender that batches envelopes for the time {@code hold}. With many databases, the
+   * overhead of a message is several times the cost of its content.
    */
   static EnvelopeSender gathering(Duration hold, Consumer<Bundle> road) {
     // Not on a virtual thread: a disk that stalls may hold the carriers of all of them, and the
@@ -42,7 +42,7 @@ public interface EnvelopeSender {
         road, CompletableFuture.delayedExecutor(hold.toNanos(), TimeUnit.NANOSECONDS)::execute);
   }
 
-  /** Gathers until whoever was asked to leave does. */
+  /** Collects envelopes until the scheduled flush runs. */
   final class Gathering implements EnvelopeSender {
     private final Consumer<Bundle> road;
     private final Consumer<Runnable> departures;
@@ -50,9 +50,9 @@ public interface EnvelopeSender {
     private final AtomicBoolean isLeaving = new AtomicBoolean();
 
     /**
-     * With nothing waiting.
+     * Creates a sender with an empty queue.
      *
-     * @param departures runs what it is given once, later, on any thread
+     * @param departures runs the given flush once, later, on any thread
      */
     Gathering(Consumer<Bundle> road, Consumer<Runnable> departures) {
       this.road = road;
