@@ -49,10 +49,12 @@ public final class PermitFile {
   }
 
   /**
-   * Deletes the file in {@code /dev/shm} to which {@link #provide} has linked this path, if any.
+   * Deletes the file in {@code /dev/shm} that {@link #provide} has made for this run directory, if
+   * any.
    */
-  public static void deleteTargetOf(Path link) throws IOException {
-    if (link.endsWith(NAME) && Files.isSymbolicLink(link)) {
+  public static void deleteFromSharedMemory(Path runDirectory) throws IOException {
+    Path link = runDirectory.resolve(NAME);
+    if (Files.isSymbolicLink(link)) {
       Path file = Files.readSymbolicLink(link);
       if (SHARED_MEMORY.equals(file.getParent()) && isOwn(file)) {
         Files.delete(file);

@@ -113,7 +113,7 @@ class PermitMemoryTest {
     for (Path target : List.of(permit, other)) {
       Files.write(target, new byte[PermitMemory.BYTES]);
       Path link = Files.createSymbolicLink(run.resolve("permit"), target);
-      PermitFile.deleteTargetOf(link);
+      PermitFile.deleteFromSharedMemory(run);
       Files.delete(link);
     }
 

@@ -58,6 +58,9 @@ public final class ClusterFiles {
       throw new CannotStart(
           place.root() + " is not empty and does not contain a demo; choose another --dir");
     }
+    for (String node : place.nodes()) {
+      PermitFile.deleteFromSharedMemory(place.files(node).run().resolve(ClusterPlan.DATABASE));
+    }
     deleteTree(place.root());
     for (String node : place.nodes()) {
       deleteTree(place.files(node).run());
@@ -315,7 +318,6 @@ public final class ClusterFiles {
           @Override
           public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
               throws IOException {
-            PermitFile.deleteTargetOf(file);
             Files.delete(file);
             return FileVisitResult.CONTINUE;
           }
