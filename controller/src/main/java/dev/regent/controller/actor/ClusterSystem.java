@@ -39,8 +39,8 @@ import java.util.function.Supplier;
  * running.
  *
  * <p>There are two actor systems. The voters' system is not a cluster member, so a wrong verdict of
- * the split-brain resolver can never remove a voter. The verdicts of the membership system only
- * cause delays (R8, G6). Each system is restarted if it terminates.
+ * the split-brain resolver can never remove a voter. The verdicts of the membership system affect
+ * only the timing of decisions (R8, G6). Each system is restarted if it terminates.
  *
  * <p><b>Failure modes.</b> {@link #start} throws {@link StartRefused} if a port is in use.
  */
