@@ -32,8 +32,7 @@ final class BenchSyntax {
                   Option.value(
                       "--runs",
                       "N",
-                      "Inject each fault N times. The default is 5. A fault that lasts 60 s is"
-                          + " repeated only for Regent, and only if it has a target."),
+                      "Inject each fault N times, but once if it lasts 60 s. The default is 5."),
                   Option.value(
                       "--only",
                       "LIST",
