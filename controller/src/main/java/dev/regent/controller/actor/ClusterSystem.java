@@ -45,10 +45,14 @@ import java.util.function.Supplier;
  * <p><b>Failure modes.</b> {@link #start} throws {@link StartRefused} if a port is in use.
  */
 public final class ClusterSystem implements AutoCloseable {
+  private static final Duration JOIN_LIMIT = Duration.ofSeconds(5);
+
   private final SharedParts parts;
   private final RestartingSystem<RootActor.Told> voters;
   private final CompletableFuture<RestartingSystem<ClusterHealth.Told>> membership =
       new CompletableFuture<>();
+  private final Thread joining =
+      Thread.ofPlatform().daemon().name("membership").unstarted(this::startMembership);
   private final List<Thread> sockets;
   private volatile Router router;
 
@@ -90,7 +94,7 @@ public final class ClusterSystem implements AutoCloseable {
 
   /** Starts to join Akka Cluster in the background. It must be called only once. */
   public void join() {
-    Thread.ofPlatform().daemon().name("membership").start(this::startMembership);
+    joining.start();
   }
 
   /** Returns a router that stays valid when the voters' actor system is restarted. */
@@ -167,11 +171,19 @@ public final class ClusterSystem implements AutoCloseable {
   @Override
   public void close() {
     sockets.forEach(Thread::interrupt);
-    // One that is only being started ends with the JVM.
-    if (membership.isDone()) {
-      membership.join().close();
-    }
+    stopJoining();
+    var _ = membership.thenAccept(RestartingSystem::close);
     voters.close();
+  }
+
+  /** Lets a start that is under way finish, because an interrupted one might keep its port. */
+  private void stopJoining() {
+    try {
+      joining.join(JOIN_LIMIT.toMillis());
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+    }
+    joining.interrupt();
   }
 
   private void membersChanged(Map<NodeId, Membership.State> view) {

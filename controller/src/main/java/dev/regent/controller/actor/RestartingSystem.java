@@ -83,10 +83,13 @@ final class RestartingSystem<T> implements AutoCloseable {
   private boolean start(Duration pause) {
     try {
       Thread.sleep(pause);
-      ActorSystem<T> next = maker.get();
-      current = next;
-      if (closed) {
-        next.terminate();
+      ActorSystem<T> next;
+      synchronized (this) {
+        if (closed) {
+          return true;
+        }
+        next = maker.get();
+        current = next;
       }
       watch(next);
       listeners.forEach(listener -> listener.up(next));
@@ -109,7 +112,10 @@ final class RestartingSystem<T> implements AutoCloseable {
   /** Terminates the actor system without a restart, and waits a limited time for that. */
   @Override
   public void close() {
-    closed = true;
+    // The lock waits for a restart that is under way, so that its system is the one to terminate.
+    synchronized (this) {
+      closed = true;
+    }
     current.terminate();
     try {
       current
@@ -120,7 +126,7 @@ final class RestartingSystem<T> implements AutoCloseable {
       Thread.currentThread().interrupt();
     } catch (TimeoutException | java.util.concurrent.ExecutionException e) {
       LOG.warn(
-          "The network layer {} did not" + " stop within {}",
+          "The network layer {} did not stop within {}",
           current.name(),
           DurationFormat.of(END_LIMIT));
     }

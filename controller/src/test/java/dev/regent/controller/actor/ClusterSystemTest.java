@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -134,6 +135,18 @@ class ClusterSystemTest {
     System.out.printf("MEASURED a returning peer is reached after %d ms%n", took.toMillis());
     assertThat(got.to()).isEqualTo(Cells.A);
     return took;
+  }
+
+  @Test
+  void aNodeThatStopsWhileItJoinsLeavesNoMembershipSystem() {
+    List<ActorSystem<?>> members = new CopyOnWriteArrayList<>();
+    nodes.start(Cells.A);
+    nodes.system(Cells.A).listenToMembership(collecting(members));
+
+    nodes.stop(Cells.A);
+
+    LocalNodes.await(() -> !members.isEmpty());
+    assertThat(members.getFirst().getWhenTerminated().toCompletableFuture()).isDone();
   }
 
   @Test
