@@ -36,7 +36,9 @@ public record ProcessStat(
 
   /** Reads it; empty when there is no such process (any more). */
   public static Optional<ProcessStat> read(long pid) {
-    try (FileInputStream file = new FileInputStream("/proc/" + pid + "/stat")) {
+    // QEMU gives an emulated process a /proc/PID/stat of its own, with a different start time.
+    // The main thread's file has the same fields, and always comes from the kernel.
+    try (FileInputStream file = new FileInputStream("/proc/" + pid + "/task/" + pid + "/stat")) {
       return Optional.of(parse(pid, new String(file.readAllBytes(), StandardCharsets.ISO_8859_1)));
     } catch (IOException gone) {
       return Optional.empty();
