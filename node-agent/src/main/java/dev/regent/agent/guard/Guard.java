@@ -1,7 +1,7 @@
 package dev.regent.agent.guard;
 
-import dev.regent.agent.guard.core.RenewalPlan;
 import dev.regent.agent.guard.core.RenewalStatus;
+import dev.regent.agent.guard.core.renewal.RenewalPlan;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.Session;

@@ -1,7 +1,7 @@
 package dev.regent.agent.holder;
 
 import dev.regent.agent.engine.Job;
-import dev.regent.agent.guard.core.RenewalPlan;
+import dev.regent.agent.guard.core.renewal.RenewalPlan;
 import dev.regent.protocol.Milestone;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;

@@ -1,6 +1,6 @@
 package dev.regent.agent.holder;
 
-import dev.regent.agent.guard.core.RenewalPlan;
+import dev.regent.agent.guard.core.renewal.RenewalPlan;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
 import java.util.List;

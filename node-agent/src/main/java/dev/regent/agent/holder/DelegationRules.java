@@ -1,8 +1,8 @@
 package dev.regent.agent.holder;
 
 import dev.regent.agent.engine.Observation;
-import dev.regent.agent.guard.core.RenewalPlan;
 import dev.regent.agent.guard.core.RenewalStatus;
+import dev.regent.agent.guard.core.renewal.RenewalPlan;
 import dev.regent.config.settings.timing.LeaseTimings;
 import dev.regent.protocol.message.Desired;
 import dev.regent.protocol.message.Message;

@@ -1,6 +1,6 @@
 package dev.regent.agent.silence;
 
-import dev.regent.agent.guard.core.RenewalGaps;
+import dev.regent.agent.guard.core.renewal.RenewalGaps;
 import dev.regent.agent.holder.AgentEffect;
 import dev.regent.agent.holder.AgentInput;
 import dev.regent.agent.holder.AgentState;

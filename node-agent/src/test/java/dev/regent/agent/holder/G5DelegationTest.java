@@ -3,8 +3,8 @@ package dev.regent.agent.holder;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.agent.guard.core.Armed;
-import dev.regent.agent.guard.core.RenewalPlan;
 import dev.regent.agent.guard.core.RenewalStatus;
+import dev.regent.agent.guard.core.renewal.RenewalPlan;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.permit.Permit;

@@ -1,5 +1,6 @@
 package dev.regent.agent.guard.core;
 
+import dev.regent.agent.guard.core.renewal.RenewalPlan;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.Token;
 import java.time.Duration;

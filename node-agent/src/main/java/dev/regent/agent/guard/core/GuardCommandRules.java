@@ -1,5 +1,7 @@
 package dev.regent.agent.guard.core;
 
+import dev.regent.agent.guard.core.renewal.Renewal;
+import dev.regent.agent.guard.core.renewal.RenewalPlan;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.Token;

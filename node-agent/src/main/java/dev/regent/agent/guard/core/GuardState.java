@@ -1,5 +1,6 @@
 package dev.regent.agent.guard.core;
 
+import dev.regent.agent.guard.core.renewal.Renewal;
 import dev.regent.protocol.Invariants;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.Revision;

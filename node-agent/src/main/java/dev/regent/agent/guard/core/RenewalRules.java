@@ -1,5 +1,8 @@
 package dev.regent.agent.guard.core;
 
+import dev.regent.agent.guard.core.renewal.KeeperContact;
+import dev.regent.agent.guard.core.renewal.Renewal;
+import dev.regent.agent.guard.core.renewal.RenewalPlan;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.Round;
 import dev.regent.protocol.permit.Permit;

@@ -1,5 +1,6 @@
 package dev.regent.agent.guard.core;
 
+import dev.regent.agent.guard.core.renewal.RenewalGaps;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
 import java.util.List;

@@ -4,7 +4,7 @@ import dev.regent.agent.guard.core.Armed;
 import dev.regent.agent.guard.core.GuardCommand;
 import dev.regent.agent.guard.core.KillMode;
 import dev.regent.agent.guard.core.Launch;
-import dev.regent.agent.guard.core.RenewalPlan;
+import dev.regent.agent.guard.core.renewal.RenewalPlan;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.Token;

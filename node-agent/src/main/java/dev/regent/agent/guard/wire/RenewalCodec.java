@@ -1,8 +1,8 @@
 package dev.regent.agent.guard.wire;
 
-import dev.regent.agent.guard.core.RenewalGaps;
-import dev.regent.agent.guard.core.RenewalPlan;
 import dev.regent.agent.guard.core.RenewalStatus;
+import dev.regent.agent.guard.core.renewal.RenewalGaps;
+import dev.regent.agent.guard.core.renewal.RenewalPlan;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.Incarnation;
 import dev.regent.protocol.MonotonicTime;

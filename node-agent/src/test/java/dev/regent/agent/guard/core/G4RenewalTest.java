@@ -2,6 +2,8 @@ package dev.regent.agent.guard.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.agent.guard.core.renewal.RenewalGaps;
+import dev.regent.agent.guard.core.renewal.RenewalPlan;
 import dev.regent.agent.guard.wire.FromGuard;
 import dev.regent.agent.guard.wire.ToGuard;
 import dev.regent.agent.guard.wire.Wire;

@@ -1,4 +1,4 @@
-package dev.regent.agent.guard.core;
+package dev.regent.agent.guard.core.renewal;
 
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
@@ -12,12 +12,12 @@ import dev.regent.protocol.NodeId;
  */
 public record KeeperContact(
     RenewalPlan.Keeper keeper, MonotonicTime round, MonotonicTime deadline, MonotonicTime heardAt) {
-  NodeId node() {
+  public NodeId node() {
     return keeper.voter().node();
   }
 
   /** Counts the acknowledgment of any round, because a round trip may outlast the interval. */
-  KeeperContact acknowledged(MonotonicTime sentAt, MonotonicTime now) {
+  public KeeperContact acknowledged(MonotonicTime sentAt, MonotonicTime now) {
     return new KeeperContact(
         keeper,
         MonotonicTime.max(round, sentAt),

@@ -1,4 +1,4 @@
-package dev.regent.agent.guard.core;
+package dev.regent.agent.guard.core.renewal;
 
 import dev.regent.protocol.Token;
 import dev.regent.protocol.Voter;

@@ -1,4 +1,4 @@
-package dev.regent.agent.guard.core;
+package dev.regent.agent.guard.core.renewal;
 
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
@@ -23,12 +23,12 @@ public record Renewal(
     MonotonicTime fedAt,
     MonotonicTime nextRound,
     RenewalGaps gaps) {
-  static Renewal begin(RenewalPlan plan, MonotonicTime now) {
+  public static Renewal begin(RenewalPlan plan, MonotonicTime now) {
     return new Renewal(plan, List.of(), false, now, now, RenewalGaps.since(now)).with(plan, now);
   }
 
   /** Takes a newer plan for the same token, and makes a round due at once. */
-  Renewal with(RenewalPlan next, MonotonicTime now) {
+  public Renewal with(RenewalPlan next, MonotonicTime now) {
     SortedMap<NodeId, KeeperContact> merged = new TreeMap<>();
     contacts.forEach(contact -> merged.put(contact.node(), contact));
     for (RenewalPlan.Keeper keeper : next.keepers()) {
@@ -42,7 +42,7 @@ public record Renewal(
     return new Renewal(next, named, open || next.open(), fedAt, now, gaps);
   }
 
-  Renewal acknowledged(PermitKey key, MonotonicTime round, MonotonicTime now) {
+  public Renewal acknowledged(PermitKey key, MonotonicTime round, MonotonicTime now) {
     List<KeeperContact> counted =
         contacts.stream()
             .map(
@@ -52,26 +52,26 @@ public record Renewal(
   }
 
   /** Records a renewal by the daemon. */
-  Renewal fed(MonotonicTime deadline, MonotonicTime now) {
+  public Renewal fed(MonotonicTime deadline, MonotonicTime now) {
     MonotonicTime round = deadline.minus(plan.timing().guardAfter());
     return new Renewal(plan, contacts, open, now, nextRound, gaps).renewed(round, now);
   }
 
-  Renewal renewed(MonotonicTime round, MonotonicTime now) {
+  public Renewal renewed(MonotonicTime round, MonotonicTime now) {
     return new Renewal(
         plan, contacts, open, fedAt, nextRound, gaps.renewed(round, plan.timing().interval(), now));
   }
 
-  Renewal closed() {
+  public Renewal closed() {
     return new Renewal(plan, contacts, false, fedAt, nextRound, gaps);
   }
 
-  Renewal dueAt(MonotonicTime next) {
+  public Renewal dueAt(MonotonicTime next) {
     return new Renewal(plan, contacts, open, fedAt, next, gaps);
   }
 
   /** Returns the latest value of {@code time} that a majority has reached, or zero. */
-  MonotonicTime atMajority(Function<KeeperContact, MonotonicTime> time) {
+  public MonotonicTime atMajority(Function<KeeperContact, MonotonicTime> time) {
     MonotonicTime best = MonotonicTime.ZERO;
     for (KeeperContact contact : contacts) {
       MonotonicTime candidate = time.apply(contact);

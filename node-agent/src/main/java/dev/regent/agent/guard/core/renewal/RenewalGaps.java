@@ -1,4 +1,4 @@
-package dev.regent.agent.guard.core;
+package dev.regent.agent.guard.core.renewal;
 
 import dev.regent.protocol.MonotonicTime;
 import java.time.Duration;
@@ -21,11 +21,11 @@ public record RenewalGaps(MonotonicTime round, Optional<Gap> latest) {
   /** The time from the sending of one successful round until the next one succeeded. */
   public record Gap(MonotonicTime endedAt, Duration length) {}
 
-  static RenewalGaps since(MonotonicTime now) {
+  public static RenewalGaps since(MonotonicTime now) {
     return new RenewalGaps(now, Optional.empty());
   }
 
-  RenewalGaps renewed(MonotonicTime next, Duration interval, MonotonicTime now) {
+  public RenewalGaps renewed(MonotonicTime next, Duration interval, MonotonicTime now) {
     if (!round.isBefore(next)) {
       return this;
     }
