@@ -101,7 +101,7 @@ class ContainerMigrationTest extends ContainerDeployment {
   }
 
   @Override
-  String psql(String sql) {
+  public String psql(String sql) {
     return "podman exec pg " + super.psql(sql);
   }
 

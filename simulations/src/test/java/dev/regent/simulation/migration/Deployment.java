@@ -23,28 +23,30 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A deployment of PostgreSQL on machines of its own, and the steps of docs/moving/README.md. */
 @ExtendWith(ArchivedClasses.class)
-abstract class Deployment extends OrderedSteps {
-  static final NodeId A = new NodeId("a");
-  static final NodeId B = new NodeId("b");
-  static final NodeId C = new NodeId("c");
-  static final NodeId W = new NodeId("w");
-  static final NodeId CLIENT = new NodeId(Topology.CLIENT_BY_HOSTS);
-  static final String DISK = CheckoutHosts.DISK;
-  static final String DATA = DISK + "/data";
-  static final String AS_POSTGRES = "setpriv --reuid=postgres --regid=postgres --init-groups ";
-  static final String VIP_SETTING =
+public abstract class Deployment extends OrderedSteps {
+  public static final NodeId A = new NodeId("a");
+  public static final NodeId B = new NodeId("b");
+  public static final NodeId C = new NodeId("c");
+  public static final NodeId W = new NodeId("w");
+  public static final NodeId CLIENT = new NodeId(Topology.CLIENT_BY_HOSTS);
+  public static final String DISK = CheckoutHosts.DISK;
+  public static final String DATA = DISK + "/data";
+  public static final String AS_POSTGRES =
+      "setpriv --reuid=postgres --regid=postgres --init-groups ";
+  public static final String VIP_SETTING =
       "vip { address = \"%s\", device = eth0 }".formatted(Topology.vip());
-  static final String SOCKET_SETTING = "settings { unix_socket_directories = /var/run/postgresql }";
+  public static final String SOCKET_SETTING =
+      "settings { unix_socket_directories = /var/run/postgresql }";
 
-  CheckoutHosts hosts;
-  LaunchedCluster cluster;
-  List<NodeId> dataNodes;
+  public CheckoutHosts hosts;
+  public LaunchedCluster cluster;
+  public List<NodeId> dataNodes;
 
   /** The directory of the server's binaries. */
-  String bin;
+  public String bin;
 
   /** Boots the data nodes, and the witness w if there are only two. */
-  final void boot(Path directory, NodeId... nodes) throws IOException {
+  public final void boot(Path directory, NodeId... nodes) throws IOException {
     require("nft", "nftables");
     dataNodes = List.of(nodes);
     bin = new PostgresInstallation(System.out::println).find().directory().toString();
@@ -55,7 +57,7 @@ abstract class Deployment extends OrderedSteps {
   }
 
   /** Boots the data nodes a and b and the witness w with Debian 13's Patroni and its tools. */
-  final void bootWithPatroni(Path directory) throws IOException {
+  public final void bootWithPatroni(Path directory) throws IOException {
     require("nft", "nftables");
     require("debootstrap", "debootstrap");
     dataNodes = List.of(A, B);
@@ -65,16 +67,16 @@ abstract class Deployment extends OrderedSteps {
     usePorts(5432, 7480);
   }
 
-  final void usePorts(int postgres, int http) {
+  public final void usePorts(int postgres, int http) {
     cluster = LaunchedCluster.open(hosts, new LaunchedCluster.Layout(DATA, postgres), http);
   }
 
-  final int port() {
+  public final int port() {
     return cluster.server(A).endpoint().port();
   }
 
   /** Starts a primary on a, and on each other data node a standby with a slot. */
-  final void startPlainReplication() {
+  public final void startPlainReplication() {
     dataNodes.forEach(node -> hosts.run(node, "install -d -o postgres -m 700 data"));
     hosts.run(A, AS_POSTGRES + bin + "/initdb -D data --auth=trust --data-checksums --no-sync");
     hosts.run(
@@ -97,29 +99,29 @@ abstract class Deployment extends OrderedSteps {
   }
 
   /** Returns more lines for the postgresql.conf of plain replication. */
-  String serverSettings() {
+  public String serverSettings() {
     return "";
   }
 
-  final void startPostgres(NodeId node) {
+  public final void startPostgres(NodeId node) {
     hosts.run(
         node, "%s%s/pg_ctl start -D %s >postgresql.log 2>&1".formatted(AS_POSTGRES, bin, DATA));
   }
 
   /** Returns the command with which an administrator runs SQL on a data node's machine. */
-  String psql(String sql) {
+  public String psql(String sql) {
     return "psql -XAtq -U postgres -p %d -c \"%s\"".formatted(port(), sql);
   }
 
-  final String query(NodeId node, String sql) {
+  public final String query(NodeId node, String sql) {
     return hosts.run(node, psql(sql)).strip();
   }
 
-  final void awaitValue(NodeId node, String sql, String value) {
+  public final void awaitValue(NodeId node, String sql, String value) {
     hosts.awaitOutput(node, psql(sql), "^" + value + "$");
   }
 
-  final String postmaster(NodeId node) {
+  public final String postmaster(NodeId node) {
     return hosts.run(node, "head -1 data/postmaster.pid").strip();
   }
 
@@ -129,7 +131,7 @@ abstract class Deployment extends OrderedSteps {
    * @param database more keys of the database cluster
    * @param server more keys of each node's server
    */
-  final void configure(String database, String server) {
+  public final void configure(String database, String server) {
     String shared =
         """
         regent.cluster {
@@ -166,7 +168,7 @@ abstract class Deployment extends OrderedSteps {
   }
 
   /** Writes a node's file, with directories on its own disk, and the passwords. */
-  final void configure(NodeId node, String text) {
+  public final void configure(NodeId node, String text) {
     hosts.write(
         node,
         "node.conf",
@@ -179,16 +181,16 @@ abstract class Deployment extends OrderedSteps {
             + " do echo \"of $role\" >state/secrets/$role.password; done");
   }
 
-  final void adopt() {
+  public final void adopt() {
     dataNodes.forEach(node -> hosts.run(node, "regent adopt"));
   }
 
-  final void startDaemons() {
+  public final void startDaemons() {
     cluster.nodes().forEach(hosts::enableDaemon);
     awaitStatus("paused", status -> status.phase().equals("paused"));
   }
 
-  final void resume() {
+  public final void resume() {
     // An attempt that timed out may have taken effect.
     hosts.awaitOutput(A, "regent resume && echo resumed", "^resumed$|it is not paused");
     awaitRedundant();
@@ -202,7 +204,7 @@ abstract class Deployment extends OrderedSteps {
   }
 
   /** Secures a cluster of a, b and w, whose primary is a. */
-  final void secure() {
+  public final void secure() {
     hosts.start(A, "securing", "regent security enable");
     String printed =
         hosts.awaitOutput(A, "cat securing.log", "(?s)data-[\\w-]{20,}.*witness-[\\w-]{20,}");
@@ -231,7 +233,7 @@ abstract class Deployment extends OrderedSteps {
   }
 
   /** Returns the primary. */
-  final NodeId awaitRedundant() {
+  public final NodeId awaitRedundant() {
     return awaitStatus("redundant", ClusterStatus::redundant).primary().orElseThrow();
   }
 
@@ -244,7 +246,7 @@ abstract class Deployment extends OrderedSteps {
         .orElseThrow();
   }
 
-  final NodeId other(NodeId node) {
+  public final NodeId other(NodeId node) {
     return node.equals(A) ? B : A;
   }
 
@@ -260,7 +262,7 @@ abstract class Deployment extends OrderedSteps {
   }
 
   /** Goes back to plain replication. Checks that no guard is left and that the primary writes. */
-  final void release() {
+  public final void release() {
     NodeId primary = awaitRedundant();
     hosts.run(A, "regent pause");
     cluster.nodes().forEach(this::stopDaemon);
@@ -284,7 +286,7 @@ abstract class Deployment extends OrderedSteps {
   }
 
   /** Waits until this node, and not the other data node, has the VIP. */
-  final void awaitVipOn(NodeId node) {
+  public final void awaitVipOn(NodeId node) {
     Await.result(
         Launcher.WAIT_LIMIT,
         "only %s has the VIP".formatted(node),

@@ -10,12 +10,21 @@ import java.io.IOException;
 import java.util.List;
 
 /** The keepalived of the data nodes a and b, in the configurations that people commonly write. */
-record Keepalived(Deployment deployment) {
-  static final String SCRIPT = "/etc/keepalived/check_pg.sh";
+public record Keepalived(Deployment deployment) {
+  public static final String SCRIPT = "/etc/keepalived/check_pg.sh";
   static final String IS_PRIMARY = "/etc/keepalived/is-primary";
 
+  /** Promotes the standby that holds the VIP. */
+  public static final String PROMOTE =
+      """
+      #!/bin/bash
+      if ip address show | grep -q %s && [ "$(%s)" = t ]; then
+        su postgres -c "%s/pg_ctl promote -D %s"
+      fi
+      """;
+
   /** A check script runs every two seconds, and only lowers the priority when it fails. */
-  static final String CHECKING =
+  public static final String CHECKING =
       """
       vrrp_script check_pg {
         script "%s"
@@ -27,8 +36,8 @@ record Keepalived(Deployment deployment) {
       """
           .formatted(SCRIPT);
 
-  static final String TRACKING = "track_script {\n check_pg\n }";
-  static final String NOTIFYING = "notify_master \"%s\"".formatted(SCRIPT);
+  public static final String TRACKING = "track_script {\n check_pg\n }";
+  public static final String NOTIFYING = "notify_master \"%s\"".formatted(SCRIPT);
 
   static final String FILE =
       """
@@ -60,15 +69,15 @@ record Keepalived(Deployment deployment) {
   }
 
   /** Writes a file with more sections, and with more lines in its VRRP instance. */
-  void configure(NodeId node, String sections, String instance) {
+  public void configure(NodeId node, String sections, String instance) {
     write(node, FILE.formatted(node, sections, node.equals(A) ? 100 : 95, instance));
   }
 
-  void write(NodeId node, String text) {
+  public void write(NodeId node, String text) {
     hosts().write(node, "/etc/keepalived/keepalived.conf", text);
   }
 
-  void writeScript(NodeId node, String path, String text) {
+  public void writeScript(NodeId node, String path, String text) {
     hosts().run(node, "cat >%s && chmod 755 %1$s".formatted(path), text);
   }
 
@@ -91,7 +100,7 @@ record Keepalived(Deployment deployment) {
   }
 
   /** Node a has the address before keepalived starts on b, whose script could promote otherwise. */
-  void start(String options) {
+  public void start(String options) {
     for (NodeId node : List.of(A, B)) {
       hosts().start(node, "keepalived", "keepalived --dont-fork --log-console " + options);
       deployment.awaitVipOn(A);
@@ -99,7 +108,7 @@ record Keepalived(Deployment deployment) {
   }
 
   /** Installs the example files, with which the address follows Regent's primary. */
-  void followRegent() throws IOException {
+  public void followRegent() throws IOException {
     for (NodeId node : List.of(A, B)) {
       writeScript(node, IS_PRIMARY, Deployment.example("keepalived/is-primary"));
       write(
@@ -110,12 +119,12 @@ record Keepalived(Deployment deployment) {
     }
   }
 
-  void reload(NodeId node) {
+  public void reload(NodeId node) {
     hosts().run(node, "kill -HUP $(<keepalived.pid)");
   }
 
   /** An orderly stop would remove the address. */
-  void kill() {
+  public void kill() {
     for (NodeId node : List.of(B, A)) {
       hosts().run(node, "kill -KILL -- -$(<keepalived.pid)");
     }

@@ -82,7 +82,7 @@ class OpenGaussMigrationTest extends Deployment {
   }
 
   @Override
-  String psql(String sql) {
+  public String psql(String sql) {
     return "psql -XAtq -p %d -U postgres -c \"%s\"".formatted(PORT, sql);
   }
 

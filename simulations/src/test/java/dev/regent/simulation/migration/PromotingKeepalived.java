@@ -12,14 +12,6 @@ import org.junit.jupiter.api.Test;
 
 /** Follows docs/moving/keepalived.md for a pair whose keepalived promotes the holder of the VIP. */
 abstract class PromotingKeepalived extends OnlineMigration {
-  static final String PROMOTE =
-      """
-      #!/bin/bash
-      if ip address show | grep -q %s && [ "$(%s)" = t ]; then
-        su postgres -c "%s/pg_ctl promote -D %s"
-      fi
-      """;
-
   final Keepalived keepalived = new Keepalived(this);
 
   /** Starts the pair. The arguments are the parts of keepalived's file that call the script. */
@@ -31,7 +23,8 @@ abstract class PromotingKeepalived extends OnlineMigration {
       keepalived.writeScript(
           node,
           Keepalived.SCRIPT,
-          PROMOTE.formatted(Topology.VIP, psql("SELECT pg_is_in_recovery()"), bin, DATA));
+          Keepalived.PROMOTE.formatted(
+              Topology.VIP, psql("SELECT pg_is_in_recovery()"), bin, DATA));
       keepalived.configure(node, sections, instance);
     }
     keepalived.start("");

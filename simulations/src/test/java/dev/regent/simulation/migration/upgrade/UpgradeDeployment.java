@@ -1,8 +1,9 @@
-package dev.regent.simulation.migration;
+package dev.regent.simulation.migration.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.protocol.NodeId;
+import dev.regent.simulation.migration.Deployment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

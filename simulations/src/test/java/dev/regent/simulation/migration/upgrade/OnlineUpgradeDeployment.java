@@ -1,4 +1,4 @@
-package dev.regent.simulation.migration;
+package dev.regent.simulation.migration.upgrade;
 
 import dev.regent.protocol.NodeId;
 import java.util.List;
@@ -8,7 +8,7 @@ abstract class OnlineUpgradeDeployment extends UpgradeDeployment {
   static final String UPGRADE = "regent upgrade-postgres --yes ";
 
   @Override
-  String serverSettings() {
+  public String serverSettings() {
     return "wal_level = logical\n";
   }
 

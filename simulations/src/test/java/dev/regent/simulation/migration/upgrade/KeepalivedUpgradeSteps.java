@@ -1,9 +1,10 @@
-package dev.regent.simulation.migration;
+package dev.regent.simulation.migration.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.harness.hosts.Topology;
+import dev.regent.simulation.migration.Keepalived;
 import java.util.List;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -68,7 +69,7 @@ abstract class KeepalivedUpgradeSteps extends MajorUpgradeSteps {
       keepalived.writeScript(
           node,
           Keepalived.SCRIPT,
-          PromotingKeepalived.PROMOTE.formatted(
+          Keepalived.PROMOTE.formatted(
               Topology.VIP, psql("SELECT pg_is_in_recovery()"), bin, DATA));
       keepalived.configure(node, sections, instance);
     }

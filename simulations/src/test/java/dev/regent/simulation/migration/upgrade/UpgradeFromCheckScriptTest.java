@@ -1,5 +1,6 @@
-package dev.regent.simulation.migration;
+package dev.regent.simulation.migration.upgrade;
 
+import dev.regent.simulation.migration.Keepalived;
 import java.io.IOException;
 import java.nio.file.Path;
 

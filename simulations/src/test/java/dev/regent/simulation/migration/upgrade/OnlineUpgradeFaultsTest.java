@@ -1,4 +1,4 @@
-package dev.regent.simulation.migration;
+package dev.regent.simulation.migration.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
