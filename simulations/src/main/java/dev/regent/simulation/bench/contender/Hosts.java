@@ -43,6 +43,10 @@ final class Hosts {
   /** Makes the home directories. */
   void make() throws IOException {
     ClusterFiles.claim(stage.place());
+    // The mount point is missing where no init system has populated /run.
+    if (Files.notExists(Path.of(SOCKETS))) {
+      give(Files.createDirectory(Path.of(SOCKETS)));
+    }
     for (NodeId node : all()) {
       for (Path directory : List.of(home(node), sockets(node))) {
         Files.createDirectories(directory);

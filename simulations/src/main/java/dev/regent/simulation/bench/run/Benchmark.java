@@ -13,8 +13,10 @@ import dev.regent.simulation.harness.os.CannotStart;
 import dev.regent.simulation.harness.os.DrillFailed;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -29,6 +31,7 @@ public final class Benchmark {
   private final Wanted wanted;
   private final Started started;
   private final Consumer<RunOutcome> hears;
+  private final Set<ComparedSystem> failedLastStart = new HashSet<>();
 
   public Benchmark(LabSetup site, Wanted wanted, Consumer<RunOutcome> hears) {
     this(site, wanted, hears, (_, _, _) -> {});
@@ -51,7 +54,7 @@ public final class Benchmark {
     void on(LabHosts stage, ComparedSystem entry, Contender contender);
   }
 
-  /** Every outcome is told as it comes. */
+  /** Runs the faults, and reports each outcome as soon as it is known. */
   public void run(List<ComparedSystem> entries, List<FaultUnderLoad> strikes, int runs)
       throws IOException {
     List<FaultUnderLoad> plain = strikes.stream().filter(it -> !needsDisks(it)).toList();
@@ -93,9 +96,13 @@ public final class Benchmark {
       turn.contender().start();
       started.on(stage, entry, turn.contender());
     } catch (CannotStart | DrillFailed | IOException failed) {
-      failed(turn, strikes.getFirst(), "it did not start: " + failed.getMessage());
-      return strikes.subList(1, strikes.size());
+      // A system that fails to start twice in a row is not started again for each remaining fault.
+      int lost = failedLastStart.add(entry) ? 1 : strikes.size();
+      String problem = "it did not start: " + failed.getMessage();
+      strikes.subList(0, lost).forEach(strike -> failed(turn, strike, problem));
+      return strikes.subList(lost, strikes.size());
     }
+    failedLastStart.remove(entry);
     for (int number = 0; number < strikes.size(); number++) {
       if (!isWellAfter(turn, strikes.get(number), number + 1)) {
         return strikes.subList(number + 1, strikes.size());
