@@ -32,7 +32,8 @@ final class BenchSyntax {
                   Option.value(
                       "--runs",
                       "N",
-                      "Inject each fault N times, but once if it lasts 60 s. The default is 5."),
+                      "Inject each fault N times. The default is 5. A fault that lasts 60 s is"
+                          + " repeated only for Regent, and only if it has a target."),
                   Option.value(
                       "--only",
                       "LIST",

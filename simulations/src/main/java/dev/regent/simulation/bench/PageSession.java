@@ -32,7 +32,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** {@code regent bench page}: the one run from which the manual's benchmark page is generated. */
 final class PageSession {
@@ -49,13 +48,15 @@ final class PageSession {
   private static final Pattern OLD_PATRONI = Pattern.compile("patroni [0-3]\\..*");
 
   private final BenchPlace desk;
-  private final List<FaultUnderLoad> strikes;
+  private final List<String> faults;
+  private final long runs;
   private final Duration rest;
   private final SortedMap<String, IdleUsage> usage = new TreeMap<>();
   private Report report;
 
   PageSession(CommandWords words, Terminal terminal) throws CommandWords.Wrong, IOException {
-    this.strikes = strikes(words);
+    this.faults = BenchPlan.faults(words, FAULTS);
+    this.runs = words.between("--runs", 5, 1, 100);
     this.rest = Duration.ofSeconds(words.between("--rest", 30, 10, 3600));
     this.desk = BenchPlace.of(words, terminal, "results");
     LabHosts.check();
@@ -71,13 +72,19 @@ final class PageSession {
     this.report = new Report(BenchMachine.facts(), versions, new TreeMap<>(), List.of(), List.of());
   }
 
-  /** Returns the faults in order. A lasting fault comes once, to keep the benchmark short. */
-  static List<FaultUnderLoad> strikes(CommandWords words) throws CommandWords.Wrong {
-    List<String> faults = BenchPlan.faults(words, FAULTS);
+  /**
+   * Returns one system's faults in order. To keep the benchmark short, a fault that lasts a minute
+   * is repeated only where Regent's median is compared with a target.
+   */
+  static List<FaultUnderLoad> strikes(ComparedSystem system, List<String> faults, long runs) {
+    boolean shortest = system.level() != Level.DEFAULT;
     List<FaultUnderLoad> strikes = new ArrayList<>();
-    for (long left = words.between("--runs", 5, 1, 100); left > 0; left--) {
+    for (long left = runs; left > 0; left--) {
       for (String fault : faults) {
-        if (left == 1 || !BenchFaults.isLasting(fault)) {
+        boolean hasTarget =
+            system.product() == Product.REGENT && new PageRow(fault, shortest).target().isPresent();
+        boolean isDue = left == 1 || hasTarget || !BenchFaults.isLasting(fault);
+        if (isDue && (!shortest || TIMED_OUT.contains(fault))) {
           strikes.add(new FaultUnderLoad(fault, RunOutcome.NO_LOAD));
         }
       }
@@ -86,21 +93,16 @@ final class PageSession {
   }
 
   int run() throws IOException {
-    List<ComparedSystem> systems =
-        PRODUCTS.stream()
-            .flatMap(product ->
-                Stream.of(Level.DEFAULT, Level.LAN)
-                    .map(level -> new ComparedSystem(product, level, Replicated.SYNC)))
-            .toList();
-    // All runs of a system share one cluster, because starting it takes longer than most faults.
-    new Benchmark(desk.site(), PageSession::isWanted, this::record, this::measureIdle)
-        .run(systems, strikes, 1);
+    var benchmark = new Benchmark(desk.site(), (_, _, _) -> true, this::record, this::measureIdle);
+    for (Product product : PRODUCTS) {
+      for (Level level : List.of(Level.DEFAULT, Level.LAN)) {
+        var system = new ComparedSystem(product, level, Replicated.SYNC);
+        // All runs share one cluster, because starting it takes longer than most faults.
+        benchmark.run(List.of(system), strikes(system, faults, runs), 1);
+      }
+    }
     desk.screen().say("wrote " + desk.out().resolve("README.md"));
     return report.isRegentWell() ? ExitCodes.OK : ExitCodes.FAILED;
-  }
-
-  private static boolean isWanted(ComparedSystem system, FaultUnderLoad strike, int run) {
-    return system.level() == Level.DEFAULT || TIMED_OUT.contains(strike.fault());
   }
 
   private void measureIdle(LabHosts hosts, ComparedSystem system, Contender contender) {

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.simulation.bench.contender.ComparedSystem;
+import dev.regent.simulation.bench.contender.Level;
+import dev.regent.simulation.bench.contender.Product;
+import dev.regent.simulation.bench.contender.Replicated;
 import dev.regent.simulation.bench.report.FaultUnderLoad;
 import dev.regent.simulation.command.CommandWords;
 import java.util.List;
@@ -78,11 +81,19 @@ class BenchPlanTest {
   }
 
   @Test
-  void thePageRepeatsOnlyShortFaults() throws CommandWords.Wrong {
-    List<String> words = List.of("--runs", "2", "--only", "cable-pulled,switchover");
-    assertThat(PageSession.strikes(CommandWords.of(BenchSyntax.PAGE, words)))
-        .extracting(FaultUnderLoad::fault)
+  void thePageRepeatsShortFaultsAndThoseWithATarget() {
+    assertThat(pageFaults(Product.REGENT, Level.DEFAULT))
         .containsExactly("switchover", "switchover", "cable-pulled");
+    assertThat(pageFaults(Product.REGENT, Level.LAN))
+        .containsExactly("cable-pulled", "cable-pulled");
+    assertThat(pageFaults(Product.PATRONI, Level.LAN)).containsExactly("cable-pulled");
+  }
+
+  private static List<String> pageFaults(Product product, Level level) {
+    var system = new ComparedSystem(product, level, Replicated.SYNC);
+    return PageSession.strikes(system, List.of("switchover", "cable-pulled"), 2).stream()
+        .map(FaultUnderLoad::fault)
+        .toList();
   }
 
   private static BenchPlan plan(String... words) throws CommandWords.Wrong {

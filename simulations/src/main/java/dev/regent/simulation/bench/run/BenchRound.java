@@ -14,6 +14,7 @@ import dev.regent.simulation.harness.os.ProbeClock;
 import dev.regent.simulation.harness.os.StallDetector;
 import dev.regent.simulation.harness.postgres.Server;
 import dev.regent.simulation.harness.probes.AcknowledgedRows;
+import dev.regent.simulation.harness.probes.ClientDatabase;
 import dev.regent.simulation.harness.probes.Commit;
 import dev.regent.simulation.harness.probes.DualWrites;
 import dev.regent.simulation.harness.probes.Outage;
@@ -110,6 +111,7 @@ final class BenchRound {
 
   private BenchFault.Ready prepare() {
     try {
+      ClientDatabase.makeLoginsCheap(situation.primary(), situation.contender().client());
       return trouble.preparation().of(situation);
     } catch (SQLException failed) {
       throw new DrillFailed("cannot prepare %s: %s".formatted(trouble.name(), failed), failed);

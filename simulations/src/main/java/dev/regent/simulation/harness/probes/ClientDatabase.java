@@ -3,7 +3,9 @@ package dev.regent.simulation.harness.probes;
 import dev.regent.simulation.harness.postgres.Login;
 import dev.regent.simulation.harness.postgres.Server;
 import dev.regent.simulation.harness.postgres.Sql;
+import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
+import org.postgresql.util.PasswordUtil;
 
 /** The client, its database and the table that writers fill. */
 public final class ClientDatabase {
@@ -32,6 +34,19 @@ public final class ClientDatabase {
       // The names of an earlier drill's writers would come again.
       sql.run("DROP TABLE IF EXISTS writes");
       sql.run(Rows.TABLE);
+    }
+  }
+
+  /**
+   * Stores the client's password with one SCRAM iteration. During an outage, the writers log in
+   * without a pause. With the usual 4,096 iterations they would take the CPUs from the servers that
+   * are being measured, which clients on other machines cannot do.
+   */
+  public static void makeLoginsCheap(Server primary, Login client) throws SQLException {
+    byte[] salt = client.user().getBytes(StandardCharsets.UTF_8);
+    String verifier = PasswordUtil.encodeScramSha256(client.password().toCharArray(), 1, salt);
+    try (Sql sql = Sql.open(primary.endpoint(), client, Sql.Patience.LONG)) {
+      sql.run("ALTER ROLE CURRENT_USER PASSWORD '%s'".formatted(verifier));
     }
   }
 }
