@@ -234,6 +234,19 @@ class ArchitectureTest {
   }
 
   @Test
+  void largePackagesAreSplitBySubject() {
+    assertThat(REGENT.getPackage("dev.regent").getSubpackagesInTree())
+        .filteredOn(one -> one.getSubpackages().isEmpty())
+        .isNotEmpty()
+        .allSatisfy(one ->
+            assertThat(one.getClasses())
+                .as(one.getName())
+                .filteredOn(
+                    type -> type.isTopLevelClass() && !type.getName().endsWith("package-info"))
+                .hasSizeLessThanOrEqualTo(25));
+  }
+
+  @Test
   void packagesHaveNoCycles() {
     check(
         slices()
