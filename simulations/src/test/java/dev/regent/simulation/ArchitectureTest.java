@@ -241,6 +241,7 @@ class ArchitectureTest {
         .allSatisfy(one ->
             assertThat(one.getClasses())
                 .as(one.getName())
+                .filteredOn(type -> !type.isArray())
                 .filteredOn(
                     type -> type.isTopLevelClass() && !type.getName().endsWith("package-info"))
                 .hasSizeLessThanOrEqualTo(25));
