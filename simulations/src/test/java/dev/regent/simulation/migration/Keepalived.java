@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.harness.hosts.CheckoutHosts;
+import dev.regent.simulation.harness.hosts.Topology;
 import java.io.IOException;
 import java.util.List;
 
@@ -15,7 +16,7 @@ public record Keepalived(Deployment deployment) {
   static final String IS_PRIMARY = "/etc/keepalived/is-primary";
 
   /** Promotes the standby that holds the VIP. */
-  public static final String PROMOTE =
+  private static final String PROMOTE =
       """
       #!/bin/bash
       if ip address show | grep -q %s && [ "$(%s)" = t ]; then
@@ -79,6 +80,25 @@ public record Keepalived(Deployment deployment) {
 
   public void writeScript(NodeId node, String path, String text) {
     hosts().run(node, "cat >%s && chmod 755 %1$s".formatted(path), text);
+  }
+
+  /** Starts keepalived with a promoting script, which these parts of its file call. */
+  public void startPromoting(String sections, String instance) {
+    String inRecovery = deployment.psql("SELECT pg_is_in_recovery()");
+    String script = PROMOTE.formatted(Topology.VIP, inRecovery, deployment.bin, Deployment.DATA);
+    for (NodeId node : deployment.dataNodes) {
+      writeScript(node, SCRIPT, script);
+      configure(node, sections, instance);
+    }
+    start("");
+  }
+
+  /** Takes the script out of the configuration, on the standby first. */
+  public void stopPromoting() {
+    for (NodeId node : List.of(B, A)) {
+      configure(node, "", "");
+      reload(node);
+    }
   }
 
   /** Starts keepalived with a check that only asks PostgreSQL whether it is the primary. */

@@ -2,11 +2,8 @@ package dev.regent.simulation.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.protocol.NodeId;
-import dev.regent.simulation.harness.hosts.Topology;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
@@ -19,15 +16,7 @@ abstract class PromotingKeepalived extends OnlineMigration {
     require("keepalived", "keepalived");
     boot(directory, A, B);
     startPlainReplication();
-    for (NodeId node : dataNodes) {
-      keepalived.writeScript(
-          node,
-          Keepalived.SCRIPT,
-          Keepalived.PROMOTE.formatted(
-              Topology.VIP, psql("SELECT pg_is_in_recovery()"), bin, DATA));
-      keepalived.configure(node, sections, instance);
-    }
-    keepalived.start("");
+    keepalived.startPromoting(sections, instance);
     startClients(cluster.vip());
   }
 
@@ -41,10 +30,7 @@ abstract class PromotingKeepalived extends OnlineMigration {
   @Test
   @Order(2)
   void theAddressStaysWhenTheScriptIsTakenOut() {
-    for (NodeId node : List.of(B, A)) {
-      keepalived.configure(node, "", "");
-      keepalived.reload(node);
-    }
+    keepalived.stopPromoting();
     assertThat(hasVip(A)).isTrue();
   }
 

@@ -65,23 +65,12 @@ abstract class KeepalivedUpgradeSteps extends MajorUpgradeSteps {
 
   /** Starts keepalived, and takes its promoting script out again when adopt has refused it. */
   final void retireScript(String sections, String instance, String database) {
-    for (NodeId node : dataNodes) {
-      keepalived.writeScript(
-          node,
-          Keepalived.SCRIPT,
-          Keepalived.PROMOTE.formatted(
-              Topology.VIP, psql("SELECT pg_is_in_recovery()"), bin, DATA));
-      keepalived.configure(node, sections, instance);
-    }
-    keepalived.start("");
+    keepalived.startPromoting(sections, instance);
     configure(database, SOCKET_SETTING);
     assertRefused(
         hosts.attempt(A, "regent adopt --upgrade-to 17 --bin-directory " + binaries(17)),
         "check_pg.sh, which promotes");
-    for (NodeId node : List.of(B, A)) {
-      keepalived.configure(node, "", "");
-      keepalived.reload(node);
-    }
+    keepalived.stopPromoting();
   }
 
   @Override

@@ -78,12 +78,7 @@ class OnlineUpgradeFaultsTest extends OnlineUpgradeDeployment {
       deployOldest();
     }
     NodeId primary = awaitRedundant();
-    NodeId victim =
-        switch (role) {
-          case PRIMARY -> primary;
-          case STANDBY -> other(primary);
-          case WITNESS -> W;
-        };
+    NodeId victim = nodeOf(role, primary);
     NodeId survivor = victim.equals(W) ? primary : W;
     if (step != Step.COPYING && !isRunning()) {
       hosts.run(primary, start(primary));

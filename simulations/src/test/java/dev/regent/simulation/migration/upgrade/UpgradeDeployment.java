@@ -159,4 +159,12 @@ abstract class UpgradeDeployment extends Deployment {
           .isEmpty();
     }
   }
+
+  final NodeId nodeOf(Victim role, NodeId primary) {
+    return switch (role) {
+      case PRIMARY -> primary;
+      case STANDBY -> other(primary);
+      case WITNESS -> W;
+    };
+  }
 }

@@ -59,12 +59,7 @@ class UpgradeFaultsTest extends UpgradeDeployment {
       deploy(newDirectory(), VERSIONS.getFirst(), 1, A, B);
     }
     NodeId primary = awaitRedundant();
-    NodeId victim =
-        switch (role) {
-          case PRIMARY -> primary;
-          case STANDBY -> other(primary);
-          case WITNESS -> W;
-        };
+    NodeId victim = nodeOf(role, primary);
     NodeId survivor = victim.equals(W) ? primary : W;
     long steps = count(survivor, step);
     long commits = count(survivor, "upgrade-committed");
