@@ -15,15 +15,6 @@ public record Keepalived(Deployment deployment) {
   public static final String SCRIPT = "/etc/keepalived/check_pg.sh";
   static final String IS_PRIMARY = "/etc/keepalived/is-primary";
 
-  /** Promotes the standby that holds the VIP. */
-  private static final String PROMOTE =
-      """
-      #!/bin/bash
-      if ip address show | grep -q %s && [ "$(%s)" = t ]; then
-        su postgres -c "%s/pg_ctl promote -D %s"
-      fi
-      """;
-
   /** A check script runs every two seconds, and only lowers the priority when it fails. */
   public static final String CHECKING =
       """
@@ -85,7 +76,14 @@ public record Keepalived(Deployment deployment) {
   /** Starts keepalived with a promoting script, which these parts of its file call. */
   public void startPromoting(String sections, String instance) {
     String inRecovery = deployment.psql("SELECT pg_is_in_recovery()");
-    String script = PROMOTE.formatted(Topology.VIP, inRecovery, deployment.bin, Deployment.DATA);
+    String script =
+        """
+        #!/bin/bash
+        if ip address show | grep -q %s && [ "$(%s)" = t ]; then
+          su postgres -c "%s/pg_ctl promote -D %s"
+        fi
+        """
+            .formatted(Topology.VIP, inRecovery, deployment.bin, Deployment.DATA);
     for (NodeId node : deployment.dataNodes) {
       writeScript(node, SCRIPT, script);
       configure(node, sections, instance);
