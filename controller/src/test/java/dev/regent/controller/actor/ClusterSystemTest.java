@@ -3,9 +3,12 @@ package dev.regent.controller.actor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akka.actor.ExtendedActorSystem;
 import akka.actor.typed.ActorSystem;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Down;
+import akka.remote.RemoteActorRefProvider;
+import akka.stream.KillSwitch;
 import dev.regent.config.settings.ClusterSettings;
 import dev.regent.config.settings.local.JournalSettings;
 import dev.regent.controller.actor.transport.Router;
@@ -14,6 +17,7 @@ import dev.regent.controller.role.view.Membership;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.message.Envelope;
 import dev.regent.protocol.message.Message;
+import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -100,6 +104,35 @@ class ClusterSystemTest {
       got = agent.poll(100, TimeUnit.MILLISECONDS);
     }
     assertThat(got.to()).isEqualTo(Cells.A);
+  }
+
+  /** If only its streams were restarted, the node would quarantine its peers again and again. */
+  @Test
+  void aSystemWhoseInboundStreamFailsIsReplaced() throws ReflectiveOperationException {
+    nodes.startAll();
+    ActorSystem<?> failing = nodes.system(Cells.A).system();
+    ActorSystem<?> peer = nodes.system(Cells.B).system();
+
+    failInboundStreams(failing);
+
+    LocalNodes.await(failing.getWhenTerminated().toCompletableFuture()::isDone);
+    BlockingQueue<Envelope> agent = new LinkedBlockingQueue<>();
+    nodes.system(Cells.A).registerAgent(Cells.ORDERS, agent::add);
+    LocalNodes.await(() -> {
+      nodes.system(Cells.B).router().send(toAgentOfA(0));
+      return agent.contains(toAgentOfA(0));
+    });
+    assertThat(peer.getWhenTerminated().toCompletableFuture()).isNotDone();
+  }
+
+  /** Artery drops unreadable input, so a test can cause this failure only from the inside. */
+  private static void failInboundStreams(ActorSystem<?> system)
+      throws ReflectiveOperationException {
+    var provider =
+        (RemoteActorRefProvider) ((ExtendedActorSystem) system.classicSystem()).provider();
+    Field killSwitch = provider.transport().getClass().getDeclaredField("inboundKillSwitch");
+    killSwitch.setAccessible(true);
+    ((KillSwitch) killSwitch.get(provider.transport())).abort(new IllegalStateException("test"));
   }
 
   @Test
