@@ -99,7 +99,9 @@ class SecuringIT {
         "SELECT status FROM pg_stat_wal_receiver WHERE conninfo ~ 'verify-full'",
         "streaming");
     assertThat(awaitRedundant()).isEqualTo(standby);
-    assertThat(regent("status")).contains("company.pem ends").doesNotContain("no data node signed");
+    assertThat(regent("status"))
+        .contains("company.pem expires")
+        .doesNotContain("no data node signed");
     assertNoSecretIsShown();
     goBack();
   }
@@ -141,7 +143,7 @@ class SecuringIT {
     Path said = directory.resolve("first");
     Process first = start(A, said, "security", "enable");
     for (NodeId node : List.of(B, W)) {
-      Pattern shown = Pattern.compile("On %s:\\n.*\\n.*\\n +(\\S+)\\n".formatted(node));
+      Pattern shown = Pattern.compile("On %s, run:\\n.*\\n.*\\n +(\\S+)\\n".formatted(node));
       String token =
           Await.some(
               LIMIT,
