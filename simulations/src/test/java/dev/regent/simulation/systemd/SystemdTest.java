@@ -109,7 +109,6 @@ class SystemdTest {
     var observed = cluster.observe("switchover", () -> hosts.run(A, switchover)).clean();
     assertThat(cluster.primary()).isEqualTo(standby);
     assertThat(hosts.run(A, history)).containsIgnoringCase("switchover");
-    assertThat(page.remaining()).as("lines of the page that no test runs").isEmpty();
     observed.withShortGap();
   }
 
@@ -186,7 +185,7 @@ class SystemdTest {
     cluster.observe("regent stop, reboot, regent start", step).clean();
   }
 
-  /** This is the end of the page. It also shows that the other tests would notice a crash. */
+  /** The page asks for this. It also shows that the other tests would notice a crash. */
   @Test
   @Order(15)
   void cuttingThePrimarysPower() throws IOException {
@@ -203,6 +202,21 @@ class SystemdTest {
 
   @Test
   @Order(16)
+  void pageRunsADrill() {
+    cluster.awaitRedundant();
+    NodeId primary = cluster.primary();
+    String drill = page.next("# regent drill");
+
+    String report =
+        hosts.run(A, "PGPASSWORD=%s %s".formatted(InstalledCluster.APP.password(), drill), "y\n");
+
+    assertThat(report).contains("switchover", "postmaster-killed", "node-lost");
+    assertThat(cluster.primary()).isEqualTo(primary);
+    assertThat(page.remaining()).as("lines of the page that no test runs").isEmpty();
+  }
+
+  @Test
+  @Order(17)
   void purgingAndStoppingLeavesNoProcess() {
     NodeId standby = cluster.standby();
     assertThat(hosts.run(standby, PROCESSES)).contains("GuardMain");
