@@ -67,7 +67,8 @@ abstract class UpgradeDeployment extends Deployment {
         for ((id = 1; ; id++)); do
           echo "INSERT INTO written VALUES ($id) RETURNING id; SELECT pg_sleep(0.02) \\g /dev/null"
         done | while sleep 0.1; do
-          psql -XAtq '%s user=postgres connect_timeout=2 target_session_attrs=read-write'
+          psql -XAtq '%s user=postgres connect_timeout=2 target_session_attrs=read-write
+            keepalives_idle=2 keepalives_interval=1 keepalives_count=3'
         done >>acknowledged 2>errors
         """
             .formatted("host=%s port=%d".formatted(clientHosts(), port())));
