@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -73,25 +74,14 @@ class StoredSamplesTest {
   void aJournalOfEachOlderFormatCanTakeUpBackups() throws IOException {
     var plan = new BackupPlan("id", "/mnt", "orders", BackupSchedule.standard(Instant.EPOCH));
     var event = new LedgerEvent.BackupsConfigured(plan, "ann");
-    Set<String> migrated = new HashSet<>();
-    for (Path sample : stored()) {
-      if (WireFormat.decode(Files.readAllBytes(sample), manifest(sample))
-              instanceof JournalEvent.EntryAccepted(Entry entry)
-          && entry.state().backups().isEmpty()) {
-        DatabaseState next = StateChange.apply(entry.state(), entry.revision(), event);
-        assertThat(next.format()).isEqualTo(Format.BACKUPS);
-        assertThat(next)
-            .usingRecursiveComparison()
-            .ignoringFields("backups")
-            .isEqualTo(entry.state());
-        migrated.add(manifest(sample));
-      }
+    for (Entry entry : entriesToMigrate(Format.BACKUPS, state -> state.backups().isEmpty())) {
+      DatabaseState next = StateChange.apply(entry.state(), entry.revision(), event);
+      assertThat(next.format()).isEqualTo(Format.BACKUPS);
+      assertThat(next)
+          .usingRecursiveComparison()
+          .ignoringFields("backups")
+          .isEqualTo(entry.state());
     }
-    assertThat(migrated)
-        .containsAll(
-            IntStream.range(Format.FIRST, Format.BACKUPS)
-                .mapToObj("journal-event/%d"::formatted)
-                .toList());
   }
 
   /**
@@ -100,10 +90,7 @@ class StoredSamplesTest {
    */
   @Test
   void aJournalOfEachOlderFormatOpensWithoutNeedingFormatNine() throws IOException {
-    List<String> older =
-        IntStream.range(Format.FIRST, Format.NINTH)
-            .mapToObj("journal-event/%d"::formatted)
-            .toList();
+    List<String> older = journalManifestsBefore(Format.NINTH);
     Set<String> opened = new HashSet<>();
     for (Path sample : stored()) {
       if (older.contains(manifest(sample))) {
@@ -118,94 +105,75 @@ class StoredSamplesTest {
   @Test
   void aJournalOfEachOlderFormatCanEnableAndDisableThePooler() throws IOException {
     var plan = new PoolerPlan(PoolerPlan.DEFAULT_PORT, Optional.empty());
-    Set<String> migrated = new HashSet<>();
-    for (Path sample : stored()) {
-      if (WireFormat.decode(Files.readAllBytes(sample), manifest(sample))
-              instanceof JournalEvent.EntryAccepted(Entry entry)
-          && entry.state().pooler().isEmpty()) {
-        var enable = new LedgerEvent.PoolerChanged(Optional.of(plan), "ann");
-        DatabaseState enabled = StateChange.apply(entry.state(), entry.revision(), enable);
-        assertThat(enabled.format()).isEqualTo(Format.POOLER);
-        var disable = new LedgerEvent.PoolerChanged(Optional.empty(), "ann");
-        assertThat(StateChange.apply(enabled, entry.revision(), disable)).isEqualTo(entry.state());
-        migrated.add(manifest(sample));
-      }
+    for (Entry entry : entriesToMigrate(Format.POOLER, state -> state.pooler().isEmpty())) {
+      var enable = new LedgerEvent.PoolerChanged(Optional.of(plan), "ann");
+      DatabaseState enabled = StateChange.apply(entry.state(), entry.revision(), enable);
+      assertThat(enabled.format()).isEqualTo(Format.POOLER);
+      var disable = new LedgerEvent.PoolerChanged(Optional.empty(), "ann");
+      assertThat(StateChange.apply(enabled, entry.revision(), disable)).isEqualTo(entry.state());
     }
-    assertThat(migrated)
-        .containsAll(
-            IntStream.range(Format.FIRST, Format.POOLER)
-                .mapToObj("journal-event/%d"::formatted)
-                .toList());
   }
 
   @Test
   void aJournalOfEachOlderFormatCanStartAnUpgrade() throws IOException {
     var start = new UpgradeEvent.Started(new UpgradePlan(15, 18, new SystemId("18")), "ann");
-    Set<String> migrated = new HashSet<>();
-    for (Path sample : stored()) {
-      if (WireFormat.decode(Files.readAllBytes(sample), manifest(sample))
-              instanceof JournalEvent.EntryAccepted(Entry entry)
-          && entry.state().format() < Format.UPGRADES) {
-        DatabaseState serving = serving(entry.state());
-        DatabaseState started = StateChange.apply(serving, entry.revision(), start);
-        assertThat(started.format()).isEqualTo(Format.UPGRADES);
-        assertThat(started.sync()).isEqualTo(entry.state().sync());
-        var abort = new UpgradeEvent.Aborted("a test", true);
-        DatabaseState aborted = StateChange.apply(started, entry.revision(), abort);
-        assertThat(aborted).usingRecursiveComparison().ignoringFields("upgrade").isEqualTo(serving);
-        migrated.add(manifest(sample));
-      }
+    for (Entry entry :
+        entriesToMigrate(Format.UPGRADES, state -> state.format() < Format.UPGRADES)) {
+      DatabaseState serving = serving(entry.state());
+      DatabaseState started = StateChange.apply(serving, entry.revision(), start);
+      assertThat(started.format()).isEqualTo(Format.UPGRADES);
+      assertThat(started.sync()).isEqualTo(entry.state().sync());
+      var abort = new UpgradeEvent.Aborted("a test", true);
+      DatabaseState aborted = StateChange.apply(started, entry.revision(), abort);
+      assertThat(aborted).usingRecursiveComparison().ignoringFields("upgrade").isEqualTo(serving);
     }
-    assertThat(migrated)
-        .containsAll(
-            IntStream.range(Format.FIRST, Format.UPGRADES)
-                .mapToObj("journal-event/%d"::formatted)
-                .toList());
   }
 
   @Test
   void aJournalOfEachOlderFormatCanStartAnOnlineUpgrade() throws IOException {
     var start = new UpgradeEvent.StartedOnline(new UpgradePlan(15, 18, new SystemId("18")), "ann");
-    Set<String> migrated = new HashSet<>();
-    for (Path sample : stored()) {
-      if (WireFormat.decode(Files.readAllBytes(sample), manifest(sample))
-              instanceof JournalEvent.EntryAccepted(Entry entry)
-          && entry.state().format() < Format.ONLINE_UPGRADES) {
-        DatabaseState serving = serving(entry.state());
-        DatabaseState started = StateChange.apply(serving, entry.revision(), start);
-        assertThat(started.format()).isEqualTo(Format.ONLINE_UPGRADES);
-        assertThat(started).usingRecursiveComparison().ignoringFields("upgrade").isEqualTo(serving);
-        migrated.add(manifest(sample));
-      }
+    for (Entry entry :
+        entriesToMigrate(
+            Format.ONLINE_UPGRADES, state -> state.format() < Format.ONLINE_UPGRADES)) {
+      DatabaseState serving = serving(entry.state());
+      DatabaseState started = StateChange.apply(serving, entry.revision(), start);
+      assertThat(started.format()).isEqualTo(Format.ONLINE_UPGRADES);
+      assertThat(started).usingRecursiveComparison().ignoringFields("upgrade").isEqualTo(serving);
     }
-    assertThat(migrated)
-        .containsAll(
-            IntStream.range(Format.FIRST, Format.ONLINE_UPGRADES)
-                .mapToObj("journal-event/%d"::formatted)
-                .toList());
   }
 
   @Test
   void aJournalOfEachOlderFormatCanTakeTheProfileLan() throws IOException {
-    Set<String> migrated = new HashSet<>();
+    for (Entry entry : entriesToMigrate(Format.LAN_PROFILE, state -> true)) {
+      var lan = new ProfileOrder(ProfileName.LAN, entry.revision(), Duration.ofSeconds(4));
+      DatabaseState changed = entry.state().with(lan);
+      assertThat(changed.format()).isEqualTo(Format.LAN_PROFILE);
+      assertThat(changed)
+          .usingRecursiveComparison()
+          .ignoringFields("profile")
+          .isEqualTo(entry.state());
+    }
+  }
+
+  /** The eligible stored entries, which must include one of each format before the given one. */
+  private static List<Entry> entriesToMigrate(int format, Predicate<DatabaseState> eligible)
+      throws IOException {
+    List<Entry> entries = new ArrayList<>();
+    Set<String> manifests = new HashSet<>();
     for (Path sample : stored()) {
       if (WireFormat.decode(Files.readAllBytes(sample), manifest(sample))
-          instanceof JournalEvent.EntryAccepted(Entry entry)) {
-        var lan = new ProfileOrder(ProfileName.LAN, entry.revision(), Duration.ofSeconds(4));
-        DatabaseState changed = entry.state().with(lan);
-        assertThat(changed.format()).isEqualTo(Format.LAN_PROFILE);
-        assertThat(changed)
-            .usingRecursiveComparison()
-            .ignoringFields("profile")
-            .isEqualTo(entry.state());
-        migrated.add(manifest(sample));
+              instanceof JournalEvent.EntryAccepted(Entry entry)
+          && eligible.test(entry.state())) {
+        entries.add(entry);
+        manifests.add(manifest(sample));
       }
     }
-    assertThat(migrated)
-        .containsAll(
-            IntStream.range(Format.FIRST, Format.LAN_PROFILE)
-                .mapToObj("journal-event/%d"::formatted)
-                .toList());
+    assertThat(manifests).containsAll(journalManifestsBefore(format));
+    return entries;
+  }
+
+  private static List<String> journalManifestsBefore(int format) {
+    return IntStream.range(Format.FIRST, format).mapToObj("journal-event/%d"::formatted).toList();
   }
 
   /**
