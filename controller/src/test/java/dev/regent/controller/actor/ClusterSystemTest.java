@@ -26,7 +26,6 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -89,7 +88,7 @@ class ClusterSystemTest {
   }
 
   @Test
-  void aVotersSystemThatEndsIsReplacedAndTheAgentsRouterStillWorks() throws Exception {
+  void aVotersSystemThatEndsIsReplacedAndTheAgentsRouterStillWorks() {
     nodes.startAll();
     BlockingQueue<Envelope> agent = new LinkedBlockingQueue<>();
     nodes.system(Cells.A).registerAgent(Cells.ORDERS, agent::add);
@@ -97,13 +96,7 @@ class ClusterSystemTest {
     nodes.system(Cells.A).system().terminate();
     nodes.system(Cells.B).system().terminate();
     LocalNodes.await(() -> nodes.system(Cells.A).view(Cells.ORDERS).state().isPresent());
-    long sequence = 0;
-    Envelope got = null;
-    while (got == null) {
-      router.send(toAgentOfA(sequence++));
-      got = agent.poll(100, TimeUnit.MILLISECONDS);
-    }
-    assertThat(got.to()).isEqualTo(Cells.A);
+    sendUntilReceived(router, agent);
   }
 
   /** If only its streams were restarted, the node would quarantine its peers again and again. */
@@ -118,10 +111,7 @@ class ClusterSystemTest {
     LocalNodes.await(failing.getWhenTerminated().toCompletableFuture()::isDone);
     BlockingQueue<Envelope> agent = new LinkedBlockingQueue<>();
     nodes.system(Cells.A).registerAgent(Cells.ORDERS, agent::add);
-    LocalNodes.await(() -> {
-      nodes.system(Cells.B).router().send(toAgentOfA(0));
-      return agent.contains(toAgentOfA(0));
-    });
+    sendUntilReceived(nodes.system(Cells.B).router(), agent);
     assertThat(peer.getWhenTerminated().toCompletableFuture()).isNotDone();
   }
 
@@ -159,14 +149,9 @@ class ClusterSystemTest {
     nodes.start(Cells.A);
     long up = System.nanoTime();
     nodes.system(Cells.A).registerAgent(Cells.ORDERS, agent::add);
-    Envelope got = null;
-    for (int i = 0; got == null; i++) {
-      router.send(toAgentOfA(i));
-      got = agent.poll(10, TimeUnit.MILLISECONDS);
-    }
+    sendUntilReceived(router, agent);
     Duration took = Duration.ofNanos(System.nanoTime() - up);
     System.out.printf("MEASURED a returning peer is reached after %d ms%n", took.toMillis());
-    assertThat(got.to()).isEqualTo(Cells.A);
     return took;
   }
 
@@ -192,6 +177,15 @@ class ClusterSystemTest {
         .hasMessageContaining(
             "Cannot listen on " + cell.node(Cells.A).orElseThrow().clusterEndpoint());
     other.close();
+  }
+
+  /** Messages are lost until the two nodes are connected. */
+  private static void sendUntilReceived(Router router, BlockingQueue<Envelope> agentOfA) {
+    Envelope message = toAgentOfA(0);
+    LocalNodes.await(() -> {
+      router.send(message);
+      return agentOfA.contains(message);
+    });
   }
 
   private static Envelope toAgentOfA(long request) {

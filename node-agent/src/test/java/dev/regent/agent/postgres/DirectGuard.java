@@ -25,6 +25,7 @@ import java.util.concurrent.Executors;
 /** A guard inside the test: starts, promotes and kills, without any lease. */
 public final class DirectGuard implements Guard {
   private static final int QUIT_POLLS = 10;
+  private static final Duration KILL_TIMEOUT = Duration.ofMinutes(1);
   private static final int SIGQUIT = 3;
   private static final int SIGUSR1 = 10;
 
@@ -101,7 +102,11 @@ public final class DirectGuard implements Guard {
           Thread.sleep(5);
         }
       }
+      long deadline = System.nanoTime() + KILL_TIMEOUT.toNanos();
       for (List<Long> left = left(); !left.isEmpty(); left = left()) {
+        if (System.nanoTime() - deadline > 0) {
+          return new Answer.Refused("these processes survived SIGKILL: " + left);
+        }
         left.forEach(pid -> Libc.kill(pid, Libc.SIGKILL));
         Thread.sleep(5);
       }
