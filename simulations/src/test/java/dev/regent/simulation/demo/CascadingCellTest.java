@@ -27,6 +27,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** A real cell of three data nodes, one of which is to follow another standby. */
 @Tag("process")
+@Tag("cascading")
 @ResourceLock("real nodes")
 @ExtendWith(ArchivedClasses.class)
 class CascadingCellTest {

@@ -28,18 +28,17 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Real daemons get the signals and the environment that the package's systemd unit gives them. */
 @Tag("process")
+@Tag("orderly-stop")
 @ResourceLock("real nodes")
+@ExtendWith(ArchivedClasses.class)
 class OrderlyStopTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
-  private static final DaemonCommand COMMAND = DaemonCommand.own(Optional.empty());
-
-  /** A daemon inherits this JVM's flags, and its heap is smaller than this JVM's may begin. */
-  private static final List<String> SMALL_HEAP = List.of("-Xms16m");
 
   @Test
   void plannedStopsNeedNoCrashRecovery(@TempDir Path directory) throws Exception {
@@ -180,7 +179,7 @@ class OrderlyStopTest {
     List<String> command =
         new ArrayList<>(List.of("env", "--default-signal=INT", "REGENT_ORDERLY_STOP=yes"));
     List<String> daemon = DaemonCommand.daemon(node.files().configuration());
-    command.addAll(COMMAND.of(node.network(), SMALL_HEAP, daemon));
+    command.addAll(DaemonCommand.own(Optional.empty()).of(node.network(), List.of(), daemon));
     return new ProcessBuilder(command)
         .redirectErrorStream(true)
         .redirectOutput(ProcessBuilder.Redirect.appendTo(node.files().daemonLog().toFile()))
@@ -192,11 +191,9 @@ class OrderlyStopTest {
         cluster.plan().nodes().stream()
             .map(node -> node.http().toString())
             .collect(Collectors.joining(","));
-    List<String> words = List.of("dev.regent.agent.cli.Main", command, "--url", urls);
-    Process process =
-        new ProcessBuilder(COMMAND.of(Optional.empty(), SMALL_HEAP, words))
-            .redirectErrorStream(true)
-            .start();
+    List<String> words = new ArrayList<>(DaemonCommand.own(Optional.empty()).commandLine());
+    words.addAll(List.of(command, "--url", urls));
+    Process process = new ProcessBuilder(words).redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(process.waitFor()).as(output).isZero();
     return output;
