@@ -255,6 +255,11 @@
           <artifactId>maven-dependency-plugin</artifactId>
           <version>3.11.0</version>
         </plugin>
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>exec-maven-plugin</artifactId>
+          <version>3.6.4</version>
+        </plugin>
         <!-- Nothing is published: Regent runs from its work tree. -->
         <plugin>
           <artifactId>maven-install-plugin</artifactId>

@@ -2,6 +2,7 @@ package dev.regent.simulation.suite;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.agent.postgres.layout.Versions;
 import dev.regent.simulation.harness.os.Await;
 import dev.regent.simulation.harness.os.Shell;
 import dev.regent.simulation.systemd.Packages;
@@ -86,6 +87,15 @@ class PackageTest extends OrderedSteps {
     assertThat(Shell.run("dpkg-deb", command, "", LIMIT).lines())
         .anyMatch(line -> line.endsWith("/simulator.jar"))
         .noneMatch(line -> line.matches(".*/(lmdbjava|jnr|jffi|asm)-.*\\.jar"));
+  }
+
+  @Test
+  @Order(2)
+  void thePackageHasTheCommitLibraryForEachVersion() {
+    String contents = Shell.run("dpkg-deb", List.of("dpkg-deb", "-c", file.toString()), "", LIMIT);
+    for (int major = Versions.OLDEST; major <= Versions.NEWEST; major++) {
+      assertThat(contents).contains("/commit-library/%d/regent_commit.so".formatted(major));
+    }
   }
 
   @Test
