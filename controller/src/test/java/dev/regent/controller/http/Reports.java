@@ -143,25 +143,29 @@ record Reports(
         warnings);
   }
 
-  NodeReport build() {
+  private PostgresView postgres() {
     boolean primary = status == PostgresStatus.PRIMARY;
+    return new PostgresView(
+        status,
+        Optional.of(Samples.SYSTEM),
+        new WalPosition(Samples.TIMELINE, flushed),
+        replayed,
+        true,
+        primary
+            ? List.of(new PostgresView.WalSender(Samples.B, "streaming", flushed, replayed))
+            : List.of(),
+        streaming
+            ? Optional.of(new PostgresView.Receiver(Samples.A, Samples.TIMELINE, true))
+            : Optional.empty());
+  }
+
+  NodeReport build() {
     return new NodeReport(
         session,
         1,
         Samples.REVISION,
         paused,
-        new PostgresView(
-            status,
-            Optional.of(Samples.SYSTEM),
-            new WalPosition(Samples.TIMELINE, flushed),
-            replayed,
-            true,
-            primary
-                ? List.of(new PostgresView.WalSender(Samples.B, "streaming", flushed, replayed))
-                : List.of(),
-            streaming
-                ? Optional.of(new PostgresView.Receiver(Samples.A, Samples.TIMELINE, true))
-                : Optional.empty()),
+        postgres(),
         true,
         open,
         lease,
@@ -181,6 +185,7 @@ record Reports(
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        Optional.of(true));
   }
 }

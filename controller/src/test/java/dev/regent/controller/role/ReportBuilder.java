@@ -271,7 +271,8 @@ public final class ReportBuilder {
         Optional.empty(),
         watchdogTtl,
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        Optional.of(true));
   }
 
   public ReportBuilder failingWith(String code) {

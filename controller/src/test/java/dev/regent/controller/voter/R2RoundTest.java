@@ -340,7 +340,8 @@ class R2RoundTest {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        Optional.of(true));
   }
 
   private static void report(Cell cell, ReportBuilder report) {

@@ -117,6 +117,7 @@ final class DownReport implements GuardLauncher.Replacement {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        Optional.of(true));
   }
 }

@@ -66,7 +66,8 @@ final class Reporter {
         observation.copying(),
         state.setup().watchdogTtl(),
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        Optional.of(true));
   }
 
   private static NodeReport.Recovery recovery(Facts facts, MonotonicTime now) {

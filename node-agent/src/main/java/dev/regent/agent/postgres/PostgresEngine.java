@@ -12,6 +12,10 @@ import dev.regent.agent.guard.Guard;
 import dev.regent.agent.postgres.auth.ClientAccess;
 import dev.regent.agent.postgres.auth.HbaReloader;
 import dev.regent.agent.postgres.auth.RolesCheck;
+import dev.regent.agent.postgres.commits.AsynchronousCommits;
+import dev.regent.agent.postgres.commits.CommitLibraryCheck;
+import dev.regent.agent.postgres.commits.PossibleLoss;
+import dev.regent.agent.postgres.commits.SubscriptionGaps;
 import dev.regent.agent.postgres.health.Observer;
 import dev.regent.agent.postgres.health.StandbyReadiness;
 import dev.regent.agent.postgres.job.JobFailed;
@@ -85,6 +89,7 @@ public final class PostgresEngine implements ManagedEngine {
   private final Cascading cascading;
   private final SettingsValidator judge;
   private final PgBouncers pgbouncers;
+  private final SubscriptionGaps subscriptions;
   private final MajorUpgrade upgrade;
   private final OnlineUpgrade online;
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
@@ -103,6 +108,7 @@ public final class PostgresEngine implements ManagedEngine {
     this.server = server;
     this.directory = DataDirectory.of(server);
     this.pgbouncers = new PgBouncers(server);
+    this.subscriptions = new SubscriptionGaps(server);
     this.upgrade = new MajorUpgrade(server);
     this.online = new OnlineUpgrade(server);
     this.sync = new SyncControl(server);
@@ -113,28 +119,32 @@ public final class PostgresEngine implements ManagedEngine {
     this.delay = new DelayedReplay(server);
     this.cascading = new Cascading(server, directory);
     this.judge = new SettingsValidator(server, rules);
-    ServerTls tls = new ServerTls(server.settings());
-    PeriodicChecks.Check stream = _ -> jobs.unlessBusy(() -> tls.renewStream(server));
-    this.checks =
-        new PeriodicChecks(
-            server,
-            logins,
-            List.of(
-                new RolesCheck(server, logins).oncePer(2),
-                rules,
-                shared.oncePer(5),
-                delay.oncePer(5),
-                this::cascade,
-                tls.check(server).oncePer(5),
-                stream.oncePer(5),
-                new PendingRestart(server).oncePer(2),
-                _ -> server.addresses().refresh(server.warnings()),
-                new SettingsCheck(server).oncePer(10),
-                session ->
-                    jobs.unlessBusy(() -> new RecoveryMinimums(server).stopIfTooLow(session))));
+    this.checks = new PeriodicChecks(server, logins, checks(logins, rules));
     this.starts = new SlowStartWatch(server);
     this.needs = new StandbyReadiness(server);
     server.guard().onPostgresGone(this::changed);
+  }
+
+  private List<PeriodicChecks.Check> checks(LoginRepair logins, HbaReloader rules) {
+    ServerTls tls = new ServerTls(server.settings());
+    PeriodicChecks.Check stream = _ -> jobs.unlessBusy(() -> tls.renewStream(server));
+    PeriodicChecks.Check losses = _ -> PossibleLoss.report(server);
+    return List.of(
+        new RolesCheck(server, logins).oncePer(2),
+        rules,
+        shared.oncePer(5),
+        delay.oncePer(5),
+        this::cascade,
+        tls.check(server).oncePer(5),
+        stream.oncePer(5),
+        new PendingRestart(server).oncePer(2),
+        _ -> server.addresses().refresh(server.warnings()),
+        new SettingsCheck(server).oncePer(10),
+        new CommitLibraryCheck(server).oncePer(5),
+        new AsynchronousCommits(server).oncePer(5),
+        subscriptions.oncePer(2),
+        losses.oncePer(5),
+        session -> jobs.unlessBusy(() -> new RecoveryMinimums(server).stopIfTooLow(session)));
   }
 
   /**
@@ -271,7 +281,10 @@ public final class PostgresEngine implements ManagedEngine {
           done(() -> new WalReceiverStop(server, directory).cut(revision));
       case Job.Follow follow -> follow(follow);
       case Job.Replay() -> done(new Replay(server)::alone);
-      case Job.Promote promote -> new PromotionJob(server, directory, sync).run(promote);
+      case Job.Promote promote -> {
+        subscriptions.promotingUnder(promote.initial());
+        yield new PromotionJob(server, directory, sync).run(promote);
+      }
       case Job.ApplySync apply -> {
         directory.keepStandbySignal();
         hasSuccessor = apply.rule().required() > 0 && !apply.rule().isBlocking();
@@ -297,6 +310,7 @@ public final class PostgresEngine implements ManagedEngine {
     hasSuccessor = false;
     server.peers().follow(job.upstream().node());
     rejoin().follow(job);
+    subscriptions.following();
     cascading.followed(job);
     return new JobResult.Done();
   }
@@ -339,7 +353,7 @@ public final class PostgresEngine implements ManagedEngine {
   private void restart() throws JobFailed, IOException {
     hasSuccessor = false;
     pgbouncers.pauseForRestart();
-    if (!FastShutdown.stop(server, STOP_LIMIT)) {
+    if (!FastShutdown.stopDespiteSessions(server, STOP_LIMIT)) {
       throw JobFailed.retry(
           ProblemCode.STILL_STOPPING,
           "PostgreSQL is still shutting down after " + DurationFormat.of(STOP_LIMIT));

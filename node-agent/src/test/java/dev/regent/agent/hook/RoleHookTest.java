@@ -83,7 +83,8 @@ class RoleHookTest {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        Optional.of(true));
   }
 
   private static void await(BooleanSupplier condition) throws InterruptedException {

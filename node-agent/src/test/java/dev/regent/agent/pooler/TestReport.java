@@ -93,6 +93,7 @@ public final class TestReport {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        Optional.of(pooler));
+        Optional.of(pooler),
+        Optional.of(true));
   }
 }

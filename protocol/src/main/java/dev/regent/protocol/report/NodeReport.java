@@ -41,6 +41,8 @@ import java.util.Optional;
  * @param watchdogTtl the lease for which the node's kernel watchdog is set up, if it has one (H4)
  * @param silences the node's recent silences as the primary; empty from an older release
  * @param pooler empty unless the managed pooler is enabled
+ * @param checksCommitLibrary empty from a release that neither loads the commit library nor warns
+ *     of its absence (S6)
  */
 public record NodeReport(
     Session session,
@@ -67,7 +69,8 @@ public record NodeReport(
     Optional<Copying> copying,
     Optional<Duration> watchdogTtl,
     Optional<SilenceSummary> silences,
-    Optional<PoolerReport> pooler) {
+    Optional<PoolerReport> pooler,
+    Optional<Boolean> checksCommitLibrary) {
 
   /** The receiver is cut for good under {@code revision}; {@code request} is the one answered. */
   public record Cut(Revision revision, long request) {}
@@ -200,7 +203,8 @@ public record NodeReport(
         copying,
         watchdogTtl,
         Optional.of(summary),
-        poolerNow);
+        poolerNow,
+        checksCommitLibrary);
   }
 
   /** Whether the node has announced that it is shutting down. */

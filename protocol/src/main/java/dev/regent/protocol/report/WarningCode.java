@@ -6,9 +6,12 @@ package dev.regent.protocol.report;
  */
 public enum WarningCode {
   ARCHIVING("archiving"),
+  ASYNCHRONOUS_COMMITS("asynchronous-commits"),
   BACKUP("backup"),
+  CANCELED_COMMITS_LOST("canceled-commits-lost"),
   CANNOT_SERVE("cannot-serve"),
   CERTIFICATE("certificate"),
+  COMMIT_LIBRARY("commit-library"),
   CONFIGURATION("configuration"),
   COPY_PROGRAM("copy-program"),
   GUARD("guard"),
@@ -46,6 +49,7 @@ public enum WarningCode {
   SLOW_START("slow-start"),
   STOPPING("stopping"),
   SUBSCRIBER_AHEAD("subscriber-ahead"),
+  SUBSCRIPTION_GAP("subscription-gap"),
   UNLINKED("unlinked"),
   UNSIGNED_SETTINGS("unsigned-settings"),
   UPGRADE_COPY("upgrade-copy"),

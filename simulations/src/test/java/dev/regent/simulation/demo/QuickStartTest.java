@@ -102,6 +102,9 @@ class QuickStartTest {
             "psql reconnects",
             () -> Optional.of(checkout.run(query)).filter(it -> it.code() != 2));
     assertThat(rows.output()).contains("written before the crash");
+    assertThat(checkout.output(psql + " -c \"SELECT name FROM pg_settings\""))
+        .as("the commit library is loaded")
+        .contains("regent.protect_commits");
   }
 
   private void pressControlC() throws InterruptedException, IOException {

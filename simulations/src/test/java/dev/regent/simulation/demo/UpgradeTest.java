@@ -3,7 +3,9 @@ package dev.regent.simulation.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.regent.agent.cli.SubCommands;
 import dev.regent.protocol.NodeId;
+import dev.regent.simulation.Typed;
 import dev.regent.simulation.drill.DrillResult;
 import dev.regent.simulation.drill.Drills;
 import dev.regent.simulation.drill.fault.Faults;
@@ -18,16 +20,19 @@ import dev.regent.simulation.harness.control.RedundancyWatch;
 import dev.regent.simulation.harness.os.Await;
 import dev.regent.simulation.harness.os.FreePorts;
 import dev.regent.simulation.harness.postgres.Server;
+import dev.regent.simulation.harness.postgres.Sql;
 import dev.regent.simulation.harness.probes.AcknowledgedRows;
 import dev.regent.simulation.harness.probes.DualWrites;
 import dev.regent.simulation.harness.probes.Probes;
 import dev.regent.simulation.harness.probes.Rows;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,6 +48,9 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 class UpgradeTest {
   /** The first one whose journals, guard states and data directories every later build opens. */
   private static final OlderBuild FIRST = new OlderBuild("a7c5b14");
+
+  /** Release 0.3.0. */
+  private static final OlderBuild PREVIOUS = new OlderBuild("0939a435");
 
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final NodeId WITNESS = new NodeId("w");
@@ -89,6 +97,54 @@ class UpgradeTest {
     } finally {
       new ClusterFiles(withNewNode(plan)).clear();
     }
+  }
+
+  @Test
+  void aClusterGoesBackToThePreviousReleaseAndForwardAgain(@TempDir Path directory)
+      throws Exception {
+    assumeTrue(PREVIOUS.isHere(), "the repository's history has " + PREVIOUS.commit());
+    DaemonCommand older =
+        new DaemonCommand(PREVIOUS.buildIn(directory.resolve("older")), Optional.empty());
+    DaemonCommand present = DaemonCommand.own(Optional.empty());
+    ClusterPlan plan = DemoCellTest.plan(directory);
+    try (LocalCluster cell = new LocalCluster(plan, text -> {})) {
+      cell.start(false, present);
+      cell.awaitReady();
+      Drills drills = new Drills(cell, Drills.Audience.none());
+      NodeId first = primary(cell);
+      restart(cell, first, older);
+      drill(drills, "switchover");
+      assertThat(libraries(cell, first)).isEmpty();
+      awaitStatus(plan, first + " runs release 0.3.0 or older");
+
+      drill(drills, "switchover");
+      restart(cell, first, present);
+      awaitStatus(plan, first + ": PostgreSQL runs without the commit library");
+      drill(drills, "switchover");
+      assertThat(libraries(cell, first)).contains("regent_commit.so");
+    } finally {
+      new ClusterFiles(plan).clear();
+    }
+  }
+
+  private static String libraries(LocalCluster cell, NodeId node) throws SQLException {
+    try (Sql sql = Sql.at(server(cell, node), cell.superuser(), Sql.Patience.LONG)) {
+      return sql.value("SHOW shared_preload_libraries");
+    }
+  }
+
+  /** Asks the witness, which always runs the present release. */
+  private static void awaitStatus(ClusterPlan plan, String text) {
+    Supplier<String> status =
+        () -> {
+          Typed typed = new Typed();
+          SubCommands.all()
+              .find("status")
+              .orElseThrow()
+              .run(List.of("--url", plan.urls().getLast().toString()), typed.in(plan.root()));
+          return typed.said();
+        };
+    Await.result(LIMIT, text, status, said -> said.contains(text));
   }
 
   static ClusterPlan withNewNode(ClusterPlan plan) {

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 public final class Packages {
   static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
-  /** The commit of release 0.2.0. */
-  private static final String PREVIOUS_RELEASE = "a4e51eff";
+  /** The commit of release 0.3.0. */
+  private static final String PREVIOUS_RELEASE = "0939a435";
 
   private static final Duration LIMIT = Duration.ofMinutes(12);
 

@@ -20,6 +20,9 @@ import java.util.function.Predicate;
  * the machine, such as {@code shared_buffers} and {@code ssl_cert_file}.
  */
 public final class ServerParameters {
+  /** Turns the commit library on or off. */
+  public static final String PROTECT_COMMITS = "regent.protect_commits";
+
   private static final Duration LONGEST_READER = Duration.ofMinutes(5);
   private static final Duration LONGEST_CHECKPOINT = Duration.ofMinutes(15);
 
@@ -206,6 +209,11 @@ public final class ServerParameters {
   }
 
   private static void advised() {
+    advise(
+        PROTECT_COMMITS,
+        value -> SettingValues.same(value, "on") || SettingValues.same(value, "off"),
+        "on, off",
+        "the value is not a Boolean");
     advise(
         "synchronous_commit",
         value -> SettingValues.same(value, "on"),

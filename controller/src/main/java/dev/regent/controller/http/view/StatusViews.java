@@ -190,11 +190,22 @@ public final class StatusViews {
             PossibleDataLoss.problem(voter, PossibleDataLoss.survivors(voter, now)).stream(),
             OtherSettings.of(voter).stream(),
             oddVoters(voter).stream(),
+            withoutCommitLibrary(voter),
             nodes.stream().flatMap(StatusViews::problems),
             VoterHealthReport.of(voter, now).stream().flatMap(StatusViews::told),
             backups(voter.replica().state(), nodes).stream().flatMap(BackupsView::problems))
         .flatMap(problems -> problems)
         .toList();
+  }
+
+  private static Stream<String> withoutCommitLibrary(VoterState voter) {
+    return voter.observations().reports().values().stream()
+        .map(heard -> heard.what())
+        .filter(report -> report.checksCommitLibrary().isEmpty())
+        .map(report ->
+            report.session().node()
+                + " runs release 0.3.0 or older, which starts PostgreSQL without the commit"
+                + " library, so a failover can lose a canceled commit; upgrade that node");
   }
 
   /** While voters come and go one by one that is so for a while. */

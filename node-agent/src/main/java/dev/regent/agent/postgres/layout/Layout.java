@@ -184,6 +184,11 @@ public record Layout(Path data, Path run, PostgresFiles files) {
     return run.resolve("archive.conf");
   }
 
+  /** Holds the {@code shared_preload_libraries} that the server was started with. */
+  public Path preloadSettings() {
+    return run.resolve("preload.conf");
+  }
+
   /** The backup repository with its secrets, where the other data nodes can read it. */
   public Path repository() {
     return run.resolve("repository");

@@ -2,6 +2,7 @@ package dev.regent.agent.postgres.recovery;
 
 import dev.regent.agent.engine.Job.Upstream;
 import dev.regent.agent.guard.Guard;
+import dev.regent.agent.postgres.commits.CommitLibrary;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.job.Waits;
 import dev.regent.agent.postgres.layout.Layout;
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -107,14 +109,17 @@ public record Starter(ServerContext server, DataDirectory directory, SyncControl
     directory.putStandbySignal(server.layout().data());
     new SkippedTimelines(server.layout(), server.files()).removeUnused();
     ConfigFiles.Dynamic dynamic = server.config().following(upstream);
+    CommitLibrary library = new CommitLibrary(server);
+    library.reset();
     server.config().writeForStart(major, dynamic);
     sync.startedUnder(dynamic.syncNames());
     server.config().markLoaded();
     server.warnings().set(WarningCode.PENDING_RESTART, Optional.empty());
     new LogicalAnchor(server).removeUnlessPossible();
-    Map<String, String> floors = new RecoveryMinimums(server).raised();
+    Map<String, String> overrides = new LinkedHashMap<>(new RecoveryMinimums(server).raised());
+    overrides.putAll(library.prepare(major));
     server.files().keepFromOthers(server.settings().logFile());
-    if (server.guard().start(command(floors)) instanceof Guard.Answer.Refused(String reason)) {
+    if (server.guard().start(command(overrides)) instanceof Guard.Answer.Refused(String reason)) {
       throw JobFailed.retry(ProblemCode.GUARD_REFUSED, "the guard refused to start: " + reason);
     }
   }
@@ -137,12 +142,12 @@ public record Starter(ServerContext server, DataDirectory directory, SyncControl
     }
   }
 
-  private Guard.PostgresStart command(Map<String, String> floors) throws IOException {
+  private Guard.PostgresStart command(Map<String, String> overrides) throws IOException {
     List<String> command = new ArrayList<>(server.helpers().asServer());
     Layout layout = server.layout();
     command.add(server.settings().program("postgres"));
     command.addAll(RegentSettings.arguments(layout));
-    floors.forEach((key, value) -> command.addAll(List.of("-c", key + "=" + value)));
+    overrides.forEach((key, value) -> command.addAll(List.of("-c", key + "=" + value)));
     return new Guard.PostgresStart(
         command,
         server.helpers().environment().entrySet().stream().map(Map.Entry::toString).toList(),

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** global/pg_control of a stopped server, through pg_controldata, which knows its version. */
@@ -27,7 +28,12 @@ public record ControlFile(
     Map<String, String> fields) {
 
   private static final Duration LIMIT = Duration.ofSeconds(10);
+
+  // The place and the values of the state are the same in all versions (catalog/pg_control.h).
   private static final int STATE_OFFSET = 16;
+  private static final int DB_SHUTDOWNED = 1;
+  private static final int DB_SHUTDOWNED_IN_RECOVERY = 2;
+  private static final int DB_IN_PRODUCTION = 6;
 
   public static final String SHUT_DOWN = "shut down";
 
@@ -56,15 +62,20 @@ public record ControlFile(
         fields);
   }
 
-  /**
-   * Whether the server has written all that an orderly stop writes: {@code DB_SHUTDOWNED} or {@code
-   * DB_SHUTDOWNED_IN_RECOVERY} of catalog/pg_control.h, after the identifier and two versions in
-   * every version. False while it cannot be read.
-   */
+  /** Returns whether the server has written everything that a clean shutdown writes. */
   static boolean isShutDown(Layout layout) {
+    return hasState(layout, Set.of(DB_SHUTDOWNED, DB_SHUTDOWNED_IN_RECOVERY));
+  }
+
+  /** Returns whether the server is a primary that has not begun its shutdown checkpoint. */
+  static boolean isInProduction(Layout layout) {
+    return hasState(layout, Set.of(DB_IN_PRODUCTION));
+  }
+
+  /** Returns false while the file cannot be read. */
+  private static boolean hasState(Layout layout, Set<Integer> states) {
     try {
-      int state = beginning(layout.files(), layout.data()).getInt(STATE_OFFSET);
-      return state == 1 || state == 2;
+      return states.contains(beginning(layout.files(), layout.data()).getInt(STATE_OFFSET));
     } catch (IOException unreadable) {
       return false;
     }

@@ -2,11 +2,15 @@ package dev.regent.agent.postgres.server;
 
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.process.Libc;
+import dev.regent.protocol.text.DurationFormat;
 import java.io.IOException;
 import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Stops the server with a fast shutdown. */
 public final class FastShutdown {
+  private static final Logger LOG = LoggerFactory.getLogger(FastShutdown.class);
   private static final Duration STEP = Duration.ofMillis(5);
   private static final Duration PATIENCE = Duration.ofSeconds(5);
 
@@ -21,6 +25,26 @@ public final class FastShutdown {
     server.sessions().dropWorking();
     server.processes().signalPostmaster(Libc.SIGINT);
     return server.waits().until(() -> isOver(server), STEP, bound);
+  }
+
+  /**
+   * Stops the server, and changes to an immediate shutdown if a primary has not even begun its
+   * shutdown checkpoint within the bound. A commit that waits for an absent standby never lets it
+   * begin (S6). Returns whether the server has stopped.
+   */
+  public static boolean stopDespiteSessions(ServerContext server, Duration bound)
+      throws JobFailed, IOException {
+    if (stop(server, bound)) {
+      return true;
+    }
+    if (!ControlFile.isInProduction(server.layout())) {
+      return false;
+    }
+    LOG.warn(
+        "Sessions have held up the fast shutdown for {}; changing to an immediate shutdown",
+        DurationFormat.of(bound));
+    server.processes().signalPostmaster(Libc.SIGQUIT);
+    return server.waits().until(() -> isOver(server), STEP, PATIENCE.multipliedBy(2));
   }
 
   /** Stops the server, and kills it if that takes long. */

@@ -75,6 +75,7 @@ public final class RegentSettings {
     Layout layout = Layout.of(settings);
     Map<String, String> own = own(settings, major);
     StringBuilder text = new StringBuilder("# Written by Regent at every start.\n");
+    line(text, ServerParameters.PROTECT_COMMITS, "on");
     ServerTls tls = new ServerTls(settings);
     tls.defaults().forEach((key, value) -> line(text, key, value));
     tls.forPoolers().forEach((key, value) -> line(text, key, value));
@@ -89,8 +90,10 @@ public final class RegentSettings {
     text.append("\n# This node's\n");
     user.forEach((key, value) -> line(text, key, value));
     tls.fixed().forEach((key, value) -> line(text, key, value));
-    if (layout.files().exists(layout.archiveSettings())) {
-      text.append("include = ").append(path(layout.archiveSettings())).append('\n');
+    for (Path file : List.of(layout.archiveSettings(), layout.preloadSettings())) {
+      if (layout.files().exists(file)) {
+        text.append("include = ").append(path(file)).append('\n');
+      }
     }
     text.append("\ninclude = ").append(path(layout.dynamic())).append('\n');
     line(text, APPLY_DELAY, "0");

@@ -57,12 +57,14 @@ record OverrideCheck(ServerContext server) {
   }
 
   /** The lines for each setting, in the order in which PostgreSQL reads them. */
-  private static SortedMap<String, List<Line>> linesByName(SqlSession session) throws JobFailed {
+  private SortedMap<String, List<Line>> linesByName(SqlSession session) throws JobFailed {
     SortedMap<String, List<Line>> lines = new TreeMap<>();
     for (List<String> row :
         session.rows(
             "SELECT lower(name), setting, sourcefile FROM pg_file_settings"
-                + " WHERE name IS NOT NULL AND setting IS NOT NULL ORDER BY seqno LIMIT ?",
+                + " WHERE name IS NOT NULL AND setting IS NOT NULL AND sourcefile <> ?"
+                + " ORDER BY seqno LIMIT ?",
+            server.layout().preloadSettings().toString(),
             LINES_MAX)) {
       lines
           .computeIfAbsent(row.get(0), _ -> new ArrayList<>())

@@ -1,5 +1,7 @@
 package dev.regent.agent.postgres.settings;
 
+import dev.regent.agent.postgres.commits.CommitLibrary;
+import dev.regent.agent.postgres.commits.CommitLibraryCheck;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.recovery.DelayedReplay;
 import dev.regent.agent.postgres.server.PeriodicChecks;
@@ -23,6 +25,10 @@ public record PendingRestart(ServerContext server) implements PeriodicChecks.Che
   @Override
   public void run(SqlSession session) throws JobFailed, IOException {
     List<List<String>> changed = new ArrayList<>(session.rows(CHANGED));
+    if (server.files().exists(server.layout().preloadSettings())) {
+      changed.removeIf(row -> row.getFirst().equals(CommitLibrary.PRELOAD));
+      new CommitLibraryCheck(server).pendingLibraries(session).ifPresent(changed::add);
+    }
     changed.addAll(DelayedReplay.notInForce(server, session));
     server
         .warnings()

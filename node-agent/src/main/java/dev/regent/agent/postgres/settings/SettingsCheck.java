@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres.settings;
 
+import dev.regent.agent.postgres.commits.AsynchronousCommits;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.server.PeriodicChecks;
 import dev.regent.agent.postgres.server.RegentSettings;
@@ -81,7 +82,11 @@ public final class SettingsCheck implements PeriodicChecks.Check {
         .equals(server.layout().config().toString());
   }
 
+  /** Leaves out what {@link AsynchronousCommits} reports. */
   private Optional<String> judge(String name, String value, String place) {
+    if (name.equalsIgnoreCase("synchronous_commit") && AsynchronousCommits.isWeak(value)) {
+      return Optional.empty();
+    }
     return ServerParameters.finding(name, value, place, server.peers().dataNodes());
   }
 

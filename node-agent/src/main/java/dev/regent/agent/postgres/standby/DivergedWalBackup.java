@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres.standby;
 
+import dev.regent.agent.postgres.commits.CanceledWaits;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.agent.postgres.process.Tool;
@@ -43,6 +44,7 @@ record DivergedWalBackup(ServerContext server) {
             "WAL from %s to %s was destroyed here by a rewind.\nSegments: %s\n\n%s"
                 .formatted(fork, end, names, transactions(wal, fork, end)));
 
+    new CanceledWaits(server).noteIfDiscarded(kept.resolve("LOST.txt"));
     removeOldest();
   }
 

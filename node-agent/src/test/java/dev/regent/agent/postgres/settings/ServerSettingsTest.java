@@ -159,9 +159,8 @@ class ServerSettingsTest {
       }
       Path file = a.settings.dataDirectory().resolve("postgresql.conf");
       Files.writeString(file, "\nwork_memory = 1GB\n", StandardOpenOption.APPEND);
-      TestNode.await(
-          () -> warnings(a).contains("synchronous_commit = off (" + auto(a) + ", line "), "named");
-      assertThat(warnings(a)).contains("work_memory (" + file);
+      TestNode.await(() -> warnings(a).contains("server has off (ALTER SYSTEM RESET"), "named");
+      TestNode.await(() -> warnings(a).contains("work_memory (" + file), "named");
     }
   }
 

@@ -18,6 +18,7 @@ final class SettingsDifferences extends DatabaseCommand {
       List.of(
           WarningCode.PENDING_RESTART,
           WarningCode.SETTINGS,
+          WarningCode.ASYNCHRONOUS_COMMITS,
           WarningCode.LOCAL_OVERRIDE,
           WarningCode.IGNORED_SETTINGS,
           WarningCode.PG_HBA);

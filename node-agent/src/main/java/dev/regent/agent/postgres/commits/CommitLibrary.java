@@ -1,0 +1,129 @@
+package dev.regent.agent.postgres.commits;
+
+import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.os.RawText;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.layout.Layout;
+import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.process.Failure;
+import dev.regent.agent.sql.Quote;
+import dev.regent.config.settings.parameters.ServerParameters;
+import dev.regent.config.settings.parameters.SettingValues;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * Adds the commit library to the libraries that a starting server preloads (S6). If this node's
+ * binaries cannot load it, the server starts without it, and {@link CommitLibraryCheck} says why.
+ *
+ * <p>Nothing in the data directory names the library, so a backup starts without Regent.
+ */
+public record CommitLibrary(ServerContext server) {
+  public static final String PRELOAD = "shared_preload_libraries";
+
+  private static final String FILE = "regent_commit.so";
+  private static final Pattern ENTRY = Pattern.compile(",?\"([^\"]|\"\")*regent_commit\\.so\"$");
+
+  /** Returns the operator's part of a running server's {@code shared_preload_libraries}. */
+  public static String withoutIt(String libraries) {
+    return ENTRY.matcher(libraries).replaceFirst("");
+  }
+
+  /** Forgets the last start's list. Call this before the settings for a start are written. */
+  public void reset() throws IOException {
+    server.files().replaceIfDifferent(server.layout().preloadSettings(), "");
+    server.files().deleteUnsynced(failureNote());
+  }
+
+  /**
+   * Returns the settings for the server's command line, where they win over ALTER SYSTEM. They are
+   * also written to a file, because PostgreSQL would otherwise log a difference at each reload.
+   */
+  public Map<String, String> prepare(int major) throws JobFailed, IOException {
+    if (SettingValues.same(server.startValue(ServerParameters.PROTECT_COMMITS), "off")) {
+      return Map.of();
+    }
+    String own = server.startValue(PRELOAD);
+    Optional<Path> library = loadable(major);
+    String others = withoutIt(own);
+    // It comes last, because some extensions insist on being first.
+    String all =
+        library
+            .map(file -> (others.isBlank() ? "" : others + ",") + Quote.name(file.toString()))
+            .orElse(others);
+    if (all.equals(own)) {
+      return Map.of();
+    }
+    String line = PRELOAD + " = " + Quote.setting(all) + "\n";
+    server.files().replaceIfDifferent(server.layout().preloadSettings(), line);
+    return Map.of(PRELOAD, all);
+  }
+
+  /** Returns why the last start went ahead without the library, if it could not be loaded. */
+  Optional<String> failure() throws IOException {
+    return server.files().read(failureNote());
+  }
+
+  private Optional<Path> loadable(int major) throws IOException {
+    try {
+      return Optional.of(install(major));
+    } catch (IOException failed) {
+      server.files().replaceIfDifferent(failureNote(), Failure.describe(failed));
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Prefers the package's own file. A server in a container cannot see that file, and a checkout
+   * has the library in a jar, so these get a copy on a volume that is not mounted with noexec.
+   */
+  private Path install(int major) throws IOException {
+    String name = "commit-library/%d/%s".formatted(major, FILE);
+    Path packaged = jar().resolveSibling(name);
+    LibraryProbe probe = new LibraryProbe(server);
+    if (Files.exists(packaged) && probe.refusal(packaged).isEmpty()) {
+      return packaged;
+    }
+    String content;
+    try (InputStream source =
+        Files.exists(packaged)
+            ? Files.newInputStream(packaged)
+            : CommitLibrary.class.getResourceAsStream("/" + name)) {
+      if (source == null) {
+        throw new IOException("this build of Regent has none for PostgreSQL " + major);
+      }
+      content = RawText.decode(source.readNBytes(PostgresFiles.MOST_BYTES));
+    }
+    Optional<String> refusal = Optional.empty();
+    for (Path copy : List.of(server.layout().run().resolve(FILE), besideData())) {
+      server.files().replaceIfDifferent(copy, content);
+      refusal = probe.refusal(copy);
+      if (refusal.isEmpty()) {
+        return copy;
+      }
+      server.files().deleteUnsynced(copy);
+    }
+    throw new IOException(refusal.orElseThrow());
+  }
+
+  private static Path jar() {
+    return Path.of(
+        URI.create(
+            CommitLibrary.class.getProtectionDomain().getCodeSource().getLocation().toString()));
+  }
+
+  private Path besideData() {
+    return Layout.beside(server.layout().data(), "commit.so");
+  }
+
+  private Path failureNote() {
+    return server.layout().run().resolve("commit-library.failed");
+  }
+}

@@ -1,0 +1,59 @@
+package dev.regent.agent.postgres.commits;
+
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.server.PeriodicChecks;
+import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.postgres.sql.SqlSession;
+import dev.regent.agent.sql.Quote;
+import dev.regent.config.settings.parameters.ServerParameters;
+import dev.regent.config.settings.parameters.SettingValues;
+import dev.regent.protocol.report.WarningCode;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/** Warns while the running server lacks the commit library, unless the operator turned it off. */
+public record CommitLibraryCheck(ServerContext server) implements PeriodicChecks.Check {
+  /** PostgreSQL lists the setting in pg_settings only if the library has defined it. */
+  private static final String STATE =
+      "SELECT EXISTS (SELECT FROM pg_settings WHERE name = ?), current_setting(?, true)";
+
+  @Override
+  public void run(SqlSession session) throws JobFailed, IOException {
+    String setting = ServerParameters.PROTECT_COMMITS;
+    List<String> state = session.row(STATE, setting, setting);
+    boolean fine = state.get(0).equals("t") || SettingValues.same(state.get(1), "off");
+    server
+        .warnings()
+        .set(WarningCode.COMMIT_LIBRARY, fine ? Optional.empty() : Optional.of(message()));
+  }
+
+  private String message() throws IOException {
+    return "PostgreSQL runs without the commit library, so a failover can lose a commit that a"
+        + " client canceled and then saw succeed. "
+        + new CommitLibrary(server)
+            .failure()
+            .map(Quote::forMessage)
+            .map("It could not be loaded: %s. See regent explain commit-library"::formatted)
+            .orElse("Load it with regent restart");
+  }
+
+  /**
+   * Returns the name, the running value and the next value of {@code shared_preload_libraries} if
+   * the operator has changed it. PostgreSQL cannot tell, because Regent adds to the list.
+   */
+  public Optional<List<String>> pendingLibraries(SqlSession session) throws JobFailed {
+    List<String> row =
+        session.row(
+            "SELECT current_setting(?), (SELECT setting FROM pg_file_settings"
+                + " WHERE lower(name) = ? AND sourcefile <> ? ORDER BY seqno DESC LIMIT 1)",
+            CommitLibrary.PRELOAD,
+            CommitLibrary.PRELOAD,
+            server.layout().preloadSettings().toString());
+    String running = CommitLibrary.withoutIt(row.get(0)).strip();
+    String next = CommitLibrary.withoutIt(row.get(1)).strip();
+    return running.equals(next)
+        ? Optional.empty()
+        : Optional.of(List.of(CommitLibrary.PRELOAD, running, next));
+  }
+}

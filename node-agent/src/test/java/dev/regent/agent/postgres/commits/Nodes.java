@@ -1,0 +1,80 @@
+package dev.regent.agent.postgres.commits;
+
+import dev.regent.agent.engine.Job;
+import dev.regent.agent.postgres.TestNode;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.server.PeriodicChecks;
+import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.postgres.sql.SqlSession;
+import dev.regent.protocol.SyncRule;
+import dev.regent.protocol.report.NodeReport.Warning;
+import dev.regent.protocol.report.WarningCode;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Steps that the tests of this package share. */
+final class Nodes {
+  static final String WAITING = "FROM pg_stat_activity WHERE wait_event = 'SyncRep'";
+
+  private Nodes() {}
+
+  static void execute(TestNode node, String... statements) throws SQLException {
+    try (Connection admin = node.admin()) {
+      for (String statement : statements) {
+        admin.createStatement().execute(statement);
+      }
+    }
+  }
+
+  static void awaitTrue(TestNode node, String query) {
+    TestNode.await(
+        () -> {
+          try {
+            return node.query(query).equals("t");
+          } catch (SQLException failed) {
+            throw new AssertionError(failed);
+          }
+        },
+        query);
+  }
+
+  /** Starts a statement, and returns when its commit waits for a standby. */
+  static Future<?> startWaiting(TestNode node, Callable<?> statement) {
+    FutureTask<?> task = new FutureTask<>(statement);
+    Thread.ofVirtual().start(task);
+    awaitTrue(node, "SELECT count(*) = 1 " + WAITING);
+    return task;
+  }
+
+  static void lead(TestNode node, int timeline) {
+    node.promote(timeline);
+    node.sync(SyncRule.NONE);
+    node.must(new Job.Open());
+  }
+
+  static void restart(TestNode node, int timeline) {
+    node.must(new Job.Restart(node.next()));
+    node.must(new Job.Start());
+    lead(node, timeline);
+  }
+
+  /** Runs a check once, and returns the node's warning with this code, or empty text. */
+  static String warning(
+      TestNode node, Function<ServerContext, PeriodicChecks.Check> check, WarningCode code)
+      throws JobFailed, IOException {
+    ServerContext server = node.engine.server();
+    try (SqlSession session = server.sessions().fresh()) {
+      check.apply(server).run(session);
+    }
+    return server.warnings().now().stream()
+        .filter(one -> one.is(code))
+        .map(Warning::message)
+        .collect(Collectors.joining());
+  }
+}
