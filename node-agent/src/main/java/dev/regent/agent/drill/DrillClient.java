@@ -78,6 +78,7 @@ public final class DrillClient implements AutoCloseable {
     properties.setProperty("hostRecheckSeconds", "0");
     properties.setProperty("connectTimeout", "1");
     properties.setProperty("socketTimeout", "2");
+    properties.setProperty("cancelSignalTimeout", "1");
     SQLException failure = new SQLException("there is no server");
     for (Endpoint server : login.servers()) {
       try {
@@ -107,13 +108,11 @@ public final class DrillClient implements AutoCloseable {
     }
   }
 
-  /** A commit with a warning has stopped waiting for the standby, so it is not acknowledged. */
+  /** Like an application, it cancels a slow statement and does not read warnings (S6). */
   private void insert(PreparedStatement insert) throws SQLException {
+    insert.setQueryTimeout(1);
     insert.setInt(1, ++lastRow);
     insert.executeUpdate();
-    if (insert.getWarnings() != null) {
-      throw insert.getWarnings();
-    }
     log.committed(lastRow, System.nanoTime());
   }
 

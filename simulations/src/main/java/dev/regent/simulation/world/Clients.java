@@ -2,10 +2,14 @@ package dev.regent.simulation.world;
 
 import dev.regent.simulation.world.base.Nanos;
 import dev.regent.simulation.world.base.Sim;
+import dev.regent.simulation.world.postgres.ByHand;
 import dev.regent.simulation.world.postgres.Postgres;
 import java.util.List;
 
-/** Clients that try every node, whatever anybody says of it: writers, and readers of primaries. */
+/**
+ * Writers and readers that try every node, whatever its role is said to be. Before each read, the
+ * writers cancel their waiting commits, and they take a success with a warning for a success.
+ */
 final class Clients {
   private static final long READ_EACH = 150 * Nanos.MILLI;
 
@@ -48,6 +52,7 @@ final class Clients {
         .after(
             sim.random().between(READ_EACH / 2, READ_EACH * 3 / 2),
             () -> {
+              new ByHand(server).cancelCommits();
               server.read();
               read(server);
             });

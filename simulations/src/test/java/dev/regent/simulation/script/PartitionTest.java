@@ -1,6 +1,9 @@
 package dev.regent.simulation.script;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.regent.protocol.NodeId;
+import dev.regent.simulation.world.postgres.ByHand;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +44,17 @@ class PartitionTest {
 
     cluster.expectPrimary(roles.standby(), Nodes.FAILOVER);
     cluster.runFor(LONG).heal().settle().expectPrimary(roles.standby(), LONG);
+  }
+
+  /** S6: the clients cancel their commits in every test, and only the library makes that safe. */
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void primaryAloneWithoutTheCommitLibrary(long seed) {
+    Cluster cluster = Nodes.usual(seed);
+    NodeId primary = cluster.primary();
+    new ByHand(cluster.world().server(primary)).unprotectCommits();
+    assertThatThrownBy(() -> cluster.isolate(primary).runFor(LONG).requireNothingLost())
+        .hasMessageContaining("S1: row");
   }
 
   /** {S} | {P, W} => P, alone. */

@@ -86,7 +86,7 @@ public final class Sql implements AutoCloseable {
     return value(sql).equals("t");
   }
 
-  /** Whether the last statement succeeded with a warning: then its success proves nothing. */
+  /** Returns whether the last statement succeeded with a warning. */
   public boolean hasWarned() throws SQLException {
     return statement.getWarnings() != null;
   }

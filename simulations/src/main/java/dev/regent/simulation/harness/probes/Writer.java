@@ -135,10 +135,6 @@ public final class Writer implements AutoCloseable {
     try {
       Sql sql = session.orElseThrow();
       int timeline = Integer.parseInt(sql.value(Rows.insert(row)), 16);
-      if (sql.hasWarned()) {
-        commits.addIndeterminate();
-        return false;
-      }
       var where = new Commit.Reign(plan.servers().get(at).node(), timeline);
       commits.add(new Commit(row, where, invoked, ProbeClock.now()));
       return true;

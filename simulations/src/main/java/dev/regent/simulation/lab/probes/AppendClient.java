@@ -85,7 +85,7 @@ final class AppendClient implements Runnable {
     try {
       Sql sql = session.orElseThrow();
       List<Integer> list = list(sql.value(statement(key, kind)));
-      return sql.hasWarned() ? new Operation.Unknown() : new Operation.Done(list);
+      return new Operation.Done(list);
     } catch (SQLException failed) {
       return READ_ONLY.equals(failed.getSQLState())
           ? new Operation.Refused()

@@ -25,7 +25,7 @@ public final class ByHand {
         .server()
         .ifPresent(server -> {
           if (server.phase() == SimPostmaster.Phase.PRIMARY) {
-            server.commits().cancel();
+            server.commits().terminate();
             server.touch();
           }
           endOnceSent(server);
@@ -62,7 +62,12 @@ public final class ByHand {
     postgres.server().ifPresent(server -> server.replay().hold(is));
   }
 
-  /** Clients cancel the commits that wait for a standby: visible here, and confirmed by nobody. */
+  /** Turns the commit library off until the server's next start. */
+  public void unprotectCommits() {
+    postgres.server().ifPresent(server -> server.commits().unprotect());
+  }
+
+  /** Clients cancel the commits that wait for a standby. */
   public void cancelCommits() {
     postgres.server().ifPresent(server -> server.commits().cancel());
   }

@@ -17,6 +17,7 @@ import java.util.function.IntConsumer;
  */
 final class Commits {
   private List<SyncRule> rules;
+  private boolean protectsCommits = true;
   private final List<Waiting> waiting = new ArrayList<>();
 
   /** What a reader sees. */
@@ -50,10 +51,25 @@ final class Commits {
     waiting.add(new Waiting(end, row, acknowledged));
   }
 
-  /** The waiting backends are ended: what they wrote becomes visible, and nobody was told (S1). */
+  /** Models {@code regent.protect_commits = off}. */
+  void unprotect() {
+    protectsCommits = false;
+  }
+
+  /** Cancels the waiting statements. Without the commit library, they succeed at once (S6). */
   void cancel() {
-    waiting.forEach(commit -> visible.set(commit.row()));
-    waiting.clear();
+    if (!protectsCommits) {
+      List<Waiting> canceled = List.copyOf(waiting);
+      waiting.clear();
+      canceled.forEach(commit -> visible.set(commit.row()));
+      canceled.forEach(commit -> commit.acknowledged().accept(commit.row()));
+    }
+  }
+
+  /** Terminates the waiting backends. That is a cancel after which no client gets an answer. */
+  void terminate() {
+    waiting.replaceAll(commit -> new Waiting(commit.end(), commit.row(), _ -> {}));
+    cancel();
   }
 
   /** Whether a commit is done that needs nobody's confirmation. */

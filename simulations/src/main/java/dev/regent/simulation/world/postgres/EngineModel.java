@@ -312,7 +312,7 @@ public final class EngineModel {
                 (directory, step) -> {
                   directory.open = open;
                   if (!open) {
-                    postgres.server().ifPresent(server -> server.commits().cancel());
+                    postgres.server().ifPresent(server -> server.commits().terminate());
                   }
                   step.done();
                 }));

@@ -55,7 +55,7 @@ final class SwitchoverJob {
                     return;
                   }
                   postgres.directory().ifPresent(directory -> directory.open = false);
-                  server.commits().cancel();
+                  server.commits().terminate();
                   server.closeToSenders(job.target());
                   shutDown(job, step, server);
                 }));
