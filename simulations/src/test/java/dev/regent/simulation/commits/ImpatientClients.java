@@ -133,9 +133,10 @@ final class ImpatientClients implements AutoCloseable {
 
   /** Presses Ctrl-C in psql after a moment. Returns whether psql showed the statement's success. */
   private boolean psql(int row, String statement) {
+    // After a cancel, psql prints only the first result of each -c.
     String command =
         "timeout -s INT -k 2 0.6 psql -X -h %s -U postgres -c \"%s\""
-            .formatted(address, statement.formatted(row));
+            .formatted(address, statement.formatted(row).replace("; ", "\" -c \""));
     String tag = statement.equals(INSERT) ? "INSERT 0 ." : "PREPARE TRANSACTION|COMMIT PREPARED";
     return hosts
         .attempt(Deployment.CLIENT, command)
