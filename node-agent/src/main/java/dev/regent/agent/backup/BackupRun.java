@@ -25,7 +25,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -149,19 +148,18 @@ final class BackupRun {
   private String backUp(DatabaseState state) throws BackupFailed, JobFailed, IOException {
     Optional<Tenure> primary = Optional.of(task.primary());
     checkpointAfterPromotion();
-    archiveHistories(catalogs.read(task.tool(), primary));
+    Catalog before = catalogs.read(task.tool(), primary);
+    archiveHistories(before);
     ClusterRecord.of(server.settings().database(), state, SharedSettings.written(server.layout()))
         .write(server.files(), server.layout().data());
     Duration retention = state.backups().orElseThrow().plan().schedule().retention();
     task.tool().backup(task.order().type(), retention, this::copied);
-    List<Backup> usable = catalogs.read(task.tool(), primary).usableOn(task.primary().timeline());
-    if (usable.isEmpty()) {
-      throw new BackupFailed("pgBackRest succeeded, but the archive lacks the backup's WAL");
-    }
+    Backup added =
+        catalogs.read(task.tool(), primary).addedSince(before, task.primary().timeline());
     // The end is rounded up to a second, and a restore to "now" must find the completed backup.
-    long early = Duration.between(Instant.now(), usable.getLast().finished()).toMillis();
+    long early = Duration.between(Instant.now(), added.finished()).toMillis();
     Waits.pause(Duration.ofMillis(Math.clamp(early, 0, 1000)));
-    return usable.getLast().label();
+    return added.label();
   }
 
   /** pgBackRest refuses a server whose last checkpoint is still on the previous timeline. */

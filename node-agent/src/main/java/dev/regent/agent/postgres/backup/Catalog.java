@@ -30,8 +30,14 @@ public record Catalog(
   public List<Backup> backupsOn(TimelineId timeline) {
     TimelineHistory history = archive.history(timeline);
     return backups.stream()
+        .filter(_ -> hasHistory(timeline))
         .filter(backup -> history.contains(new WalPosition(backup.timeline(), backup.stop())))
         .toList();
+  }
+
+  /** PostgreSQL cannot recover to a timeline without its history file, except to the first. */
+  public boolean hasHistory(TimelineId timeline) {
+    return timeline.number() <= 1 || archive.histories().containsKey(timeline);
   }
 
   /** The backups in a timeline's history whose own WAL is complete, oldest first. */
@@ -108,6 +114,43 @@ public record Catalog(
       }
     }
     return Optional.of(archive.name(timeline, start));
+  }
+
+  /** Where the archived part of a timeline's history ends, and which timeline has that segment. */
+  public Optional<WalPosition> end(TimelineId timeline) {
+    List<WalPosition> limits = new ArrayList<>(archive.history(timeline).forks());
+    limits.add(new WalPosition(timeline, new Lsn(Long.MAX_VALUE)));
+    return limits.reversed().stream().flatMap(limit -> endUpTo(limit).stream()).findFirst();
+  }
+
+  private Optional<WalPosition> endUpTo(WalPosition limit) {
+    long bytes = archive.segmentBytes();
+    return archive.ranges().stream()
+        .filter(range -> range.timeline().equals(limit.timeline()))
+        .filter(range -> range.first() * bytes < limit.lsn().value())
+        .map(range -> Math.min((range.last() + 1) * bytes, limit.lsn().value()))
+        .max(Comparator.naturalOrder())
+        .map(end -> new WalPosition(limit.timeline(), new Lsn(end)));
+  }
+
+  /** The name of the segment from which a recovery to {@code timeline} reads a position. */
+  public String segmentName(TimelineId timeline, Lsn position) {
+    return archive.name(timeline, archive.segmentOf(position));
+  }
+
+  /** Returns the backup that was added since an earlier reading, and fails unless it is usable. */
+  public Backup addedSince(Catalog earlier, TimelineId timeline) throws BackupFailed {
+    if (backups.isEmpty() || earlier.backups().contains(backups.getLast())) {
+      throw new BackupFailed(
+          "pgBackRest succeeded, but the repository lists no new backup; check what is"
+              + " mounted there");
+    }
+    if (!usableOn(timeline).contains(backups.getLast())) {
+      throw new BackupFailed(
+          "pgBackRest succeeded, but the archive lacks the backup's WAL or timeline"
+              + " history file; see regent backup list");
+    }
+    return backups.getLast();
   }
 
   /** The highest timeline of any segment or history file, even an empty one. */

@@ -77,6 +77,28 @@ class CatalogTest {
   }
 
   @Test
+  void nothingIsRestorableOnATimelineWithoutItsHistoryFile() {
+    var archive = new WalArchive(SEGMENT, List.of(range(THREE, 20, 40)), new TreeMap<>());
+    Catalog catalog = new Catalog(Optional.empty(), 17, List.of(SECOND), archive);
+
+    assertThat(catalog.usableOn(THREE)).isEmpty();
+    assertThat(catalog.periods(THREE)).isEmpty();
+  }
+
+  @Test
+  void anOlderBackupDoesNotPassForTheOneThatWasJustTaken() throws BackupFailed {
+    Catalog whole = catalog(range(ONE, 1, 19), range(THREE, 20, 40));
+    Catalog withoutWal = catalog(range(ONE, 1, 19), range(THREE, 20, 29));
+    Catalog before = new Catalog(whole.systemId(), 17, List.of(FIRST), whole.archive());
+
+    assertThat(whole.addedSince(before, THREE)).isEqualTo(SECOND);
+    assertThatThrownBy(() -> before.addedSince(before, THREE))
+        .hasMessageContaining("no new backup");
+    assertThatThrownBy(() -> withoutWal.addedSince(before, THREE))
+        .hasMessageContaining("lacks the backup's WAL");
+  }
+
+  @Test
   void aListingIsFoldedIntoRangesOfWholeSegments() throws IOException {
     String sum = "-" + "a".repeat(40) + ".zst";
     String json =
