@@ -107,10 +107,11 @@ record RestoreTestRun(
 
   /** The copy is promoted first, because pg_amcheck installs its extension in each database. */
   private String check(RestoredCopy copy) throws JobFailed, IOException {
-    if (Versions.of(copy.server().layout()) < FIRST_WITH_AMCHECK) {
-      return "the data was not checked, because PostgreSQL 13 has no pg_amcheck";
-    }
     copy.promote(copy.highestArchivedTimeline().next());
+    if (Versions.of(copy.server().layout()) < FIRST_WITH_AMCHECK) {
+      return "every database opens, but the data was not checked, because PostgreSQL 13"
+          + " has no pg_amcheck";
+    }
     updateAmcheck(new Databases(copy.server()));
     PlainSql login = copy.sql();
     List<String> command =

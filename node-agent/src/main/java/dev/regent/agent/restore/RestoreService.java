@@ -172,7 +172,6 @@ public final class RestoreService {
   private RestoreProgress.Paused open(Restore restore) throws JobFailed, IOException {
     RestoredCopy opened = copy();
     RestorePoint point = opened.restore(restore.target(), Optional.of(restore.timeline()));
-    opened.releaseLocks();
     opened.admitClients();
     int port = opened.server().settings().endpoint().port();
     return new RestoreProgress.Paused(point, port, opened.highestArchivedTimeline());

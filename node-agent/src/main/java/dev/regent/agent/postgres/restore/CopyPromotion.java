@@ -1,8 +1,6 @@
 package dev.regent.agent.postgres.restore;
 
 import dev.regent.agent.os.PostgresFiles;
-import dev.regent.agent.postgres.backup.BackupFailed;
-import dev.regent.agent.postgres.backup.PgBackRest;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.agent.postgres.server.ControlFile;
@@ -14,15 +12,15 @@ import dev.regent.agent.postgres.wal.TimelineHistory;
 import dev.regent.agent.postgres.wal.WalFiles;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.TimelineId;
-import dev.regent.protocol.restore.RestoreTarget;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * Ends a copy's recovery on a timeline of its own. No later start can then replay the WAL that
  * follows the target (B2).
  */
-record CopyPromotion(Layout live, PgBackRest tool, CopyReplay replay) {
+record CopyPromotion(Layout live, ArchiveFetcher fetcher, CopyReplay replay) {
 
   void promote(TimelineId timeline) throws JobFailed, IOException {
     CopyServer process = replay.process();
@@ -72,14 +70,10 @@ record CopyPromotion(Layout live, PgBackRest tool, CopyReplay replay) {
     if (files().exists(file)) {
       return;
     }
-    try {
-      if (files().exists(known) && files().size(known) > 0) {
-        files().copy(known, file);
-      } else if (!tool.archiveGet(name, file, server().layout().data())) {
-        files().write(file, "");
-      }
-    } catch (BackupFailed failed) {
-      throw RestoredCopy.failed(failed.reason());
+    if (files().exists(known) && files().size(known) > 0) {
+      files().copy(known, file);
+    } else if (!fetcher.fetch(name, file)) {
+      files().write(file, "");
     }
     archive().offer(name);
   }
@@ -105,8 +99,7 @@ record CopyPromotion(Layout live, PgBackRest tool, CopyReplay replay) {
 
   /** Starts a finished copy in recovery again, without the archive. */
   void restart() throws JobFailed, IOException {
-    files().write(replay.process().endMark(), "");
-    replay.process().start(new RestoreTarget.End(), ControlFile.read(server()).timeline());
+    replay.process().start(Optional.empty(), ControlFile.read(server()).timeline());
     replay.awaitEndOfWal();
   }
 

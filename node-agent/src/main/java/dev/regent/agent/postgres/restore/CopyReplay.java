@@ -1,13 +1,10 @@
 package dev.regent.agent.postgres.restore;
 
-import dev.regent.agent.postgres.backup.Catalog;
-import dev.regent.agent.postgres.backup.WalArchive;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.job.Waits;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.TimelineId;
-import dev.regent.protocol.restore.RestoreTarget;
 import dev.regent.protocol.text.DurationFormat;
 import java.io.IOException;
 import java.time.Duration;
@@ -24,40 +21,20 @@ record CopyReplay(ServerContext server, CopyServer process) {
   record Look(boolean isPaused, boolean awaitsWal, Lsn position, Optional<Instant> lastCommit) {}
 
   /** Starts the server, and returns where it has stopped, or nothing if it has exited. */
-  Optional<Look> run(RestoreTarget target, TimelineId timeline, Catalog catalog)
-      throws JobFailed, IOException {
-    server.files().delete(process.endMark());
+  Optional<Look> run(StopPoint target, TimelineId timeline) throws JobFailed, IOException {
     while (true) {
-      process.start(target, timeline);
-      await(() -> look().filter(look -> isOver(look, target, timeline, catalog)).isPresent());
+      process.start(Optional.of(target), timeline);
+      await(() -> look().filter(Look::isPaused).isPresent());
       if (!process.needsHigherSettings()) {
-        break;
+        return look();
       }
       process.stop();
     }
-    if (target instanceof RestoreTarget.End) {
-      server.files().write(process.endMark(), "");
-      awaitEndOfWal();
-    }
-    return look();
   }
 
   /** Waits until the server has replayed all the WAL that it can get. */
   void awaitEndOfWal() throws JobFailed, IOException {
     await(() -> look().filter(Look::awaitsWal).isPresent());
-  }
-
-  /** A repository that does not answer looks like the end of the archive to PostgreSQL. */
-  private static boolean isOver(
-      Look look, RestoreTarget target, TimelineId timeline, Catalog catalog) {
-    long lastSegment =
-        catalog.archive().ranges().stream()
-            .filter(range -> range.timeline().equals(timeline))
-            .mapToLong(WalArchive.Range::last)
-            .max()
-            .orElse(0);
-    boolean isAtEnd = look.position().value() / catalog.archive().segmentBytes() >= lastSegment;
-    return look.isPaused() || (target instanceof RestoreTarget.End && look.awaitsWal() && isAtEnd);
   }
 
   /** Waits for a condition, or for the server to exit. */

@@ -14,17 +14,13 @@ import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.sql.PlainSql;
 import dev.regent.agent.process.Processes;
 import dev.regent.protocol.TimelineId;
-import dev.regent.protocol.restore.RestoreTarget;
 import dev.regent.protocol.text.DurationFormat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -39,9 +35,6 @@ final class CopyServer {
   private static final Duration STOP_LIMIT = Duration.ofHours(1);
   private static final int LOG_TAIL_BYTES = 16_384;
   private static final int STATUS_LINE = 7;
-  private static final DateTimeFormatter TIME =
-      DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSSSSS'+00'", Locale.ROOT)
-          .withZone(ZoneOffset.UTC);
 
   private final ServerContext server;
   private final String restoreCommand;
@@ -54,11 +47,14 @@ final class CopyServer {
     this.restoreCommand = restoreCommand;
   }
 
-  /** Starts the server in recovery, closed to clients. */
-  void start(RestoreTarget target, TimelineId timeline) throws JobFailed, IOException {
+  /**
+   * Starts the server in recovery, closed to clients. Without a target, it is a standby that does
+   * not use the archive.
+   */
+  void start(Optional<StopPoint> target, TimelineId timeline) throws JobFailed, IOException {
     Layout layout = server.layout();
     // Without standby mode, a recovery that misses its target fails instead of waiting.
-    boolean waits = target instanceof RestoreTarget.End;
+    boolean waits = target.isEmpty();
     server.files().delete(layout.standbySignal());
     server.files().delete(Layout.recoverySignal(layout.data()));
     server.files().write(waits ? layout.standbySignal() : Layout.recoverySignal(layout.data()), "");
@@ -90,6 +86,12 @@ final class CopyServer {
     settings.put("archive_mode", "off");
     settings.put("archive_cleanup_command", "");
     settings.put("max_logical_replication_workers", "0");
+    // Schedulers start when recovery ends, and a hot standby cannot lower max_worker_processes.
+    // Older versions of pg_cron have no switch, so it is pointed at a database without jobs.
+    settings.put("cron.database_name", "template1");
+    settings.put("timescaledb.max_background_workers", "0");
+    // The checks of a paused copy read the WAL that it replayed last.
+    settings.put("wal_keep_size", "128MB");
     settings.put("shared_buffers", "128MB");
     settings.put("huge_pages", "off");
     settings.put("external_pid_file", "");
@@ -102,34 +104,23 @@ final class CopyServer {
     return settings;
   }
 
-  private Map<String, String> recovery(RestoreTarget target, TimelineId timeline) {
+  private Map<String, String> recovery(Optional<StopPoint> target, TimelineId timeline) {
     Map<String, String> settings = new LinkedHashMap<>();
-    settings.put(
-        "restore_command", "test ! -e %s && %s".formatted(word(endMark()), restoreCommand));
+    settings.put("restore_command", target.isPresent() ? restoreCommand : "");
     // pg_wal_replay_resume() at the target promotes. A status above 125 is fatal to the server.
     settings.put(
         "recovery_end_command", "test -e %s || exit 126".formatted(word(promotionPermit())));
     settings.put("recovery_target_timeline", timeline.toString());
-    switch (target) {
-      case RestoreTarget.Time(var at) -> settings.put("recovery_target_time", TIME.format(at));
-      case RestoreTarget.Name(String name) -> settings.put("recovery_target_name", name);
-      case RestoreTarget.BeforeXid(long xid) -> {
-        settings.put("recovery_target_xid", Integer.toUnsignedString((int) xid));
-        settings.put("recovery_target_inclusive", "off");
-      }
-      case RestoreTarget.End() -> {}
-    }
+    target.ifPresent(stop -> {
+      settings.put(stop.setting(), stop.value());
+      settings.put("recovery_target_inclusive", stop.isInclusive() ? "on" : "off");
+    });
     return settings;
   }
 
   /** Quotes a path for a command in which PostgreSQL replaces {@code %} sequences. */
   private static String word(Path path) {
     return "'" + path.toString().replace("'", "'\\''").replace("%", "%%") + "'";
-  }
-
-  /** While this file exists, the server fetches no more WAL. */
-  Path endMark() {
-    return server.layout().run().resolve("no_more_wal");
   }
 
   /** While this file exists, the server may end its recovery. */
@@ -216,6 +207,8 @@ final class CopyServer {
     return server
         .files()
         .readTail(log(), LOG_TAIL_BYTES)
+        // pgBackRest puts the cause of an error on the next line.
+        .replaceAll(":\n +", ": ")
         .lines()
         .filter(line -> line.matches(".*(FATAL|PANIC|ERROR): .*|.*last completed transaction.*"))
         .filter(line -> !line.contains("the database system is"))

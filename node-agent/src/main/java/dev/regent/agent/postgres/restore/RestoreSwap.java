@@ -56,12 +56,7 @@ public record RestoreSwap(ServerContext server) {
       files().rename(ready(), copyOf(server.layout()).directory());
       copy.promoteAgain(accepted.reserved());
     } else {
-      var point = copy.restore(restore.target(), Optional.of(restore.timeline()));
-      if (!point.position().equals(accepted.point().position())) {
-        throw RestoredCopy.failed(
-            "the copy had to be started again, and stopped at %s instead of %s"
-                .formatted(point.position(), accepted.point().position()));
-      }
+      copy.returnTo(accepted.point(), restore.target(), restore.timeline());
       copy.promote(accepted.reserved());
     }
     copy.finish();

@@ -4,6 +4,7 @@ import dev.regent.agent.postgres.backup.Backup;
 import dev.regent.agent.postgres.backup.BackupFailed;
 import dev.regent.agent.postgres.backup.Catalog;
 import dev.regent.agent.postgres.backup.PgBackRest;
+import dev.regent.agent.postgres.backup.WalArchive;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.agent.postgres.server.ControlFile;
@@ -11,6 +12,8 @@ import dev.regent.agent.postgres.server.CopyProgress;
 import dev.regent.agent.postgres.server.ProgramVersion;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.sql.PlainSql;
+import dev.regent.agent.postgres.wal.WalFiles;
+import dev.regent.protocol.Lsn;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.WalPosition;
@@ -39,18 +42,19 @@ public final class RestoredCopy {
   private final CopyFiles files;
   private final PgBackRest tool;
   private final ServerContext server;
+  private final ArchiveFetcher fetcher;
   private final CopyServer process;
   private final CopyReplay replay;
   private CopyProgress progress;
   private TimelineId archived = TimelineId.NONE;
 
-  private RestoredCopy(ServerContext live, CopyFiles files, PgBackRest tool, int port)
-      throws IOException {
+  RestoredCopy(ServerContext live, CopyFiles files, ArchiveFetcher fetcher) {
     this.live = live;
     this.files = files;
-    this.tool = tool;
-    this.server = live.beside(files.directory(), files.run(), port);
-    this.process = new CopyServer(server, tool.restoreCommand(files.directory()));
+    this.fetcher = fetcher;
+    this.tool = fetcher.tool();
+    this.server = fetcher.copy();
+    this.process = new CopyServer(server, fetcher.restoreCommand());
     this.replay = new CopyReplay(server, process);
     this.progress = server.copying();
   }
@@ -58,15 +62,21 @@ public final class RestoredCopy {
   /** Returns the copy of this name, on any free port. It has no files yet, or old ones. */
   public static RestoredCopy beside(ServerContext live, String name, PgBackRest tool)
       throws IOException {
-    return new RestoredCopy(live, new CopyFiles(live.layout(), name), tool, freePort(0));
+    return of(live, new CopyFiles(live.layout(), name), tool, freePort(0));
   }
 
   /** Returns the copy that an operator inspects. It has a usual port and reports its progress. */
   public static RestoredCopy forOperator(ServerContext live, PgBackRest tool) throws IOException {
     int port = freePort((live.settings().endpoint().port() + PORT_OFFSET) % PORTS);
-    RestoredCopy copy = new RestoredCopy(live, RestoreSwap.copyOf(live.layout()), tool, port);
+    RestoredCopy copy = of(live, RestoreSwap.copyOf(live.layout()), tool, port);
     copy.progress = live.copying();
     return copy;
+  }
+
+  private static RestoredCopy of(ServerContext live, CopyFiles files, PgBackRest tool, int port)
+      throws IOException {
+    ServerContext server = live.beside(files.directory(), files.run(), port);
+    return new RestoredCopy(live, files, new ArchiveFetcher(server, tool, ArchiveFetcher.PATIENCE));
   }
 
   private static int freePort(int preferred) throws IOException {
@@ -109,6 +119,23 @@ public final class RestoredCopy {
     }
   }
 
+  /** Makes sure that the copy is paused at a point that an earlier restore has reported. */
+  void returnTo(RestorePoint point, RestoreTarget target, TimelineId timeline)
+      throws JobFailed, IOException {
+    Optional<Lsn> paused =
+        replay.look().filter(CopyReplay.Look::isPaused).map(CopyReplay.Look::position);
+    if (paused.equals(Optional.of(point.position().lsn()))) {
+      requireRepository();
+      return;
+    }
+    WalPosition reached = restore(target, Optional.of(timeline)).position();
+    if (!reached.equals(point.position())) {
+      throw failed(
+          "the copy had to be started again, and stopped at %s instead of %s"
+              .formatted(reached, point.position()));
+    }
+  }
+
   /** Fails unless the repository can be read and belongs to this database. This is quick. */
   public void requireRepository() throws JobFailed, IOException {
     try {
@@ -144,7 +171,12 @@ public final class RestoredCopy {
     requireOwn(catalog.systemId());
     List<Backup> usable = catalog.usableOn(order.timeline()).reversed();
     if (usable.isEmpty()) {
-      throw failed("the repository has no usable backup for timeline " + order.timeline());
+      throw failed(
+          "the repository has no usable backup for timeline "
+              + order.timeline()
+              + (catalog.hasHistory(order.timeline())
+                  ? ""
+                  : ", whose history file is not in the archive"));
     }
     int major = ProgramVersion.majorOf(server);
     if (catalog.major() != major) {
@@ -153,9 +185,11 @@ public final class RestoredCopy {
               .formatted(catalog.major(), major));
     }
     Optional<String> gap = catalog.firstMissing(order.timeline(), usable.getFirst());
-    if (order.target() instanceof RestoreTarget.End && gap.isPresent()) {
-      throw failed(
-          "the archive lacks the WAL segment %s; name an earlier time".formatted(gap.get()));
+    if (order.target() instanceof RestoreTarget.End) {
+      if (gap.isPresent()) {
+        throw lacks(gap.get());
+      }
+      return List.of(usable.getFirst());
     }
     return order.target() instanceof RestoreTarget.Time(Instant at)
         ? List.of(catalog.backupFor(order.timeline(), at))
@@ -163,23 +197,25 @@ public final class RestoredCopy {
   }
 
   /** Continues the replay of an existing copy, if it has not passed the target. */
-  private Optional<RestorePoint> resume(Order order) throws JobFailed, IOException {
+  private Optional<RestorePoint> resume(Order order) throws JobFailed, IOException, BackupFailed {
     List<String> note = live.files().read(files.targetNote()).orElse("").lines().toList();
     Layout layout = server.layout();
     boolean isInRecovery =
         live.files().exists(layout.standbySignal())
             || live.files().exists(Layout.recoverySignal(layout.data()));
-    if (note.size() != 3
+    Optional<Backup> backup =
+        order.catalog().backups().stream().filter(one -> note.contains(one.label())).findFirst();
+    if (note.size() < 3
+        || backup.isEmpty()
         || !isInRecovery
         || !note.get(1).equals(order.timeline().toString())
         || !isNotBefore(order.target(), note.get(2))) {
       return Optional.empty();
     }
-    if (process.isRunning() && note.get(2).equals(order.target().text())) {
-      return point(order, note.getFirst(), replay.look());
-    }
     process.stop();
-    return replay(order, note.getFirst());
+    // Replay resumes at a restartpoint, which may follow the last commit.
+    Optional<Instant> lastCommit = note.stream().skip(3).findFirst().map(Instant::parse);
+    return replay(order, backup.get(), stopPoint(order), lastCommit);
   }
 
   private static boolean isNotBefore(RestoreTarget target, String reached) {
@@ -190,30 +226,56 @@ public final class RestoredCopy {
 
   private Optional<RestorePoint> restore(Order order, Backup backup)
       throws JobFailed, IOException, BackupFailed {
+    restoreFiles(backup);
+    return replay(order, backup, stopPoint(order), Optional.empty());
+  }
+
+  private void restoreFiles(Backup backup) throws JobFailed, IOException, BackupFailed {
     files.requireSpace(backup);
     try (var _ = progress.of(List.of(files.directory()), backup.databaseBytes())) {
       files.restore(tool, backup);
     }
-    return replay(order, backup.label());
   }
 
-  private Optional<RestorePoint> replay(Order order, String backup) throws JobFailed, IOException {
-    String note = String.join("\n", backup, order.timeline().toString(), order.target().text());
+  private StopPoint stopPoint(Order order) throws JobFailed, IOException {
+    return switch (order.target()) {
+      case RestoreTarget.Time(Instant at) -> StopPoint.at(at);
+      case RestoreTarget.Name(String name) -> StopPoint.named(name);
+      case RestoreTarget.BeforeXid(long xid) -> StopPoint.beforeTransaction(xid);
+      case RestoreTarget.End() ->
+          StopPoint.afterRecord(
+              new ArchiveEnd(fetcher, order.catalog()).lastRecord(order.timeline()));
+    };
+  }
+
+  /** Returns nothing if the server exits before the stop point. */
+  private Optional<RestorePoint> replay(
+      Order order, Backup backup, StopPoint stop, Optional<Instant> earlierCommit)
+      throws JobFailed, IOException, BackupFailed {
+    String note =
+        String.join("\n", backup.label(), order.timeline().toString(), order.target().text(), "");
     live.files().write(files.targetNote(), note);
-    var reached = replay.run(order.target(), order.timeline(), order.catalog());
+    Optional<CopyReplay.Look> reached = replay.run(stop, order.timeline());
     if (reached.isEmpty()) {
+      fetcher.requireDelivered(process.lastErrors());
       live.files().delete(files.targetNote());
+      return Optional.empty();
     }
-    return point(order, backup, reached);
-  }
-
-  private static Optional<RestorePoint> point(
-      Order order, String backup, Optional<CopyReplay.Look> reached) {
-    return reached.map(look -> {
-      TimelineId owner =
-          order.catalog().archive().history(order.timeline()).ownerOf(look.position());
-      return new RestorePoint(new WalPosition(owner, look.position()), look.lastCommit(), backup);
-    });
+    // A copy that turns out to have left its history must not be continued.
+    live.files().delete(files.targetNote());
+    WalArchive archive = order.catalog().archive();
+    Lsn lsn = reached.get().position();
+    WalPosition end = new WalPosition(archive.history(order.timeline()).ownerOf(lsn), lsn);
+    WalFiles wal = new WalFiles(server.layout().wal(), archive.segmentBytes());
+    ReplayedWal replayed = ReplayedWal.upTo(server, wal, end, order.timeline());
+    Optional<Instant> lastCommit = reached.get().lastCommit().or(() -> earlierCommit);
+    live.files().write(files.targetNote(), note + lastCommit.map(Instant::toString).orElse(""));
+    Optional<Lsn> drop = new UnfinishedDrops(process.sql(), replayed).earlierStop(backup);
+    if (drop.isPresent()) {
+      restoreFiles(backup);
+      return replay(order, backup, StopPoint.beforeRecord(drop.get()), Optional.empty());
+    }
+    return Optional.of(new RestorePoint(end, lastCommit, backup.label()));
   }
 
   private JobFailed missed(Order order, Backup oldest) throws IOException {
@@ -254,7 +316,7 @@ public final class RestoredCopy {
    * before it is dropped. Only the end of recovery releases such a lock. The copy then runs as a
    * standby of a timeline that is never used, so the next {@link #restore} begins at a backup.
    */
-  public void releaseLocks() throws JobFailed, IOException {
+  private void releaseLocks() throws JobFailed, IOException {
     if (process.sql().rows("SELECT 1 FROM pg_locks WHERE mode = 'AccessExclusiveLock'").isEmpty()) {
       return;
     }
@@ -264,18 +326,21 @@ public final class RestoredCopy {
     promotion().restart();
   }
 
-  /** Admits the clients that the live server admits. */
-  public void admitClients() throws IOException {
+  /** Checks that every database opens, and admits the clients that the live server admits. */
+  public void admitClients() throws JobFailed, IOException {
+    releaseLocks();
+    new DatabaseCheck(server, process.sql()).run();
     process.admit(live.config().access().toOpenWith().getFirst().text());
   }
 
   /**
    * Ends the recovery on exactly this timeline, and gives Regent's roles this node's passwords. The
-   * copy is then writable, but closed to clients.
+   * copy is then writable, but closed to clients. Fails unless every database opens.
    */
   public void promote(TimelineId timeline) throws JobFailed, IOException {
     live.files().delete(files.targetNote());
     promotion().promote(timeline);
+    new DatabaseCheck(server, process.sql()).run();
   }
 
   /** Shuts a promoted copy down. It is then a data directory that Regent can start. */
@@ -290,7 +355,7 @@ public final class RestoredCopy {
   }
 
   private CopyPromotion promotion() {
-    return new CopyPromotion(live.layout(), tool, replay);
+    return new CopyPromotion(live.layout(), fetcher, replay);
   }
 
   /** Stops the server. Returns whether the files can serve for another target. */
@@ -313,6 +378,10 @@ public final class RestoredCopy {
   /** Deletes what an earlier daemon has left of the copy of this name. */
   public static void discard(ServerContext live, String name) throws JobFailed, IOException {
     new CopyFiles(live.layout(), name).delete();
+  }
+
+  static JobFailed lacks(String segment) {
+    return failed("the archive lacks the WAL segment %s; name an earlier time".formatted(segment));
   }
 
   static JobFailed failed(String why) {

@@ -129,7 +129,8 @@ public final class RestoreCommand extends DatabaseCommand {
     JsonBuilder body = new JsonBuilder().text("by", request.terminal().person());
     if (arguments.has(DISCARD.name())) {
       return new CommandCall(call.outcome, call.path + "/discard-restore", body.end())
-          .give(_ -> call.outcome.end(End.DONE, "the copy is discarded"));
+          .give(_ ->
+              call.outcome.end(End.DONE, "the copy is discarded; its node will delete the files"));
     }
     if (arguments.has(ACCEPT.name())) {
       return accept(call, body.flag("acceptDataLoss", true));
@@ -202,11 +203,12 @@ public final class RestoreCommand extends DatabaseCommand {
   private static Progress accepted(String id, JsonObject status) {
     if (status.shown("lastRestore").equals(id)) {
       return status.objects("nodes").stream()
+              .filter(node -> node.shown("node").equals(status.shown("primary")))
               .anyMatch(node -> node.is("writable") && node.is("open"))
           ? new Progress.Reached(
-              "%s is the primary of the restored database, on timeline %s; the standbys follow it,"
+              "%s is the primary of the restored database, on timeline %s; a new backup is ordered,"
                       .formatted(status.shown("primary"), status.shown("timeline"))
-                  + " and a new backup is ordered")
+                  + " and regent status shows when the standbys have followed")
           : new Progress.Going();
     }
     Optional<JsonObject> own = of(status).filter(restore -> restore.shown("operation").equals(id));
