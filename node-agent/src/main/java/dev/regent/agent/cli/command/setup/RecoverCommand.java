@@ -20,6 +20,7 @@ import dev.regent.protocol.ProtectionMode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** {@code regent recover}: continues on one data node after a majority is permanently lost. */
@@ -83,9 +84,9 @@ public final class RecoverCommand extends ParsedCommand {
         survivor.recover(terminal.person());
         terminal.out().printf("%s is now the only node of the cluster.%n", survivor.name());
       }
-      reportStart(isService && service.start(), file, terminal);
+      int code = reportStart(isService && service.start(), file, terminal);
       advise(survivor, terminal);
-      return ExitCodes.OK;
+      return code;
     } catch (Refused | JournalRefused refused) {
       terminal.err().println("regent recover: nothing was changed: " + refused.getMessage());
       return ExitCodes.FAILED;
@@ -111,18 +112,20 @@ public final class RecoverCommand extends ParsedCommand {
     }
   }
 
-  private static void reportStart(boolean started, Path file, Terminal terminal) {
+  private static int reportStart(boolean started, Path file, Terminal terminal) {
     if (!started) {
       terminal.out().printf("Start its daemon if it is stopped: regent node --config %s%n", file);
-      return;
+      return ExitCodes.OK;
     }
     terminal.out().println("The daemon has started. Waiting for a primary.");
+    Optional<String> primary = SetupCommand.awaitPrimary(file, terminal);
     terminal
         .out()
         .println(
-            SetupCommand.awaitPrimary(file, terminal)
+            primary
                 .map("%s is the primary."::formatted)
                 .orElse("There is no primary yet. Run regent explain to see why."));
+    return primary.isPresent() ? ExitCodes.OK : ExitCodes.FAILED;
   }
 
   private static void advise(Survivor survivor, Terminal terminal) {
