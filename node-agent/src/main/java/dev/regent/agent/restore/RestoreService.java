@@ -20,7 +20,9 @@ import dev.regent.protocol.report.ProblemCode;
 import dev.regent.protocol.restore.Restore;
 import dev.regent.protocol.restore.RestorePoint;
 import dev.regent.protocol.restore.RestoreProgress;
+import dev.regent.protocol.restore.RestoreTarget;
 import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.state.Promotion;
 import dev.regent.protocol.text.DurationFormat;
 import dev.regent.protocol.text.MessageText;
 import java.io.IOException;
@@ -130,7 +132,7 @@ public final class RestoreService {
         swap.tidy();
         // The primary would otherwise try in vain to archive into it, and delay the error.
         copy().requireRepository();
-        flushArchive(state.lastPromoted().orElseThrow().node());
+        requireArchived(restore, state.lastPromoted().orElseThrow());
         report(restore, open(restore));
       }
       case Restore.Ready ready -> keepOpen(restore, ready);
@@ -149,8 +151,21 @@ public final class RestoreService {
     }
   }
 
-  /** The restore goes on without this, and says so if the archive then ends before its target. */
-  private void flushArchive(NodeId primary) {
+  /** Any target but the end of the archive fails by itself if the archive stops short of it. */
+  private void requireArchived(Restore restore, Promotion primary) throws JobFailed {
+    if (isBehindAfterFlush(primary.node())
+        && restore.target() instanceof RestoreTarget.End
+        && restore.timeline().equals(primary.timeline())) {
+      throw JobFailed.stop(
+          ProblemCode.RESTORE_FAILED,
+          ("the archive lacks the latest transactions, because %s did not archive them within %s;"
+                  + " fix the archiving and try again, or name an earlier time")
+              .formatted(primary.node(), DurationFormat.of(ARCHIVE_LIMIT)));
+    }
+  }
+
+  /** Has the primary archive its WAL. Returns false also if the primary cannot be asked. */
+  private boolean isBehindAfterFlush(NodeId primary) {
     Endpoint endpoint =
         live.peers().now().stream()
             .filter(peer -> peer.node().equals(primary))
@@ -163,10 +178,12 @@ public final class RestoreService {
             "{} did not archive its current WAL within {}",
             primary,
             DurationFormat.of(ARCHIVE_LIMIT));
+        return true;
       }
     } catch (JobFailed | IOException failed) {
       LOG.warn("{} did not archive its current WAL: {}", primary, failed.getMessage());
     }
+    return false;
   }
 
   private RestoreProgress.Paused open(Restore restore) throws JobFailed, IOException {

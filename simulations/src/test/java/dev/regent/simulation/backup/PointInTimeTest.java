@@ -127,6 +127,7 @@ class PointInTimeTest {
   void aSecondRestoreIsRefusedWhileTheFirstRuns() throws Exception {
     long archiver = cluster.freezeArchiver();
     try {
+      assertThat(refusal("--to", "latest")).contains("the archive lacks the latest transactions");
       client.restore("--to", twoRows, "--no-wait");
       assertThat(refusal("--to", threeRows)).contains("is under way");
       assertThat(refusal("--accept", "--accept-data-loss")).contains("is under way");
