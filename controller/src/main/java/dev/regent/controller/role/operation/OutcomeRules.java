@@ -1,0 +1,288 @@
+package dev.regent.controller.role.operation;
+
+import dev.regent.controller.role.operation.OperationOutcome.Done;
+import dev.regent.controller.role.operation.OperationOutcome.Failed;
+import dev.regent.controller.role.operation.OperationOutcome.Running;
+import dev.regent.protocol.Member;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.NodeTask;
+import dev.regent.protocol.Revision;
+import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.event.UpgradeEvent;
+import dev.regent.protocol.journal.Entry;
+import dev.regent.protocol.restore.Restore;
+import dev.regent.protocol.restore.Restores;
+import dev.regent.protocol.site.SiteReport;
+import dev.regent.protocol.site.SiteState;
+import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.state.Phase;
+import dev.regent.protocol.text.MessageText;
+import dev.regent.protocol.upgrade.OnlineProgress;
+import dev.regent.protocol.upgrade.Upgrade;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/** Judges operations. Every event is named here, so a new one does not compile without a rule. */
+final class OutcomeRules {
+  private static final OperationOutcome DONE = new Done();
+
+  private final Entry begun;
+  private final LedgerEvent latest;
+  private final DatabaseState now;
+
+  OutcomeRules(Entry begun, Entry now) {
+    this.begun = begun;
+    this.latest = now.event();
+    this.now = now.state();
+  }
+
+  OperationOutcome judge() {
+    return switch (begun.event()) {
+      case LedgerEvent.SwitchoverStarted started ->
+          latest instanceof LedgerEvent.SwitchoverAborted abort
+              ? new Failed(abort.reason())
+              : serves(Optional.of(started.target()));
+      case LedgerEvent.SwitchoverAborted abort -> new Failed(abort.reason());
+      case LedgerEvent.PrimaryRevoked revoked -> serves(revoked.preferred());
+      case LedgerEvent.PrimaryGranted granted -> serves(Optional.of(granted.holder().node()));
+      case LedgerEvent.PrimaryFenced _,
+          LedgerEvent.ResumeRequested _,
+          LedgerEvent.SiteChanged _,
+          LedgerEvent.BootstrapStarted _,
+          LedgerEvent.RestartPlanned _ ->
+          serves(Optional.empty());
+      case LedgerEvent.ModeOrdered order -> mode(order);
+      case LedgerEvent.OfMembers event -> members(event);
+      case LedgerEvent.OfBackups event -> backups(event);
+      case LedgerEvent.OfRestore event -> restore(event);
+      case UpgradeEvent event -> upgrade(event, now.upgrade().orElseThrow());
+      // The entry that the command becomes at its time is judged in its place.
+      case LedgerEvent.CommandScheduled _ -> new Running("scheduled");
+      // These store a value, which each node applies when it learns of it.
+      case LedgerEvent.ParametersChanged _, LedgerEvent.AccessRulesChanged _ -> DONE;
+      case LedgerEvent.SettingsSigned _, LedgerEvent.ProfileChanged _ -> DONE;
+      case LedgerEvent.PoolerChanged _, LedgerEvent.Paused _, LedgerEvent.SyncPlanned _ -> DONE;
+      // These record something that has happened.
+      case LedgerEvent.Genesis _, LedgerEvent.LeaderElected _, LedgerEvent.VoterReplaced _ -> DONE;
+      case LedgerEvent.Promoted _, LedgerEvent.Resumed _, LedgerEvent.SyncSetChanged _ -> DONE;
+      case LedgerEvent.ModeRelaxed _, LedgerEvent.ScheduleEnded _, LedgerEvent.HookRan _ -> DONE;
+    };
+  }
+
+  private OperationOutcome serves(Optional<NodeId> wanted) {
+    Optional<NodeId> elsewhere =
+        now.site().flatMap(SiteState::upstream).map(SiteReport.Primary::node);
+    if (elsewhere.isPresent()) {
+      return doneOrFailed(
+          elsewhere.equals(wanted), elsewhere.get() + " is the primary, at the other site");
+    }
+    if (now.phase() instanceof Phase.Primary primary) {
+      NodeId node = primary.holder().node();
+      return doneOrFailed(wanted.stream().allMatch(node::equals), node + " is the primary instead");
+    }
+    return now.phase() instanceof Phase.Paused
+        ? new Failed("the cluster was paused")
+        : new Running(MessageText.kind(now.phase()));
+  }
+
+  /** Commits cannot wait for more standbys than the synchronous set has. */
+  private OperationOutcome mode(LedgerEvent.ModeOrdered order) {
+    if (now.wantedMode() != order.mode() || now.wantedConfirmations(0) != order.confirmations()) {
+      return new Failed("a later command has set another replication mode");
+    }
+    int possible = Math.min(order.confirmations(), now.sync().members().size());
+    return doneOrRunning(
+        now.mode() == order.mode() && now.sync().confirmations() >= possible, "changing-mode");
+  }
+
+  private OperationOutcome members(LedgerEvent.OfMembers event) {
+    return switch (event) {
+      case LedgerEvent.NodeAdded(Member member, String _) -> added(member);
+      case LedgerEvent.VoteOrdered order -> votes(order.node(), order.votes());
+      case LedgerEvent.NodeLeaving(NodeId node, String _) ->
+          now.isLeaving(node)
+              ? new Running("removing")
+              : doneOrFailed(now.member(node).isEmpty(), node + " became the primary, and stays");
+      case LedgerEvent.NodeTagged tagged -> tagged(tagged);
+      case LedgerEvent.TaskOrdered order -> task(order);
+      case LedgerEvent.ClusterRecovered _ -> serves(Optional.empty());
+      case LedgerEvent.TaskEnded _,
+          LedgerEvent.NodeRemoved _,
+          LedgerEvent.MembersRecorded _,
+          LedgerEvent.VoterAdded _,
+          LedgerEvent.VoterRemoved _,
+          LedgerEvent.VotersSettled _ ->
+          DONE;
+    };
+  }
+
+  /** The ledger learns that a new standby has the data when it joins the synchronous set. */
+  private OperationOutcome added(Member member) {
+    NodeId node = member.node();
+    boolean isAwaited =
+        member.copy().isPresent()
+            && now.isSynchronous()
+            && now.tags(node).mayConfirm()
+            && !now.sync().contains(node);
+    OperationOutcome vote = votes(node, member.votes());
+    return vote instanceof Done
+        ? doneOrRunning(!isAwaited || now.isLastPromoted(node), "joining")
+        : vote;
+  }
+
+  private OperationOutcome votes(NodeId node, boolean wanted) {
+    if (now.member(node).filter(member -> member.votes() == wanted).isEmpty()) {
+      return new Failed("a later command has removed %s or changed its vote".formatted(node));
+    }
+    return doneOrRunning(
+        now.voters().of(node).isPresent() == wanted && !(wanted && now.voters().isOpen()),
+        "changing-voters");
+  }
+
+  /**
+   * The synchronous set changes only under a primary, so without one the options are just stored.
+   */
+  private OperationOutcome tagged(LedgerEvent.NodeTagged order) {
+    NodeId node = order.node();
+    if (order.tags().mayConfirm() || !(begun.state().phase() instanceof Phase.Primary)) {
+      return DONE;
+    }
+    return now.tags(node).mayConfirm()
+        ? new Failed("%s was promoted, or its options were changed again".formatted(node))
+        : doneOrRunning(!now.countsOn(node), "leaving-synchronous-set");
+  }
+
+  private OperationOutcome task(LedgerEvent.TaskOrdered order) {
+    Optional<NodeId> gone =
+        order.nodes().stream().filter(node -> now.member(node).isEmpty()).findFirst();
+    if (gone.isPresent()) {
+      return new Failed(gone.get() + " was removed from the cluster");
+    }
+    List<Revision> pending =
+        order.nodes().stream()
+            .flatMap(node -> now.member(node).flatMap(Member::task).stream())
+            .map(NodeTask::ordered)
+            .toList();
+    if (order.kind() == NodeTask.Kind.RELOAD) {
+      // A task or a promotion that replaces a reload reads the configuration files too.
+      return doneOrRunning(pending.isEmpty(), "reload");
+    }
+    if (pending.contains(begun.revision())) {
+      return new Running(word(order.kind()));
+    }
+    NodeId node = order.nodes().getFirst();
+    if (latest instanceof LedgerEvent.Promoted) {
+      // A restart of the primary ends with its promotion, but a promoted standby drops its task.
+      return doneOrFailed(
+          begun.state().isLastPromoted(node), node + " became the primary before it had finished");
+    }
+    return doneOrFailed(
+        latest instanceof LedgerEvent.TaskEnded,
+        "a later command for %s has replaced it".formatted(node));
+  }
+
+  private OperationOutcome backups(LedgerEvent.OfBackups event) {
+    return switch (event) {
+      case LedgerEvent.BackupsConfigured _ ->
+          begun.state().backups().orElseThrow().isOrdered(begun.revision()) ? backup() : DONE;
+      case LedgerEvent.BackupOrdered _, LedgerEvent.BackupEnded _ -> backup();
+      case LedgerEvent.RestoreTestOrdered _, LedgerEvent.RestoreTestEnded _ -> restoreTest();
+      case LedgerEvent.RepositoryRead _, LedgerEvent.RestoreTestsScheduled _ -> DONE;
+    };
+  }
+
+  /** Only a full backup ever replaces an order, and its result then counts for both. */
+  private OperationOutcome backup() {
+    return latest instanceof LedgerEvent.BackupEnded(var result)
+        ? doneOrFailed(result.succeeded(), result.detail())
+        : new Running("backup");
+  }
+
+  /** A test whose standby is lost is ordered again on another one, whose result then counts. */
+  private OperationOutcome restoreTest() {
+    if (latest instanceof LedgerEvent.RestoreTestEnded(var result)) {
+      return doneOrFailed(result.passed(), result.detail());
+    }
+    return now.backups().flatMap(backups -> backups.tests().order()).isPresent()
+        ? new Running("restore-test")
+        : new Failed("the repository or the major version changed before the test had finished");
+  }
+
+  private OperationOutcome restore(LedgerEvent.OfRestore event) {
+    Optional<Revision> id = begun.state().restore().map(Restore::id);
+    Optional<Restore.Stage> stage =
+        now.restore().filter(one -> id.equals(Optional.of(one.id()))).map(Restore::stage);
+    return switch (event) {
+      case LedgerEvent.RestoreOrdered _, LedgerEvent.RestoreReady _ ->
+          stage.filter(Restore.Ready.class::isInstance).isPresent() ? DONE : unfinished(stage);
+      case LedgerEvent.RestoreAccepted _, LedgerEvent.RestoreSwitchStarted _ ->
+          now.restores().flatMap(Restores::lastCompleted).equals(id) ? DONE : unfinished(stage);
+      case LedgerEvent.RestoreAbandoned _ ->
+          stage.filter(Restore.Abandoned.class::isInstance).isPresent()
+              ? new Running("abandoned")
+              : serves(Optional.empty());
+      case LedgerEvent.RestoreFailed(String why) -> new Failed(why);
+      case LedgerEvent.RestoreDiscarded _ -> DONE;
+    };
+  }
+
+  private static OperationOutcome unfinished(Optional<Restore.Stage> stage) {
+    if (stage.isEmpty()) {
+      return new Failed("the restore was discarded or replaced");
+    }
+    return switch (stage.get()) {
+      case Restore.Failed(String why) -> new Failed(why);
+      case Restore.Abandoned(String why) -> new Failed(why);
+      case Restore.Restoring _, Restore.Ready _, Restore.Accepted _, Restore.Switching _ ->
+          new Running(MessageText.kind(stage.get()));
+    };
+  }
+
+  private OperationOutcome upgrade(UpgradeEvent event, Upgrade upgrade) {
+    Upgrade.Stage stage = upgrade.stage();
+    return switch (event) {
+      case UpgradeEvent.Started _, UpgradeEvent.Sealed _, UpgradeEvent.Converted _ ->
+          stage == Upgrade.Stage.ABORTED
+              ? failure(upgrade)
+              : doneOrRunning(stage == Upgrade.Stage.COMPLETED, word(stage));
+      case UpgradeEvent.StartedOnline _ ->
+          upgrade.isReplicating()
+              ? doneOrRunning(stage == Upgrade.Stage.REPLICATING, word(stage))
+              : failure(upgrade);
+      case UpgradeEvent.SwitchStarted _ when stage == Upgrade.Stage.STOPPING ->
+          new Running(word(stage));
+      case UpgradeEvent.SwitchStarted _ ->
+          upgrade.switches() > begun.state().upgrade().orElseThrow().switches()
+              ? serves(Optional.empty())
+              : failure(upgrade);
+      case UpgradeEvent.SwitchCanceled _ -> failure(upgrade);
+      case UpgradeEvent.ReplicationEnded end ->
+          end.failed() ? failure(upgrade) : doneOrRunning(!upgrade.isRunning(), word(stage));
+      case UpgradeEvent.Committed _, UpgradeEvent.Aborted _ -> serves(Optional.empty());
+      case UpgradeEvent.Synchronized _, UpgradeEvent.Finished _ -> DONE;
+    };
+  }
+
+  private OperationOutcome failure(Upgrade upgrade) {
+    if (latest instanceof UpgradeEvent.Aborted abort) {
+      return new Failed(abort.why());
+    }
+    return new Failed(
+        latest instanceof UpgradeEvent.SwitchCanceled cancel
+            ? cancel.why()
+            : upgrade.online().flatMap(OnlineProgress::failure).orElse("the upgrade was aborted"));
+  }
+
+  private static OperationOutcome doneOrRunning(boolean isDone, String stage) {
+    return isDone ? DONE : new Running(stage);
+  }
+
+  private static OperationOutcome doneOrFailed(boolean isDone, String why) {
+    return isDone ? DONE : new Failed(why);
+  }
+
+  private static String word(Enum<?> constant) {
+    return constant.name().toLowerCase(Locale.ROOT);
+  }
+}
