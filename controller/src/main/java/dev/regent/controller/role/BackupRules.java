@@ -9,7 +9,7 @@ import dev.regent.protocol.state.Backups;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Decides commands about backups. None of them adds an entry while the primary is changing. */
+/** Decides commands about backups. */
 final class BackupRules {
   private BackupRules() {}
 
@@ -19,14 +19,11 @@ final class BackupRules {
           plan.schedule()
               .problem()
               .map(why -> CommandRules.refuse(Kind.INVALID, why))
-              .orElseGet(() ->
-                  ScheduleRules.whenSettled(view, new LedgerEvent.BackupsConfigured(plan, by)));
+              .orElseGet(() -> new Verdict.Do(new LedgerEvent.BackupsConfigured(plan, by)));
       case Command.StartBackup(var type, var by) ->
-          propose(
-              view,
-              new LedgerEvent.BackupOrdered(type, by),
-              backups -> backups.order().isEmpty(),
-              "a backup is already running; regent backup list shows its progress");
+          view.state().backups().isPresent()
+              ? new Verdict.Do(new LedgerEvent.BackupOrdered(type, by))
+              : notSetUp();
       case Command.RecordBackup(var result) ->
           propose(
               view,
@@ -58,7 +55,7 @@ final class BackupRules {
       return notSetUp();
     }
     return allows.test(backups.get())
-        ? ScheduleRules.whenSettled(view, event)
+        ? new Verdict.Do(event)
         : CommandRules.refuse(Kind.CONFLICT, otherwise);
   }
 }

@@ -1,5 +1,6 @@
 package dev.regent.controller.role;
 
+import dev.regent.controller.role.operation.Admission;
 import dev.regent.controller.role.view.Backlog;
 import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.Lsn;
@@ -50,6 +51,12 @@ public final class CommandRules {
 
   /** Decides a command against the committed state, without changing anything. */
   public static Verdict decide(RoleView view, Command command) {
+    return Admission.check(view, command)
+        .<Verdict>map(Verdict.Refuse::new)
+        .orElseGet(() -> admitted(view, command));
+  }
+
+  private static Verdict admitted(RoleView view, Command command) {
     return switch (command) {
       case Command.Switchover switchover -> switchover(view, switchover);
       case Command.Failover failover when view.state().phase() instanceof Phase.Standby ->
@@ -70,8 +77,7 @@ public final class CommandRules {
           ScheduleRules.schedule(view, LedgerEvent.CommandScheduled.of(order));
       case Command.Signed order -> SettingsRules.decide(view, order);
       case Command.Cancel order -> ScheduleRules.cancel(view, order);
-      case Command.RecordHook hook ->
-          ScheduleRules.whenSettled(view, new LedgerEvent.HookRan(hook.result()));
+      case Command.RecordHook hook -> new Verdict.Do(new LedgerEvent.HookRan(hook.result()));
       case Command.OfRestore order -> RestoreRules.decide(view, order);
       case Command.OfUpgrade order -> UpgradeRules.decide(view, order);
       case Command.OfBackups order -> BackupRules.decide(view, order);
@@ -82,9 +88,7 @@ public final class CommandRules {
   }
 
   private static Verdict switchover(RoleView view, Command.Switchover switchover) {
-    if (!(view.state().phase() instanceof Phase.Primary primary)) {
-      return conflict(view, "a switchover needs a serving primary");
-    }
+    Phase.Primary primary = view.serving();
     if (UnattendedPrimary.isUnattended(view)) {
       return conflict(
           view, "the primary's daemon does not answer; start it, or use regent failover");
@@ -96,8 +100,7 @@ public final class CommandRules {
         .isPresent()) {
       return SiteRules.switchover(view, primary, switchover);
     }
-    return OnlineUpgradeRules.refusalOfSwitchover(view, primary)
-        .orElseGet(() -> switchover(view, switchover, primary.holder().node()));
+    return switchover(view, switchover, primary.holder().node());
   }
 
   private static Verdict switchover(RoleView view, Command.Switchover switchover, NodeId holder) {

@@ -41,10 +41,18 @@ final class MemberChangeDecision {
         .filter(member -> member.task().isPresent())
         .filter(member ->
             view.fresh(member.node())
+                .filter(report -> isRunning(view, report))
                 .flatMap(NodeReport::taskDone)
                 .equals(member.task().map(NodeTask::ordered)))
         .findFirst()
         .map(member -> new LedgerEvent.TaskEnded(member.node()));
+  }
+
+  /** An agent reports a restart as done when the server has stopped, before it starts again. */
+  private static boolean isRunning(RoleView view, NodeReport report) {
+    return report.session().node().equals(view.serving().holder().node())
+        ? report.isWritable()
+        : report.postgres().status() == PostgresStatus.STANDBY;
   }
 
   /**

@@ -11,7 +11,6 @@ import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.message.CommandResult.Kind;
 import dev.regent.protocol.state.DatabaseState;
-import dev.regent.protocol.state.Phase;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -25,11 +24,6 @@ final class MemberRules {
   private MemberRules() {}
 
   static Verdict decide(RoleView view, Command.OfMembers order) {
-    // SetNode is allowed without a primary, because a standby that was excluded may be the only
-    // node left.
-    if (!(view.state().phase() instanceof Phase.Primary) && !(order instanceof Command.SetNode)) {
-      return CommandRules.conflict(view, "the members can change only while a primary is serving");
-    }
     Optional<Verdict> refusal =
         switch (order) {
           case Command.AddNode add -> refusal(view, add);
@@ -146,9 +140,6 @@ final class MemberRules {
     if (state.phase().lastHolder().filter(holder -> holder.node().equals(node)).isPresent()) {
       return refuse(Kind.CONFLICT, node + " is the primary; run regent switchover first");
     }
-    if (state.isLeaving(node)) {
-      return refuse(Kind.CONFLICT, node + " is already being removed");
-    }
     long standbys = view.dataNodes().stream().filter(other -> !state.isLeaving(other)).count() - 2;
     boolean isStandby = view.dataNodes().contains(node);
     if (isStandby
@@ -172,13 +163,11 @@ final class MemberRules {
 
   private static Optional<Verdict> refusal(RoleView view, Command.SetVote vote) {
     NodeId node = vote.node();
-    DatabaseState state = view.state();
     if (!view.settings().nodes().contains(node)) {
       return unknown(view, node);
     }
-    if (voting(view).contains(node) == vote.votes() || state.isLeaving(node)) {
-      String already = vote.votes() ? " has a vote already" : " has no vote";
-      return refuse(Kind.CONFLICT, node + (state.isLeaving(node) ? " is being removed" : already));
+    if (voting(view).contains(node) == vote.votes()) {
+      return refuse(Kind.CONFLICT, node + (vote.votes() ? " has a vote already" : " has no vote"));
     }
     if (!vote.votes()) {
       return view.dataNodes().contains(node)

@@ -7,7 +7,6 @@ import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.message.CommandResult.Kind;
 import dev.regent.protocol.state.DatabaseState;
-import dev.regent.protocol.state.Phase;
 import java.util.Optional;
 
 /** Checks a command that changes the mode or the number of confirmations (M12). */
@@ -16,9 +15,6 @@ final class ModeRules {
 
   static Verdict decide(RoleView view, Command.SetMode order) {
     DatabaseState state = view.state();
-    if (!(state.phase() instanceof Phase.Primary)) {
-      return CommandRules.conflict(view, "the mode can change only while a primary is serving");
-    }
     if (state.isRelaxing()) {
       return CommandRules.conflict(
           view,

@@ -4,8 +4,6 @@ import dev.regent.controller.role.CommandRules.Verdict;
 import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.UpgradeEvent;
-import dev.regent.protocol.report.NodeReport;
-import dev.regent.protocol.state.Phase;
 import dev.regent.protocol.upgrade.Upgrade;
 import java.util.Optional;
 import java.util.function.Function;
@@ -84,14 +82,5 @@ final class OnlineUpgradeRules {
             UpgradeRules.conflict(
                 "the upgrade is switching or finishing; wait until regent status shows that it has"
                     + " done so"));
-  }
-
-  /** Refuses a switchover that would end an online upgrade, unless the primary is shutting down. */
-  static Optional<Verdict> refusalOfSwitchover(RoleView view, Phase.Primary primary) {
-    return view.state()
-        .upgrade()
-        .filter(Upgrade::isReplicating)
-        .filter(_ -> view.fresh(primary.holder()).filter(NodeReport::announcesStop).isEmpty())
-        .map(UpgradeRules::busy);
   }
 }

@@ -6,7 +6,6 @@ import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.UpgradeEvent;
-import dev.regent.protocol.report.NodeReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -66,7 +65,8 @@ public final class PlannedChanges {
   public static boolean delays(RoleView view, CommandRules.Verdict verdict) {
     boolean planned =
         switch (verdict) {
-          case CommandRules.Verdict.Do(LedgerEvent.SwitchoverStarted _) -> !isPrimaryStopping(view);
+          case CommandRules.Verdict.Do(LedgerEvent.SwitchoverStarted _) ->
+              !view.isPrimaryStopping();
           case CommandRules.Verdict.Do(LedgerEvent.TaskOrdered task) ->
               task.kind() == NodeTask.Kind.RESTART;
           case CommandRules.Verdict.Do(UpgradeEvent.Started _),
@@ -85,15 +85,6 @@ public final class PlannedChanges {
     return view.now().isBefore(view.leaderMemory().committedAt().plus(LONGEST_WAIT))
         && view.state().voters().nodes().stream().allMatch(node -> isHeard(view, node))
         && !obstacles(view).isEmpty();
-  }
-
-  private static boolean isPrimaryStopping(RoleView view) {
-    return view.state()
-        .phase()
-        .lastHolder()
-        .flatMap(view::fresh)
-        .filter(NodeReport::announcesStop)
-        .isPresent();
   }
 
   private static boolean isHeard(RoleView view, NodeId node) {

@@ -6,7 +6,6 @@ import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.message.CommandResult;
 import dev.regent.protocol.pooler.PoolerPlan;
-import dev.regent.protocol.state.Phase;
 import java.util.Optional;
 
 /** Checks a command that enables or disables the managed pooler. */
@@ -18,9 +17,6 @@ final class PoolerRules {
   private PoolerRules() {}
 
   static Verdict decide(RoleView view, Command.SetPooler order) {
-    if (!(view.state().phase() instanceof Phase.Primary)) {
-      return CommandRules.conflict(view, "the pooler can change only while a primary is serving");
-    }
     if (order.plan().isEmpty() && view.state().pooler().isEmpty()) {
       return CommandRules.conflict(view, "the pooler is not enabled");
     }

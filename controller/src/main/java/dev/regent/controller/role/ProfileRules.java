@@ -9,7 +9,6 @@ import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.message.CommandResult;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.state.DatabaseState;
-import dev.regent.protocol.state.Phase;
 import dev.regent.protocol.state.ProfileOrder;
 import dev.regent.protocol.text.DurationFormat;
 import java.time.Duration;
@@ -22,9 +21,6 @@ final class ProfileRules {
 
   static Verdict decide(RoleView view, Command.SetProfile order) {
     DatabaseState state = view.state();
-    if (!(state.phase() instanceof Phase.Primary)) {
-      return CommandRules.conflict(view, "the profile can change only while a primary is serving");
-    }
     if (state.ttl().isEmpty()) {
       return CommandRules.conflict(
           view,

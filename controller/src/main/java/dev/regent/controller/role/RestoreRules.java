@@ -1,6 +1,7 @@
 package dev.regent.controller.role;
 
 import dev.regent.controller.role.CommandRules.Verdict;
+import dev.regent.controller.role.operation.Admission;
 import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.TimelineId;
@@ -11,7 +12,6 @@ import dev.regent.protocol.restore.Restore;
 import dev.regent.protocol.restore.RestoreProgress;
 import dev.regent.protocol.state.Phase;
 import dev.regent.protocol.state.Promotion;
-import dev.regent.protocol.upgrade.Upgrade;
 import java.util.Comparator;
 import java.util.Optional;
 
@@ -25,10 +25,6 @@ final class RestoreRules {
           view.state().backups().isEmpty()
               ? "there are no backups to restore; set them up with regent backup setup"
               : "this site has no primary of its own; restore at the active site");
-    }
-    Optional<Upgrade> upgrade = view.state().upgrade().filter(Upgrade::isRunning);
-    if (upgrade.isPresent()) {
-      return UpgradeRules.busy(upgrade.get());
     }
     if (!RestoreDecision.isQuiet(view)) {
       return CommandRules.conflict(view, "wait until the primary has changed");
@@ -63,12 +59,7 @@ final class RestoreRules {
   }
 
   private static Verdict busy(Restore current) {
-    return conflict(
-        current.stage() instanceof Restore.Abandoned
-            ? "%s has yet to undo the last restore; start its daemon, or remove the node"
-                .formatted(current.node())
-            : "a restore to %s is under way on %s; wait for it, or run regent restore --discard"
-                .formatted(current.target().text(), current.node()));
+    return conflict(Admission.text(current));
   }
 
   private static Verdict start(RoleView view, Command.StartRestore order) {

@@ -9,7 +9,6 @@ import dev.regent.protocol.message.CommandResult.Kind;
 import dev.regent.protocol.restore.RestoreTests;
 import dev.regent.protocol.state.Backups;
 import dev.regent.protocol.state.DatabaseState;
-import dev.regent.protocol.state.Phase;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -22,19 +21,16 @@ final class RestoreTestRules {
     return switch (command) {
       case Command.StartRestoreTest(var by) -> start(view, backups, by);
       case Command.ScheduleRestoreTests(var every, var by) ->
-          ScheduleRules.whenSettled(view, new LedgerEvent.RestoreTestsScheduled(every, by));
+          new Verdict.Do(new LedgerEvent.RestoreTestsScheduled(every, by));
       case Command.RecordRestoreTest(var result) ->
           backups.tests().order().equals(Optional.of(result.order()))
-              ? ScheduleRules.whenSettled(view, new LedgerEvent.RestoreTestEnded(result))
+              ? new Verdict.Do(new LedgerEvent.RestoreTestEnded(result))
               : CommandRules.refuse(Kind.CONFLICT, "that restore test has already ended");
     };
   }
 
   /** A new order replaces one whose node has failed or has become the primary. */
   private static Verdict start(RoleView view, Backups backups, String by) {
-    if (!(view.state().phase() instanceof Phase.Primary)) {
-      return CommandRules.conflict(view, "a restore test needs a serving primary");
-    }
     if (backups.last().isEmpty() && backups.summary().filter(it -> it.count() > 0).isEmpty()) {
       return CommandRules.refuse(Kind.CONFLICT, "the first backup has not finished yet");
     }

@@ -8,7 +8,6 @@ import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.message.CommandResult.Kind;
-import dev.regent.protocol.state.Phase;
 import dev.regent.protocol.state.SettingsChange;
 import dev.regent.protocol.text.MessageText;
 import java.nio.charset.StandardCharsets;
@@ -32,8 +31,7 @@ public final class SettingsRules {
   private SettingsRules() {}
 
   static Verdict decide(RoleView view, Command.OfSettings order) {
-    if (!(view.state().phase() instanceof Phase.Primary primary)
-        || view.fresh(primary.holder()).isEmpty()) {
+    if (view.fresh(view.serving().holder()).isEmpty()) {
       return CommandRules.conflict(view, "settings can change only while a primary is serving");
     }
     ServerSettings before = view.state().serverSettings().orElse(ServerSettings.NONE);

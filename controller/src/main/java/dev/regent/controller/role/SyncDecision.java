@@ -146,9 +146,8 @@ final class SyncDecision {
    * stopping too, because it can then take over should the primary not come back.
    */
   private static boolean isAboutToStop(RoleView view, NodeId node) {
-    Optional<NodeReport> primary = view.state().phase().lastHolder().flatMap(view::fresh);
     return view.fresh(node).filter(NodeReport::announcesStop).isPresent()
-        && primary.filter(NodeReport::announcesStop).isEmpty();
+        && !view.isPrimaryStopping();
   }
 
   private static Optional<RoleDecision> completeOrCancel(

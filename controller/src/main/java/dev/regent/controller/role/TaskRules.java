@@ -2,7 +2,6 @@ package dev.regent.controller.role;
 
 import dev.regent.controller.role.CommandRules.Verdict;
 import dev.regent.controller.role.view.RoleView;
-import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.ProtectionMode;
@@ -12,7 +11,6 @@ import dev.regent.protocol.message.CommandResult.Kind;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -23,9 +21,7 @@ final class TaskRules {
   private TaskRules() {}
 
   static Verdict decide(RoleView view, Command.RunTask order) {
-    if (!(view.state().phase() instanceof Phase.Primary primary)) {
-      return CommandRules.conflict(view, "this needs a serving primary");
-    }
+    Phase.Primary primary = view.serving();
     List<NodeId> nodes =
         order
             .node()
@@ -64,8 +60,8 @@ final class TaskRules {
     }
     return switch (kind) {
       case RELOAD -> Optional.empty();
-      case RESTART -> busy(view, node).or(() -> restart(view, node, primary));
-      case COPY -> busy(view, node).or(() -> copy(view, node, primary));
+      case RESTART -> restart(view, node, primary);
+      case COPY -> copy(view, node, primary);
       case ARCHIVE_LAST_WAL, USE_RESTORE, UNDO_RESTORE ->
           refuse(Kind.INVALID, "only a restore orders this task");
     };
@@ -85,18 +81,6 @@ final class TaskRules {
             isWhole
                 ? Optional.empty()
                 : refuse(Kind.UNFIT, "PostgreSQL on %s cannot be copied now".formatted(source)));
-  }
-
-  private static Optional<Verdict> busy(RoleView view, NodeId node) {
-    return view.state()
-        .member(node)
-        .flatMap(Member::task)
-        .filter(task -> task.kind() != NodeTask.Kind.RELOAD)
-        .flatMap(task ->
-            refuse(
-                Kind.CONFLICT,
-                "%s already has a pending %s"
-                    .formatted(node, task.kind().name().toLowerCase(Locale.ROOT))));
   }
 
   private static Optional<Verdict> restart(RoleView view, NodeId node, NodeId primary) {

@@ -10,9 +10,7 @@ import dev.regent.protocol.event.UpgradeEvent;
 import dev.regent.protocol.message.CommandResult.Kind;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresView;
-import dev.regent.protocol.restore.Restore;
 import dev.regent.protocol.state.DatabaseState;
-import dev.regent.protocol.state.Phase;
 import dev.regent.protocol.upgrade.Upgrade;
 import dev.regent.protocol.upgrade.UpgradePlan;
 import java.util.Optional;
@@ -45,19 +43,6 @@ final class UpgradeRules {
     };
   }
 
-  static Verdict busy(Upgrade running) {
-    if (running.online().isPresent()) {
-      return conflict(
-          "an online upgrade to PostgreSQL %d is under way; first end it with"
-                  .formatted(running.plan().to())
-              + " regent upgrade-postgres --finish or --abort");
-    }
-    return conflict(
-        ("an upgrade to PostgreSQL %d is under way; wait for it with"
-                + " regent upgrade-postgres --to %1$d")
-            .formatted(running.plan().to()));
-  }
-
   private static Verdict abort(Upgrade running, String by) {
     return running.isUndecided()
         ? new Verdict.Do(new UpgradeEvent.Aborted(by + " aborted it", false))
@@ -65,28 +50,21 @@ final class UpgradeRules {
   }
 
   private static Verdict start(RoleView view, UpgradePlan plan, UpgradeEvent event) {
-    Optional<Upgrade> running = view.state().upgrade().filter(Upgrade::isRunning);
-    if (running.isPresent()) {
-      return busy(running.get());
-    }
     if (plan.to() <= plan.from()) {
       return CommandRules.refuse(
           Kind.INVALID,
           "PostgreSQL %d is not newer than %d, and pg_upgrade cannot downgrade"
               .formatted(plan.to(), plan.from()));
     }
-    return conflictingWork(view.state(), plan)
+    return obstacle(view.state(), plan)
         .map(UpgradeRules::conflict)
         .orElseGet(() -> whenAllAreFit(view, event));
   }
 
   /** Proposes the event if the primary is writable and every standby is streaming. */
   static Verdict whenAllAreFit(RoleView view, UpgradeEvent event) {
-    if (!(view.state().phase() instanceof Phase.Primary primary)) {
-      return CommandRules.conflict(
-          view, "an upgrade needs a serving primary, and a cluster that is not paused");
-    }
-    Optional<NodeReport> source = view.fresh(primary.holder()).filter(NodeReport::isWritable);
+    Optional<NodeReport> source =
+        view.fresh(view.serving().holder()).filter(NodeReport::isWritable);
     return source
         .map(report -> unfitNode(view, report))
         .orElseGet(() -> Optional.of("the primary is not writable; see regent status"))
@@ -94,12 +72,9 @@ final class UpgradeRules {
         .orElseGet(() -> new Verdict.Do(event));
   }
 
-  private static Optional<String> conflictingWork(DatabaseState state, UpgradePlan plan) {
+  private static Optional<String> obstacle(DatabaseState state, UpgradePlan plan) {
     if (state.site().isPresent()) {
       return Optional.of("a cluster with a second site cannot be upgraded");
-    }
-    if (state.restore().filter(one -> !(one.stage() instanceof Restore.Failed)).isPresent()) {
-      return Optional.of("a restore is in progress; accept it, or run regent restore --discard");
     }
     boolean isUsed =
         state.systemId().equals(Optional.of(plan.systemId()))
@@ -123,12 +98,6 @@ final class UpgradeRules {
     NodeTags tags = view.state().tags(node);
     if (tags.maintenance() || tags.delay().isPresent()) {
       return Optional.of("is in maintenance or delays its replay; end that with regent set-node");
-    }
-    if (view.state()
-        .member(node)
-        .filter(one -> one.leaving() || one.task().isPresent())
-        .isPresent()) {
-      return Optional.of("is being restarted, reinitialized or removed; wait for that");
     }
     Optional<NodeReport> report = view.fresh(node).filter(one -> !one.announcesStop());
     if (report.isEmpty()) {

@@ -8,6 +8,8 @@ import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
+import java.util.ArrayList;
+import java.util.List;
 
 /** A leader that commits what the rules decide, for tests that follow a change step by step. */
 abstract class LedgerSteps {
@@ -15,6 +17,9 @@ abstract class LedgerSteps {
   ViewBuilder reports = ViewBuilder.in(Given.primary()).report(primary()).report(standby());
 
   Entry entry = reports.build().entry();
+
+  /** The entries that were committed, newest first. */
+  final List<Entry> history = new ArrayList<>();
 
   static ReportBuilder primary() {
     return ReportBuilder.primary(Given.A);
@@ -39,6 +44,7 @@ abstract class LedgerSteps {
 
   final void commit(LedgerEvent event) {
     entry = Ballot.propose(entry, entry.revision().term(), event, Given.WALL);
+    history.addFirst(entry);
   }
 
   final RoleView view() {

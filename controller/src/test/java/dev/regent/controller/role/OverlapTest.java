@@ -2,12 +2,17 @@ package dev.regent.controller.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.protocol.Endpoint;
+import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.ProfileName;
 import dev.regent.protocol.ProtectionMode;
+import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.command.Command;
+import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.message.CommandResult;
 import dev.regent.protocol.pooler.PoolerPlan;
+import dev.regent.protocol.restore.RestoreProgress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,6 +72,52 @@ class OverlapTest extends OperationSteps {
                 }
               });
         });
+  }
+
+  @Test
+  void anOnlineUpgradeRefusesOnlyWhatWouldBreakIt() {
+    replicate();
+    Command signed = new Command.Signed(setting("wal_level", "replica"), ServerSettings.NONE);
+    Command reset = new Command.SetParameters(new TreeMap<>(), List.of("wal_level"), BY);
+    assertThat(List.of(signed, reset, new Command.Try(SWITCHOVER)))
+        .map(this::refusal)
+        .allMatch(why -> why.contains("upgrade-postgres --finish or --abort"));
+    assertThat(isRefused(setting("wal_level", "logical"))).isFalse();
+
+    Endpoint address = new Endpoint("10.0.0.4", 7400);
+    announce(
+        new Member(
+            Given.D,
+            address,
+            address,
+            Optional.empty(),
+            true,
+            false,
+            Optional.empty(),
+            Optional.empty()));
+    give(new Command.AddNode(Given.D, true, BY));
+  }
+
+  @Test
+  void aPrimaryThatIsShuttingDownSwitchesOverDuringAnOnlineUpgrade() {
+    replicate();
+    reports =
+        ViewBuilder.in(Given.primary())
+            .dataNodes(Given.A, Given.B, Given.C)
+            .report(primary().stopping())
+            .report(standby())
+            .report(ReportBuilder.standby(Given.C));
+    give(SWITCHOVER);
+  }
+
+  @Test
+  void theNodeOfAnAbandonedRestoreCanBeRemoved() {
+    restoreCopy();
+    give(new Command.AcceptRestore(Optional.empty(), BY));
+    reportRestore(new RestoreProgress.Prepared(Given.WALL));
+    commit(new LedgerEvent.RestoreAbandoned("c is lost"));
+    promote(Given.A);
+    give(new Command.RemoveNode(Given.C, BY));
   }
 
   private SequencedMap<String, Runnable> activities() {

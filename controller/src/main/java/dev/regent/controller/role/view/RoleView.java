@@ -4,6 +4,7 @@ import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.timing.ElectionTimings;
 import dev.regent.config.settings.timing.LeaseTimings;
+import dev.regent.protocol.Invariants;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Revision;
@@ -14,6 +15,7 @@ import dev.regent.protocol.Voter;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.state.Phase;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -144,5 +146,21 @@ public record RoleView(
     return state().site().filter(site -> !site.owns(next.number())).isPresent()
         ? next.next()
         : next;
+  }
+
+  /** Returns whether the primary has announced that its node is shutting down. */
+  public boolean isPrimaryStopping() {
+    return state()
+        .phase()
+        .lastHolder()
+        .flatMap(this::fresh)
+        .filter(NodeReport::announcesStop)
+        .isPresent();
+  }
+
+  /** Returns the phase for a command that is admitted only while a primary serves. */
+  public Phase.Primary serving() {
+    Invariants.require(state().phase() instanceof Phase.Primary, "a primary serves");
+    return (Phase.Primary) state().phase();
   }
 }

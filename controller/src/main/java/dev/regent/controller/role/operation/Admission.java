@@ -1,0 +1,105 @@
+package dev.regent.controller.role.operation;
+
+import dev.regent.controller.role.view.RoleView;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.command.Command;
+import dev.regent.protocol.message.CommandResult;
+import dev.regent.protocol.restore.Restore;
+import dev.regent.protocol.state.Activity;
+import dev.regent.protocol.text.MessageText;
+import dev.regent.protocol.upgrade.Upgrade;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * Refuses a command that {@link Overlaps} forbids during a current activity. An automatic failover
+ * is not a command, so it never comes here.
+ */
+public final class Admission {
+  private Admission() {}
+
+  /** Returns a refusal that names the first activity in the way, and says how to end it. */
+  public static Optional<CommandResult.Refused> check(RoleView view, Command command) {
+    Overlaps row = Overlaps.of(view, command);
+    return Activity.allOf(view.state()).stream()
+        .filter(activity ->
+            switch (row.during(activity)) {
+              case YES -> false;
+              case NO -> true;
+              case NODE -> busyNode(activity).filter(node -> concerns(command, node)).isPresent();
+            })
+        .findFirst()
+        .map(activity -> new CommandResult.Refused(kind(command, activity), text(view, activity)));
+  }
+
+  /** An abandoned restore does not hold on to its node, because removing a lost node ends it. */
+  private static Optional<NodeId> busyNode(Activity activity) {
+    return switch (activity) {
+      case Activity.NodeWork work -> Optional.of(work.node());
+      case Activity.Removing(NodeId node) -> Optional.of(node);
+      case Activity.Restoring(Restore restore) ->
+          Optional.of(restore.node()).filter(_ -> !(restore.stage() instanceof Restore.Abandoned));
+      case Activity _ -> Optional.empty();
+    };
+  }
+
+  private static boolean concerns(Command command, NodeId node) {
+    return command instanceof Command.RunTask task
+        ? task.node().stream().allMatch(node::equals)
+        : command instanceof Command.OfMembers change && change.node().equals(node);
+  }
+
+  /** For an upgrade, the API reports a busy node like any other node that cannot take part. */
+  private static CommandResult.Kind kind(Command command, Activity activity) {
+    boolean isOfNode =
+        activity instanceof Activity.NodeWork || activity instanceof Activity.Removing;
+    return isOfNode && command instanceof Command.OfUpgrade
+        ? CommandResult.Kind.UNFIT
+        : CommandResult.Kind.CONFLICT;
+  }
+
+  private static String text(RoleView view, Activity activity) {
+    String needsPrimary =
+        "this needs a serving primary, and %s is in the phase %s; "
+            .formatted(view.settings().name(), MessageText.kind(view.state().phase()));
+    String wait = "wait until regent status no longer shows that";
+    return switch (activity) {
+      case Activity.RoleChange _ -> needsPrimary + "wait until a primary serves";
+      case Activity.Following _ -> needsPrimary + "give the command at the active site";
+      case Activity.Paused _ -> needsPrimary + "run regent resume first";
+      case Activity.NodeWork(var node, var task) ->
+          "%s has a pending %s; %s"
+              .formatted(node, task.kind().name().toLowerCase(Locale.ROOT), wait);
+      case Activity.Removing(var node) -> node + " is being removed; " + wait;
+      case Activity.BackingUp _ ->
+          "a backup is already running; regent backup list shows its progress";
+      case Activity.Restoring(var restore) -> text(restore);
+      case Activity.Upgrading(var upgrade) -> text(upgrade);
+      case Activity.VoteChanging _, Activity.ModeChanging _, Activity.TestingRestore _ ->
+          "another operation is under way; " + wait;
+    };
+  }
+
+  /** Says that this restore is in the way of a command, and how to end it. */
+  public static String text(Restore restore) {
+    if (restore.stage() instanceof Restore.Abandoned) {
+      return "%s has yet to undo the last restore; start its daemon, or remove the node"
+          .formatted(restore.node());
+    }
+    return "a restore to %s is under way on %s; %s it, or run regent restore --discard"
+        .formatted(
+            restore.target().text(),
+            restore.node(),
+            restore.stage() instanceof Restore.Ready ? "accept" : "wait for");
+  }
+
+  private static String text(Upgrade upgrade) {
+    int to = upgrade.plan().to();
+    return upgrade.online().isPresent()
+        ? "an online upgrade to PostgreSQL %d is under way; first end it with".formatted(to)
+            + " regent upgrade-postgres --finish or --abort"
+        : "an upgrade to PostgreSQL %d is under way; wait for it with".formatted(to)
+            + " regent upgrade-postgres --to "
+            + to;
+  }
+}

@@ -1,0 +1,147 @@
+package dev.regent.controller.role.operation;
+
+import static dev.regent.controller.role.operation.Overlaps.Rule.NO;
+import static dev.regent.controller.role.operation.Overlaps.Rule.NODE;
+import static dev.regent.controller.role.operation.Overlaps.Rule.YES;
+
+import dev.regent.controller.role.view.RoleView;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.NodeTask;
+import dev.regent.protocol.command.Command;
+import dev.regent.protocol.state.Activity;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * The table of what may overlap. Each instance is a row, which says for one kind of command whether
+ * it may start during each activity. A new command does not compile until it has a row, and a new
+ * activity does not compile until it has a column.
+ *
+ * @param noPrimary during a role change, and at a site that follows the other one
+ * @param replication while the copies of an online upgrade follow the primary
+ * @param upgrade during all other stages of an upgrade
+ */
+record Overlaps(
+    Rule noPrimary,
+    Rule pause,
+    Rule restart,
+    Rule reinit,
+    Rule reload,
+    Rule removal,
+    Rule backup,
+    Rule restore,
+    Rule replication,
+    Rule upgrade) {
+  /** One cell of the table. */
+  enum Rule {
+    /** The command is left to its own rules, which check such things as health and lag. */
+    YES,
+    /** The command is refused. */
+    NO,
+    /** The command is refused if it concerns the same node as the activity. */
+    NODE
+  }
+
+  private static final Overlaps ANY_TIME =
+      new Overlaps(YES, YES, YES, YES, YES, YES, YES, YES, YES, YES);
+  private static final Overlaps SETTLED =
+      new Overlaps(NO, YES, YES, YES, YES, YES, YES, YES, YES, YES);
+  private static final Overlaps SERVING =
+      new Overlaps(NO, NO, YES, YES, YES, YES, YES, YES, YES, YES);
+
+  /** The command would end an online upgrade, or make its switch impossible. */
+  private static final Overlaps NO_COPIES =
+      new Overlaps(NO, NO, YES, YES, YES, YES, YES, YES, NO, YES);
+
+  private static final Overlaps DELAY =
+      new Overlaps(YES, YES, YES, YES, YES, YES, YES, YES, NO, YES);
+
+  /** A node has one task at a time, so a new one would erase the one that is pending. */
+  private static final Overlaps TASK =
+      new Overlaps(NO, NO, NODE, NODE, YES, YES, YES, YES, YES, YES);
+
+  /** A new copy may replace a restart, because it is the remedy for a server that cannot start. */
+  private static final Overlaps REINIT =
+      new Overlaps(NO, NO, YES, NODE, YES, YES, YES, YES, YES, YES);
+
+  private static final Overlaps VOTE =
+      new Overlaps(NO, NO, YES, YES, YES, NODE, YES, YES, YES, YES);
+  private static final Overlaps REMOVAL =
+      new Overlaps(NO, NO, YES, YES, YES, NODE, YES, NODE, YES, YES);
+  private static final Overlaps BACKUP =
+      new Overlaps(NO, YES, YES, YES, YES, YES, NO, YES, YES, YES);
+
+  /** A restore can be the way out of a failover that is stuck, so its rules judge the phase. */
+  private static final Overlaps RESTORE =
+      new Overlaps(YES, YES, YES, YES, YES, YES, YES, YES, NO, NO);
+
+  private static final Overlaps UPGRADE = new Overlaps(NO, NO, NO, NO, NO, NO, YES, NO, NO, NO);
+  private static final Overlaps SWITCH = new Overlaps(NO, NO, NO, NO, NO, NO, YES, YES, YES, YES);
+
+  /** Returns the row of a command. */
+  static Overlaps of(RoleView view, Command command) {
+    return switch (command) {
+      case Command.Switchover _ -> view.isPrimaryStopping() ? SERVING : NO_COPIES;
+      case Command.SetMode _, Command.SetProfile _, Command.SetPooler _ -> SERVING;
+      case Command.SetAccessRules _, Command.StartRestoreTest _ -> SERVING;
+      case Command.SetParameters set -> mayLowerWalLevel(set) ? NO_COPIES : SERVING;
+      case Command.Signed signed -> of(view, signed.change());
+      case Command.AddNode add -> isWitness(view, add.node()) ? SERVING : NO_COPIES;
+      case Command.RemoveNode _ -> REMOVAL;
+      case Command.SetVote _ -> VOTE;
+      // This needs no primary, because a standby that was excluded may be the only node left.
+      case Command.SetNode set -> set.delay().orElse(Duration.ZERO).isZero() ? ANY_TIME : DELAY;
+      case Command.RunTask task -> task.kind() == NodeTask.Kind.COPY ? REINIT : TASK;
+      case Command.StartBackup _ -> BACKUP;
+      case Command.ConfigureBackups _, Command.ScheduleRestoreTests _ -> SETTLED;
+      case Command.RecordBackup _, Command.RecordRepository _ -> SETTLED;
+      case Command.RecordRestoreTest _, Command.RecordHook _ -> SETTLED;
+      case Command.StartRestore _, Command.AcceptRestore _ -> RESTORE;
+      case Command.DiscardRestore _, Command.RecordRestore _ -> RESTORE;
+      case Command.StartUpgrade _, Command.StartOnlineUpgrade _ -> UPGRADE;
+      case Command.SwitchUpgrade _ -> SWITCH;
+      // These are steps of a role change or an upgrade, whose rules require a particular stage.
+      case Command.Failover _, Command.Pause _, Command.Resume _, Command.RecordSite _ -> ANY_TIME;
+      case Command.ConfirmFenced _, Command.RecordFence _, Command.ConfirmVoterGone _ -> ANY_TIME;
+      case Command.AbortUpgrade _, Command.KeepUpgrade _ -> ANY_TIME;
+      case Command.ReportUpgrade _, Command.FinishUpgrade _ -> ANY_TIME;
+      // The command inside is looked up when it is decided.
+      case Command.Schedule _, Command.Cancel _, Command.Once _, Command.Try _ -> ANY_TIME;
+    };
+  }
+
+  /** Returns this row's cell for an activity. */
+  Rule during(Activity activity) {
+    return switch (activity) {
+      case Activity.RoleChange _, Activity.Following _ -> noPrimary;
+      case Activity.Paused _ -> pause;
+      case Activity.NodeWork work ->
+          switch (work.task().kind()) {
+            case RESTART -> restart;
+            case RELOAD -> reload;
+            case COPY, ARCHIVE_LAST_WAL, USE_RESTORE, UNDO_RESTORE -> reinit;
+          };
+      case Activity.Removing _ -> removal;
+      case Activity.BackingUp _ -> backup;
+      case Activity.Restoring _ -> restore;
+      case Activity.Upgrading(var running) -> running.isReplicating() ? replication : upgrade;
+      // These hinder only another order of their own kind, whose rules say when it replaces them.
+      case Activity.VoteChanging _, Activity.ModeChanging _, Activity.TestingRestore _ -> YES;
+    };
+  }
+
+  /** PostgreSQL does not start with a logical replication slot and a lower {@code wal_level}. */
+  private static boolean mayLowerWalLevel(Command.SetParameters order) {
+    return order.reset().stream().anyMatch("wal_level"::equalsIgnoreCase)
+        || order.set().entrySet().stream()
+            .filter(one -> one.getKey().equalsIgnoreCase("wal_level"))
+            .anyMatch(one -> !one.getValue().equalsIgnoreCase("logical"));
+  }
+
+  private static boolean isWitness(RoleView view, NodeId node) {
+    return Optional.ofNullable(view.observations().hellos().get(node))
+        .flatMap(heard -> heard.what().member())
+        .filter(member -> member.copy().isEmpty())
+        .isPresent();
+  }
+}
