@@ -13,6 +13,7 @@ import dev.regent.controller.http.patroni.PatroniRequests;
 import dev.regent.controller.http.patroni.PatroniRequests.Parsed;
 import dev.regent.controller.http.patroni.PatroniRequests.Verb;
 import dev.regent.controller.http.request.Caller;
+import dev.regent.controller.role.view.Observations;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Member;
@@ -20,9 +21,12 @@ import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.message.CommandResult;
+import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.state.Phase;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -80,12 +84,31 @@ final class PatroniCommands {
         .thenCompose(result ->
             isForLater && result instanceof CommandResult.Accepted
                 ? done(text(202, what + " scheduled"))
-                : answer(given, database, node, result))
+                : answer(new Order(given, candidate(commands)), database, node, result))
         .exceptionally(failure -> text(503, verb + " status unknown"));
   }
 
-  /** One after the other. Several are tried before the first is given, so that all are, or none. */
-  private CompletionStage<CommandResult> give(DatabaseName database, List<Command> commands) {
+  /** What a request asked for, and the node that it wanted as the primary. */
+  private record Order(Verb verb, Optional<NodeId> candidate) {}
+
+  private static Optional<NodeId> candidate(List<Command> commands) {
+    return commands.stream()
+        .findFirst()
+        .flatMap(command ->
+            switch (command) {
+              case Command.Switchover switchover -> switchover.target();
+              case Command.Failover failover -> failover.target();
+              case Command _ -> Optional.empty();
+            });
+  }
+
+  /**
+   * Gives the commands in turn. Several are tried first, so that a refusal changes nothing. A pause
+   * comes last, because a paused cluster would refuse the others.
+   */
+  private CompletionStage<CommandResult> give(DatabaseName database, List<Command> wanted) {
+    List<Command> commands =
+        wanted.stream().sorted(Comparator.comparing(Command.Pause.class::isInstance)).toList();
     List<Command> tries = commands.stream().<Command>map(Command.Try::new).toList();
     return commands.size() == 1
         ? inTurn(database, commands)
@@ -111,19 +134,21 @@ final class PatroniCommands {
   }
 
   private CompletionStage<HttpResponse> answer(
-      Verb verb, DatabaseName database, LocalNode before, CommandResult result) {
+      Order order, DatabaseName database, LocalNode before, CommandResult result) {
     return switch (result) {
-      case CommandResult.Refused refused -> done(text(code(verb, refused), refused.message()));
+      case CommandResult.Refused refused ->
+          done(text(code(order.verb(), refused), refused.message()));
       case CommandResult.Possible _ -> done(text(200, "possible"));
-      case CommandResult.Accepted(var revision) -> carriedOut(verb, database, before, revision);
+      case CommandResult.Accepted(var revision) -> carriedOut(order, database, before, revision);
     };
   }
 
   private CompletionStage<HttpResponse> carriedOut(
-      Verb verb, DatabaseName database, LocalNode before, Revision revision) {
-    return switch (verb) {
-      case SWITCHOVER, FAILOVER -> until(database, revision, voter -> changed(verb, before, voter));
-      case RESTART -> until(database, revision, PatroniCommands::restarted);
+      Order order, DatabaseName database, LocalNode before, Revision revision) {
+    return switch (order.verb()) {
+      case SWITCHOVER, FAILOVER ->
+          until(database, revision, voter -> changed(order, before, voter));
+      case RESTART -> until(database, revision, voter -> restarted(before, voter));
       case CANCEL_SWITCHOVER -> done(text(200, "scheduled switchover deleted"));
       case CANCEL_RESTART -> done(text(200, "scheduled restart deleted"));
       case RELOAD -> done(text(202, "reload scheduled"));
@@ -140,19 +165,43 @@ final class PatroniCommands {
     };
   }
 
-  /** Once somebody serves again: the new primary, or the old one after a switchover that failed. */
-  private static Optional<HttpResponse> changed(Verb verb, LocalNode before, VoterState voter) {
-    String what = verb == Verb.SWITCHOVER ? "switched" : "failed";
+  /** Answers once a primary accepts writes again, which may be the old one. */
+  private Optional<HttpResponse> changed(Order order, LocalNode before, VoterState voter) {
     return voter
         .replica()
         .state()
         .filter(state -> state.phase() instanceof Phase.Primary)
-        .flatMap(state -> state.phase().lastHolder())
-        .map(holder ->
-            primary(before.voter()).filter(holder.node()::equals).isPresent()
-                ? text(
-                    503, "%s stayed the primary; regent history shows why".formatted(holder.node()))
-                : text(200, "Successfully %s over to \"%s\"".formatted(what, holder.node())));
+        .flatMap(_ -> primary(voter))
+        .filter(node -> isUp(voter, node))
+        .map(node ->
+            primary(before.voter()).equals(Optional.of(node))
+                ? text(503, "%s stayed the primary; regent history shows why".formatted(node))
+                : text(200, movedTo(node, order)));
+  }
+
+  /** Patroni also answers 200 when another node than the candidate has taken over, and says so. */
+  private static String movedTo(NodeId node, Order order) {
+    String what = order.verb() == Verb.SWITCHOVER ? "Switched" : "Failed";
+    return order
+        .candidate()
+        .filter(wanted -> !wanted.equals(node))
+        .map(wanted -> "%s over to \"%s\" instead of \"%s\"".formatted(what, node, wanted))
+        .orElse("Successfully %s over to \"%s\"".formatted(what.toLowerCase(Locale.ROOT), node));
+  }
+
+  /** Returns whether a recent report shows the node's server running in the role that it has. */
+  private boolean isUp(VoterState voter, NodeId node) {
+    boolean isPrimary = primary(voter).equals(Optional.of(node));
+    return voter
+        .observations()
+        .report(node)
+        .filter(heard -> heard.isWithin(voter.setup().lease().patience(), access.now()))
+        .map(Observations.Heard::what)
+        .filter(report ->
+            isPrimary
+                ? report.isWritable() && report.open()
+                : report.postgres().status() == PostgresStatus.STANDBY)
+        .isPresent();
   }
 
   private static Optional<NodeId> primary(VoterState voter) {
@@ -163,15 +212,23 @@ final class PatroniCommands {
         .map(session -> session.node());
   }
 
-  private static Optional<HttpResponse> restarted(VoterState voter) {
-    boolean waits =
+  private Optional<HttpResponse> restarted(LocalNode before, VoterState voter) {
+    NodeId self = voter.setup().self();
+    if (primary(voter).equals(Optional.of(self))
+        && !primary(before.voter()).equals(primary(voter))) {
+      return Optional.of(
+          text(503, "restart failed: %s became the primary instead".formatted(self)));
+    }
+    boolean isPending =
         voter
             .replica()
             .state()
-            .flatMap(state -> state.member(voter.setup().self()))
+            .flatMap(state -> state.member(self))
             .flatMap(Member::task)
             .isPresent();
-    return waits ? Optional.empty() : Optional.of(text(200, "restarted successfully"));
+    return isPending || !isUp(voter, self)
+        ? Optional.empty()
+        : Optional.of(text(200, "restarted successfully"));
   }
 
   /** Looks at this node's replica until it has {@code revision} and {@code outcome} is there. */

@@ -23,8 +23,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
@@ -45,6 +47,9 @@ final class FakeAccess implements DatabaseAccess {
   /** What a command changes before it is answered. */
   volatile Runnable whenAsked = () -> {};
 
+  /** Views that are each returned once, before {@link #view}. */
+  final Queue<VoterState> passing = new ConcurrentLinkedQueue<>();
+
   final AtomicInteger stops = new AtomicInteger();
   volatile Optional<String> stopRefusal = Optional.empty();
   volatile Optional<ServerInfo> serverInfo = Optional.empty();
@@ -59,7 +64,7 @@ final class FakeAccess implements DatabaseAccess {
 
   @Override
   public Optional<VoterState> view(DatabaseName database) {
-    return view;
+    return Optional.ofNullable(passing.poll()).or(() -> view);
   }
 
   @Override

@@ -17,7 +17,7 @@ class PageSentencesTest {
   private static final Path NODE = Path.of("/usr/bin/node");
   private static final String SCRIPT =
       """
-      import { durability, leaseAdvice, membership, reboot } from './advice.js';
+      import { durability, leaseAdvice, membership, reboot, underWay } from './advice.js';
       import { changes, course, duration } from './story.js';
 
       const status = (mode, confirmations, members) => ({
@@ -36,6 +36,8 @@ class PageSentencesTest {
       }).forEach(({ text }) => console.log(text));
       const profiles = [{ profile: 'fast', failovers: 2 }, { profile: 'default', failovers: 0 }];
       console.log(leaseAdvice({ lease: { advice: { profiles, text: 'Keep it.' } } })[1]);
+      const activities = [{ kind: 'pause', text: 'paused' }, { kind: 'restore', text: 'a copy' }];
+      console.log(underWay({ activities }).join());
       // All nodes were down for four minutes, of which the ledger has no record.
       const [change] = changes([
         { event: 'primary-revoked', reason: 'silent', at: '2026-01-02T03:04:00.000Z' },
@@ -68,6 +70,7 @@ class PageSentencesTest {
             "Planned changes wait for up to 30 s because b is cut off.",
             "Failovers that the recorded silences of the last 7 days would have caused:"
                 + " 2 with fast and 0 with default. Keep it.",
+            "a copy",
             "Recovery took 0.5 s after the failure was detected."
                 + " The outage began earlier, with the failure itself.");
     assertThat(node.waitFor()).isZero();

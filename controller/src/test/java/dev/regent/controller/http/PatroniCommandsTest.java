@@ -3,6 +3,8 @@ package dev.regent.controller.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.controller.http.RunningServer.Answer;
+import dev.regent.controller.role.view.Observations;
+import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.ProtectionMode;
@@ -10,6 +12,7 @@ import dev.regent.protocol.Session;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.message.CommandResult;
+import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.state.Phase;
 import java.util.List;
 import java.util.Map;
@@ -70,6 +73,39 @@ class PatroniCommandsTest {
 
     assertThat(answer.code()).isEqualTo(503);
     assertThat(answer.body()).startsWith("a stayed the primary");
+  }
+
+  @Test
+  void aPromotedNodeThatNeverAdmitsClientsIsNoSuccess() {
+    server.access.whenAsked =
+        () -> server.access.passing.add(servedBy(Reports.primary().of(Samples.SESSION_B).closed()));
+
+    assertThat(post("/switchover", "{\"leader\":\"a\"}").body()).startsWith("a stayed the primary");
+  }
+
+  @Test
+  void anotherPrimaryThanTheCandidateIsNamed() {
+    server.access.whenAsked = () -> serves(new Session(new NodeId("c"), 1, 1));
+
+    assertThat(post("/failover", "{\"candidate\":\"b\"}").body())
+        .isEqualTo("Failed over to \"c\" instead of \"b\"");
+  }
+
+  @Test
+  void aRestartIsNotAnsweredWhileTheServerIsDown() {
+    VoterState down = servedBy(Reports.primary().with(PostgresStatus.STOPPED));
+    server.access.whenAsked = () -> server.access.passing.addAll(List.of(down, down, down));
+
+    assertThat(post("/restart", "").code()).isEqualTo(200);
+    assertThat(server.access.passing).isEmpty();
+  }
+
+  @Test
+  void aRestartThatAPromotionOvertakesHasFailed() {
+    serves(Samples.SESSION_B);
+    server.access.whenAsked = () -> serves(Samples.SESSION_A);
+
+    assertThat(post("/restart", "").body()).startsWith("restart failed");
   }
 
   @Test
@@ -141,9 +177,9 @@ class PatroniCommandsTest {
 
     List<Command> commands =
         List.of(
-            new Command.Pause(BY),
             new Command.SetParameters(new TreeMap<>(Map.of("work_mem", "8MB")), List.of("jit"), BY),
-            new Command.SetMode(Optional.of(ProtectionMode.PROTECTION), Optional.empty(), BY));
+            new Command.SetMode(Optional.of(ProtectionMode.PROTECTION), Optional.empty(), BY),
+            new Command.Pause(BY));
     assertThat(answer.json().get("ttl").asDouble()).isEqualTo(4.0);
     assertThat(server.access.asked.subList(0, 3))
         .containsExactlyElementsOf(commands.stream().map(Command.Try::new).toList());
@@ -239,12 +275,15 @@ class PatroniCommandsTest {
   }
 
   private static void serves(Session session) {
-    server.access.become(
-        Samples.voter(
-            Samples.A,
-            Samples.following(Optional.of(Samples.W), 100),
-            new Phase.Primary(new Token(Samples.REVISION), session, Samples.TIMELINE),
-            Samples.healthyBoard()));
+    server.access.become(servedBy(Reports.primary().of(session)));
+  }
+
+  private static VoterState servedBy(Reports primary) {
+    return Samples.voter(
+        Samples.A,
+        Samples.following(Optional.of(Samples.W), 100),
+        new Phase.Primary(new Token(Samples.REVISION), primary.session(), Samples.TIMELINE),
+        Observations.EMPTY.with(primary.build(), Samples.NOW));
   }
 
   private static Command task(NodeTask.Kind kind) {

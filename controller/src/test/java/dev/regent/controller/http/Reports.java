@@ -130,17 +130,12 @@ record Reports(
 
   /** As a later life of the node. */
   Reports inSession(long start) {
+    return of(new Session(session.node(), start, 7));
+  }
+
+  Reports of(Session other) {
     return new Reports(
-        new Session(session.node(), start, 7),
-        status,
-        flushed,
-        replayed,
-        streaming,
-        open,
-        paused,
-        lease,
-        problem,
-        warnings);
+        other, status, flushed, replayed, streaming, open, paused, lease, problem, warnings);
   }
 
   private PostgresView postgres() {

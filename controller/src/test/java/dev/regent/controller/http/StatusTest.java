@@ -269,6 +269,9 @@ class StatusTest {
         Arguments.of(
             healthy.with(later(Reports.standby().withWarning("volume-full", "")), Samples.NOW),
             "b could not be promoted: its data or WAL volume is full"),
+        Arguments.of(
+            healthy.with(later(Reports.standby().withWarning("stopping", "")), Samples.NOW),
+            "b is shutting down"),
         Arguments.of(Observations.EMPTY, "the primary a is silent"),
         Arguments.of(
             Observations.EMPTY.with(Reports.primary().closed().build(), Samples.NOW),

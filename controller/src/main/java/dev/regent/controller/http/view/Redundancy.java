@@ -2,9 +2,11 @@ package dev.regent.controller.http.view;
 
 import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.controller.http.view.StatusView.NodeView;
+import dev.regent.controller.http.view.text.Words;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTags;
+import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.message.VoterHealth;
 import dev.regent.protocol.report.NodeReport.Warning;
 import dev.regent.protocol.report.WarningCode;
@@ -24,17 +26,23 @@ import java.util.stream.Stream;
 final class Redundancy {
   private Redundancy() {}
 
-  /** What is missing, as sentences; empty when redundant. */
-  static List<String> missing(VoterState voter, List<NodeView> nodes, List<VoterHealth> voters) {
+  /** Returns what is missing, as sentences. The list is empty if the cluster is redundant. */
+  static List<String> missing(
+      VoterState voter, Quorum quorum, List<NodeView> nodes, List<VoterHealth> voters) {
+    List<String> known = missing(voter, nodes, voters);
+    // Only the coordinator knows the voters' health, so without it the last good news is stale.
+    return known.isEmpty() && !quorum.held() ? List.of(quorum.reason()) : known;
+  }
+
+  private static List<String> missing(
+      VoterState voter, List<NodeView> nodes, List<VoterHealth> voters) {
     Optional<DatabaseState> state = voter.replica().state();
     Optional<String> upstream = StatusViews.upstream(state);
     if (upstream.isPresent()) {
       Stream<String> apart =
           nodes.stream()
               .filter(node -> !node.role().equals("witness"))
-              .filter(node -> !node.reportFresh() || !isFollowing(node, upstream.get()))
-              .map(node ->
-                  "standby %s does not stream from %s".formatted(node.node(), upstream.get()));
+              .flatMap(node -> ofFollowingSite(node, upstream.get()).stream());
       return Stream.concat(apart, ofVoters(nodes, voters)).toList();
     }
     if (state.isEmpty() || !(state.get().phase() instanceof Phase.Primary primary)) {
@@ -78,6 +86,7 @@ final class Redundancy {
       VoterState voter, DatabaseState state, NodeId primary) {
     return voter.setup().database().dataNodes().stream()
             .map(DataNodeSettings::node)
+            .filter(node -> !state.isLeaving(node))
             .anyMatch(node -> !node.equals(primary) && state.tags(node).mayLead())
         ? Optional.empty()
         : Optional.of("no other node may become the primary");
@@ -95,7 +104,7 @@ final class Redundancy {
       return Optional.of("the primary %s is silent".formatted(node.node()));
     }
     return node.writable() && node.open()
-        ? Optional.empty()
+        ? aboutToStop(node)
         : Optional.of("the primary %s does not serve writes yet".formatted(node.node()));
   }
 
@@ -116,22 +125,47 @@ final class Redundancy {
               .formatted(
                   node.node(), node.follows().map(it -> it + " or " + primary).orElse(primary)));
     }
+    boolean isAwaited = state.mode().isSynchronous() && !node.syncMember() && tags.mayConfirm();
+    return unableToTakeOver(node)
+        .or(() ->
+            Optional.of("standby %s is not in the synchronous set yet".formatted(node.node()))
+                .filter(_ -> isAwaited));
+  }
+
+  private static Optional<String> ofFollowingSite(NodeView node, String upstream) {
+    return node.reportFresh() && isFollowing(node, upstream)
+        ? unableToTakeOver(node)
+        : Optional.of("standby %s does not stream from %s".formatted(node.node(), upstream));
+  }
+
+  /** Returns why a standby could not replace the primary although it is streaming. */
+  private static Optional<String> unableToTakeOver(NodeView node) {
     Optional<String> obstacle =
-        node.warnings().stream()
-            .flatMap(one -> Warning.promotionObstacle(one.code()).stream())
-            .findFirst();
+        node.consistent() && node.directoryIntact()
+            ? node.warnings().stream()
+                .flatMap(one -> Warning.promotionObstacle(one.code()).stream())
+                .findFirst()
+            : Optional.of("its data directory is not consistent yet");
     if (obstacle.isPresent()) {
       return obstacle.map(
           why -> "standby %s could not be promoted: %s".formatted(node.node(), why));
     }
-    if (node.warnings().stream()
-        .anyMatch(one -> one.code().equals(WarningCode.CANNOT_SERVE.text()))) {
-      return Optional.of(
-          "standby %s could not serve clients if it were promoted".formatted(node.node()));
-    }
-    return state.mode().isSynchronous() && !node.syncMember() && tags.mayConfirm()
-        ? Optional.of("standby %s is not in the synchronous set yet".formatted(node.node()))
-        : Optional.empty();
+    return warns(node, WarningCode.CANNOT_SERVE)
+        ? Optional.of(
+            "standby %s could not serve clients if it were promoted".formatted(node.node()))
+        : aboutToStop(node);
+  }
+
+  private static Optional<String> aboutToStop(NodeView node) {
+    return warns(node, WarningCode.STOPPING)
+        ? Optional.of("%s is shutting down".formatted(node.node()))
+        : node.task()
+            .filter(task -> !task.equals(Words.of(NodeTask.Kind.RELOAD)))
+            .map(task -> "%s has a pending %s".formatted(node.node(), task));
+  }
+
+  private static boolean warns(NodeView node, WarningCode code) {
+    return node.warnings().stream().anyMatch(one -> one.code().equals(code.text()));
   }
 
   /**

@@ -95,7 +95,7 @@ public record RestoreView(
     };
   }
 
-  private static String text(Restore restore) {
+  static String text(Restore restore) {
     NodeId node = restore.node();
     String target = restore.target().text();
     return switch (restore.stage()) {

@@ -18,7 +18,6 @@ import java.util.Optional;
  * @param upstream the other site's primary, while this site follows it
  * @param backups null until backups are set up
  * @param pooler null unless the managed pooler is enabled
- * @param upgrade null until an upgrade of PostgreSQL is started
  * @param plannedChangesWaitFor why switchovers, restarts and voter changes are delayed (R8)
  */
 public record StatusView(
@@ -58,7 +57,14 @@ public record StatusView(
     LeaseView lease,
     @JsonUnwrapped RestoreView.Fields restores,
     Optional<PoolerView> pooler,
-    Optional<UpgradeView> upgrade) {
+    @JsonUnwrapped Work work) {
+
+  /**
+   * What is under way.
+   *
+   * @param upgrade null until an upgrade of PostgreSQL is started
+   */
+  public record Work(Optional<UpgradeView> upgrade, List<ActivityView> activities) {}
 
   /**
    * A voter's daemon as a member of Akka Cluster, as the answering node sees it.

@@ -42,7 +42,7 @@ public final class StatusViews {
     this.phase = phase(state);
     this.waiting = WaitReason.of(voter, now).filter(reason -> reason != Reason.STEADY);
     this.nodes = NodeViews.of(voter, now);
-    this.missing = Redundancy.missing(voter, nodes, VoterHealthReport.of(voter, now));
+    this.missing = Redundancy.missing(voter, quorum, nodes, VoterHealthReport.of(voter, now));
   }
 
   /** The status as {@code voter} knows it at {@code now}. */
@@ -97,7 +97,12 @@ public final class StatusViews {
         LeaseView.of(voter),
         RestoreView.of(voter),
         PoolerView.of(voter, now),
-        state.flatMap(DatabaseState::upgrade).map(UpgradeView::of));
+        work());
+  }
+
+  private StatusView.Work work() {
+    return new StatusView.Work(
+        state.flatMap(DatabaseState::upgrade).map(UpgradeView::of), ActivityView.allOf(voter, now));
   }
 
   private static Optional<BackupsView> backups(

@@ -29,6 +29,14 @@ export function leaseAdvice({ lease }) {
   ];
 }
 
+const IN_HEADLINE = ['role-change', 'following', 'pause'];
+
+/** The activities that the headline does not show. A node of an older release lists none, but has the upgrade. */
+export function underWay({ activities, upgrade }) {
+  const all = activities ?? (upgrade?.running ? [upgrade] : []);
+  return all.filter(({ kind }) => !IN_HEADLINE.includes(kind)).map(({ text }) => text);
+}
+
 const MEMBER_STATES = {
   unreachable: 'cannot be reached by at least one other node',
   downed: 'was downed and has not rejoined',

@@ -1,7 +1,7 @@
 // The page: what arrives is kept here, and drawn from here.
 
 import { enter, isSecured } from './access.js';
-import { blocksWithoutOneStandby, durability, leaseAdvice, membership, reboot } from './advice.js';
+import { blocksWithoutOneStandby, durability, leaseAdvice, membership, reboot, underWay } from './advice.js';
 import { backupTimeline } from './backups.js';
 import { Commands } from './command.js';
 import { el, named, show } from './dom.js';
@@ -41,8 +41,9 @@ function draw() {
   show(byId('steer'), steer(status));
   show(byId('profile'), leaseAdvice(status).map((text) => el('p', { class: 'quiet' }, text)));
   show(byId('membership'), membership(status).map(({ text, odd }) => el('p', { class: odd ? 'odd' : 'quiet' }, text)));
-  byId('upgrade').hidden = !status.upgrade?.running;
-  if (status.upgrade) show(byId('upgrade-text'), [sentence(status.upgrade.text)]);
+  const activities = underWay(status);
+  byId('activities').hidden = activities.length === 0;
+  show(byId('activities-list'), activities.map((text) => el('li', {}, sentence(text))));
   const later = status.scheduled ?? [];
   byId('later').hidden = later.length === 0;
   show(byId('later-list'), later.map(scheduled));
