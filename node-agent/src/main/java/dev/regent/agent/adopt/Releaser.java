@@ -6,12 +6,15 @@ import dev.regent.agent.guard.GuardFiles;
 import dev.regent.agent.guard.client.GuardLauncher;
 import dev.regent.agent.opengauss.GaussAdoption;
 import dev.regent.agent.postgres.Adoption;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.job.Waits;
 import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.agent.process.Commands;
 import dev.regent.config.settings.local.EngineKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -119,11 +122,26 @@ public final class Releaser {
   private void start(Optional<Unit> unit) throws IOException {
     if (unit.isPresent()) {
       Commands.run(List.of("systemctl", "start", unit.get().name()));
+      requireServer(unit.get());
       return;
     }
     Path config = adoption.startedBefore().config();
     adoption.makeOwnPlaces();
     run("start", "-l", settings.logFile().toString(), "-o", "-c config_file=" + config);
+  }
+
+  /** A unit can ignore the failure of its start command, or return before the server exists. */
+  private void requireServer(Unit unit) throws IOException {
+    try {
+      if (!new Waits(System::nanoTime)
+          .until(() -> server().isPresent(), Duration.ofMillis(100), Duration.ofSeconds(30))) {
+        throw new IOException(
+            "%s has not started PostgreSQL; see its log, and run this again"
+                .formatted(unit.name()));
+      }
+    } catch (JobFailed interrupted) {
+      throw new IOException("the wait for PostgreSQL was interrupted", interrupted);
+    }
   }
 
   private void run(String what, String... more) throws IOException {

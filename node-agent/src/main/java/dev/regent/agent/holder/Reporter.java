@@ -1,5 +1,6 @@
 package dev.regent.agent.holder;
 
+import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.Observation;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.report.NodeReport;
@@ -62,12 +63,22 @@ final class Reporter {
         Optional.of(observation.warnings()),
         observation.recovery().map(done -> recovery(facts, now)),
         facts.notWritableSince().map(since -> now.since(since).toMillis()),
-        state.taskDone(),
+        state.taskDone().filter(_ -> !awaitsProbe(state)),
         observation.copying(),
         state.setup().watchdogTtl(),
         Optional.empty(),
         Optional.empty(),
         Optional.of(true));
+  }
+
+  /** Returns whether the last probe still shows the server as it was before a restart or reload. */
+  private static boolean awaitsProbe(AgentState state) {
+    return state
+        .work()
+        .last()
+        .filter(last -> last.job() instanceof Job.Restart || last.job() instanceof Job.Reload)
+        .filter(last -> state.facts().observedAt().isBefore(last.at()))
+        .isPresent();
   }
 
   private static NodeReport.Recovery recovery(Facts facts, MonotonicTime now) {

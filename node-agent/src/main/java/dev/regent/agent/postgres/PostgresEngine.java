@@ -301,7 +301,7 @@ public final class PostgresEngine implements ManagedEngine {
       case Job.CopyAnew copy -> done(() -> rejoin().reinitialize(copy));
       case Job.RestoreStep step -> done(() -> restoreStep(step));
       case Job.UpgradeStep step -> done(() -> upgradeStep(step));
-      case Job.Reload _ -> done(server::reload);
+      case Job.Reload _ -> done(new SettingsCheck(server)::reload);
       case Job.Kill() -> done(server::kill);
     };
   }

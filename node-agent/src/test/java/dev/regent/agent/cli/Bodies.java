@@ -38,6 +38,16 @@ public final class Bodies {
     return status.replace("\"problems\"", fields.replace('\'', '"') + "\"problems\"");
   }
 
+  /** The same status after the standby has stopped reporting. */
+  public static String withSilentStandby(String status) {
+    return status.replace("90,\"reportFresh\":true", "9000,\"reportFresh\":false");
+  }
+
+  /** Adds fields, written with single quotes, to a status. */
+  public static String with(String fields, String status) {
+    return status.replace("\"problems\"", fields.replace('\'', '"') + ",\"problems\"");
+  }
+
   /** A healthy database with {@code primary} serving under {@code token}. */
   public static String serving(String primary, String revision, String token) {
     return status("primary", primary, revision, token);
@@ -57,11 +67,13 @@ public final class Bodies {
     {'node':'%3$s','role':'primary','endpoint':'db1:5432','syncMember':false,
     'reportAgeMs':120,'reportFresh':true,'postgres':'primary','writable':true,'open':true,
     'timeline':2,'flushed':'0/5000000','replayed':'0/5000000','lagBytes':0,
-    'replayLagBytes':0,'streaming':false,'streamsFrom':null,'leaseToken':'%6$s'},
+    'replayLagBytes':0,'streaming':false,'streamsFrom':null,'agentPaused':%4$s,
+    'leaseToken':'%6$s'},
     {'node':'%7$s','role':'standby','endpoint':'db2:5432','syncMember':true,
     'reportAgeMs':90,'reportFresh':true,'postgres':'standby','writable':false,'open':true,
     'timeline':2,'flushed':'0/4FFF000','replayed':'0/4FFF000','lagBytes':4096,
-    'replayLagBytes':4096,'streaming':true,'streamsFrom':'%3$s','leaseToken':null},
+    'replayLagBytes':4096,'streaming':true,'streamsFrom':'%3$s','agentPaused':%4$s,
+    'leaseToken':null},
     {'node':'w','role':'witness','endpoint':null,'syncMember':false,'reportAgeMs':null,
     'reportFresh':false,'postgres':'unknown'}],'voters':[
     {'node':'w','witness':true,'leader':true,'contactAgeMs':100,'acceptedRevision':null,

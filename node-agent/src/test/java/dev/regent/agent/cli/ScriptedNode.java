@@ -107,6 +107,17 @@ public final class ScriptedNode implements AutoCloseable {
     return on("POST /api/v1/databases/orders/" + verb, code, body);
   }
 
+  /** An operation and its states, one for each time it is asked. */
+  public ScriptedNode withOperation(String revision, String... states) {
+    for (String state : states) {
+      on(
+          "GET /api/v1/databases/orders/operations/" + revision,
+          200,
+          "{\"state\":\"%s\",\"failure\":\"it was dropped\"}".formatted(state));
+    }
+    return this;
+  }
+
   /** The requests that change something, with their bodies. */
   public synchronized List<String> commands() {
     return requests.stream().filter(request -> request.startsWith("POST")).toList();

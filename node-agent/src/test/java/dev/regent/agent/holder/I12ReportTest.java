@@ -2,6 +2,8 @@ package dev.regent.agent.holder;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.agent.engine.Job;
+import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.engine.Observation;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.MonotonicTime;
@@ -39,6 +41,19 @@ class I12ReportTest {
     assertThat(Agent.nextWake(node.state)).isEqualTo(node.now.plus(Duration.ofMillis(1)));
     node.after(Duration.ofMillis(1)).wake();
     assertThat(reports(node).getFirst().sequence()).isGreaterThan(first);
+  }
+
+  @Test
+  @DisplayName("I12: a restart is not reported together with a probe from before it")
+  void aRestartWaitsForTheNextProbe() {
+    Node node = new Node().sees(PostgresStatus.STANDBY);
+    Job restart = new Job.Restart(Node.revision(12));
+    node.change(turn ->
+        turn.become(
+            turn.work().starting(new AgentState.Running(1, restart, turn.obeyed(), turn.now()))));
+    node.after(Duration.ofMillis(1)).ends(new JobResult.Done());
+    assertThat(node.report().taskDone()).isEmpty();
+    assertThat(node.sees(PostgresStatus.STOPPED).report().taskDone()).contains(Node.revision(12));
   }
 
   @Test

@@ -125,7 +125,7 @@ public record NodeReport(
     /** Returns why the promotion of a node with this warning would fail, if it would. */
     public static Optional<String> promotionObstacle(String code) {
       if (code.equals(WarningCode.VOLUME_FULL.text())) {
-        return Optional.of("its data or WAL volume is full");
+        return Optional.of("its data or WAL volume is full or read-only");
       }
       return code.equals(WarningCode.NO_WATCHDOG.text())
           ? Optional.of("its required watchdog cannot be used")

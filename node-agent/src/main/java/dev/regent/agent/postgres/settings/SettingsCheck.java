@@ -18,12 +18,15 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Names what breaks a promise, or would keep the server from starting, among the settings of this
  * node's configuration, of ALTER SYSTEM, of files that somebody edited, and of roles and databases.
  */
 public final class SettingsCheck implements PeriodicChecks.Check {
+  private static final Logger LOG = LoggerFactory.getLogger(SettingsCheck.class);
   private static final int MOST_NAMES = 40;
 
   /** PostgreSQL's word for a line that waits for a restart. */
@@ -59,6 +62,17 @@ public final class SettingsCheck implements PeriodicChecks.Check {
         .set(
             WarningCode.SETTINGS,
             found.isEmpty() ? Optional.empty() : Optional.of(Quote.forMessage(summary(found))));
+  }
+
+  /** Reloads and checks the files at once, because PostgreSQL only logs the errors in them. */
+  public void reload() throws JobFailed {
+    server.reload();
+    try {
+      run(server.sql());
+    } catch (JobFailed failed) {
+      // Repeating the job would hold up the node's other jobs.
+      LOG.warn("The reloaded settings were not checked: {}", failed.getMessage());
+    }
   }
 
   /** Explains the first few findings, and at least names the settings of the others. */
@@ -99,7 +113,7 @@ public final class SettingsCheck implements PeriodicChecks.Check {
             "SELECT coalesce(name, ''), coalesce(setting, ''), sourcefile, sourceline,"
                 + " coalesce(error, '') FROM pg_file_settings ORDER BY seqno")) {
       String error = row.get(4);
-      if (!error.isEmpty() && !error.equals(LATER)) {
+      if (!error.isEmpty() && (!error.equals(LATER) || isInvalid(session, row.get(0)))) {
         found.add(
             "%s (%s, line %s): %s; PostgreSQL would not start with it"
                 .formatted(row.get(0), row.get(2), row.get(3), error));
@@ -115,6 +129,17 @@ public final class SettingsCheck implements PeriodicChecks.Check {
       }
     }
     return found;
+  }
+
+  /**
+   * Tells an invalid value from one that waits for a restart, which gets the same error. A text is
+   * left out, because it can be invalid in this session's database alone.
+   */
+  private static boolean isInvalid(SqlSession session, String name) throws JobFailed {
+    return session.isTrue(
+        "SELECT count(*) > 0 FROM pg_settings WHERE lower(name) = lower(?)"
+            + " AND NOT pending_restart AND vartype <> 'string'",
+        name);
   }
 
   /**

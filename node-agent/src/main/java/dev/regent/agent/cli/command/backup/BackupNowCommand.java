@@ -28,7 +28,8 @@ final class BackupNowCommand extends DatabaseCommand {
                 """
                 Take a backup on the primary, and show its progress and the time left. The backup
                 continues if this command is interrupted. After a failover, the new primary
-                takes it.
+                takes it. If another backup is running, the command first waits for it to end, or
+                fails with --no-wait.
                 """,
                 CommonOptions.with(TYPE, BackupWaiter.NO_WAIT, ChangeDefinition.DRY_RUN))
             .withExamples("regent backup now --type full"),
@@ -52,7 +53,15 @@ final class BackupNowCommand extends DatabaseCommand {
             .text("by", request.terminal().person());
     request.arguments().value(TYPE.name()).ifPresent(type -> body.text("type", type));
     OutcomeReporter outcome = new OutcomeReporter(name(), database.name(), request);
-    return new CommandCall(outcome, database.path() + "/backup", body.end())
-        .give(new BackupWaiter(outcome, database.path())::await);
+    BackupWaiter waiter = new BackupWaiter(outcome, database.path());
+    CommandCall order = new CommandCall(outcome, database.path() + "/backup", body.end());
+    if (request.arguments().has(BackupWaiter.NO_WAIT.name()) || !waiter.isBusy()) {
+      return order.give(waiter::await);
+    }
+    return request.arguments().has(ChangeDefinition.DRY_RUN.name())
+        ? outcome.end(
+            OutcomeReporter.End.POSSIBLE,
+            "dry run, nothing was changed; the command would first wait for the running backup")
+        : waiter.afterRunningBackup(() -> order.give(waiter::await));
   }
 }

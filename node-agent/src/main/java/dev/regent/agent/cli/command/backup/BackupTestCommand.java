@@ -95,6 +95,11 @@ final class BackupTestCommand extends DatabaseCommand {
       if (ended.isPresent()) {
         return report(outcome, ended.get(), tests.get());
       }
+      if (tests.get().text("runningOn").isEmpty()) {
+        return outcome.end(
+            End.FAILED,
+            "the repository or the major version changed during the test; run it again");
+      }
       if (!tests.get().text("runningOn").equals(told)) {
         told = tests.get().text("runningOn");
         told.ifPresent(node -> outcome.step("restore-test", node + " is restoring the backup"));

@@ -11,6 +11,8 @@ import dev.regent.agent.cli.terminal.Units;
 import dev.regent.protocol.report.WarningCode;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /** Follows a backup to its end, also through a failover, and prints its progress. */
@@ -39,6 +41,41 @@ final class BackupWaiter {
     if (outcome.request().arguments().has(NO_WAIT.name())) {
       return outcome.end(End.ACCEPTED, "accepted at revision " + ordered);
     }
+    return follow(ordered, backups -> end(backups, ordered))
+        .orElseGet(() ->
+            outcome.end(
+                End.UNKNOWN,
+                "the backup is ordered, but no majority answers; see regent backup list later"));
+  }
+
+  /** Returns whether a backup is ordered and has not ended. */
+  boolean isBusy() {
+    return nodes
+        .read(path)
+        .filter(ClusterClient.Read::quorum)
+        .flatMap(read -> read.json().object("backups"))
+        .flatMap(backups -> backups.object("running"))
+        .isPresent();
+  }
+
+  /**
+   * Waits until no backup is running, however it ends, and returns the exit code of {@code next}.
+   */
+  int afterRunningBackup(IntSupplier next) {
+    outcome.step("waiting", "another backup is running, and this one is ordered when it has ended");
+    return follow(
+            new ApiRevision(0, 0),
+            backups ->
+                backups.object("running").isPresent()
+                    ? Optional.empty()
+                    : Optional.of(next.getAsInt()))
+        .orElseGet(
+            () -> outcome.end(End.NO_QUORUM, "no majority answers, so no backup was ordered"));
+  }
+
+  /** Shows the progress until {@code end} has an exit code, or no majority answers any more. */
+  private Optional<Integer> follow(
+      ApiRevision ordered, Function<JsonObject, Optional<Integer>> end) {
     long heardAt = clock.getAsLong();
     long toldAt = heardAt - PROGRESS_INTERVAL.toNanos();
     while (clock.getAsLong() - heardAt < SILENCE_LIMIT.toNanos() && CompletionWaiter.pause()) {
@@ -52,18 +89,16 @@ final class BackupWaiter {
         continue;
       }
       heardAt = clock.getAsLong();
-      Optional<Integer> code = status.get().object("backups").flatMap(it -> end(it, ordered));
+      Optional<Integer> code = status.get().object("backups").flatMap(end);
       if (code.isPresent()) {
-        return code.get();
+        return code;
       }
       if (heardAt - toldAt >= PROGRESS_INTERVAL.toNanos()) {
         toldAt = heardAt;
         tell(status.get());
       }
     }
-    return outcome.end(
-        End.UNKNOWN,
-        "the backup is ordered, but no majority answers; see regent backup list later");
+    return Optional.empty();
   }
 
   private Optional<Integer> end(JsonObject backups, ApiRevision ordered) {

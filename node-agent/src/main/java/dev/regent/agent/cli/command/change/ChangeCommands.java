@@ -213,7 +213,7 @@ public final class ChangeCommands {
           Make a standby a voter. From then on, the node counts towards every majority.
           """,
           "regent give-vote --node c",
-          CompletionCondition.NONE,
+          CompletionCondition.VOTE,
           List.of(node("Give this node a vote.")));
 
   public static final ChangeDefinition TAKE_VOTE =
@@ -224,7 +224,7 @@ public final class ChangeCommands {
           Remove a standby's vote. The node remains a standby and can still be promoted.
           """,
           "regent take-vote --node c",
-          CompletionCondition.NONE,
+          CompletionCondition.VOTE,
           List.of(node("Remove the vote of this node.")));
 
   public static final ChangeDefinition SET_NODE =
@@ -237,7 +237,7 @@ public final class ChangeCommands {
           it.
           """,
           "regent set-node --node b --maintenance yes",
-          CompletionCondition.NONE,
+          CompletionCondition.OPTIONS,
           List.of(
               node("Change this node."),
               PRIORITY,
@@ -269,7 +269,7 @@ public final class ChangeCommands {
           or regent hba, and changes to pg_hba.conf, take effect without this command.
           """,
           "regent reload --node b",
-          CompletionCondition.NONE,
+          CompletionCondition.RELOADED,
           List.of(ONE_NODE));
 
   public static final ChangeDefinition CONFIRM_FENCED =

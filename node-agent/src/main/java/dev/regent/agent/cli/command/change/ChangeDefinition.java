@@ -168,10 +168,10 @@ public record ChangeDefinition(
 
   /** The node that the goal is about, if one was named. */
   Optional<String> target(Arguments arguments) {
-    boolean isMember =
-        goal == CompletionCondition.MEMBER
-            || goal == CompletionCondition.GONE
-            || goal == CompletionCondition.TASK;
-    return arguments.value(isMember ? "--node" : "--target");
+    return switch (goal) {
+      case MEMBER, VOTER, GONE, TASK, RELOADED, VOTE, OPTIONS -> arguments.value("--node");
+      case OTHER_PRIMARY, NEW_PRIMARY -> arguments.value("--target");
+      case PRIMARY, PAUSED, MODE, PROFILE, NONE -> Optional.empty();
+    };
   }
 }

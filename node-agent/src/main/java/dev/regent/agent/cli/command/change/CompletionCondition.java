@@ -1,7 +1,12 @@
 package dev.regent.agent.cli.command.change;
 
+import dev.regent.agent.cli.client.DataNodes;
 import dev.regent.agent.cli.client.JsonObject;
 import dev.regent.agent.cli.command.status.StatusText;
+import dev.regent.protocol.report.WarningCode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** When a change that was accepted is finished. Looks at values only. */
@@ -12,12 +17,13 @@ enum CompletionCondition {
   NEW_PRIMARY,
   /** A primary serves. */
   PRIMARY,
+  /** Every data node that reports has stopped acting on its server. */
   PAUSED,
   /** The mode that was ordered is in force. */
   MODE,
   /** The profile is in the ledger, which puts it in force. */
   PROFILE,
-  /** The node that was added is a witness, or streams from the primary. */
+  /** The node that was added is a witness with a vote, or streams from the primary. */
   MEMBER,
   /** The standby that was added streams from the primary, and has its vote. */
   VOTER,
@@ -25,6 +31,12 @@ enum CompletionCondition {
   GONE,
   /** The node did what was ordered once, and serves or streams again. */
   TASK,
+  /** The nodes have reloaded their configuration files, and found no error in them. */
+  RELOADED,
+  /** The node has got or lost its vote. */
+  VOTE,
+  /** The node has its options, and commits no longer wait for it if they exclude that. */
+  OPTIONS,
   /** Nothing follows the acceptance. */
   NONE;
 
@@ -35,6 +47,9 @@ enum CompletionCondition {
 
     /** Finished as wished. */
     record Reached(String text) implements Progress {}
+
+    /** The status shows nothing left to do, but only the operation can tell whether it was done. */
+    record Unconfirmed(String text) implements Progress {}
 
     /** Finished, but not as wished. */
     record Missed(String text) implements Progress {}
@@ -51,24 +66,21 @@ enum CompletionCondition {
    * @param now a status that knows of the command
    */
   Progress judge(JsonObject before, Optional<String> target, JsonObject now) {
+    String name = target.orElse("");
     return switch (this) {
       case NONE -> new Progress.Reached("accepted");
-      case PAUSED ->
-          now.is("paused")
-              ? new Progress.Reached("automatic failover is paused until you run regent resume")
-              : new Progress.Going();
+      case PAUSED -> paused(now);
+      case RELOADED -> reloaded(DataNodes.of(before).only(target), DataNodes.of(now).only(target));
+      case VOTE -> new Progress.Unconfirmed("the vote of %s has changed".formatted(name));
+      case OPTIONS -> new Progress.Unconfirmed("the options of %s are set".formatted(name));
       case MODE -> mode(now);
       case PROFILE ->
           new Progress.Reached("the profile is now " + StatusText.profile(now).orElse("set"));
-      case MEMBER -> member(target.orElse(""), now);
-      case VOTER ->
-          now.objects("voters").stream().anyMatch(voter -> voter.text("node").equals(target))
-              ? member(target.orElse(""), now)
-              : new Progress.Going();
-      case TASK -> task(target.orElse(""), now);
+      case MEMBER, VOTER -> member(name, now);
+      case TASK -> task(name, now);
       case GONE ->
-          node(target.orElse(""), now).isEmpty()
-              ? new Progress.Reached("%s was removed from the cluster".formatted(target.orElse("")))
+          node(name, now).isEmpty()
+              ? new Progress.Reached(name + " was removed from the cluster")
               : new Progress.Going();
       case PRIMARY -> serves(now) ? primary(target, now) : new Progress.Going();
       case NEW_PRIMARY ->
@@ -85,9 +97,42 @@ enum CompletionCondition {
         .findFirst();
   }
 
-  private static Progress member(String name, JsonObject now) {
+  private static Progress paused(JsonObject now) {
+    DataNodes nodes = DataNodes.of(now);
+    return now.is("paused") && nodes.reporting().allMatch(node -> node.is("agentPaused"))
+        ? new Progress.Reached(
+            "automatic failover is paused until you run regent resume"
+                + nodes
+                    .silent()
+                    .map("; that is not confirmed on %s, where no daemon answers"::formatted)
+                    .orElse(""))
+        : new Progress.Going();
+  }
+
+  /** The coordinator leaves out the nodes that are silent when the reload is ordered. */
+  private static Progress reloaded(DataNodes before, DataNodes now) {
+    if (now.all().stream().anyMatch(node -> node.shown("task").equals("reload"))) {
+      return new Progress.Going();
+    }
+    List<String> failures = new ArrayList<>(now.warnings(WarningCode.PG_HBA));
+    now.warnings(WarningCode.SETTINGS).stream()
+        .filter(warning -> warning.contains("PostgreSQL would not start"))
+        .forEach(failures::add);
+    before.silent().or(now::silent).map("no daemon answers on "::concat).ifPresent(failures::add);
+    return failures.isEmpty()
+        ? new Progress.Reached("the configuration is reloaded")
+        : new Progress.Missed(
+            "the reload is incomplete; correct this and repeat it: " + String.join("; ", failures));
+  }
+
+  private Progress member(String name, JsonObject now) {
+    boolean votes =
+        now.objects("voters").stream().anyMatch(voter -> voter.shown("node").equals(name));
     return node(name, now)
-        .filter(node -> node.shown("role").equals("witness") || node.is("streaming"))
+        .filter(node ->
+            node.shown("role").equals("witness")
+                ? votes
+                : node.is("reportFresh") && node.is("streaming") && (votes || this != VOTER))
         .<Progress>map(node ->
             new Progress.Reached(
                 "%s has joined the cluster as a %s".formatted(name, node.shown("role"))))
@@ -97,16 +142,25 @@ enum CompletionCondition {
   private static Progress task(String name, JsonObject now) {
     return node(name, now)
         .filter(node -> node.text("task").isEmpty() && node.is("reportFresh"))
-        .filter(node -> node.is("streaming") || node.is("writable"))
-        .<Progress>map(_ -> new Progress.Reached("%s is running again".formatted(name)))
+        .filter(node -> node.is("streaming") || (node.is("writable") && node.is("open")))
+        .<Progress>map(_ -> new Progress.Unconfirmed("%s is running again".formatted(name)))
         .orElseGet(Progress.Going::new);
   }
 
   private static Progress mode(JsonObject now) {
-    boolean going = now.object("sync").flatMap(sync -> sync.text("orderedMode")).isPresent();
-    return going
-        ? new Progress.Going()
-        : new Progress.Reached("replication mode %s is in effect".formatted(now.shown("mode")));
+    JsonObject sync = now.object("sync").orElseGet(() -> new JsonObject(Map.of()));
+    long actual = sync.number("confirmations").orElse(0L);
+    long wanted = sync.number("wantedConfirmations").orElse(0L);
+    if (sync.text("orderedMode").isPresent()
+        || actual < Math.min(wanted, sync.texts("members").size())) {
+      return new Progress.Going();
+    }
+    String text = "replication mode %s is in effect".formatted(now.shown("mode"));
+    return new Progress.Unconfirmed(
+        actual >= wanted || now.shown("mode").equals("performance")
+            ? text
+            : "%s, but with only %d of %d synchronous standbys; see regent status"
+                .formatted(text, actual, wanted));
   }
 
   private static Progress switched(JsonObject before, Optional<String> target, JsonObject now) {

@@ -5,6 +5,7 @@ import dev.regent.agent.cli.client.ClusterClient;
 import dev.regent.agent.cli.client.JsonObject;
 import dev.regent.agent.cli.command.status.StatusText;
 import dev.regent.agent.cli.terminal.Units;
+import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
@@ -64,8 +65,12 @@ public final class CompletionWaiter {
               .filter(status -> ApiRevision.of(status).isAtLeast(accepted));
       now.ifPresent(this::tell);
       now.ifPresent(this::tellCopies);
+      // A node without a majority may show an entry that is never committed.
       Optional<Integer> code =
-          now.map(judgement).flatMap(progress -> end(accepted, progress, reached));
+          now.filter(_ -> read.orElseThrow().quorum())
+              .map(judgement)
+              .map(progress -> confirmed(progress, accepted, read.orElseThrow().node()))
+              .flatMap(progress -> end(accepted, progress, reached));
       if (code.isPresent()) {
         return code.get();
       }
@@ -86,10 +91,34 @@ public final class CompletionWaiter {
                 + String.join("; ", outcome.request().nodes().failures()));
   }
 
+  /** Asks the node that gave the status, so that a silent node does not delay the answer. */
+  private CompletionCondition.Progress confirmed(
+      CompletionCondition.Progress progress, ApiRevision accepted, URI node) {
+    if (!(progress instanceof CompletionCondition.Progress.Unconfirmed(String text))) {
+      return progress;
+    }
+    Optional<JsonObject> operation =
+        outcome
+            .request()
+            .nodes()
+            .only(node)
+            .read(path + "/operations/" + accepted)
+            .map(ClusterClient.Read::json);
+    return switch (operation.flatMap(one -> one.text("state")).orElse("unknown")) {
+      case "done" -> new CompletionCondition.Progress.Reached(text);
+      case "failed" ->
+          new CompletionCondition.Progress.Missed(
+              operation.flatMap(one -> one.text("failure")).orElse("the operation has failed")
+                  + "; see regent history");
+      default -> progress;
+    };
+  }
+
   private Optional<Integer> end(
       ApiRevision accepted, CompletionCondition.Progress progress, ToIntFunction<String> reached) {
     return switch (progress) {
-      case CompletionCondition.Progress.Going going -> Optional.empty();
+      case CompletionCondition.Progress.Going _, CompletionCondition.Progress.Unconfirmed _ ->
+          Optional.empty();
       case CompletionCondition.Progress.Reached(var text) -> Optional.of(reached.applyAsInt(text));
       case CompletionCondition.Progress.Missed(var text) ->
           Optional.of(outcome.end(OutcomeReporter.End.FAILED, text));

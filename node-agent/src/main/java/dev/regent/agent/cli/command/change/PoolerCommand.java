@@ -1,5 +1,6 @@
 package dev.regent.agent.cli.command.change;
 
+import dev.regent.agent.cli.client.DataNodes;
 import dev.regent.agent.cli.client.DatabaseSelection;
 import dev.regent.agent.cli.client.JsonBuilder;
 import dev.regent.agent.cli.client.JsonObject;
@@ -89,15 +90,11 @@ public final class PoolerCommand extends DatabaseCommand {
     OutcomeReporter outcome = new OutcomeReporter(name(), database.name(), request);
     String path = database.path() + (enables ? "/enable-pooler" : "/disable-pooler");
     return new CommandCall(outcome, path, body.end())
-        .give(revision -> {
-          if (!enables) {
-            return outcome.end(OutcomeReporter.End.DONE, "the pooler is disabled");
-          }
-          return arguments.has(ChangeDefinition.NO_WAIT.name())
-              ? outcome.end(OutcomeReporter.End.ACCEPTED, "accepted at revision " + revision)
-              : new CompletionWaiter(outcome, database.path(), TIMEOUT)
-                  .until(revision, PoolerCommand::progress);
-        });
+        .give(revision ->
+            arguments.has(ChangeDefinition.NO_WAIT.name())
+                ? outcome.end(OutcomeReporter.End.ACCEPTED, "accepted at revision " + revision)
+                : new CompletionWaiter(outcome, database.path(), TIMEOUT)
+                    .until(revision, enables ? PoolerCommand::progress : PoolerCommand::stopped));
   }
 
   /** It has finished when all ports are serving, or a node says why it cannot serve. */
@@ -115,7 +112,7 @@ public final class PoolerCommand extends DatabaseCommand {
       return new CompletionCondition.Progress.Reached(
           "the pooler is serving on every data node; see regent connection-string");
     }
-    List<String> problems = problems(status);
+    List<String> problems = DataNodes.of(status).warnings(WarningCode.POOLER);
     return problems.isEmpty()
         ? new CompletionCondition.Progress.Going()
         : new CompletionCondition.Progress.Missed(
@@ -123,12 +120,18 @@ public final class PoolerCommand extends DatabaseCommand {
                 + String.join("; ", problems));
   }
 
-  private static List<String> problems(JsonObject status) {
-    return status.objects("nodes").stream()
-        .flatMap(node ->
-            node.objects("warnings").stream()
-                .filter(warning -> warning.shown("code").equals(WarningCode.POOLER.text()))
-                .map(warning -> node.shown("node") + ": " + warning.shown("message")))
-        .toList();
+  private static CompletionCondition.Progress stopped(JsonObject status) {
+    if (status.object("pooler").isPresent()) {
+      return new CompletionCondition.Progress.Missed("the pooler was enabled in the meantime");
+    }
+    return status.objects("activities").stream()
+            .anyMatch(one -> one.shown("kind").equals("pooler-stop"))
+        ? new CompletionCondition.Progress.Going()
+        : new CompletionCondition.Progress.Reached(
+            "the pooler is disabled"
+                + DataNodes.of(status)
+                    .silent()
+                    .map(", but may still run on %s, where no daemon answers"::formatted)
+                    .orElse(""));
   }
 }

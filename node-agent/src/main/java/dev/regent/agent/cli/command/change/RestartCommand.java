@@ -2,6 +2,7 @@ package dev.regent.agent.cli.command.change;
 
 import dev.regent.agent.cli.client.ApiRevision;
 import dev.regent.agent.cli.client.ClusterClient;
+import dev.regent.agent.cli.client.DataNodes;
 import dev.regent.agent.cli.client.DatabaseSelection;
 import dev.regent.agent.cli.client.JsonBuilder;
 import dev.regent.agent.cli.client.JsonObject;
@@ -16,6 +17,7 @@ import dev.regent.protocol.report.WarningCode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +29,9 @@ import java.util.Optional;
 public final class RestartCommand extends DatabaseCommand {
   private static final String SWITCHOVER = "switchover";
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
+
+  /** How long the command waits for a cluster that is not ready, as just after a role change. */
+  private static final Duration READY_LIMIT = Duration.ofSeconds(30);
 
   private static final Option LIMIT =
       Option.value(
@@ -75,7 +80,7 @@ public final class RestartCommand extends DatabaseCommand {
       return noAnswer(request.nodes().failures(), request.terminal());
     }
     OutcomeReporter outcome = new OutcomeReporter(name(), database.name(), request);
-    return new Run(outcome, database.path()).next(steps(request.arguments(), status.get()));
+    return new Run(outcome, database.path()).begin(status.get());
   }
 
   /** One thing to do: a path's last part, and the node that it is about. */
@@ -86,8 +91,7 @@ public final class RestartCommand extends DatabaseCommand {
       return List.of(new Step("restart", arguments.value(NODE.name()).orElseThrow()));
     }
     List<String> nodes =
-        status.objects("nodes").stream()
-            .filter(node -> !node.shown("role").equals("witness"))
+        DataNodes.of(status).all().stream()
             .filter(node -> !arguments.has(PENDING.name()) || isPending(node))
             .map(node -> node.shown("node"))
             .toList();
@@ -113,55 +117,133 @@ public final class RestartCommand extends DatabaseCommand {
 
   /** The steps while they are done, each of which begins when the one before it is finished. */
   private record Run(OutcomeReporter outcome, String path) {
-    int next(List<Step> steps) {
-      if (steps.isEmpty()) {
-        return outcome.end(OutcomeReporter.End.DONE, "no node needs a restart");
-      }
-      Step step = steps.getFirst();
+    /** Checks the whole plan before its first step, so that a refusal has restarted nothing. */
+    int begin(JsonObject first) {
       Arguments arguments = outcome.request().arguments();
-      if (arguments.has(ChangeDefinition.DRY_RUN.name())) {
+      boolean isDryRun = arguments.has(ChangeDefinition.DRY_RUN.name());
+      JsonObject status = awaitRedundancy(first);
+      List<Step> steps = steps(arguments, status);
+      if (steps.isEmpty()) {
+        return done(status, "no node needs a restart");
+      }
+      if (isDryRun || steps.size() > 1) {
+        Optional<Integer> refusal = refusal(steps, status);
+        if (refusal.isPresent()) {
+          return refusal.get();
+        }
+      }
+      return isDryRun
+          ? outcome.end(
+              OutcomeReporter.End.POSSIBLE,
+              "dry run, nothing was changed; the command would "
+                  + text(steps)
+                  + unloggedNotice(steps, status))
+          : next(steps);
+    }
+
+    private JsonObject awaitRedundancy(JsonObject first) {
+      JsonObject status = first;
+      if (needsWait(first)) {
+        outcome.step("waiting", notRedundant(first));
+      }
+      while (needsWait(status) && pauseBefore(readyLimit())) {
+        status = status().orElse(status);
+      }
+      return status;
+    }
+
+    private boolean needsWait(JsonObject status) {
+      return !status.is("redundant")
+          && !status.is("paused")
+          && steps(outcome.request().arguments(), status).size() > 1;
+    }
+
+    /**
+     * Tries the steps, and reports the first that cannot be done. Returns the exit code for that.
+     */
+    private Optional<Integer> refusal(List<Step> steps, JsonObject status) {
+      for (Step step : steps) {
+        NodeReply reply = trial(step, readyLimit());
+        if (!(reply instanceof NodeReply.Answered answer) || answer.code() != 200) {
+          return Optional.of(refused(step, reply));
+        }
+        if (step.verb().equals(SWITCHOVER)) {
+          // The primary's restart can be tried only once it is a standby.
+          break;
+        }
+      }
+      return steps.size() == 1 || status.is("redundant")
+          ? Optional.empty()
+          : Optional.of(
+              outcome.end(
+                  OutcomeReporter.End.REFUSED,
+                  "nothing was restarted, because %s; correct that, or restart one node with --node"
+                      .formatted(notRedundant(status))));
+    }
+
+    private int refused(Step step, NodeReply reply) {
+      String text =
+          "nothing was restarted, because Regent cannot %s: ".formatted(text(List.of(step)));
+      if (reply instanceof NodeReply.Answered answer) {
+        outcome.error(answer.error());
         return outcome.end(
-            OutcomeReporter.End.POSSIBLE,
-            "dry run, nothing was changed; the command would "
-                + text(steps)
-                + unloggedNotice(steps));
+            answer.isRefused() ? OutcomeReporter.End.REFUSED : OutcomeReporter.End.NO_QUORUM,
+            text + answer.message());
       }
+      return outcome.end(OutcomeReporter.End.UNREACHABLE, text + "no node answered");
+    }
+
+    private static String notRedundant(JsonObject status) {
+      return "the cluster is not redundant (%s)"
+          .formatted(String.join("; ", status.texts("notRedundantBecause")));
+    }
+
+    private JsonBuilder body(Step step) {
       JsonBuilder body = new JsonBuilder().text("by", outcome.request().terminal().person());
-      if (step.verb().equals("restart")) {
-        body.text("node", step.node());
-      }
-      Optional<Instant> at = ScheduledTime.of(arguments);
+      ScheduledTime.of(outcome.request().arguments())
+          .ifPresent(at -> body.text("at", at.toString()));
+      return step.verb().equals(SWITCHOVER) ? body : body.text("node", step.node());
+    }
+
+    private int next(List<Step> steps) {
+      Step step = steps.getFirst();
+      CommandCall call = new CommandCall(outcome, path + "/" + step.verb(), body(step).end());
+      Optional<Instant> at = ScheduledTime.of(outcome.request().arguments());
       if (at.isPresent()) {
-        return new CommandCall(
-                outcome, path + "/restart", body.text("at", at.get().toString()).end())
-            .give(revision -> ScheduledTime.scheduled(outcome, at.get(), revision));
+        return call.give(revision -> ScheduledTime.scheduled(outcome, at.get(), revision));
       }
-      awaitDaemons();
+      status().ifPresent(now -> PlannedChangeWait.await(outcome, path, now, timeout()));
       outcome.step(step.verb(), text(List.of(step)));
       if (step.verb().equals(SWITCHOVER)) {
-        awaitFit();
+        trial(step, timeout().plus(outcome.elapsed()));
       }
-      return new CommandCall(outcome, path + "/" + step.verb(), body.end())
-          .give(revision -> await(revision, steps));
+      return call.give(revision -> await(revision, steps));
     }
 
-    private void awaitDaemons() {
-      outcome
-          .request()
-          .nodes()
-          .read(path)
-          .ifPresent(read -> PlannedChangeWait.await(outcome, path, read.json(), timeout()));
+    private Optional<JsonObject> status() {
+      return outcome.request().nodes().read(path).map(ClusterClient.Read::json);
     }
 
-    /** A standby that has just come back is fit to take over a moment later. */
-    private void awaitFit() {
-      Duration end = timeout().plus(outcome.elapsed());
-      String trial = new JsonBuilder().flag("dryRun", true).end();
-      while (outcome.elapsed().compareTo(end) < 0
-          && outcome.request().nodes().command(path + "/" + SWITCHOVER, trial)
-              instanceof NodeReply.Answered answered
-          && answered.error().equals("unfit")
-          && CompletionWaiter.pause()) {}
+    /** Sends a dry run. A standby that has just come back is fit to take over a moment later. */
+    private NodeReply trial(Step step, Duration end) {
+      String body = body(step).flag("dryRun", true).end();
+      while (true) {
+        NodeReply reply = outcome.request().nodes().command(path + "/" + step.verb(), body);
+        boolean isUnfit =
+            reply instanceof NodeReply.Answered answer && answer.error().equals("unfit");
+        if (!isUnfit || !step.verb().equals(SWITCHOVER) || !pauseBefore(end)) {
+          return reply;
+        }
+      }
+    }
+
+    /** Pauses and returns true, unless the command has already run for that long. */
+    private boolean pauseBefore(Duration end) {
+      return outcome.elapsed().compareTo(end) < 0 && CompletionWaiter.pause();
+    }
+
+    private Duration readyLimit() {
+      return Collections.min(List.of(READY_LIMIT, timeout()));
     }
 
     private Duration timeout() {
@@ -182,19 +264,30 @@ public final class RestartCommand extends DatabaseCommand {
               text -> rest.isEmpty() ? finished(text) : next(rest));
     }
 
-    /** A setting that was changed just before is known of all nodes a moment later. */
+    /** A node may report only now that a setting which was changed just before needs a restart. */
     private int finished(String text) {
       Arguments arguments = outcome.request().arguments();
-      List<Step> more =
-          arguments.has(PENDING.name())
-              ? outcome
-                  .request()
-                  .nodes()
-                  .read(path)
-                  .map(read -> steps(arguments, read.json()))
-                  .orElse(List.of())
-              : List.of();
-      return more.isEmpty() ? outcome.end(OutcomeReporter.End.DONE, text) : next(more);
+      if (!arguments.has(PENDING.name())) {
+        return outcome.end(OutcomeReporter.End.DONE, text);
+      }
+      Optional<JsonObject> status = status();
+      if (status.isEmpty()) {
+        return outcome.end(
+            OutcomeReporter.End.UNKNOWN, text + ", but the nodes have stopped answering");
+      }
+      List<Step> more = steps(arguments, status.get());
+      return more.isEmpty() ? done(status.get(), text) : next(more);
+    }
+
+    private int done(JsonObject status, String text) {
+      return DataNodes.of(status)
+          .silent()
+          .map(silent ->
+              outcome.end(
+                  OutcomeReporter.End.FAILED,
+                  "a restart may still be pending on %s, where no daemon answers;".formatted(silent)
+                      + " start it, and run the command again"))
+          .orElseGet(() -> outcome.end(OutcomeReporter.End.DONE, text));
     }
 
     /** Before the next step another node could take over again. */
@@ -209,10 +302,8 @@ public final class RestartCommand extends DatabaseCommand {
     }
 
     /** The primary comes back through recovery, or is replaced by a standby. */
-    private String unloggedNotice(List<Step> steps) {
-      Optional<String> primary =
-          outcome.request().nodes().read(path).map(read -> read.json().shown("primary"));
-      return steps.stream().anyMatch(step -> primary.equals(Optional.of(step.node())))
+    private static String unloggedNotice(List<Step> steps, JsonObject status) {
+      return steps.stream().anyMatch(step -> step.node().equals(status.shown("primary")))
           ? ", which empties any unlogged tables"
           : "";
     }

@@ -1,6 +1,7 @@
 package dev.regent.agent.cli.command.change;
 
 import dev.regent.agent.cli.client.ClusterClient;
+import dev.regent.agent.cli.client.DataNodes;
 import dev.regent.agent.cli.client.DatabaseSelection;
 import dev.regent.agent.cli.client.JsonBuilder;
 import dev.regent.agent.cli.client.JsonObject;
@@ -97,8 +98,8 @@ public final class StopCommand extends DatabaseCommand {
   private record Run(OutcomeReporter outcome, String path, List<ClusterClient.Read> answers) {
     int begin(JsonObject status) {
       List<String> running =
-          dataNodes(status).stream()
-              .filter(node -> node.is("reportFresh"))
+          DataNodes.of(status)
+              .reporting()
               .sorted(Comparator.comparing(node -> !node.shown("postgres").equals("primary")))
               .map(node -> node.shown("node"))
               .toList();
@@ -126,17 +127,13 @@ public final class StopCommand extends DatabaseCommand {
                   .formatted(failure.get()));
         }
       }
-      List<String> silent =
-          dataNodes(before).stream()
-              .map(node -> node.shown("node"))
-              .filter(node -> !nodes.contains(node))
-              .toList();
+      Optional<String> silent = DataNodes.of(before).silent();
       return silent.isEmpty()
           ? outcome.end(End.DONE, "PostgreSQL is stopped on all nodes; to start it: regent start")
           : outcome.end(
               End.FAILED,
               "PostgreSQL is stopped, except perhaps on %s, where no daemon answers"
-                  .formatted(String.join(", ", silent)));
+                  .formatted(silent.get()));
     }
 
     /** Returns why the node's server is not stopped. */
@@ -161,7 +158,7 @@ public final class StopCommand extends DatabaseCommand {
     private boolean await(ClusterClient own, String node, Predicate<JsonObject> reached) {
       Duration limit = timeout(outcome.request().arguments());
       while (own.read(path).stream()
-          .flatMap(read -> dataNodes(read.json()).stream())
+          .flatMap(read -> DataNodes.of(read.json()).reporting())
           .noneMatch(state -> state.shown("node").equals(node) && reached.test(state))) {
         if (outcome.elapsed().compareTo(limit) > 0 || !CompletionWaiter.pause()) {
           return false;
@@ -178,12 +175,6 @@ public final class StopCommand extends DatabaseCommand {
 
     private String body() {
       return new JsonBuilder().text("by", outcome.request().terminal().person()).end();
-    }
-
-    private static List<JsonObject> dataNodes(JsonObject status) {
-      return status.objects("nodes").stream()
-          .filter(node -> !node.shown("role").equals("witness"))
-          .toList();
     }
   }
 }

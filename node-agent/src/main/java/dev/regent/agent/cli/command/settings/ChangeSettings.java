@@ -49,11 +49,9 @@ final class ChangeSettings extends DatabaseCommand {
     String body = json.text("by", request.terminal().person()).end();
     return new CommandCall(outcome, path + part.path(), body)
         .give(revision -> {
-          if (part == SettingsPart.PARAMETERS) {
-            new LocalOverrides(request.nodes(), path)
-                .after(revision)
-                .forEach(line -> request.terminal().err().println("warning: " + line));
-          }
+          new SettingsArrival(request.nodes(), path)
+              .warningsAfter(revision, part)
+              .forEach(line -> request.terminal().err().println("warning: " + line));
           return outcome.end(
               OutcomeReporter.End.DONE,
               "stored at revision %s; regent settings diff lists changes that need a restart"

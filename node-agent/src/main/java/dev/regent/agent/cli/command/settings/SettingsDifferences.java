@@ -2,13 +2,14 @@ package dev.regent.agent.cli.command.settings;
 
 import dev.regent.agent.cli.ExitCodes;
 import dev.regent.agent.cli.client.ClusterClient;
+import dev.regent.agent.cli.client.DataNodes;
 import dev.regent.agent.cli.client.DatabaseSelection;
 import dev.regent.agent.cli.client.JsonBuilder;
-import dev.regent.agent.cli.client.JsonObject;
 import dev.regent.agent.cli.command.DatabaseCommand;
 import dev.regent.agent.cli.syntax.CommonOptions;
 import dev.regent.agent.cli.syntax.Syntax;
 import dev.regent.protocol.report.WarningCode;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -21,6 +22,7 @@ final class SettingsDifferences extends DatabaseCommand {
           WarningCode.ASYNCHRONOUS_COMMITS,
           WarningCode.LOCAL_OVERRIDE,
           WarningCode.IGNORED_SETTINGS,
+          WarningCode.UNSIGNED_SETTINGS,
           WarningCode.PG_HBA);
 
   SettingsDifferences() {
@@ -42,7 +44,9 @@ final class SettingsDifferences extends DatabaseCommand {
     if (status.isEmpty()) {
       return noAnswer(request.nodes().failures(), request.terminal());
     }
-    List<String> lines = warnings(status.get().json(), CODES);
+    DataNodes nodes = DataNodes.of(status.get().json());
+    List<String> lines = new ArrayList<>(nodes.warnings(CODES.toArray(WarningCode[]::new)));
+    SettingsArrival.unknown(nodes).ifPresent(lines::add);
     if (request.json()) {
       request.terminal().out().println(new JsonBuilder().texts("differences", lines).end());
     } else if (lines.isEmpty()) {
@@ -51,16 +55,5 @@ final class SettingsDifferences extends DatabaseCommand {
       lines.forEach(request.terminal().out()::println);
     }
     return ExitCodes.OK;
-  }
-
-  /** Returns a line for each of the nodes' warnings that has one of these codes. */
-  static List<String> warnings(JsonObject status, List<WarningCode> codes) {
-    List<String> texts = codes.stream().map(WarningCode::text).toList();
-    return status.objects("nodes").stream()
-        .flatMap(node ->
-            node.objects("warnings").stream()
-                .filter(warning -> texts.contains(warning.shown("code")))
-                .map(warning -> node.shown("node") + ": " + warning.shown("message")))
-        .toList();
   }
 }

@@ -20,7 +20,6 @@ import dev.regent.protocol.ProtectionMode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /** {@code regent recover}: continues on one data node after a majority is permanently lost. */
@@ -117,15 +116,7 @@ public final class RecoverCommand extends ParsedCommand {
       terminal.out().printf("Start its daemon if it is stopped: regent node --config %s%n", file);
       return ExitCodes.OK;
     }
-    terminal.out().println("The daemon has started. Waiting for a primary.");
-    Optional<String> primary = SetupCommand.awaitPrimary(file, terminal);
-    terminal
-        .out()
-        .println(
-            primary
-                .map("%s is the primary."::formatted)
-                .orElse("There is no primary yet. Run regent explain to see why."));
-    return primary.isPresent() ? ExitCodes.OK : ExitCodes.FAILED;
+    return FirstPrimary.await(file, "", terminal);
   }
 
   private static void advise(Survivor survivor, Terminal terminal) {

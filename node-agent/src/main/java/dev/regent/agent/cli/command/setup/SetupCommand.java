@@ -2,8 +2,6 @@ package dev.regent.agent.cli.command.setup;
 
 import dev.regent.agent.cli.ExitCodes;
 import dev.regent.agent.cli.Terminal;
-import dev.regent.agent.cli.client.ClusterClient;
-import dev.regent.agent.cli.client.NodeAddresses;
 import dev.regent.agent.cli.command.ParsedCommand;
 import dev.regent.agent.cli.command.Prompt;
 import dev.regent.agent.cli.command.change.PoolerCommand;
@@ -33,17 +31,14 @@ import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /** {@code regent setup}: creates a secured cluster of three machines. */
 public final class SetupCommand extends ParsedCommand {
 
   private static final Path STATE = Path.of("/var/lib/regent");
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final int POSTGRESQL = 5432;
   private static final String NONE = "none";
 
@@ -97,7 +92,9 @@ public final class SetupCommand extends ParsedCommand {
                 machine writes anything until all three have joined, and then they start together.
                 The command prompts for required values that you do not give as options.
 
-                The command exits with 1 if the setup fails, and then leaves nothing behind.
+                The command exits with 1 if the setup fails, and then leaves nothing behind. It
+                also exits with 1 if there is no primary after 2 minutes, but the daemon then
+                keeps trying.
                 """,
                 withBackupOptions(
                     DATABASE,
@@ -133,13 +130,10 @@ public final class SetupCommand extends ParsedCommand {
       MachineDefaults own = defaults(arguments);
       if (!arguments.has(JOIN.name())) {
         first(own, files, arguments, terminal);
-        start(service, files, terminal);
-        return offerPooler(service, files, arguments, terminal);
+        int code = start(service, files, terminal);
+        return code == ExitCodes.OK ? offerPooler(service, files, arguments, terminal) : code;
       }
-      if (join(own, files, arguments, terminal)) {
-        start(service, files, terminal);
-      }
-      return ExitCodes.OK;
+      return join(own, files, arguments, terminal) ? start(service, files, terminal) : ExitCodes.OK;
     } catch (Prompt.Missing missing) {
       return usageError(String.valueOf(missing.getMessage()), terminal);
     } catch (AccessDeniedException denied) {
@@ -306,7 +300,7 @@ public final class SetupCommand extends ParsedCommand {
     terminal.out().flush();
   }
 
-  private static void start(MachineService service, SetupFiles files, Terminal terminal)
+  private static int start(MachineService service, SetupFiles files, Terminal terminal)
       throws IOException {
     if (!service.start()) {
       terminal
@@ -316,20 +310,12 @@ public final class SetupCommand extends ParsedCommand {
                   + " command under a supervisor that restarts it:%n"
                   + "  regent node --config %s%n",
               files.node());
-      return;
+      return ExitCodes.OK;
     }
-    terminal.out().println("The daemon has started. Waiting for a primary.");
-    terminal
-        .out()
-        .println(
-            awaitPrimary(files.node(), terminal)
-                .map(
-                    ("%s is the primary. Check the cluster with regent"
-                            + " status, and admit clients with regent hba edit.")
-                        ::formatted)
-                .orElse(
-                    "There is no primary yet. Run regent explain to"
-                        + " see what the cluster is waiting for."));
+    return FirstPrimary.await(
+        files.node(),
+        " Check the cluster with regent status, and admit clients with regent hba edit.",
+        terminal);
   }
 
   private static int offerPooler(
@@ -341,24 +327,5 @@ public final class SetupCommand extends ParsedCommand {
         .out()
         .println("For switchovers that applications do not notice, run regent pooler enable.");
     return ExitCodes.OK;
-  }
-
-  static Optional<String> awaitPrimary(Path file, Terminal terminal) {
-    Optional<String> primary = Optional.empty();
-    if (NodeAddresses.configured(file.toString(), file, terminal)
-        instanceof NodeAddresses.Found.Good found) {
-      ClusterClient nodes = new ClusterClient(found.http(), found.nodes());
-      long end = terminal.nanoTime().getAsLong() + PATIENCE.toNanos();
-      while (primary.isEmpty() && terminal.nanoTime().getAsLong() < end) {
-        // Each question costs the daemons a handshake, while they are busy starting.
-        LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
-        primary =
-            nodes.read(ClusterClient.BASE).stream()
-                .flatMap(read -> read.json().objects("databases").stream())
-                .flatMap(one -> one.text("primary").stream())
-                .findFirst();
-      }
-    }
-    return primary;
   }
 }

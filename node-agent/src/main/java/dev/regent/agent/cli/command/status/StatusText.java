@@ -297,12 +297,21 @@ public final class StatusText {
         "upgrade",
         status.object("upgrade").filter(one -> one.is("running")).map(StatusText::stage).stream()
             .toList());
+    lines(text, "under way", otherActivities());
     lines(text, "not redundant", status.texts("notRedundantBecause"));
     lines(
         text,
         "problem",
         Stream.concat(status.texts("problems").stream(), ailing.stream()).toList());
     return text;
+  }
+
+  /** Returns the activities that neither the headline nor a line of their own shows. */
+  private List<String> otherActivities() {
+    return status.objects("activities").stream()
+        .filter(one -> !one.shown("kind").matches("role-change|following|pause|restore|upgrade"))
+        .map(one -> one.shown("text"))
+        .toList();
   }
 
   /** Describes a restore or an upgrade, with its progress while files are being copied. */

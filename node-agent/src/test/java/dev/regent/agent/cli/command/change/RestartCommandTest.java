@@ -6,8 +6,11 @@ import dev.regent.agent.cli.Bodies;
 import dev.regent.agent.cli.Cli;
 import dev.regent.agent.cli.ExitCodes;
 import dev.regent.agent.cli.ScriptedNode;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RestartCommandTest {
   private static final String ON_A = Bodies.serving("a", "3.17", "2.9");
@@ -25,6 +28,7 @@ class RestartCommandTest {
   @Test
   void standbysComeFirstThenThePrimaryHandsOver() {
     String restarted = revised(ON_A, "3.20");
+    allowPlan().withOperation("3.18", "done").withOperation("3.25", "done");
     node.withOrders(ON_A, Bodies.withUnreachable(ON_A), ON_A, restarted, restarted)
         .withOrders(ON_B, ON_B, revised(ON_B, "3.27"))
         .onCommand("restart", 202, Bodies.accepted("3.18"))
@@ -45,10 +49,13 @@ class RestartCommandTest {
             "a is running again");
     assertThat(node.commands())
         .satisfiesExactly(
-            first -> assertThat(first).contains("/restart {", "\"node\":\"b\""),
-            early -> assertThat(early).contains("/switchover {\"dryRun\":true}"),
-            tried -> assertThat(tried).contains("/switchover {\"dryRun\":true}"),
-            second -> assertThat(second).contains("/switchover {\"by\":"),
+            plan -> assertThat(plan).contains("/restart {", "dryRun"),
+            plan -> assertThat(plan).contains("/switchover {", "dryRun"),
+            first ->
+                assertThat(first).doesNotContain("dryRun").contains("/restart {", "\"node\":\"b\""),
+            early -> assertThat(early).contains("/switchover {", "dryRun"),
+            tried -> assertThat(tried).contains("/switchover {", "dryRun"),
+            second -> assertThat(second).doesNotContain("dryRun").contains("/switchover {\"by\":"),
             third -> assertThat(third).contains("/restart {", "\"node\":\"a\""));
   }
 
@@ -56,27 +63,70 @@ class RestartCommandTest {
   @Test
   void itStopsWhereTheDatabaseDoesNotComeBack() {
     String alone = revised(ON_A, "3.20").replace("\"redundant\":true", "\"redundant\":false");
-    node.withOrders(ON_A, alone).onCommand("restart", 202, Bodies.accepted("3.18"));
+    allowPlan()
+        .withOperation("3.18", "done")
+        .withOrders(ON_A, alone)
+        .onCommand("restart", 202, Bodies.accepted("3.18"));
 
     Cli.Run run = Cli.run("restart", "--timeout", "300ms", "--url", node.url());
 
     assertThat(run.code()).isEqualTo(ExitCodes.FAILED);
     assertThat(run.err()).contains("not finished within");
-    assertThat(node.commands()).hasSize(1);
+    assertThat(changes()).hasSize(1);
   }
 
   @Test
   void pendingOnesOnlyAndNothingInADryRun() {
-    node.withOrders(ON_A.replaceFirst("(\"node\":\"b\",)", "$1" + PENDING));
+    allowPlan().withOrders(ON_A.replaceFirst("(\"node\":\"b\",)", "$1" + PENDING));
 
     Cli.Run run = Cli.run("restart", "--pending", "--dry-run", "--url", node.url());
 
     assertThat(run.out()).contains("would restart PostgreSQL on b (");
     assertThat(Cli.run("restart", "--dry-run", "--url", node.url()).out())
         .contains("empties any unlogged tables");
-    assertThat(node.commands()).isEmpty();
+    assertThat(changes()).isEmpty();
     assertThat(Cli.run("restart", "--pending", "--node", "b", "--url", node.url()).code())
         .isEqualTo(ExitCodes.USAGE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--dry-run", "--timeout=1min"})
+  void aRefusedSwitchoverIsFoundBeforeAnyRestart(String option) {
+    node.withOrders(ON_A)
+        .onCommand("restart", 200, "{}")
+        .onCommand("switchover", 409, Bodies.error("conflict", "an upgrade is under way"));
+
+    assertRefused("cannot switch over from a: an upgrade is under way", option);
+  }
+
+  @Test
+  void aPlanThatWouldGetStuckIsRefused() {
+    allowPlan().withOrders(ON_A.replace("\"redundant\":true", "\"redundant\":false"));
+
+    assertRefused("the cluster is not redundant", "--timeout=1ms");
+  }
+
+  @Test
+  void aSilentNodeMayNeedARestart() {
+    node.withOrders(Bodies.withSilentStandby(ON_A));
+
+    assertRefused("may still be pending on b", "--pending");
+  }
+
+  private void assertRefused(String why, String option) {
+    Cli.Run run = Cli.run("restart", option, "--url", node.url());
+
+    assertThat(run.err()).contains(why);
+    assertThat(run.code()).isEqualTo(ExitCodes.FAILED);
+    assertThat(changes()).isEmpty();
+  }
+
+  private ScriptedNode allowPlan() {
+    return node.onCommand("restart", 200, "{}").onCommand("switchover", 200, "{}");
+  }
+
+  private List<String> changes() {
+    return node.commands().stream().filter(command -> !command.contains("dryRun")).toList();
   }
 
   private static String revised(String status, String revision) {

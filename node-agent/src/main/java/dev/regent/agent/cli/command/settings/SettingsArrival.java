@@ -1,0 +1,67 @@
+package dev.regent.agent.cli.command.settings;
+
+import dev.regent.agent.cli.client.ApiRevision;
+import dev.regent.agent.cli.client.ClusterClient;
+import dev.regent.agent.cli.client.DataNodes;
+import dev.regent.agent.cli.command.change.CompletionWaiter;
+import dev.regent.protocol.report.WarningCode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Finds the nodes on which a change of the settings or rules is not in effect. Only a node knows
+ * its own files, so this waits briefly for the nodes' reports.
+ *
+ * @param path of the database cluster's status
+ */
+record SettingsArrival(ClusterClient nodes, String path) {
+  private static final int POLLS_MAX = 20;
+
+  /** A node reports what it found with the beat after the one that brought the change. */
+  private static final int POLLS_AFTER_ARRIVAL = 6;
+
+  List<String> warningsAfter(ApiRevision change, SettingsPart part) {
+    Optional<DataNodes> status = Optional.empty();
+    int arrived = 0;
+    for (int poll = 0; poll < POLLS_MAX && arrived < POLLS_AFTER_ARRIVAL; poll++) {
+      if (!CompletionWaiter.pause()) {
+        break;
+      }
+      status = nodes.read(path).map(read -> DataNodes.of(read.json()));
+      if (status.isEmpty()) {
+        break;
+      }
+      arrived += late(status.get(), change).isEmpty() ? 1 : 0;
+    }
+    if (status.isEmpty()) {
+      return List.of("no node has confirmed that it has the change; see regent status");
+    }
+    List<String> lines = new ArrayList<>(late(status.get(), change));
+    unknown(status.get()).ifPresent(lines::add);
+    lines.addAll(
+        status
+            .get()
+            .warnings(
+                WarningCode.UNSIGNED_SETTINGS,
+                part == SettingsPart.PARAMETERS ? WarningCode.LOCAL_OVERRIDE : WarningCode.PG_HBA));
+    return lines;
+  }
+
+  static Optional<String> unknown(DataNodes status) {
+    return status
+        .silent()
+        .map("%s: no daemon answers, so older settings and rules may be in effect"::formatted);
+  }
+
+  private static List<String> late(DataNodes status, ApiRevision change) {
+    return status
+        .reporting()
+        .filter(node ->
+            node.text("obeyedRevision")
+                .filter(obeyed -> !ApiRevision.parse(obeyed).isAtLeast(change))
+                .isPresent())
+        .map(node -> node.shown("node") + ": the change has not arrived yet")
+        .toList();
+  }
+}

@@ -1,0 +1,63 @@
+package dev.regent.agent.cli.command.setup;
+
+import dev.regent.agent.cli.ExitCodes;
+import dev.regent.agent.cli.Terminal;
+import dev.regent.agent.cli.client.ClusterClient;
+import dev.regent.agent.cli.client.JsonObject;
+import dev.regent.agent.cli.client.NodeAddresses;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+
+/** Waits for a primary after a command has started this machine's daemon. */
+final class FirstPrimary {
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  private FirstPrimary() {}
+
+  /** Prints the result, followed by the advice if there is a primary, and returns the exit code. */
+  static int await(Path file, String advice, Terminal terminal) {
+    return await(NodeAddresses.configured(file.toString(), file, terminal), advice, terminal);
+  }
+
+  static int await(NodeAddresses.Found addresses, String advice, Terminal terminal) {
+    terminal.out().println("The daemon has started. Waiting for a primary.");
+    if (addresses instanceof NodeAddresses.Found.Good found) {
+      ClusterClient nodes = new ClusterClient(found.http(), found.nodes());
+      long start = terminal.nanoTime().getAsLong();
+      while (terminal.nanoTime().getAsLong() - start < PATIENCE.toNanos()) {
+        Optional<String> primary = primary(nodes);
+        if (primary.isPresent()) {
+          terminal.out().printf("%s is the primary.%s%n", primary.get(), advice);
+          return ExitCodes.OK;
+        }
+        // Each question costs the daemons a handshake, while they are busy starting.
+        LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
+      }
+    }
+    terminal
+        .err()
+        .println(
+            "There is no primary yet. This machine is configured, so do not repeat the command."
+                + " Run regent explain to see what the cluster is waiting for.");
+    return ExitCodes.FAILED;
+  }
+
+  private static Optional<String> primary(ClusterClient nodes) {
+    return nodes.read(ClusterClient.BASE).stream()
+        .flatMap(read -> read.json().objects("databases").stream())
+        .filter(one -> one.is("quorum"))
+        .flatMap(one -> name(nodes, one).stream())
+        .findFirst();
+  }
+
+  /** At a standby site, only the full status names the other site's primary. */
+  private static Optional<String> name(ClusterClient nodes, JsonObject database) {
+    return database.shown("phase").equals("standby")
+        ? nodes
+            .read(ClusterClient.BASE + "/" + database.shown("name"))
+            .flatMap(read -> read.json().text("upstream"))
+        : database.text("primary");
+  }
+}
