@@ -228,7 +228,8 @@ public final class ServerParameters {
         "synchronized_standby_slots",
         value -> value.isBlank(),
         "none",
-        "logical replication stops where one of these slots is missing, as after a role change");
+        "it overrides Regent's own list, and logical replication stops where one of these slots is"
+            + " missing, as after a role change");
     advise(
         "superuser_reserved_connections",
         value -> SettingValues.number(value).filter(number -> number < 2).isEmpty(),
