@@ -3,15 +3,19 @@ package dev.regent.agent.postgres.recovery;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.layout.PostgresSettings.Peer;
+import dev.regent.agent.postgres.layout.Versions;
 import dev.regent.agent.postgres.server.ConfigFiles;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.sql.Sql;
 import dev.regent.protocol.Lsn;
+import dev.regent.protocol.NodeId;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.report.ProblemCode;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -71,6 +75,7 @@ public final class SyncControl {
     proven = Optional.empty();
     ConfigFiles config = server.config();
     config.writeDynamic(config.dynamic().withSync(ConfigFiles.standbyNames(rule)));
+    config.writeStandbySlots(Versions.of(server.layout()), awaitedByConsumers(rule));
     if (lessAsked) {
       relax(rule);
     } else {
@@ -80,6 +85,17 @@ public final class SyncControl {
     proven = Optional.of(rule);
     return new JobResult.SyncInForce(
         job.revision(), rule, server.lsn("pg_current_wal_insert_lsn()"));
+  }
+
+  /**
+   * Returns the standbys that must have a change before the consumer of a failover slot gets it.
+   * PostgreSQL has no quorum for this, so it waits for all of them.
+   */
+  private List<NodeId> awaitedByConsumers(SyncRule rule) {
+    if (rule.isBlocking()) {
+      return server.peers().now().stream().map(Peer::node).toList();
+    }
+    return rule.required() == 0 ? List.of() : rule.standbys();
   }
 
   /** Whether every commit acknowledged under {@code old} is one under {@code rule} too. */

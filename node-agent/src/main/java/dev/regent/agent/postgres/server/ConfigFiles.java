@@ -14,9 +14,11 @@ import dev.regent.config.postgres.FileSyntaxException;
 import dev.regent.config.postgres.PostgresConf;
 import dev.regent.config.settings.parameters.RemovedSettings;
 import dev.regent.config.settings.parameters.ServerParameters;
+import dev.regent.protocol.NodeId;
 import dev.regent.protocol.SyncRule;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -32,6 +34,8 @@ import java.util.stream.Stream;
 public final class ConfigFiles {
   /** Cannot be a node's name, which begins with a letter: nobody ever confirms (S4). */
   static final String NOBODY = "\"_regent_nobody\"";
+
+  private static final int FIRST_WITH_FAILOVER_SLOTS = 17;
 
   private final PostgresSettings settings;
   private final Layout layout;
@@ -72,6 +76,7 @@ public final class ConfigFiles {
   /** Everything a start needs: follows nothing, closed, acknowledges nothing (S2, R6, S4). */
   public void writeForStart(int major, Dynamic dynamic) throws IOException {
     RegentSettings.logOverrides(settings, major, userSettings(major));
+    writeStandbySlots(major, List.of());
     writeSettings(major);
     writeDynamic(dynamic);
     writeHba(false);
@@ -83,9 +88,35 @@ public final class ConfigFiles {
     return files.writeIfDifferent(layout.config(), text(major, layout.sharedSettings()));
   }
 
-  /** The same with other settings for the whole database. */
+  /** Returns the text of the configuration file, with the cluster's settings from this file. */
   public String text(int major, Path shared) throws IOException {
-    return RegentSettings.text(settings, major, userSettings(major), shared);
+    // This comes first, so that a user's own value overrides it.
+    String standbySlots =
+        major >= FIRST_WITH_FAILOVER_SLOTS && files.exists(standbySlotsFile())
+            ? "include_if_exists = " + Quote.setting(standbySlotsFile().toString()) + "\n"
+            : "";
+    return standbySlots + RegentSettings.text(settings, major, userSettings(major), shared);
+  }
+
+  /** Returns the file with Regent's value of {@code synchronized_standby_slots}. */
+  public Path standbySlotsFile() {
+    return layout.run().resolve("standby-slots.conf");
+  }
+
+  /** Makes the consumers of failover slots wait for these standbys, from the next reload on. */
+  public void writeStandbySlots(int major, List<NodeId> standbys) throws IOException {
+    if (major >= FIRST_WITH_FAILOVER_SLOTS) {
+      String slots =
+          standbys.stream().map(PostgresSettings::slotOf).collect(Collectors.joining(","));
+      boolean isNew = !files.exists(standbySlotsFile());
+      needsReload |=
+          files.replaceIfDifferent(
+              standbySlotsFile(), "synchronized_standby_slots = " + Quote.setting(slots) + "\n");
+      if (isNew && files.exists(layout.config())) {
+        // An earlier release wrote the configuration file, which does not include this one.
+        writeSettings(major);
+      }
+    }
   }
 
   /** A standby's rule: the checkpointer then knows of a rule before any promotion (S4). */
