@@ -3,6 +3,7 @@ package dev.regent.agent.postgres.auth;
 import dev.regent.agent.postgres.hba.HbaRules;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.postgres.slots.SlotTakeover;
 import dev.regent.protocol.report.ProblemCode;
 import java.io.IOException;
 import java.util.Optional;
@@ -14,6 +15,7 @@ public record ClientAccess(ServerContext server) {
    * would be refused by the server as a whole and clients stay out, so it is asked before.
    */
   public void open() throws JobFailed, IOException {
+    SlotTakeover.catchUp(server, server.sql());
     Optional<String> wrong = Optional.empty();
     for (HbaRules rules : server.config().access().toOpenWith()) {
       server.config().openHba(rules);

@@ -10,6 +10,7 @@ import dev.regent.agent.postgres.recovery.SyncControl;
 import dev.regent.agent.postgres.server.ConfigFiles;
 import dev.regent.agent.postgres.server.DataDirectory;
 import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.postgres.slots.SlotTakeover;
 import dev.regent.agent.postgres.wal.FlushPosition;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.TimelineId;
@@ -21,10 +22,13 @@ import java.time.Duration;
 /**
  * Promotes through the guard, onto exactly the timeline that the ledger reserved (S5).
  *
- * <p>Steps: 1 closed, under the initial rule, following nothing: written, one reload; 2 replay
- * resumed and clients ended until every whole record that was received is replayed (a reader held
- * replay up for 29.9 s, measured), as long as that gets on; 3 timelines below the reserved one are
- * taken by empty history files; 4 the guard promotes; 5 standby.signal is put back at once (H1).
+ * <ol>
+ *   <li>One reload closes the server to clients and sets the initial synchronous rule.
+ *   <li>Clients are disconnected, and every complete record that was received is replayed.
+ *   <li>Empty history files take up the timelines below the reserved one.
+ *   <li>The guard promotes the server, and standby.signal is put back at once (H1).
+ *   <li>The users' replication slots are recreated, before any client or standby looks for them.
+ * </ol>
  *
  * <p>The end-of-recovery LSN in the result is where the new timeline's history says that it leaves
  * its parent: everything that recovery made visible lies before it (R6), so a standby whose flush
@@ -38,6 +42,7 @@ public record PromotionJob(ServerContext server, DataDirectory directory, SyncCo
   public JobResult run(Job.Promote job) throws JobFailed, IOException {
     if (server.isInRecovery()) {
       prepare(job);
+      SlotTakeover.forPromotion(server).disconnectConsumers();
       new Replay(server).finish();
       ReservedTimelines reserved = new ReservedTimelines(server);
       reserved.reserve(FlushPosition.identify(server.sql()).timeline(), job.timeline());
@@ -53,7 +58,9 @@ public record PromotionJob(ServerContext server, DataDirectory directory, SyncCo
     if (!server.config().isOpen()) {
       server.endClients();
     }
-    return promoted(job);
+    JobResult.Promoted promoted = promoted(job);
+    SlotTakeover.forPromotion(server).run(server.sql(), promoted.endOfRecovery());
+    return promoted;
   }
 
   private void prepare(Job.Promote job) throws JobFailed, IOException {
@@ -82,7 +89,7 @@ public record PromotionJob(ServerContext server, DataDirectory directory, SyncCo
     }
   }
 
-  private JobResult promoted(Job.Promote job) throws JobFailed, IOException {
+  private JobResult.Promoted promoted(Job.Promote job) throws JobFailed, IOException {
     TimelineId timeline = FlushPosition.identify(server.sql()).timeline();
     if (!timeline.equals(job.timeline())) {
       throw JobFailed.stop(

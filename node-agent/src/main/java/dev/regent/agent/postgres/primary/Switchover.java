@@ -12,6 +12,7 @@ import dev.regent.agent.postgres.layout.PostgresSettings.Peer;
 import dev.regent.agent.postgres.server.ControlFile;
 import dev.regent.agent.postgres.server.FastShutdown;
 import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.postgres.slots.SwitchoverSlots;
 import dev.regent.agent.postgres.wal.WalFiles;
 import dev.regent.agent.sql.Sql;
 import dev.regent.protocol.NodeId;
@@ -98,8 +99,11 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
       for (NodeId standby : receivers(job)) {
         requireTargetNear(new Job.StopForSwitchover(standby, job.bound(), job.immediateOnBound()));
       }
-      pausePoolers(job);
-      turnAway(job);
+      try (SwitchoverSlots slots = new SwitchoverSlots(server, target)) {
+        pausePoolers(job);
+        turnAway(job);
+        slots.send();
+      }
     } catch (JobFailed.Sql failed) {
       if (!failed.state().equals(JobFailed.Sql.CANNOT_CONNECT_NOW)) {
         throw failed;

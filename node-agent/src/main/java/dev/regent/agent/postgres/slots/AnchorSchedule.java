@@ -8,18 +8,27 @@ import dev.regent.protocol.Lsn;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.report.WarningCode;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * How far the {@link LogicalAnchor}s go, and when. Behind is always safe, and costs WAL; each
- * advance decodes again from where the oldest transaction began, so it takes its turn seldom enough
- * to cost a twentieth of a core at most.
+ * Decides when and how far the {@link LogicalAnchor}s advance. An anchor that is behind is safe,
+ * but retains WAL. Each advance decodes again from the start of the oldest transaction, so advances
+ * are spaced to use at most a twentieth of a CPU.
  */
 final class AnchorSchedule {
   private static final int SHARE = 20;
   private static final Duration MIRROR_LAG = Duration.ofSeconds(30);
 
+  /**
+   * An anchor stays behind for this many rounds. A failover sets slots back to the positions in the
+   * new primary's notes, and the other nodes must still be able to serve those.
+   */
+  private static final int ROUNDS_BEHIND = 3;
+
+  private final List<Lsn> targets = new ArrayList<>(Collections.nCopies(ROUNDS_BEHIND, Lsn.ZERO));
   private final ServerContext server;
   private final NodeId self;
   private Optional<Long> advancedAt = Optional.empty();
@@ -36,20 +45,18 @@ final class AnchorSchedule {
     this.self = server.settings().node();
   }
 
-  void asPrimary(SqlSession own, List<UserSlot> slots, boolean mayAdvance) throws JobFailed {
+  void asPrimary(SqlSession own, List<UserSlot> slots) throws JobFailed {
     Lsn now = Lsn.parse(own.value("SELECT pg_current_wal_insert_lsn()"));
-    LogicalAnchor.ensure(own, self);
+    LogicalAnchor.ensureBehindAll(own, self);
     for (Peer peer : server.peers().now()) {
       LogicalAnchor.ensure(own, peer.node());
     }
-    if (mayAdvance) {
-      advance(own, target(before, slots));
-    }
+    advance(own, target(before, slots));
     before = now;
   }
 
-  /** Returns whether a promotion could make the primary's logical slots here. */
-  boolean asStandby(SqlSession own, SqlSession primary, List<UserSlot> slots, Lsn now)
+  /** Advances this standby's anchor and, some time later, its counterpart on the primary. */
+  void asStandby(SqlSession own, SqlSession primary, List<UserSlot> slots, Lsn now)
       throws JobFailed {
     LogicalAnchor.dropUseless(own, self);
     Optional<Lsn> position = LogicalAnchor.position(own, self);
@@ -65,17 +72,13 @@ final class AnchorSchedule {
                         + " is missing or has lost its WAL. Stop PostgreSQL here with pg_ctl, and"
                         + " Regent starts it again, with that slot")
                 .filter(text -> needed && position.isEmpty()));
-    if (position.isEmpty()) {
-      return false;
-    }
     advance(own, target(before, slots));
     before = now;
     if (markedAt.isEmpty() || server.waits().passed(markedAt.get(), MIRROR_LAG)) {
-      LogicalAnchor.advance(primary, self, marked);
+      LogicalAnchor.advance(primary, self, target(marked, slots));
       markedAt = Optional.of(server.waits().now());
-      marked = position.get();
+      marked = target(position.orElse(now), slots);
     }
-    return isKept(own, primary);
   }
 
   /** Not past what a consumer still needs, nor where a slot may begin that is not known yet. */
@@ -90,32 +93,14 @@ final class AnchorSchedule {
   }
 
   private void advance(SqlSession session, Lsn to) throws JobFailed {
+    targets.removeFirst();
+    targets.add(to);
     if (advancedAt.isPresent() && !server.waits().passed(advancedAt.get(), rest)) {
       return;
     }
     long start = server.waits().now();
-    LogicalAnchor.advance(session, self, to);
+    LogicalAnchor.advance(session, self, Collections.min(targets));
     advancedAt = Optional.of(server.waits().now());
     rest = Duration.ofNanos((advancedAt.get() - start) * SHARE);
-  }
-
-  /** The primary removes no catalog row that decoding from the anchor on needs. */
-  private static boolean isKept(SqlSession own, SqlSession primary) throws JobFailed {
-    final String oldest =
-        "SELECT catalog_xmin FROM pg_replication_slots WHERE slot_type = 'logical'"
-            + " AND catalog_xmin IS NOT NULL AND "
-            + Slots.WAL_STATUS
-            + " <> 'lost'"
-            + " ORDER BY age(catalog_xmin) DESC LIMIT 1";
-    List<List<String>> there = primary.rows(oldest);
-    List<List<String>> here = own.rows(oldest);
-    return !there.isEmpty()
-        && !here.isEmpty()
-        // Transaction numbers go round: 32 bits, compared by their difference.
-        && (int) (number(here) - number(there)) >= 0;
-  }
-
-  private static long number(List<List<String>> xid) {
-    return Long.parseLong(xid.getFirst().getFirst());
   }
 }

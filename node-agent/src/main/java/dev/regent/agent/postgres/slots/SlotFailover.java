@@ -13,9 +13,9 @@ import dev.regent.protocol.report.WarningCode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,11 +23,11 @@ import org.slf4j.LoggerFactory;
 /**
  * Lets the users' replication slots follow the primary.
  *
- * <p>A standby has a copy of each physical slot, and the {@link LogicalAnchor} for logical ones; a
- * new primary makes what it lacks; a demoted one gives over what the new one never heard of, and
- * drops its own, which would hold back WAL for nobody. What could not follow is in {@code status}.
+ * <p>A standby keeps notes on the primary's slots, a copy of each physical slot, and the {@link
+ * LogicalAnchor} for the logical ones. {@link SlotTakeover} uses these at a promotion. A demoted
+ * primary hands over the slots that its successor never saw, and drops its own logical slots.
  *
- * <p>Works on a thread of its own, with its own sessions: neither looks nor jobs wait for it.
+ * <p>The work runs on its own thread with its own sessions, so no probe or job waits for it.
  */
 public final class SlotFailover {
   private static final Logger LOG = LoggerFactory.getLogger(SlotFailover.class);
@@ -38,17 +38,18 @@ public final class SlotFailover {
   /** A new primary has that long to make the slots of the old one. */
   private static final Duration GRACE = Duration.ofSeconds(60);
 
+  /** A standby warns when it has been unable to follow the primary's slots for this long. */
+  private static final Duration PATIENCE = Duration.ofSeconds(10);
+
   private final ServerContext server;
+  private final SlotWarnings warnings;
   private final AnchorSchedule pace;
   private final SubscribersAhead ahead;
   private final IdleSlots idle;
   private final HeldSession toOwn;
   private final HeldSession toPrimary;
   private final AtomicBoolean busy = new AtomicBoolean();
-  private final TreeSet<String> lost = new TreeSet<>();
-
-  /** What a new primary could not make, with the first reason. */
-  private final TreeMap<String, String> missing = new TreeMap<>();
+  private final Map<String, String> notHandedOver = new TreeMap<>();
 
   private volatile boolean hasLogical;
   private Optional<Long> begun = Optional.empty();
@@ -59,10 +60,12 @@ public final class SlotFailover {
 
   private Optional<Long> standbySince = Optional.empty();
   private boolean wasPrimary;
-  private long primarySince;
+  private Map<String, String> risks = Map.of();
+  private Optional<Long> failingSince = Optional.empty();
 
   SlotFailover(ServerContext server) {
     this.server = server;
+    this.warnings = new SlotWarnings(server);
     this.pace = new AnchorSchedule(server);
     this.ahead = new SubscribersAhead(server);
     this.idle = new IdleSlots(server.waits(), server.warnings());
@@ -91,8 +94,10 @@ public final class SlotFailover {
 
   private void round() {
     try {
+      warnings.showLost();
       SqlSession own = toOwn.to(server.sessions().own());
       hasLogical = LogicalAnchor.isPossible(own);
+      warnings.invalidated(UserSlot.invalidated(own));
       if (own.isTrue("SELECT pg_is_in_recovery()")) {
         idle.update(IdleSlots.of(own, SlotNotes.read(server.layout()).slots()));
         asStandby(own);
@@ -100,69 +105,50 @@ public final class SlotFailover {
         idle.update(IdleSlots.of(own, List.of()));
         asPrimary(own);
       }
+      failingSince = Optional.empty();
     } catch (JobFailed | IOException notNow) {
       LOG.info("cannot synchronize replication slots at the moment: {}", notNow.getMessage());
       close();
+      warnIfLasting(notNow);
     } finally {
       busy.set(false);
     }
   }
 
-  private void asPrimary(SqlSession own) throws JobFailed, IOException {
-    if (!wasPrimary) {
-      primarySince = server.waits().now();
+  private void warnIfLasting(Exception failure) {
+    long since = failingSince.orElseGet(server.waits()::now);
+    failingSince = Optional.of(since);
+    if (hasLogical && lastRecovery && server.waits().passed(since, PATIENCE)) {
+      Map<String, String> all = new TreeMap<>(risks);
+      all.put(
+          "any new slot",
+          "this node cannot follow the primary's slots: " + SlotWarnings.reason(failure));
+      warnings.atRisk(all);
     }
+  }
+
+  private void asPrimary(SqlSession own) throws JobFailed, IOException {
     wasPrimary = true;
     standbySince = Optional.empty();
     toPrimary.close();
-    makeMissing(UserSlot.of(own));
+    risks = Map.of();
+    warnings.atRisk(risks);
+    server.warnings().set(WarningCode.NO_LOGICAL_ANCHOR, Optional.empty());
+    notHandedOver.clear();
+    warnings.notHandedOver(notHandedOver);
+    if (!server.config().isOpen()) {
+      // The promotion may still need the notes, and the anchor where it is.
+      return;
+    }
+    SlotTakeover.catchUp(server, own);
+    SwitchoverSlots.remove(server);
+    ahead.watch(SlotNotes.read(server.layout()).inDoubt());
     List<UserSlot> here = UserSlot.of(own);
-    if (missing.isEmpty()) {
-      new SlotNotes(SlotNotes.Seen.PRIMARY, here).write(server);
-    }
+    new SlotNotes(SlotNotes.Seen.PRIMARY, here).write(server);
     ahead.look(own, here);
+    warnings.unsynchronized(own, here);
     if (hasLogical) {
-      // The old primary may still give over slots that need the anchor where it is.
-      pace.asPrimary(own, here, server.waits().passed(primarySince, GRACE));
-    }
-  }
-
-  private void makeMissing(List<UserSlot> here) throws IOException {
-    SlotNotes notes = SlotNotes.read(server.layout());
-    missing.keySet().removeIf(name -> UserSlot.isIn(here, name));
-    if (notes.as() != SlotNotes.Seen.PRIMARY) {
-      Peer self = new Peer(server.settings().node(), server.sessions().own());
-      for (UserSlot slot : notes.slots()) {
-        if (!UserSlot.isIn(here, slot.name())) {
-          Optional<String> failed = give(self, slot, notes.as());
-          failed.ifPresentOrElse(
-              why -> missing.putIfAbsent(slot.name(), why), () -> missing.remove(slot.name()));
-          if (failed.isEmpty()) {
-            ahead.watch(slot);
-          }
-        }
-      }
-    }
-    tell(WarningCode.SLOTS_MISSING, List.copyOf(missing.values()));
-  }
-
-  /** Makes a slot on a primary; returns why not. */
-  private Optional<String> give(Peer primary, UserSlot slot, SlotNotes.Seen seen) {
-    String database = slot.isLogical() ? slot.database() : "postgres";
-    try (SqlSession there = server.sessions().in(primary.endpoint(), database)) {
-      if (!slot.isLogical()) {
-        there.run("SELECT pg_create_physical_replication_slot(?, true)", slot.name());
-      } else if (seen == SlotNotes.Seen.UNREADY) {
-        return Optional.of(slot.name() + " (made or needed before this node could take it over)");
-      } else {
-        LogicalAnchor.carry(there, primary.node(), slot);
-      }
-      LOG.info(
-          "Created replication slot {} on {} at {}", slot.name(), primary.node(), slot.position());
-      return Optional.empty();
-    } catch (JobFailed failed) {
-      return Optional.of(
-          slot.name() + " (" + Quote.forMessage(String.valueOf(failed.getMessage())) + ")");
+      pace.asPrimary(own, here);
     }
   }
 
@@ -172,9 +158,8 @@ public final class SlotFailover {
       demoted = wasPrimary ? standbySince : Optional.empty();
       wasPrimary = false;
     }
-    missing.clear();
-    tell(WarningCode.SLOTS_MISSING, List.of());
     ahead.forget();
+    warnings.unsynchronized(own, List.of());
     Optional<Peer> primary = primary(server);
     if (primary.isEmpty()) {
       return;
@@ -194,11 +179,42 @@ public final class SlotFailover {
     Lsn now = Lsn.parse(there.value("SELECT pg_current_wal_insert_lsn()"));
     List<UserSlot> here = UserSlot.of(own);
     handOver(primary, here, UserSlot.of(there));
-    List<UserSlot> theirs = UserSlot.of(there);
-    dropStale(own, here, theirs);
-    followPhysical(own, theirs);
-    boolean ready = hasLogical && pace.asStandby(own, there, theirs, now);
-    new SlotNotes(ready ? SlotNotes.Seen.STANDBY : SlotNotes.Seen.UNREADY, theirs).write(server);
+    List<UserSlot> known = SlotNotes.read(server.layout()).slots();
+    Optional<SlotNotes> superseded = SwitchoverSlots.received(server);
+    SlotNotes notes = SlotNotes.of(readiness(there), there);
+    if (primary(server).isEmpty()) {
+      // A promotion may have begun while the primary was slow to answer.
+      return;
+    }
+    notes.write(server);
+    failingSince = Optional.empty();
+    if (superseded.isPresent() && superseded.equals(SwitchoverSlots.received(server))) {
+      SwitchoverSlots.remove(server);
+    }
+    try {
+      dropStale(own, here, notes.slots(), known);
+      followPhysical(own, notes.slots());
+      if (hasLogical) {
+        pace.asStandby(own, there, notes.slots(), now);
+      }
+    } finally {
+      risks = SlotForecast.of(notes, own, server.settings().node());
+      SlotForecast.unused(there).forEach(risks::putIfAbsent);
+      warnings.atRisk(risks);
+    }
+  }
+
+  /** Has the primary keep the catalog rows that decoding on this node would need. */
+  private SlotNotes.Seen readiness(SqlSession there) throws JobFailed {
+    if (!hasLogical || !LogicalAnchor.isPossible(there)) {
+      return SlotNotes.Seen.UNREADY;
+    }
+    try {
+      LogicalAnchor.ensureBehindAll(there, server.settings().node());
+    } catch (JobFailed.Sql notNow) {
+      LOG.info("Could not create this node's logical slot on the primary: {}", notNow.getMessage());
+    }
+    return LogicalAnchor.coversAll(there) ? SlotNotes.Seen.STANDBY : SlotNotes.Seen.UNREADY;
   }
 
   /** No walsender moves it while this standby streams from another one. */
@@ -225,44 +241,39 @@ public final class SlotFailover {
     return conninfo.startsWith(Quote.hostAndPort(peer.endpoint()) + " ");
   }
 
-  /** A slot that was made just before the role changed is known only here. */
-  private void handOver(Peer primary, List<UserSlot> here, List<UserSlot> theirs) {
-    if (demoted.isEmpty() || server.waits().passed(demoted.get(), GRACE)) {
-      return;
-    }
-    for (UserSlot slot : here) {
-      if (!UserSlot.isIn(theirs, slot.name())) {
-        give(primary, slot, SlotNotes.Seen.STANDBY)
-            .ifPresent(why ->
-                LOG.info("Could not create a replication slot on {}: {}", primary.node(), why));
+  /** A slot that was created just before a failover is known only to the old primary. */
+  private void handOver(Peer primary, List<UserSlot> here, List<UserSlot> theirs)
+      throws JobFailed, IOException {
+    List<UserSlot> missing =
+        here.stream().filter(slot -> !UserSlot.isIn(theirs, slot.name())).toList();
+    if (!missing.isEmpty() && demoted.filter(at -> !server.waits().passed(at, GRACE)).isPresent()) {
+      try (SqlSession there = server.sessions().remote(primary.endpoint())) {
+        notHandedOver.putAll(new SlotCopies(server, primary.endpoint(), there).create(missing));
       }
     }
+    notHandedOver.keySet().removeIf(name -> !UserSlot.isIn(missing, name));
+    warnings.notHandedOver(notHandedOver);
   }
 
-  /** Only what the primary has, or had: a standby may have consumers of its own. */
-  private void dropStale(SqlSession own, List<UserSlot> here, List<UserSlot> theirs)
-      throws JobFailed, IOException {
+  /** Drops only slots that the primary has or had, because a standby may have its own consumers. */
+  private void dropStale(
+      SqlSession own, List<UserSlot> here, List<UserSlot> theirs, List<UserSlot> known)
+      throws JobFailed {
     boolean late = standbySince.filter(at -> server.waits().passed(at, GRACE)).isPresent();
-    List<UserSlot> known = SlotNotes.read(server.layout()).slots();
     for (UserSlot slot : here) {
       boolean isThere = UserSlot.isIn(theirs, slot.name());
       boolean gone = late && !isThere && UserSlot.isIn(known, slot.name());
       if (gone || (isThere && slot.isLogical())) {
         own.run(
             "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots"
-                + " WHERE NOT active AND slot_name = ?",
+                + " WHERE NOT active AND slot_name = ? AND pg_is_in_recovery()",
             slot.name());
         LOG.info(
             "Dropped replication slot {} on this standby (present on the primary: {})",
             slot.name(),
             isThere);
       }
-      if (gone && demoted.isPresent()) {
-        lost.add(slot.name());
-      }
     }
-    lost.removeIf(name -> UserSlot.isIn(theirs, name));
-    tell(WarningCode.SLOTS_DROPPED, List.copyOf(lost));
   }
 
   private static void followPhysical(SqlSession own, List<UserSlot> theirs) throws JobFailed {
@@ -283,19 +294,5 @@ public final class SlotFailover {
             slot.position());
       }
     }
-  }
-
-  private void tell(WarningCode code, List<String> names) {
-    server
-        .warnings()
-        .set(
-            code,
-            names.isEmpty()
-                ? Optional.empty()
-                : Optional.of(
-                    "replication slots did not follow to the new primary: "
-                        + String.join(", ", names)
-                        + "; their consumers have missed changes: recreate the slots there and copy"
-                        + " the data again (see docs/operations/replication-slots.md)"));
   }
 }

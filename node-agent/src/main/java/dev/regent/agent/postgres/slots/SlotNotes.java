@@ -2,8 +2,10 @@ package dev.regent.agent.postgres.slots;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.sql.Quote;
 import dev.regent.protocol.Lsn;
 import java.io.IOException;
@@ -20,10 +22,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The users' slots of the primary as this node saw them last, beside the data directory: what a new
- * primary makes up for, and what a standby may drop.
+ * The users' slots on the primary, as this node last saw them. The notes are kept beside the data
+ * directory. They tell a new primary which slots to recreate, and a standby which it may drop.
+ *
+ * @param invalidated the names of the slots that PostgreSQL has invalidated
+ * @param inDoubt the slots that a failover has just recreated, whose consumers may be ahead
  */
-public record SlotNotes(Seen as, List<UserSlot> slots) {
+public record SlotNotes(
+    Seen as, List<UserSlot> slots, List<String> invalidated, List<String> inDoubt) {
   /** What the node was when it noted them. */
   public enum Seen {
     PRIMARY,
@@ -37,6 +43,11 @@ public record SlotNotes(Seen as, List<UserSlot> slots) {
   /** The second line of notes whose fields are URL-encoded. Earlier releases skip it. */
   private static final String ESCAPED = "format 2";
 
+  // Each of these begins a line that names one slot. Earlier releases skip such lines.
+  private static final String FAILOVER = "+failover ";
+  private static final String INVALIDATED = "+invalidated ";
+  private static final String IN_DOUBT = "+in-doubt ";
+
   private static final Pattern SLOT =
       Pattern.compile(
           "([a-z0-9_]{1,63})\\t([^\\t]*)\\t(\\p{XDigit}{1,8}/\\p{XDigit}{1,8})\\t(.*)",
@@ -45,15 +56,38 @@ public record SlotNotes(Seen as, List<UserSlot> slots) {
   private static final Pattern ESCAPED_FIELD = Pattern.compile("(?:[^%]|%\\p{XDigit}{2})*+");
   private static final Pattern PLAIN_PLUGIN = Pattern.compile("[A-Za-z0-9_-]*");
 
+  public SlotNotes(Seen as, List<UserSlot> slots) {
+    this(as, slots, List.of(), List.of());
+  }
+
+  /** Returns notes on the slots that a primary has now. */
+  static SlotNotes of(Seen as, SqlSession primary) throws JobFailed {
+    List<UserSlot> valid = UserSlot.of(primary);
+    return new SlotNotes(as, valid, List.copyOf(UserSlot.invalidated(primary).keySet()), List.of());
+  }
+
+  boolean hasLogical() {
+    return slots.stream().anyMatch(UserSlot::isLogical);
+  }
+
   static SlotNotes read(Layout layout) throws IOException {
     return parse(layout.files().read(layout.slotNotes()).orElse(""));
   }
 
+  /** A standby has no other record of logical slots, so its notes must survive a power loss. */
   void write(ServerContext server) throws IOException {
-    server.files().replaceIfDifferent(server.layout().slotNotes(), text());
+    if (as != Seen.PRIMARY && hasLogical()) {
+      server.files().writeIfDifferent(server.layout().slotNotes(), text());
+    } else {
+      server.files().replaceIfDifferent(server.layout().slotNotes(), text());
+    }
   }
 
   public String text() {
+    String marks =
+        marks(FAILOVER, slots.stream().filter(UserSlot::failover).map(UserSlot::name).toList())
+            + marks(INVALIDATED, invalidated)
+            + marks(IN_DOUBT, inDoubt);
     return slots.stream()
         .map(it ->
             "%s\t%s\t%s\t%s\n"
@@ -62,7 +96,18 @@ public record SlotNotes(Seen as, List<UserSlot> slots) {
                     URLEncoder.encode(it.plugin(), UTF_8),
                     it.position(),
                     URLEncoder.encode(it.database(), UTF_8)))
-        .collect(Collectors.joining("", as + "\n" + ESCAPED + "\n", ""));
+        .collect(Collectors.joining("", as + "\n" + ESCAPED + "\n", marks));
+  }
+
+  private static String marks(String mark, List<String> names) {
+    return names.stream().map(name -> mark + name + "\n").collect(Collectors.joining());
+  }
+
+  private static List<String> marked(String mark, List<String> lines) {
+    return lines.stream()
+        .filter(line -> line.startsWith(mark))
+        .map(line -> line.substring(mark.length()))
+        .toList();
   }
 
   public static SlotNotes parse(String text) {
@@ -73,17 +118,22 @@ public record SlotNotes(Seen as, List<UserSlot> slots) {
       return new SlotNotes(Seen.PRIMARY, List.of());
     }
     boolean escaped = lines.size() > 1 && lines.get(1).equals(ESCAPED);
+    List<String> marks = lines.stream().filter(line -> escaped && line.startsWith("+")).toList();
+    List<String> failover = marked(FAILOVER, marks);
     List<UserSlot> slots = new ArrayList<>();
     for (String line : lines.subList(escaped ? 2 : 1, lines.size())) {
-      (escaped ? escapedSlot(line) : unescapedSlot(line))
+      if (marks.contains(line)) {
+        continue;
+      }
+      (escaped ? escapedSlot(line, failover) : unescapedSlot(line))
           .ifPresentOrElse(
               slots::add,
               () -> LOG.warn("Ignored an invalid note on a slot: {}", Quote.forMessage(line)));
     }
-    return new SlotNotes(as.get(), slots);
+    return new SlotNotes(as.get(), slots, marked(INVALIDATED, marks), marked(IN_DOUBT, marks));
   }
 
-  private static Optional<UserSlot> escapedSlot(String line) {
+  private static Optional<UserSlot> escapedSlot(String line, List<String> failover) {
     return fields(line)
         .filter(_ -> ESCAPED_FIELD.matcher(line).matches())
         .map(it ->
@@ -91,7 +141,8 @@ public record SlotNotes(Seen as, List<UserSlot> slots) {
                 it.name(),
                 URLDecoder.decode(it.plugin(), UTF_8),
                 it.position(),
-                URLDecoder.decode(it.database(), UTF_8)));
+                URLDecoder.decode(it.database(), UTF_8),
+                failover.contains(it.name())));
   }
 
   /**

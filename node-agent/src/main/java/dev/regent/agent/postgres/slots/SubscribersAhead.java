@@ -32,11 +32,9 @@ final class SubscribersAhead {
     this.server = server;
   }
 
-  /** A slot was made here for a consumer of the old primary. */
-  void watch(UserSlot slot) {
-    if (slot.isLogical()) {
-      watched.add(slot.name());
-    }
+  /** Watches for the first connection to logical slots that a failover has recreated. */
+  void watch(List<String> slots) {
+    watched.addAll(slots);
   }
 
   void forget() {
@@ -83,7 +81,7 @@ final class SubscribersAhead {
                         + " primary, and lack others made here since: "
                         + String.join(", ", ahead)
                         + "; compare them, or recreate the slots and copy the data again"
-                        + " (docs/operations.md, Replication slots)")
+                        + " (docs/operations/replication-slots.md)")
                 .filter(_ -> !ahead.isEmpty()));
   }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.regent.agent.engine.Job;
-import dev.regent.agent.postgres.MajorVersionsTest;
 import dev.regent.agent.postgres.Programs;
 import dev.regent.agent.postgres.TestCluster;
 import dev.regent.agent.postgres.TestNode;
@@ -29,7 +28,7 @@ class SlotFailoverTest {
       "SELECT count(*) FROM pg_replication_slots WHERE slot_name ~ '^regentlogical_'";
   private static final String IN_USE =
       "SELECT count(*) FROM pg_replication_slots WHERE slot_name = 'cdc' AND active";
-  private static final String SLOTS =
+  static final String SLOTS =
       "SELECT coalesce(string_agg(slot_name, ',' ORDER BY slot_name), '')"
           + " FROM pg_replication_slots WHERE slot_name !~ '^regent'";
 
@@ -48,17 +47,22 @@ class SlotFailoverTest {
       a.insert(1);
       assertThat(changes(a)).contains("id[integer]:1").doesNotContain("id[integer]:2");
       a.insert(2);
-      until(() -> knows(b, 2), a, b, "b can take over the slots of a");
+      String read =
+          a.query("SELECT confirmed_flush_lsn FROM pg_replication_slots WHERE slot_name = 'cdc'");
+      until(
+          () -> knows(b, 2) && SlotNotes.read(Layout.of(b.settings)).text().contains(read),
+          a,
+          b,
+          "b knows how far the consumer has read");
 
       b.cut();
       a.must(new Job.Kill());
       b.promote(3);
+      assertThat(b.query(SLOTS)).as("slots before any client is admitted").isEqualTo("archive,cdc");
       b.sync(SyncRule.NONE);
       b.must(new Job.Open());
       alter(b);
       b.insert(3);
-      until(() -> seenAs(b) == SlotNotes.Seen.PRIMARY, b, b, "b has made its slots");
-      assertThat(b.query(SLOTS)).isEqualTo("archive,cdc");
       assertThat(changes(b)).contains("id[integer]:2", "id[integer]:3").doesNotContain(":1");
 
       a.follow(b, Remedy.COPY);
@@ -78,10 +82,15 @@ class SlotFailoverTest {
       b.follow(a, Remedy.NONE);
       a.query("SELECT pg_create_logical_replication_slot('cdc', 'test_decoding')");
       a.insert(1);
-      MajorVersionsTest.switchOver(a, b, 3);
+      a.must(new Job.Restart(a.next()));
+      b.cut();
+      b.promote(3);
+      assertThat(b.query(SLOTS)).isEmpty();
+      b.sync(SyncRule.NONE);
+      b.must(new Job.Open());
+      a.follow(b, Remedy.NONE);
       b.insert(2);
       until(() -> b.query(SLOTS).equals("cdc") && a.query(SLOTS).isEmpty(), a, b, "b has the slot");
-      until(() -> b.query(IN_USE).equals("0"), b, b, "nobody works at it");
       assertThat(changes(b)).contains("id[integer]:1", "id[integer]:2");
     }
   }
@@ -214,12 +223,13 @@ class SlotFailoverTest {
     }
   }
 
-  private static String changes(TestNode node) throws SQLException {
+  static String changes(TestNode node) throws SQLException {
+    until(() -> node.query(IN_USE).equals("0"), node, node, "the slot is free");
     return node.query(
         "SELECT string_agg(data, ' ') FROM pg_logical_slot_get_changes('cdc', NULL, NULL)");
   }
 
-  private static boolean knows(TestNode standby, int slots) throws IOException {
+  static boolean knows(TestNode standby, int slots) throws IOException {
     SlotNotes notes = SlotNotes.read(Layout.of(standby.settings));
     return notes.as() == SlotNotes.Seen.STANDBY && notes.slots().size() == slots;
   }
@@ -228,12 +238,12 @@ class SlotFailoverTest {
     return SlotNotes.read(Layout.of(node.settings)).as();
   }
 
-  private interface Condition {
+  interface Condition {
     boolean holds() throws Exception;
   }
 
   /** Both nodes go on looking at their servers meanwhile. */
-  private static void until(Condition condition, TestNode one, TestNode other, String what) {
+  static void until(Condition condition, TestNode one, TestNode other, String what) {
     TestNode.await(
         () -> {
           one.observe();

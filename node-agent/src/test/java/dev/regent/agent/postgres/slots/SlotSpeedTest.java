@@ -1,0 +1,72 @@
+package dev.regent.agent.postgres.slots;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.agent.engine.Job;
+import dev.regent.agent.engine.JobResult;
+import dev.regent.agent.postgres.Programs;
+import dev.regent.agent.postgres.TestCluster;
+import dev.regent.agent.postgres.TestNode;
+import dev.regent.protocol.SyncRule;
+import dev.regent.protocol.message.Remedy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Measures the jobs of a switchover, from the stop of the old primary to the new one's opening. */
+@Tag("benchmark")
+class SlotSpeedTest {
+  private static final int SWITCHOVERS = 9;
+  private static final Duration NOISE = Duration.ofMillis(50);
+
+  @Test
+  void threeLogicalSlotsCostAtMostAFifthOfASecond() throws Exception {
+    Duration three = median("logical", 3);
+    Duration none = median("logical", 0);
+    Duration plain = median("replica", 0);
+
+    assertThat(none).isLessThanOrEqualTo(plain.plus(NOISE));
+    assertThat(three).isLessThanOrEqualTo(plain.plusMillis(200));
+  }
+
+  private static Duration median(String walLevel, int slots) throws Exception {
+    List<Long> millis = new ArrayList<>();
+    try (TestCluster cluster = new TestCluster(Programs.chosen(), walLevel, List.of("a", "b"))) {
+      cluster.get(0).becomeFirstPrimary();
+      cluster.get(1).follow(cluster.get(0), Remedy.NONE);
+      for (int slot = 0; slot < slots; slot++) {
+        cluster
+            .get(0)
+            .query("SELECT pg_create_logical_replication_slot('feed_" + slot + "', 'pgoutput')");
+      }
+      String count = "SELECT count(*) FROM pg_replication_slots WHERE slot_name ~ '^feed_'";
+      for (int round = 0; round < SWITCHOVERS; round++) {
+        TestNode from = cluster.get(round % 2);
+        TestNode to = cluster.get(1 - round % 2);
+        SlotFailoverTest.until(
+            () -> to.query(count).equals("0"), from, to, "no old slots are left");
+        from.insert(round);
+        from.query(
+            count.replace("*", "pg_replication_slot_advance(slot_name, pg_current_wal_lsn())"));
+        millis.add(switchOver(from, to, round + 3).toMillis());
+        assertThat(to.query(count)).isEqualTo(Integer.toString(slots));
+        from.follow(to, Remedy.NONE);
+      }
+    }
+    List<Long> sorted = millis.stream().sorted().toList();
+    System.out.printf("wal_level = %s, %d slots: %s ms%n", walLevel, slots, sorted);
+    return Duration.ofMillis(sorted.get(SWITCHOVERS / 2));
+  }
+
+  private static Duration switchOver(TestNode from, TestNode to, int timeline) {
+    long start = System.nanoTime();
+    from.must(new Job.StopForSwitchover(to.id, TestNode.LIMIT, false), JobResult.Stopped.class);
+    to.cut();
+    to.promote(timeline);
+    to.sync(SyncRule.NONE);
+    to.must(new Job.Open());
+    return Duration.ofNanos(System.nanoTime() - start);
+  }
+}
