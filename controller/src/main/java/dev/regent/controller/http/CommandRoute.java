@@ -9,13 +9,17 @@ import dev.regent.controller.http.request.Caller;
 import dev.regent.controller.http.request.CommandBody;
 import dev.regent.controller.http.request.JsonBody;
 import dev.regent.controller.http.view.Quorum;
+import dev.regent.controller.http.view.StatusViews;
 import dev.regent.controller.http.view.history.HistoryViews;
 import dev.regent.controller.http.view.text.Words;
+import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.IdempotencyKey;
+import dev.regent.protocol.NodeId;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.message.CommandResult;
+import dev.regent.protocol.report.WarningCode;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -194,10 +199,34 @@ final class CommandRoute {
   private HttpResponse possible(DatabaseName database, LedgerEvent event) {
     return access
         .view(database)
-        .flatMap(voter -> voter.replica().accepted())
-        .map(now -> HistoryViews.planned(now, event))
-        .map(text -> Reply.json(200, new PossibleView(true, text.event(), text.details())))
+        .flatMap(voter ->
+            voter
+                .replica()
+                .accepted()
+                .map(now -> HistoryViews.planned(now, event))
+                .map(text ->
+                    new PossibleView(
+                        true, text.event(), text.details() + slotsAtRisk(voter, event))))
+        .map(view -> Reply.json(200, view))
         .orElseGet(() -> DatabaseRoutes.down(access, database));
+  }
+
+  /** Returns the warnings about replication slots of the nodes that the event may promote. */
+  private String slotsAtRisk(VoterState voter, LedgerEvent event) {
+    Optional<NodeId> target;
+    if (event instanceof LedgerEvent.SwitchoverStarted started) {
+      target = Optional.of(started.target());
+    } else if (event instanceof LedgerEvent.PrimaryRevoked revoked) {
+      target = revoked.preferred();
+    } else {
+      return "";
+    }
+    return StatusViews.of(voter, access.now()).nodes().stream()
+        .filter(node -> target.map(NodeId::name).orElse(node.node()).equals(node.node()))
+        .flatMap(node -> node.warnings().stream())
+        .filter(warning -> warning.code().equals(WarningCode.SLOTS_AT_RISK.text()))
+        .map(warning -> "; warning: " + warning.message())
+        .collect(Collectors.joining());
   }
 
   private static HttpResponse refused(CommandResult.Refused refused) {

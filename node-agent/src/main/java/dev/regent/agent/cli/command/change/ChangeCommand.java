@@ -11,8 +11,10 @@ import dev.regent.agent.cli.command.Prompt;
 import dev.regent.agent.cli.command.change.OutcomeReporter.End;
 import dev.regent.agent.cli.syntax.Arguments;
 import dev.regent.agent.cli.terminal.Units;
+import dev.regent.protocol.report.WarningCode;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -58,9 +60,27 @@ public final class ChangeCommand extends DatabaseCommand {
       return outcome.end(
           End.REFUSED, "the primary changed while the command was waiting; see regent status");
     }
+    if (!dryRun) {
+      slotsAtRisk(request.arguments(), before).forEach(outcome::warn);
+    }
     String body = change.body(request.arguments(), request.terminal().person(), dryRun);
     return new CommandCall(outcome, database.path() + "/" + change.name(), body)
         .give(revision -> accepted(outcome, database, revision, before));
+  }
+
+  /** Returns the warnings about replication slots of the nodes that the command may promote. */
+  private List<String> slotsAtRisk(Arguments arguments, JsonObject status) {
+    if (change.goal() != CompletionCondition.OTHER_PRIMARY
+        && change.goal() != CompletionCondition.NEW_PRIMARY) {
+      return List.of();
+    }
+    Optional<String> target = change.target(arguments);
+    return status.objects("nodes").stream()
+        .filter(node -> target.isEmpty() || target.equals(node.text("node")))
+        .flatMap(node -> node.objects("warnings").stream())
+        .filter(warning -> warning.shown("code").equals(WarningCode.SLOTS_AT_RISK.text()))
+        .map(warning -> warning.shown("message"))
+        .toList();
   }
 
   private boolean waitsForDaemons(Arguments arguments) {

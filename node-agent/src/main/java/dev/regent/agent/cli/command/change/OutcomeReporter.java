@@ -13,13 +13,14 @@ import java.util.List;
  * Tells what becomes of a command: as text while it happens, or as one JSON object at the end with
  * {@code command}, {@code database}, {@code outcome}, {@code message}, {@code error} (the API's
  * name of a refusal), {@code revision}, {@code elapsedMs}, and {@code steps} of {@code afterMs},
- * {@code phase}, {@code text}.
+ * {@code phase}, {@code text}. The field {@code warnings} is present if there are any.
  */
 public final class OutcomeReporter {
   private final DatabaseCommand.Request request;
   private final JsonBuilder json;
   private final long start;
   private final List<String> steps = new ArrayList<>();
+  private final List<String> warnings = new ArrayList<>();
 
   public OutcomeReporter(String command, String database, DatabaseCommand.Request request) {
     this.request = request;
@@ -75,6 +76,15 @@ public final class OutcomeReporter {
     json.text("error", name);
   }
 
+  /** Reports a harmful consequence of the command that does not stop it. */
+  void warn(String text) {
+    warnings.add(text);
+    if (!request.json()) {
+      request.terminal().out().println("warning: " + text);
+      request.terminal().out().flush();
+    }
+  }
+
   /** A phase was entered. */
   public void step(String phase, String text) {
     long afterMillis = elapsed().toMillis();
@@ -94,6 +104,9 @@ public final class OutcomeReporter {
   public int end(End end, String message) {
     Terminal terminal = request.terminal();
     if (request.json()) {
+      if (!warnings.isEmpty()) {
+        json.texts("warnings", warnings);
+      }
       terminal
           .out()
           .println(
