@@ -194,6 +194,7 @@ class SlotTakeoverTest {
 
       b.must(new Job.Open());
 
+      assertThat(b.query(SLOTS)).isEqualTo("cdc");
       assertThat(changes(b)).contains("id[integer]:1");
     }
   }
