@@ -34,6 +34,7 @@ public final class SlotFailover {
 
   private static final Duration INTERVAL = Duration.ofSeconds(5);
   private static final Duration INTERVAL_WITH_LOGICAL = Duration.ofSeconds(2);
+  private static final Duration CLOSE_LIMIT = Duration.ofSeconds(1);
 
   /** A new primary has that long to make the slots of the old one. */
   private static final Duration GRACE = Duration.ofSeconds(60);
@@ -87,7 +88,19 @@ public final class SlotFailover {
     }
   }
 
+  /** Lets a running round end, so that it writes no notes after the engine has been closed. */
   void close() {
+    try {
+      if (!server.waits().until(() -> !busy.get(), SlotCopies.RETRY_PAUSE, CLOSE_LIMIT)) {
+        LOG.info("The synchronization of replication slots is still running");
+      }
+    } catch (JobFailed | IOException interrupted) {
+      LOG.info("Stopped waiting for the replication slots: {}", interrupted.getMessage());
+    }
+    closeSessions();
+  }
+
+  private void closeSessions() {
     toOwn.close();
     toPrimary.close();
   }
@@ -108,7 +121,7 @@ public final class SlotFailover {
       failingSince = Optional.empty();
     } catch (JobFailed | IOException notNow) {
       LOG.info("cannot synchronize replication slots at the moment: {}", notNow.getMessage());
-      close();
+      closeSessions();
       warnIfLasting(notNow);
     } finally {
       busy.set(false);
