@@ -4,6 +4,7 @@ import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.postgres.wal.FlushPosition;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -24,7 +25,7 @@ record ClusterTraits(
     long segmentBytes,
     Map<String, String> settings) {
 
-  static ClusterTraits read(ServerContext server) throws JobFailed {
+  static ClusterTraits read(ServerContext server) throws JobFailed, IOException {
     try (SqlSession session = new Databases(server).open("postgres")) {
       List<String> row =
           session.row(
@@ -39,6 +40,10 @@ record ClusterTraits(
                   + " 'max_locks_per_transaction', 'shared_preload_libraries',"
                   + " 'dynamic_library_path')")
           .forEach(setting -> settings.put(setting.get(0), setting.get(1)));
+      // If Regent has started the server, it may have added a library that fits only this version.
+      if (session.value("SHOW hba_file").equals(server.layout().hba().toString())) {
+        settings.put("shared_preload_libraries", server.startValue("shared_preload_libraries"));
+      }
       return new ClusterTraits(
           row.get(0),
           row.get(1),
