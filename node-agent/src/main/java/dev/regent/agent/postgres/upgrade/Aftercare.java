@@ -45,10 +45,14 @@ public record Aftercare(ServerContext server) {
     }
     int before = report.size();
     for (String database : databases) {
-      failure(database, Sql.of("ANALYZE (SKIP_LOCKED)"))
-          .ifPresent(why ->
-              report.add(
-                  "run ANALYZE in the database %s, where it failed: %s".formatted(database, why)));
+      Optional<String> failure = failure(database, Sql.of("ANALYZE"));
+      if (failure.isPresent()) {
+        report.add(
+            "run ANALYZE in the database %s, where it failed: %s"
+                .formatted(database, failure.get()));
+        // One locked table must not leave the others without statistics.
+        var _ = failure(database, Sql.of("ANALYZE (SKIP_LOCKED)"));
+      }
     }
     if (report.size() == before) {
       report.add("all databases are analyzed");

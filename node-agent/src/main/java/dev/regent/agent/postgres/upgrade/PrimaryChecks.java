@@ -70,6 +70,22 @@ public record PrimaryChecks(ServerContext server) {
                 ("the physical replication slots %s are dropped;"
                         + " their consumers need a new base backup")
                     .formatted(names)));
+    named(
+            "SELECT spcname FROM pg_tablespace WHERE oid < 16384"
+                + " AND (spcacl <> acldefault('t', spcowner) OR spcoptions IS NOT NULL)")
+        .ifPresent(names ->
+            notes.add(
+                ("pg_upgrade drops the privileges and options of the tablespaces %s;"
+                        + " set them again in the new version")
+                    .formatted(names)));
+    named(
+            "SELECT split_part(unnest(setconfig), '=', 1) FROM pg_db_role_setting"
+                + " WHERE setrole = 0 AND setdatabase = 0")
+        .ifPresent(names ->
+            notes.add(
+                ("pg_upgrade drops the settings %s of ALTER ROLE ALL;"
+                        + " set them again in the new version")
+                    .formatted(names)));
     return notes;
   }
 

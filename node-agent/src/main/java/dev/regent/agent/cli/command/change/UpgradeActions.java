@@ -18,7 +18,12 @@ record UpgradeActions(UpgradeWatch watch, JsonObject status) {
     }
     String version = online().get().shown(field);
     if (online().get().shown("serving").equals(version)) {
-      return watch.outcome().end(End.DONE, online().get().shown("text"));
+      return online().get().shown("stage").equals("stopping")
+          ? watch
+              .outcome()
+              .end(End.REFUSED, online().get().shown("text") + "; wait for that switch")
+          : watch.followAgain(
+              status, upgrade -> switched(ApiRevision.of(status), upgrade, version));
     }
     int to = Integer.parseInt(version);
     UpgradeNodeChecks nodes = new UpgradeNodeChecks(watch, to);
@@ -86,24 +91,21 @@ record UpgradeActions(UpgradeWatch watch, JsonObject status) {
     return watch
         .call("abort-upgrade", watch.body())
         .give(accepted ->
-            online().isEmpty()
-                ? watch
-                    .outcome()
-                    .end(
-                        End.DONE,
-                        "the upgrade is aborted, and the cluster returns to the old version")
-                : follow(
-                    accepted,
-                    upgrade ->
-                        upgrade.is("running")
-                            ? new Progress.Going()
-                            : new Progress.Reached(
-                                "the upgrade is aborted, and the cluster stays on PostgreSQL "
-                                    + upgrade.shown("from"))));
+            follow(
+                accepted,
+                upgrade ->
+                    upgrade.shown("stage").equals("aborted")
+                        ? new Progress.Reached(
+                            "the upgrade is aborted, and the cluster stays on PostgreSQL "
+                                + upgrade.shown("from"))
+                        : new Progress.Going()));
   }
 
   private int follow(ApiRevision accepted, Function<JsonObject, Progress> judgement) {
-    return watch.follow(accepted, online().orElseThrow().shown("operation"), judgement);
+    return watch.follow(
+        accepted,
+        status.object("upgrade").map(one -> one.shown("operation")).orElse(""),
+        judgement);
   }
 
   private Optional<JsonObject> online() {

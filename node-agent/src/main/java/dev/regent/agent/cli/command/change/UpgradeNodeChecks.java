@@ -78,11 +78,19 @@ final class UpgradeNodeChecks {
     }
   }
 
-  /** Makes the copies of an online upgrade ready for a switch, the primary's last. */
+  /**
+   * Makes the copies of an online upgrade ready for a switch. The primary is first, because the
+   * other checks could be out of date when it has compared all rows.
+   */
   void checkCopies(JsonObject status) {
     find(status);
-    for (String node : nodes.sequencedKeySet().reversed()) {
-      outcome.step("check", "checking the copy on " + node);
+    for (String node : nodes.keySet()) {
+      boolean isPrimary = node.equals(status.shown("primary"));
+      outcome.step(
+          "check",
+          "checking the copy on "
+              + node
+              + (isPrimary ? ", which takes long for a large database" : ""));
       ask(node, "switch", Optional.empty());
     }
   }

@@ -35,8 +35,9 @@ final class UpgradeStart {
     Optional<JsonObject> last =
         status.object("upgrade").filter(one -> !one.shown("stage").equals("aborted"));
     if (last.filter(one -> !checksOnly && isSame(one)).isPresent()) {
-      return follow(
-          ApiRevision.of(new JsonObject(Map.of("revision", last.get().shown("operation")))));
+      ApiRevision started =
+          ApiRevision.of(new JsonObject(Map.of("revision", last.get().shown("operation"))));
+      return watch.followAgain(status, upgrade -> judge(started, upgrade));
     }
     if (last.filter(one -> one.is("running")).isPresent()) {
       return outcome.end(End.REFUSED, "another upgrade is under way: " + last.get().shown("text"));
@@ -99,7 +100,8 @@ final class UpgradeStart {
             .call(VERB, body(systemId.get()))
             .give(revision -> {
               isAccepted.set(true);
-              return follow(revision);
+              return watch.follow(
+                  revision, revision.toString(), upgrade -> judge(revision, upgrade));
             });
     if (!isAccepted.get() && code == ExitCodes.FAILED) {
       nodes.cancel(systemId.get());
@@ -107,24 +109,20 @@ final class UpgradeStart {
     return code;
   }
 
-  private int follow(ApiRevision started) {
-    return watch.follow(
-        started,
-        started.toString(),
-        upgrade ->
-            switch (upgrade.shown("stage")) {
-              case "replicating" -> new Progress.Reached(upgrade.shown("text"));
-              case "completed" -> watch.completed(started, upgrade);
-              case "aborted" ->
-                  new Progress.Missed(
-                      "the upgrade was aborted, and the cluster stays on PostgreSQL %s: %s"
-                          .formatted(
-                              upgrade.shown("from"),
-                              upgrade
-                                  .text("failure")
-                                  .or(() -> watch.entry(started, "upgrade-aborted", "why"))
-                                  .orElse("see regent history")));
-              default -> new Progress.Going();
-            });
+  private Progress judge(ApiRevision started, JsonObject upgrade) {
+    return switch (upgrade.shown("stage")) {
+      case "replicating" -> new Progress.Reached(upgrade.shown("text"));
+      case "completed" -> watch.completed(started, upgrade);
+      case "aborted" ->
+          new Progress.Missed(
+              "the upgrade was aborted, and the cluster stays on PostgreSQL %s: %s"
+                  .formatted(
+                      upgrade.shown("from"),
+                      upgrade
+                          .text("failure")
+                          .or(() -> watch.entry(started, "upgrade-aborted", "why"))
+                          .orElse("see regent history")));
+      default -> new Progress.Going();
+    };
   }
 }

@@ -10,6 +10,7 @@ import dev.regent.agent.cli.command.change.CompletionCondition.Progress;
 import dev.regent.agent.cli.command.change.OutcomeReporter.End;
 import dev.regent.agent.cli.syntax.Option;
 import dev.regent.agent.cli.terminal.Units;
+import dev.regent.protocol.report.WarningCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -91,9 +92,49 @@ record UpgradeWatch(OutcomeReporter outcome, String path, Confirmation consent) 
                     .object("upgrade")
                     .filter(one -> one.shown("operation").equals(operation))
                     .map(judgement)
+                    .map(progress -> observed(progress, status))
                     .orElseGet(() ->
                         new Progress.Missed(
                             "another upgrade has started since; see regent history")));
+  }
+
+  /** Follows an upgrade that an earlier command has brought to its stage in this status. */
+  int followAgain(JsonObject status, Function<JsonObject, Progress> judgement) {
+    JsonObject upgrade = status.object("upgrade").orElseThrow();
+    for (JsonObject node : status.objects("nodes")) {
+      for (JsonObject warning : node.objects("warnings")) {
+        if (upgrade.shown("stage").equals("replicating")
+            && warning.shown("code").equals(WarningCode.UPGRADE_COPY.text())) {
+          return outcome.end(
+              End.FAILED,
+              "the cluster is on PostgreSQL %s, but the copy on %s does not follow it: %s"
+                  .formatted(
+                      upgrade.shown("serving"), node.shown("node"), warning.shown("message")));
+        }
+      }
+    }
+    return follow(ApiRevision.of(status), upgrade.shown("operation"), judgement);
+  }
+
+  /** The stage tells only what the ledger has decided. A success also needs the nodes' reports. */
+  private static Progress observed(Progress progress, JsonObject status) {
+    if (!(progress instanceof Progress.Reached(String text))) {
+      return progress;
+    }
+    List<JsonObject> nodes = status.objects("nodes");
+    if (!(status.shown("phase").equals("primary") || status.is("paused"))
+        || nodes.stream()
+            .noneMatch(node -> node.is("reportFresh") && node.is("writable") && node.is("open"))) {
+      return new Progress.Going();
+    }
+    return new Progress.Reached(
+        nodes.stream()
+            .filter(node -> !node.shown("role").equals("witness"))
+            .filter(
+                node -> !node.is("reportFresh") || !(node.is("writable") || node.is("streaming")))
+            .map(node ->
+                "; %s is not streaming yet (see regent status)".formatted(node.shown("node")))
+            .collect(Collectors.joining("", text, "")));
   }
 
   /** Describes a completed upgrade, with what its primary has reported to this operation. */
@@ -104,7 +145,7 @@ record UpgradeWatch(OutcomeReporter outcome, String path, Confirmation consent) 
         "the cluster runs PostgreSQL "
             + upgrade.shown("to")
             + entry(operation, "upgrade-finished", "details").map("; "::concat).orElse("")
-            + (hasBackups ? "; regent backup list shows its first backup" : ""));
+            + (hasBackups ? "; check with regent backup list that its first backup succeeds" : ""));
   }
 
   /** Returns a field of an event in the history of an operation. */
