@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.CompileTimeConstant;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.sql.SqlSession;
+import dev.regent.agent.sql.Sql;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,14 +21,26 @@ public record Databases(ServerContext server) {
 
   /** Opens a session that is patient enough for large catalogs. */
   public SqlSession open(String database) throws JobFailed {
+    return open(database, Sql.of(""));
+  }
+
+  private SqlSession open(String database, Sql setup) throws JobFailed {
     SqlSession session = server.sessions().in(server.sessions().own(), database);
     try {
-      session.run("SET statement_timeout = ?", LIMIT.toMillis());
+      session.run("SET statement_timeout = ?; ?", LIMIT.toMillis(), setup);
       return session.answerWithin(LIMIT.plus(SqlSession.ANSWER));
     } catch (JobFailed failed) {
       session.close();
       throw failed;
     }
+  }
+
+  /**
+   * Opens a session whose DDL fires no ordinary event trigger. On the copy of an online upgrade, a
+   * user's trigger would write rows that the live server does not have.
+   */
+  public SqlSession openWithoutTriggers(String database) throws JobFailed {
+    return open(database, Sql.of("SET session_replication_role = replica"));
   }
 
   /** Returns the first column of a query in one database. */

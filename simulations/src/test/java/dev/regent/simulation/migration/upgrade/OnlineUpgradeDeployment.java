@@ -1,5 +1,7 @@
 package dev.regent.simulation.migration.upgrade;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.regent.protocol.NodeId;
 import java.util.List;
 
@@ -26,6 +28,13 @@ abstract class OnlineUpgradeDeployment extends UpgradeDeployment {
         SELECT format('CREATE SEQUENCE s%s', n) FROM generate_series(1, 100) n \\gexec
         CREATE TABLE notes (id int DEFAULT nextval('s1'), body text);
         ALTER TABLE notes REPLICA IDENTITY FULL;
+        CREATE TABLE readings (at timestamptz, share float8, tags text[]);
+        ALTER TABLE readings REPLICA IDENTITY FULL;
+        INSERT INTO readings (share) SELECT pi() * n FROM generate_series(1, 100) n;
+        ALTER DATABASE "other's" SET datestyle = 'SQL, DMY';
+        ALTER DATABASE "other's" SET timezone = 'Asia/Kolkata';
+        ALTER DATABASE "other's" SET extra_float_digits = 0;
+        ALTER DATABASE "other's" SET array_nulls = off;
         """);
     rememberContents();
     for (NodeId target : List.of(B, A)) {
@@ -39,6 +48,17 @@ abstract class OnlineUpgradeDeployment extends UpgradeDeployment {
     return hosts.run(node, "psql -XAtq -U ann -d \"other's\" 2>&1 || true", sql).strip();
   }
 
+  /** Switches after writing values that the database's settings would distort (U10). */
+  final String switchKeepingValues(NodeId primary, String option) {
+    String values = "('2027-03-01 12:00+00'::timestamptz, pi(), ARRAY[NULL])";
+    assertThat(asOwner(primary, "DELETE FROM readings; INSERT INTO readings VALUES " + values))
+        .isEmpty();
+    String output = hosts.run(A, UPGRADE + option + " 2>&1");
+    assertThat(asOwner(primary, "SELECT (at, share, tags) = " + values + " FROM readings"))
+        .isEqualTo("t");
+    return output;
+  }
+
   /** Waits until no node has a copy, and nothing of the upgrade is left in the databases. */
   final void assertNothingIsLeft() {
     for (NodeId node : dataNodes) {
@@ -48,6 +68,7 @@ abstract class OnlineUpgradeDeployment extends UpgradeDeployment {
           node,
           "SELECT (SELECT count(*) FROM pg_publication) + (SELECT count(*) FROM pg_subscription)"
               + " + (SELECT count(*) FROM pg_event_trigger)"
+              + " + (SELECT count(*) FROM pg_db_role_setting WHERE setrole = 'regent'::regrole)"
               + " + (SELECT count(*) FROM pg_replication_slots WHERE slot_name ~ 'upgrade')",
           "0");
     }

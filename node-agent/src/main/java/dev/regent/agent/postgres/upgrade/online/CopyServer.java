@@ -68,6 +68,11 @@ record CopyServer(CopyDirectory directory, ServerContext server) {
         .orElseThrow(() -> OnlineUpgrade.notNow("the address of %s is not known".formatted(node)));
   }
 
+  /** Returns the command with which an operator connects to this copy. */
+  String psqlCommand() {
+    return "psql -h %s -p %d".formatted(server.layout().run(), server.settings().endpoint().port());
+  }
+
   boolean isRunning() {
     return server.processes().postmaster().isPresent();
   }
@@ -97,14 +102,17 @@ record CopyServer(CopyDirectory directory, ServerContext server) {
       DataDirectory.of(server).keepStandbySignal();
     }
     if (upstream.isEmpty()) {
-      // Regent's passwords may have been changed since the copy was made.
+      // Regent's passwords may have been changed since the copy was made. The grants must not
+      // fire a user's event trigger, which could write rows that the live server does not have.
+      List<Sql> statements = new ArrayList<>(new Roles(server.settings().secrets()).ensured());
+      statements.addFirst(Sql.of("SET session_replication_role = replica"));
       new PlainSql(
               server.settings().binDirectory(),
               server.settings().byHand(),
               layout.run().toString(),
               server.settings().endpoint().port(),
               RolePasswords.SUPERUSER_ROLE)
-          .run(new Roles(server.settings().secrets()).ensured());
+          .run(statements);
     }
   }
 

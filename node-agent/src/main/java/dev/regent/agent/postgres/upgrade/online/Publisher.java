@@ -159,6 +159,7 @@ record Publisher(ServerContext server) {
     for (String database : databases().names()) {
       try (SqlSession session = databases().open(database)) {
         Subscriber.dropAllBut(session, "");
+        TextSettings.unpin(session);
         if (session.isTrue(
             "SELECT count(*) > 0 FROM pg_namespace WHERE nspname = 'regent_upgrade'"
                 + " AND nspowner = session_user::text::regrole")) {

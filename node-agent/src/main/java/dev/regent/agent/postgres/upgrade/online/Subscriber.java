@@ -30,13 +30,25 @@ record Subscriber(CopyServer copy, int switches) {
     Databases copies = new Databases(copy.server());
     for (String database : copies.names()) {
       try (SqlSession live = new Databases(copy.live()).open(database);
-          SqlSession own = copies.open(database)) {
+          SqlSession own = copies.openWithoutTriggers(database)) {
         dropAllBut(live, "");
+        pinSettings(live, own);
         if (!dropAllBut(own, name())) {
           create(own, database, live.value("SELECT start_lsn FROM regent_upgrade.state"));
         }
         own.run("ALTER SUBSCRIPTION ? ENABLE", Sql.identifier(name()));
       }
+    }
+  }
+
+  /** A subscription that is already running reads the settings only when it connects again. */
+  private static void pinSettings(SqlSession live, SqlSession own) throws JobFailed {
+    boolean hasSenderChanged = TextSettings.pinSender(live);
+    if (TextSettings.pinReceiver(own) || hasSenderChanged) {
+      own.run(
+          "SELECT pg_terminate_backend(pid) FROM pg_stat_subscription WHERE subid IN (SELECT oid"
+              + OWN
+              + ")");
     }
   }
 

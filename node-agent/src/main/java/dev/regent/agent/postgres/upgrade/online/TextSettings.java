@@ -1,0 +1,97 @@
+package dev.regent.agent.postgres.upgrade.online;
+
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.sql.SqlSession;
+import dev.regent.agent.sql.Sql;
+import java.util.List;
+
+/**
+ * The settings with which every value survives its conversion to text and back (U10).
+ *
+ * <p>They are stored for Regent's role in each database, which overrides the settings of the
+ * server, the database and the role. A connection string would not reach the apply worker, and some
+ * versions replace its options with their own.
+ */
+final class TextSettings {
+  /**
+   * These decide how the sender's text is read. The receiver keeps the user's other settings, such
+   * as the time zone, because it evaluates constraints and generated columns with them.
+   */
+  private static final List<String> RECEIVER =
+      List.of("IntervalStyle=postgres", "lc_monetary=C", "array_nulls=on", "xmloption=content");
+
+  private static final List<String> SENDER =
+      List.of(
+          "IntervalStyle=postgres",
+          "lc_monetary=C",
+          "DateStyle=iso",
+          "TimeZone=UTC",
+          "extra_float_digits=3",
+          "bytea_output=hex",
+          "search_path=pg_catalog");
+
+  private TextSettings() {}
+
+  /** Pins the settings of future WAL senders, and returns whether any was not pinned yet. */
+  static boolean pinSender(SqlSession session) throws JobFailed {
+    return store(session, SENDER);
+  }
+
+  /** Pins the settings of future apply workers, and returns whether any was not pinned yet. */
+  static boolean pinReceiver(SqlSession session) throws JobFailed {
+    return store(session, RECEIVER);
+  }
+
+  /** Removes the settings from the session's database. */
+  static void unpin(SqlSession session) throws JobFailed {
+    var _ = store(session, List.of());
+  }
+
+  /** Makes this session print values as the sender does. */
+  static void useIn(SqlSession session) throws JobFailed {
+    for (String setting : SENDER) {
+      session.run(assignment(setting));
+    }
+  }
+
+  private static boolean store(SqlSession session, List<String> wanted) throws JobFailed {
+    List<String> stored =
+        session
+            .rows(
+                "SELECT unnest(setconfig) FROM pg_db_role_setting JOIN pg_database d"
+                    + " ON d.oid = setdatabase WHERE datname = current_database()"
+                    + " AND setrole = session_user::text::regrole")
+            .stream()
+            .map(List::getFirst)
+            .toList();
+    for (String setting : stored) {
+      if (!wanted.contains(setting) && (SENDER.contains(setting) || RECEIVER.contains(setting))) {
+        alterRole(session, Sql.of("RESET ?", name(setting)));
+      }
+    }
+    for (String setting : wanted) {
+      if (!stored.contains(setting)) {
+        alterRole(session, assignment(setting));
+      }
+    }
+    return !stored.containsAll(wanted);
+  }
+
+  private static void alterRole(SqlSession session, Sql action) throws JobFailed {
+    session.run(
+        "DO ?",
+        Sql.of(
+                "BEGIN EXECUTE format('ALTER ROLE SESSION_USER IN DATABASE %I %s',"
+                    + " current_database(), ?); END",
+                action.text())
+            .text());
+  }
+
+  private static Sql assignment(String setting) {
+    return Sql.of("SET ? = ?", name(setting), setting.substring(setting.indexOf('=') + 1));
+  }
+
+  private static Sql name(String setting) {
+    return Sql.identifier(setting.substring(0, setting.indexOf('=')));
+  }
+}
