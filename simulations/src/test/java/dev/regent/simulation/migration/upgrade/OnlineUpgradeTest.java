@@ -104,6 +104,7 @@ class OnlineUpgradeTest extends OnlineUpgradeDeployment {
             "the role bob", "the relation public.notes in other's", "there are large objects");
     hosts.run(A, "psql -X -U postgres -d \"other's\" -c 'REASSIGN OWNED BY bob TO ann'");
     query(A, "DROP ROLE bob; SELECT lo_unlink(1)");
+    assertRefusedWhileARowDiffers("--switch");
     assertThat(postmaster(A)).isEqualTo(postmaster);
   }
 
@@ -140,6 +141,7 @@ class OnlineUpgradeTest extends OnlineUpgradeDeployment {
     assertThat(query(A, "SELECT count(*) FROM pg_stats WHERE tablename = 'elsewhere'"))
         .isEqualTo("2");
     assertThat(refusal(UPGRADE + "--abort")).contains("the new version is serving");
+    assertRefusedWhileARowDiffers("--switch-back");
     change("--switch-back", FROM);
     change("--switch", TO);
   }
@@ -180,6 +182,14 @@ class OnlineUpgradeTest extends OnlineUpgradeDeployment {
     assertThat(awaitRedundant()).isEqualTo(B);
   }
 
+  private void assertRefusedWhileARowDiffers(String option) {
+    String update = "UPDATE large SET body = reverse(body) WHERE id = 7";
+    hosts.run(A, "PGPASSWORD='of regent' psql -X -h 127.0.0.1 -p 25432 -U regent postgres", update);
+    String output = refusal(UPGRADE + option);
+    assertThat(output).contains("the copy differs in the rows of public.large in postgres;");
+    hosts.run(A, AS_POSTGRES + output.replaceFirst("(?s).*(psql -h [^,]*),.*", "$1"), update);
+  }
+
   /** Switches, and checks the rows and the sequences on the other side. */
   private void change(String option, int version) {
     asOwner(
@@ -190,7 +200,8 @@ class OnlineUpgradeTest extends OnlineUpgradeDeployment {
             + ", false)");
     String contents = asOwner(A, "SELECT * FROM notes ORDER BY id");
     String start = query(A, "SELECT now()");
-    assertThat(run(UPGRADE + option)).contains("PostgreSQL %d is serving".formatted(version));
+    assertThat(switchKeepingValues(A, option))
+        .contains("PostgreSQL %d is serving".formatted(version));
     assertWhole(version);
     System.out.printf(
         "%s to %d: writes paused for %s%n",

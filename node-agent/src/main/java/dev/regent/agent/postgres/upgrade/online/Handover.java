@@ -45,6 +45,9 @@ final class Handover implements Switchover.Drain, AutoCloseable {
   private final int switches;
   private final Map<String, CatalogComparison> databases = new TreeMap<>();
 
+  /** The checksum of each database's objects from just before they were compared. */
+  private final Map<String, String> compared = new TreeMap<>();
+
   /** The transaction ID that comes next if nothing was written after the last markers. */
   private OptionalLong nextTransaction = OptionalLong.empty();
 
@@ -71,7 +74,8 @@ final class Handover implements Switchover.Drain, AutoCloseable {
     SqlSession live = new Databases(copy.live()).open(database);
     try {
       databases.put(
-          database, new CatalogComparison(live, new Databases(copy.server()).open(database)));
+          database,
+          new CatalogComparison(live, new Databases(copy.server()).openWithoutTriggers(database)));
     } catch (JobFailed failed) {
       live.close();
       throw failed;
@@ -94,11 +98,24 @@ final class Handover implements Switchover.Drain, AutoCloseable {
     found.addAll(new ReplicationChecks(copy.live()).ofDatabases());
     shared().copyPasswords();
     List<String> differences = new ArrayList<>(shared().ofSharedObjects());
-    for (CatalogComparison database : databases.values()) {
-      differences.addAll(database.ofRelations());
-    }
+    differences.addAll(localDifferences());
     describe(differences).ifPresent(found::add);
     lag().ifPresent(found::add);
+    return found;
+  }
+
+  /** Compares the objects of each database, unless they were equal and have not changed since. */
+  private List<String> localDifferences() throws JobFailed {
+    List<String> found = new ArrayList<>();
+    for (var database : databases.entrySet()) {
+      String checksum = database.getValue().checksumOfLocalObjects();
+      if (!checksum.equals(compared.get(database.getKey()))) {
+        found.addAll(database.getValue().ofLocalObjects());
+      }
+      if (found.isEmpty()) {
+        compared.put(database.getKey(), checksum);
+      }
+    }
     return found;
   }
 
@@ -106,11 +123,9 @@ final class Handover implements Switchover.Drain, AutoCloseable {
     return differences.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "the copy differs in %s; undo that change, or repeat it on the copy with"
-                    .formatted(Quote.forMessage(MessageText.few(differences, ", ")))
-                + " psql -h %s -p %d"
-                    .formatted(
-                        copy.server().layout().run(), copy.server().settings().endpoint().port()));
+            "the copy differs in %s; undo that change, or repeat it on the copy with %s"
+                .formatted(
+                    Quote.forMessage(MessageText.few(differences, ", ")), copy.psqlCommand()));
   }
 
   /** Does what need not be done while clients wait. The slots are for the way back. */
@@ -150,6 +165,7 @@ final class Handover implements Switchover.Drain, AutoCloseable {
     }
     long first = Long.parseLong(live.value("SELECT txid_snapshot_xmin(txid_current_snapshot())"));
     List<String> differences = new ArrayList<>(shared().ofSharedObjects());
+    differences.addAll(localDifferences());
     for (var database : databases.entrySet()) {
       if (ReplicationChecks.hasLargeObjects(database.getValue().live())) {
         differences.add("the large objects of " + database.getKey());

@@ -14,6 +14,7 @@ import dev.regent.agent.process.Libc;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.report.ProblemCode;
+import dev.regent.protocol.text.MessageText;
 import dev.regent.protocol.upgrade.OnlineProgress;
 import dev.regent.protocol.upgrade.Upgrade;
 import dev.regent.protocol.upgrade.UpgradePlan;
@@ -42,7 +43,7 @@ public final class OnlineUpgrade {
   /** The last stage in which a job has taken the copy over. This node's ledger may be behind it. */
   private Revision heldAt = Revision.NONE;
 
-  private boolean isPreparedForSwitch;
+  private volatile boolean isPreparedForSwitch;
 
   public OnlineUpgrade(ServerContext server) throws IOException {
     this.server = server;
@@ -133,6 +134,35 @@ public final class OnlineUpgrade {
 
   /** Gives the copy this node's current configuration, and returns the obstacles to a switch. */
   public List<String> prepareSwitch(Upgrade upgrade) throws JobFailed, IOException {
+    isPreparedForSwitch = false;
+    List<String> obstacles = refreshAndCheck(upgrade);
+    if (!obstacles.isEmpty() || !upgrade.source().equals(server.settings().node())) {
+      return obstacles;
+    }
+    if (upgrade.stage() != Upgrade.Stage.REPLICATING) {
+      return List.of("the rows cannot be compared until the copies are synchronized; try again");
+    }
+    CopyServer copy;
+    try (var _ = locked()) {
+      copy = runningCopy(upgrade);
+    }
+    // This can take hours, so it holds no lock, and the other checks are repeated after it.
+    List<String> tables = ContentComparison.differences(copy);
+    if (!tables.isEmpty()) {
+      return List.of(
+          ("the copy differs in the rows of %s; correct them on the copy with %s,"
+                  + " or end the upgrade with %s")
+              .formatted(
+                  MessageText.few(tables, ", "),
+                  copy.psqlCommand(),
+                  upgrade.isCommitted() ? "--finish" : "--abort"));
+    }
+    obstacles = refreshAndCheck(upgrade);
+    isPreparedForSwitch = obstacles.isEmpty();
+    return obstacles;
+  }
+
+  private List<String> refreshAndCheck(Upgrade upgrade) throws JobFailed, IOException {
     try (var _ = locked()) {
       CopyServer copy = runningCopy(upgrade);
       requireNone(new ReplicationChecks(server).restoreCommand().stream().toList());
@@ -146,9 +176,7 @@ public final class OnlineUpgrade {
         return List.of();
       }
       try (Handover trial = Handover.open(copy, upgrade.switches())) {
-        List<String> obstacles = trial.obstacles();
-        isPreparedForSwitch = obstacles.isEmpty();
-        return obstacles;
+        return trial.obstacles();
       }
     }
   }
@@ -319,6 +347,7 @@ public final class OnlineUpgrade {
     staged = Optional.empty();
     keeper = Optional.empty();
     heldAt = Revision.NONE;
+    isPreparedForSwitch = false;
   }
 
   private interface Held extends AutoCloseable {
