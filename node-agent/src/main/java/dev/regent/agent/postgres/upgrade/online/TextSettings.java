@@ -20,6 +20,7 @@ final class TextSettings {
   private static final List<String> RECEIVER =
       List.of("IntervalStyle=postgres", "lc_monetary=C", "array_nulls=on", "xmloption=content");
 
+  /** PostgreSQL itself empties the search path on both sides. */
   private static final List<String> SENDER =
       List.of(
           "IntervalStyle=postgres",
@@ -27,8 +28,7 @@ final class TextSettings {
           "DateStyle=iso",
           "TimeZone=UTC",
           "extra_float_digits=3",
-          "bytea_output=hex",
-          "search_path=pg_catalog");
+          "bytea_output=hex");
 
   private TextSettings() {}
 
