@@ -9,12 +9,12 @@ import dev.regent.agent.engine.ManagedEngine;
 import dev.regent.agent.engine.Observation;
 import dev.regent.agent.engine.Warnings;
 import dev.regent.agent.guard.Guard;
+import dev.regent.agent.postgres.archive.BacklogArchiver;
+import dev.regent.agent.postgres.archive.UnarchivedWal;
 import dev.regent.agent.postgres.auth.ClientAccess;
 import dev.regent.agent.postgres.auth.HbaReloader;
 import dev.regent.agent.postgres.auth.RolesCheck;
-import dev.regent.agent.postgres.commits.AsynchronousCommits;
-import dev.regent.agent.postgres.commits.CommitLibraryCheck;
-import dev.regent.agent.postgres.commits.PossibleLoss;
+import dev.regent.agent.postgres.commits.CommitChecks;
 import dev.regent.agent.postgres.commits.SubscriptionGaps;
 import dev.regent.agent.postgres.health.Observer;
 import dev.regent.agent.postgres.health.StandbyReadiness;
@@ -56,10 +56,8 @@ import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.report.PostgresStatus;
-import dev.regent.protocol.report.ProblemCode;
 import dev.regent.protocol.report.ServerInfo;
 import dev.regent.protocol.report.WarningCode;
-import dev.regent.protocol.text.DurationFormat;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -72,7 +70,6 @@ import java.util.function.LongSupplier;
 /** {@link Engine} for PostgreSQL 13 to 18. Each job has a class; this one only leads to it. */
 public final class PostgresEngine implements ManagedEngine {
   private static final Duration CHECKPOINT_LIMIT = Duration.ofMinutes(5);
-  private static final Duration STOP_LIMIT = Duration.ofMinutes(1);
 
   /** About as long as a promotion takes. */
   private static final Duration SUCCESSOR_FIRST = Duration.ofMillis(500);
@@ -87,6 +84,8 @@ public final class PostgresEngine implements ManagedEngine {
   private final SharedSettings shared;
   private final DelayedReplay delay;
   private final Cascading cascading;
+  private final UnarchivedWal unarchived;
+  private final BacklogArchiver backlog;
   private final SettingsValidator judge;
   private final PgBouncers pgbouncers;
   private final SubscriptionGaps subscriptions;
@@ -118,6 +117,8 @@ public final class PostgresEngine implements ManagedEngine {
     this.shared = new SharedSettings(server);
     this.delay = new DelayedReplay(server);
     this.cascading = new Cascading(server, directory);
+    this.unarchived = new UnarchivedWal(server);
+    this.backlog = new BacklogArchiver(server, unarchived);
     this.judge = new SettingsValidator(server, rules);
     this.checks = new PeriodicChecks(server, logins, checks(logins, rules));
     this.starts = new SlowStartWatch(server);
@@ -128,22 +129,20 @@ public final class PostgresEngine implements ManagedEngine {
   private List<PeriodicChecks.Check> checks(LoginRepair logins, HbaReloader rules) {
     ServerTls tls = new ServerTls(server.settings());
     PeriodicChecks.Check stream = _ -> jobs.unlessBusy(() -> tls.renewStream(server));
-    PeriodicChecks.Check losses = _ -> PossibleLoss.report(server);
     return List.of(
         new RolesCheck(server, logins).oncePer(2),
         rules,
         shared.oncePer(5),
         delay.oncePer(5),
         this::cascade,
+        backlog,
         tls.check(server).oncePer(5),
         stream.oncePer(5),
         new PendingRestart(server).oncePer(2),
         _ -> server.addresses().refresh(server.warnings()),
         new SettingsCheck(server).oncePer(10),
-        new CommitLibraryCheck(server).oncePer(5),
-        new AsynchronousCommits(server).oncePer(5),
+        new CommitChecks(server).oncePer(5),
         subscriptions.oncePer(2),
-        losses.oncePer(5),
         session -> jobs.unlessBusy(() -> new RecoveryMinimums(server).stopIfTooLow(session)));
   }
 
@@ -266,6 +265,7 @@ public final class PostgresEngine implements ManagedEngine {
   public void close() {
     observer.close();
     checks.close();
+    backlog.close();
     server.sessions().close();
   }
 
@@ -298,7 +298,10 @@ public final class PostgresEngine implements ManagedEngine {
         yield new Switchover(server, pgbouncers, online.drain(stop)).run(stop);
       }
       case Job.Restart _ -> done(this::restart);
-      case Job.CopyAnew copy -> done(() -> rejoin().reinitialize(copy));
+      case Job.CopyAnew copy -> {
+        backlog.follow(copy.follow().upstream().endpoint());
+        yield done(() -> rejoin().reinitialize(copy));
+      }
       case Job.RestoreStep step -> done(() -> restoreStep(step));
       case Job.UpgradeStep step -> done(() -> upgradeStep(step));
       case Job.Reload _ -> done(new SettingsCheck(server)::reload);
@@ -309,6 +312,7 @@ public final class PostgresEngine implements ManagedEngine {
   private JobResult follow(Job.Follow job) throws JobFailed, IOException {
     hasSuccessor = false;
     server.peers().follow(job.upstream().node());
+    backlog.follow(job.upstream().endpoint());
     rejoin().follow(job);
     subscriptions.following();
     cascading.followed(job);
@@ -353,11 +357,7 @@ public final class PostgresEngine implements ManagedEngine {
   private void restart() throws JobFailed, IOException {
     hasSuccessor = false;
     pgbouncers.pauseForRestart();
-    if (!FastShutdown.stopDespiteSessions(server, STOP_LIMIT)) {
-      throw JobFailed.retry(
-          ProblemCode.STILL_STOPPING,
-          "PostgreSQL is still shutting down after " + DurationFormat.of(STOP_LIMIT));
-    }
+    FastShutdown.forRestart(server);
   }
 
   private Starter starter() throws JobFailed, IOException {
@@ -371,7 +371,7 @@ public final class PostgresEngine implements ManagedEngine {
   }
 
   private Rejoin rejoin() throws JobFailed, IOException {
-    return new Rejoin(server, directory, starter());
+    return new Rejoin(server, directory, starter(), unarchived);
   }
 
   private void changed() {

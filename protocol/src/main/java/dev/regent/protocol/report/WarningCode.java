@@ -53,6 +53,7 @@ public enum WarningCode {
   STOPPING("stopping"),
   SUBSCRIBER_AHEAD("subscriber-ahead"),
   SUBSCRIPTION_GAP("subscription-gap"),
+  UNARCHIVED_WAL("unarchived-wal"),
   UNLINKED("unlinked"),
   UNSIGNED_SETTINGS("unsigned-settings"),
   UPGRADE_COPY("upgrade-copy"),

@@ -17,11 +17,13 @@ import dev.regent.simulation.harness.os.Await;
 import dev.regent.simulation.harness.os.Shell;
 import dev.regent.simulation.harness.postgres.PostgresBinaries;
 import dev.regent.simulation.harness.postgres.Server;
+import dev.regent.simulation.harness.postgres.Sql;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -182,6 +184,36 @@ class BackupTest {
 
   @Test
   @Order(7)
+  void aFormerPrimaryArchivesTheWalOfAnOutage() throws Exception {
+    Server old = backedUp.primary();
+    Server standby =
+        cluster.servers().stream().filter(it -> !it.equals(old)).findAny().orElseThrow();
+    backedUp.regent("settings", "set", "wal_keep_size=0").succeeded();
+    var before = Files.getPosixFilePermissions(backedUp.repository());
+    Files.setPosixFilePermissions(
+        backedUp.repository(), PosixFilePermissions.fromString("---------"));
+    String only;
+    try {
+      only = backedUp.switchWal();
+      awaitRemoval(only, standby);
+      backedUp.regent("switchover").succeeded();
+      backedUp.awaitRedundant();
+      awaitStatus("archive_command fails");
+    } finally {
+      Files.setPosixFilePermissions(backedUp.repository(), before);
+      backedUp.regent("settings", "reset", "wal_keep_size").succeeded();
+    }
+
+    backedUp.switchWal();
+    Await.until(LIMIT, "no backlog", () -> !backedUp.regent("status").out().contains("unarchived"));
+    backedUp.awaitArchived();
+    assertThat(files(backedUp.repository())).anyMatch(file -> ("" + file).contains(only + "-"));
+    assertThat(backedUp.regent("backup", "list").succeeded()).doesNotContain("the WAL segment");
+    assertThat(periods()).isEqualTo(1);
+  }
+
+  @Test
+  @Order(8)
   void theScheduleOrdersBackupsByItself() {
     backedUp.regent("backup", "setup", "--every", "1min", "--retention", "3d").succeeded();
     Await.until(
@@ -196,7 +228,7 @@ class BackupTest {
   }
 
   @Test
-  @Order(8)
+  @Order(9)
   void aMissingSegmentIsReportedEverywhere(@TempDir Path profile) throws Exception {
     String lost = backedUp.switchWal();
     backedUp.awaitArchived();
@@ -222,7 +254,7 @@ class BackupTest {
   }
 
   @Test
-  @Order(9)
+  @Order(10)
   void aFailedBackupSaysWhy() throws IOException {
     Path backups = backedUp.repository().resolve("backup/demo");
     var before = Files.getPosixFilePermissions(backups);
@@ -236,7 +268,7 @@ class BackupTest {
   }
 
   @Test
-  @Order(10)
+  @Order(11)
   void aNodeThatIsAddedLaterGetsTheSecretsWhichReachNoLedgerOrLog() throws Exception {
     ClusterPlan plan = LocalPlans.withNewNode(cluster.plan());
     NodePlan added = plan.nodes().getLast();
@@ -256,6 +288,24 @@ class BackupTest {
           .noneMatch(file -> file.startsWith(plan.node(WITNESS).files().directory()))
           .allMatch(file -> ("" + file.getFileName()).matches("repository.*|pgbackrest.conf"));
     }
+  }
+
+  private void awaitRemoval(String segment, Server standby) {
+    Await.until(
+        LIMIT,
+        "the removal of " + segment,
+        () -> {
+          try (Sql sql = Sql.at(standby, cluster.superuser(), Sql.Patience.LONG)) {
+            backedUp.run("CHECKPOINT");
+            sql.run("CHECKPOINT");
+            return sql.value(
+                    "SELECT min(name) > '%s' FROM pg_ls_waldir() WHERE length(name) = 24"
+                        .formatted(segment))
+                .equals("t");
+          } catch (SQLException failed) {
+            throw new AssertionError(failed);
+          }
+        });
   }
 
   private BackedUpCluster.Ran setup(Object place, String... more) {

@@ -16,16 +16,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whether WAL reaches the archive. When it does not, PostgreSQL says so in its log only, and keeps
- * what waits until the volume is full; a backup restored meanwhile ends where the archive does.
- *
- * <p>Looks now and then, on the session of the one who observes the server.
+ * Warns when WAL does not reach the archive. PostgreSQL reports that only in its log, and keeps the
+ * waiting segments until the volume is full. The check uses the observer's session.
  */
 public final class ArchiveMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiveMonitor.class);
 
   private static final Duration INTERVAL = Duration.ofSeconds(10);
-  private static final Duration INTERVAL_AT_WORK = Duration.ofSeconds(2);
   private static final String QUERY =
       "SELECT current_setting('archive_mode'), archived_count, coalesce(last_failed_wal, ''),"
           + " coalesce(last_failed_time > coalesce(last_archived_time, '-infinity'), false),"
@@ -36,8 +33,6 @@ public final class ArchiveMonitor {
   private final ServerContext server;
   private final ArchiveStatus status;
   private final SkippedTimelines skipped;
-  private final ArchivePosition soFar;
-  private final MissedSegments missed;
   private Optional<Long> lookedAt = Optional.empty();
   private Optional<ArchiverHealth> health = Optional.empty();
 
@@ -45,13 +40,10 @@ public final class ArchiveMonitor {
     this.server = server;
     this.status = new ArchiveStatus(server.layout().wal(), server.files());
     this.skipped = new SkippedTimelines(server.layout(), server.files());
-    this.soFar = new ArchivePosition(server);
-    this.missed = new MissedSegments(status);
   }
 
   public void lookSometimes(SqlSession session, boolean inRecovery) {
-    Duration interval = missed.isAtWork() ? INTERVAL_AT_WORK : INTERVAL;
-    if (lookedAt.isPresent() && !server.waits().passed(lookedAt.get(), interval)) {
+    if (lookedAt.isPresent() && !server.waits().passed(lookedAt.get(), INTERVAL)) {
       return;
     }
     lookedAt = Optional.of(server.waits().now());
@@ -69,20 +61,14 @@ public final class ArchiveMonitor {
     boolean isAtWork = mode.equals("always") || (mode.equals("on") && !inRecovery);
     if (!isAtWork) {
       health = Optional.empty();
-      missed.begin(List.of());
       return Optional.empty();
     }
     if (health.isEmpty()) {
       skipped.offer();
-      // With "always" a standby archives by itself.
-      missed.begin(mode.equals("on") ? soFar.unknown(session, status) : List.of());
     }
     long archived = Long.parseLong(row.get(1));
     skipped.tryAgain(archived);
-    Optional<String> failed = row.get(3).equals("t") ? Optional.of(row.get(2)) : Optional.empty();
-    boolean isRefused = missed.isAtWork() && archiveMissed(session, archived, failed);
-    boolean isFailing =
-        failed.isPresent() && !isRefused && !skipped.isRefused(row.get(2), archived);
+    boolean isFailing = row.get(3).equals("t") && !skipped.isRefused(row.get(2), archived);
     ArchiverHealth.Look look =
         new ArchiverHealth.Look(
             Duration.ofNanos(server.waits().now()),
@@ -95,19 +81,6 @@ public final class ArchiveMonitor {
         .get()
         .problem()
         .map(what -> what + "; see " + server.settings().logFile() + " on this node");
-  }
-
-  private boolean archiveMissed(SqlSession session, long archived, Optional<String> failed)
-      throws JobFailed, IOException {
-    Optional<String> before = missed.offered();
-    boolean isRefused = missed.goOn(archived, failed);
-    if (!missed.isAtWork()) {
-      soFar.forget();
-    }
-    if (!missed.offered().equals(before)) {
-      wakeArchiver(server, session);
-    }
-    return isRefused;
   }
 
   /** It would look again after a minute. PostgreSQL 13 does not tell its process. */

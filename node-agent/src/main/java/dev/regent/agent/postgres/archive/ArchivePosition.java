@@ -10,10 +10,9 @@ import dev.regent.agent.postgres.wal.WalFiles;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.TimelineId;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.regex.Pattern;
 
 /**
  * How far the primary's archive is, as a standby saw it last.
@@ -25,10 +24,8 @@ import java.util.regex.Pattern;
  * <p>Source: XLogWalRcvClose in walreceiver.c; the same in 13 to 18.
  */
 public record ArchivePosition(ServerContext server) {
-  private static final Pattern SEGMENT = Pattern.compile("[0-9A-F]{24}");
-  private static final int HEXADECIMAL = 16;
 
-  /** Only a segment of its own timeline: those before it may be archived late, newest first. */
+  /** Segments of earlier timelines do not count, because they may be archived in any order. */
   private static final String QUERY =
       "SELECT coalesce(max(last_archived_wal), '') FROM pg_stat_archiver"
           + " WHERE left(last_archived_wal, 8) = left(pg_walfile_name(pg_current_wal_lsn()), 8)";
@@ -36,7 +33,7 @@ public record ArchivePosition(ServerContext server) {
   /** On a standby, with a session of its primary. */
   public void note(SqlSession primary) throws JobFailed, IOException {
     String last = primary.value(QUERY);
-    if (SEGMENT.matcher(last).matches()) {
+    if (WalFiles.isSegment(last)) {
       server.files().replaceIfDifferent(server.layout().archivedNote(), last + "\n");
     } else if (!server.files().exists(server.layout().archivedNote())) {
       noteBeforeOldestWaiting(primary);
@@ -51,7 +48,8 @@ public record ArchivePosition(ServerContext server) {
                 + " FROM pg_ls_archive_statusdir() WHERE name ~ '^[0-9A-F]{24}[.]ready$'"
                 + " HAVING current_setting('archive_mode') = 'on'")) {
       WalFiles wal = new WalFiles(server.layout().wal(), FlushPosition.segmentBytes(primary));
-      long before = endOfNext(row.getFirst(), wal.segmentBytes()).value() - 3 * wal.segmentBytes();
+      long before =
+          WalFiles.startOf(row.getFirst(), wal.segmentBytes()).value() - wal.segmentBytes();
       server
           .files()
           .replaceIfDifferent(
@@ -60,49 +58,42 @@ public record ArchivePosition(ServerContext server) {
     }
   }
 
-  /** On a primary that has archived all that came after. */
+  /** Deletes the note when a new primary has kept all files that came after it. */
   void forget() throws IOException {
     server.files().delete(server.layout().archivedNote());
   }
 
-  /**
-   * On a new primary: the whole segments of the timelines before its own of which nobody knows
-   * whether they are archived, newest first. The archiver has none of those timelines afterwards.
-   */
-  List<String> unknown(SqlSession own, ArchiveStatus archive) throws JobFailed, IOException {
+  /** Returns the files in a new primary's pg_wal that earlier primaries may not have archived. */
+  List<String> unknown(SqlSession own) throws JobFailed, IOException {
+    String last = server.files().read(server.layout().archivedNote()).orElse("").strip();
+    TimelineHistory history = TimelineHistory.ofPrimary(own);
+    if (!WalFiles.isSegment(last) || history.forks().isEmpty()) {
+      return List.of();
+    }
+    long segmentBytes = FlushPosition.segmentBytes(own);
+    Lsn next = new Lsn(WalFiles.startOf(last, segmentBytes).value() + segmentBytes);
+    // The archiver takes the history file of a timeline before its segments.
+    TimelineId archived = WalFiles.timelineOf(last);
+    if (archived.equals(TimelineId.NONE)) {
+      archived = history.ownerOf(next);
+    }
+    TimelineId parent = history.forks().getLast().timeline();
+    ArchiveStatus status = new ArchiveStatus(server.layout().wal(), server.files());
     List<String> unknown = new ArrayList<>();
-    Optional<String> last =
-        server
-            .files()
-            .read(server.layout().archivedNote())
-            .map(String::strip)
-            .filter(SEGMENT.asMatchPredicate());
-    TimelineHistory history =
-        new FlushPosition(server.layout()).history(FlushPosition.identify(own).timeline());
-    if (last.isEmpty() || history.begin().isEmpty()) {
-      return unknown;
-    }
-    WalFiles wal = new WalFiles(server.layout().wal(), FlushPosition.segmentBytes(own));
-    String timeline = "%08X".formatted(history.timeline().number());
-    for (String waiting : archive.waitingSegments()) {
-      if (!waiting.startsWith(timeline)) {
-        archive.settle(waiting);
+    for (Path file : server.files().list(status.wal())) {
+      String name = UnarchivedWal.name(file);
+      if (WalFiles.isReadByRecovery(name) && WalFiles.timelineOf(name).compareTo(parent) <= 0) {
+        // A base backup leaves a segment without a status. PostgreSQL would archive it again some
+        // day, and stop there if the archive refuses a second copy.
+        boolean isUnknown =
+            WalFiles.isSegment(name)
+                ? WalFiles.startOf(name, segmentBytes).isAtLeast(next) || !status.isDone(name)
+                : WalFiles.timelineOf(name).compareTo(archived) > 0 || status.isWaiting(name);
+        if (isUnknown && history.inherits(server.files(), file)) {
+          unknown.add(name);
+        }
       }
-    }
-    Lsn end = endOfNext(last.get(), wal.segmentBytes());
-    while (history.begin().get().isAtLeast(end)) {
-      String name = wal.segmentName(history.ownerOf(end), new Lsn(end.value() - 1));
-      if (server.files().exists(wal.directory().resolve(name))) {
-        unknown.addFirst(name);
-      }
-      end = new Lsn(end.value() + wal.segmentBytes());
     }
     return unknown;
-  }
-
-  private static Lsn endOfNext(String segment, long segmentBytes) {
-    long log = Long.parseLong(segment.substring(8, 16), HEXADECIMAL);
-    long number = Long.parseLong(segment.substring(16), HEXADECIMAL);
-    return new Lsn((log << 32) + (number + 2) * segmentBytes);
   }
 }

@@ -70,7 +70,7 @@ record ArchiverHealth(Look look, Optional<Duration> failingSince, Duration silen
   }
 
   /** Few different texts, since each new one is logged. */
-  private static String roughly(long count) {
+  static String roughly(long count) {
     long magnitude = 1;
     while (count / magnitude >= 10) {
       magnitude *= 10;

@@ -179,6 +179,21 @@ public record Layout(Path data, Path run, PostgresFiles files) {
     return note("archived");
   }
 
+  /** Names the directory in which this node keeps unarchived WAL, while there is one (D3). */
+  public Path unarchivedNote() {
+    return note("unarchived_in");
+  }
+
+  /** Lists the WAL files of earlier timelines that this node has archived. */
+  public Path archiveReceipts() {
+    return note("archive_receipts");
+  }
+
+  /** Returns what to append to another node's data directory to name the same note there. */
+  public String suffixOf(Path note) {
+    return note.toString().substring(data.toString().length());
+  }
+
   /** Holds {@code archive_command} while this node has a backup repository. */
   public Path archiveSettings() {
     return run.resolve("archive.conf");

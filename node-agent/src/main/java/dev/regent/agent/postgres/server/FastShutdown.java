@@ -2,6 +2,7 @@ package dev.regent.agent.postgres.server;
 
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.process.Libc;
+import dev.regent.protocol.report.ProblemCode;
 import dev.regent.protocol.text.DurationFormat;
 import java.io.IOException;
 import java.time.Duration;
@@ -12,6 +13,7 @@ import org.slf4j.LoggerFactory;
 public final class FastShutdown {
   private static final Logger LOG = LoggerFactory.getLogger(FastShutdown.class);
   private static final Duration STEP = Duration.ofMillis(5);
+  private static final Duration RESTART_LIMIT = Duration.ofMinutes(1);
   private static final Duration PATIENCE = Duration.ofSeconds(5);
 
   private FastShutdown() {}
@@ -45,6 +47,15 @@ public final class FastShutdown {
         DurationFormat.of(bound));
     server.processes().signalPostmaster(Libc.SIGQUIT);
     return server.waits().until(() -> isOver(server), STEP, PATIENCE.multipliedBy(2));
+  }
+
+  /** Stops the server, or fails if its shutdown checkpoint or its archiver needs more time. */
+  public static void forRestart(ServerContext server) throws JobFailed, IOException {
+    if (!stopDespiteSessions(server, RESTART_LIMIT)) {
+      throw JobFailed.retry(
+          ProblemCode.STILL_STOPPING,
+          "PostgreSQL is still shutting down after " + DurationFormat.of(RESTART_LIMIT));
+    }
   }
 
   /** Stops the server, and kills it if that takes long. */

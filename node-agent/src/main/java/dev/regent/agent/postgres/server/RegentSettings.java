@@ -95,6 +95,10 @@ public final class RegentSettings {
         text.append("include = ").append(path(file)).append('\n');
       }
     }
+    if (!layout.files().notExists(layout.unarchivedNote())) {
+      // Recycling would overwrite the segments that are kept as hard links (D3).
+      line(text, "wal_recycle", "off");
+    }
     text.append("\ninclude = ").append(path(layout.dynamic())).append('\n');
     line(text, APPLY_DELAY, "0");
     // Of a file that is missing every process would log a line at every reload.

@@ -2,6 +2,7 @@ package dev.regent.agent.postgres.server;
 
 import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.agent.postgres.layout.RelocatedDirectories;
+import dev.regent.agent.postgres.wal.SetAsideWal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,10 +54,11 @@ record ReplacedDirectories(Layout layout, DataDirectory directory) {
     return layout.files().isDirectory(kept) && movedAside(kept).plus(retention).isBefore(now);
   }
 
-  /** Deletes what {@link #expire} moved. */
+  /** Deletes what {@link #expire} moved, except for WAL that was never archived (D3). */
   void delete() throws IOException {
     for (Path place : layout.places()) {
       Path expired = Layout.beside(place, EXPIRED);
+      new SetAsideWal(layout).takeFrom(expired);
       deletePartsOnOtherVolumes(expired);
       layout.files().deleteTree(expired);
     }

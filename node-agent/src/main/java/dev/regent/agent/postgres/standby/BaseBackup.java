@@ -10,6 +10,7 @@ import dev.regent.agent.postgres.server.ControlFile;
 import dev.regent.agent.postgres.server.DataDirectory;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.sql.WalSenderLimit;
+import dev.regent.agent.postgres.wal.ArchiveStatus;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.report.ProblemCode;
 import java.io.IOException;
@@ -152,6 +153,10 @@ record BaseBackup(ServerContext server, DataDirectory directory) {
       server.kill();
       if (keep) {
         directory.putAside();
+        // Rejoin has kept what the archive needs. The rest expires with the directory.
+        Path wal = server.layout().sibling(DataDirectory.KEPT).resolve("pg_wal");
+        ArchiveStatus replaced = new ArchiveStatus(wal, server.files());
+        replaced.settleAll(replaced.waitingFiles());
       } else {
         server.files().rename(server.layout().place(), server.layout().sibling(NEW));
       }

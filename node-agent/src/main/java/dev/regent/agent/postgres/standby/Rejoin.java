@@ -2,6 +2,7 @@ package dev.regent.agent.postgres.standby;
 
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.Job.Upstream;
+import dev.regent.agent.postgres.archive.UnarchivedWal;
 import dev.regent.agent.postgres.auth.ClientAccess;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.PostgresSettings;
@@ -23,6 +24,7 @@ import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.report.ProblemCode;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,8 +36,10 @@ import org.slf4j.LoggerFactory;
  * wrong-system-id}, {@code diverged}, {@code ahead} and {@code wal-gone} (the last three only
  * without a remedy for them), {@code upstream-unreachable}, {@code not-streaming}.
  */
-public record Rejoin(ServerContext server, DataDirectory directory, Starter starter) {
+public record Rejoin(
+    ServerContext server, DataDirectory directory, Starter starter, UnarchivedWal unarchived) {
   private static final Logger LOG = LoggerFactory.getLogger(Rejoin.class);
+  private static final Set<String> ARCHIVING = Set.of("on", "always");
 
   public void follow(Job.Follow job) throws JobFailed, IOException {
     BaseBackup copy = new BaseBackup(server, directory);
@@ -54,6 +58,7 @@ public record Rejoin(ServerContext server, DataDirectory directory, Starter star
     }
     try (UpstreamServer upstream = UpstreamServer.connect(server.sessions(), job.upstream())) {
       upstream.require(own);
+      keepUnarchived(upstream, Set.of("on"));
       join(job, upstream, copy);
     }
   }
@@ -81,6 +86,7 @@ public record Rejoin(ServerContext server, DataDirectory directory, Starter star
       upstream.require(primary.systemId());
       // The primary keeps the WAL that follows the copy.
       upstream.ensureSlot(PostgresSettings.slotOf(server.settings().node()));
+      keepUnarchived(upstream, ARCHIVING);
       copy.takeFromStandby(source);
       startFollowing(job.follow(), upstream);
       copy.removeOldKept();
@@ -90,6 +96,7 @@ public record Rejoin(ServerContext server, DataDirectory directory, Starter star
   private void clone(Job.Follow job, BaseBackup copy) throws JobFailed, IOException {
     try (UpstreamServer upstream = UpstreamServer.connect(server.sessions(), job.upstream())) {
       upstream.require(job.upstream().systemId());
+      keepUnarchived(upstream, ARCHIVING);
       copy.take(upstream);
       followCopied(job, upstream, copy);
     }
@@ -121,6 +128,21 @@ public record Rejoin(ServerContext server, DataDirectory directory, Starter star
       joinRunning(job, upstream, copy);
       // A rewind that was about to begin may have become needless.
       directory.markIntact();
+    }
+  }
+
+  /**
+   * Keeps the WAL that this node has not archived (D3). A former primary removes none before it
+   * follows another, because a restartpoint needs a new checkpoint record.
+   *
+   * @param modes the values of {@code archive_mode} under which the next step would lose that WAL
+   */
+  private void keepUnarchived(UpstreamServer primary, Set<String> modes)
+      throws JobFailed, IOException {
+    if (!unarchived.waiting().isEmpty()
+        && directory.isWhole()
+        && (!isConsistent() || modes.contains(server.sql().value("SHOW archive_mode")))) {
+      unarchived.keepWaiting(primary.history());
     }
   }
 
@@ -193,6 +215,8 @@ public record Rejoin(ServerContext server, DataDirectory directory, Starter star
 
   private boolean rewound(UpstreamServer upstream, WalPosition end) throws JobFailed, IOException {
     upstream.requireCheckpointed();
+    keepUnarchived(upstream, ARCHIVING);
+    unarchived.protectFromRewind(upstream.session());
     return new Rewind(server, directory).run(upstream, end);
   }
 
@@ -215,6 +239,7 @@ public record Rejoin(ServerContext server, DataDirectory directory, Starter star
       // What runs here serves nobody, and might keep the slot that the copy needs.
       server.kill();
     }
+    keepUnarchived(upstream, ARCHIVING);
     copy.take(upstream);
     followCopied(job, upstream, copy);
   }

@@ -11,6 +11,7 @@ import dev.regent.agent.postgres.server.DataDirectory;
 import dev.regent.agent.postgres.server.FastShutdown;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.sql.Roles;
+import dev.regent.agent.postgres.wal.ArchiveStatus;
 import dev.regent.agent.postgres.wal.FlushPosition;
 import dev.regent.agent.postgres.wal.WalFiles;
 import dev.regent.agent.process.Failure;
@@ -96,6 +97,9 @@ record Rewind(ServerContext server, DataDirectory directory) {
     } catch (FileSystemException refused) {
       return Optional.of(Failure.describe(refused));
     }
+    // pg_rewind has copied the source's .ready files, which are the source's to archive.
+    ArchiveStatus copied = new ArchiveStatus(wal.directory(), server.files());
+    copied.settleAll(copied.waitingFiles());
     directory.markNotIntact(DONE);
     own.discard();
     return Optional.empty();

@@ -55,9 +55,7 @@ record UpstreamServer(Upstream upstream, SqlSession session) implements AutoClos
   }
 
   TimelineHistory history() throws JobFailed {
-    String file = TimelineHistory.fileName(upstream.timeline());
-    String text = session.value("SELECT pg_read_file(?, 0, 1000000, true)", "pg_wal/" + file);
-    return TimelineHistory.parse(upstream.timeline(), text);
+    return TimelineHistory.read(session, upstream.timeline());
   }
 
   Lsn flushed() throws JobFailed {

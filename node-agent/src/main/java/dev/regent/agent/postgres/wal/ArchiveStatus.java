@@ -44,6 +44,21 @@ public record ArchiveStatus(Path wal, PostgresFiles files) {
     files.rename(of(file, READY), of(file, DONE));
   }
 
+  /** Makes those of the files that wait count as archived, with one sync for all of them. */
+  public void settleAll(List<String> names) throws IOException {
+    List<String> waiting = names.stream().filter(this::isWaiting).toList();
+    for (String name : waiting) {
+      files.renameUnsynced(of(name, READY), of(name, DONE));
+    }
+    if (!waiting.isEmpty()) {
+      files.syncDirectoryOf(of(waiting.getFirst(), DONE));
+    }
+  }
+
+  public boolean isDone(String file) {
+    return files.exists(of(file, DONE));
+  }
+
   public boolean isWaiting(String file) {
     return files.exists(of(file, READY));
   }
@@ -53,12 +68,22 @@ public record ArchiveStatus(Path wal, PostgresFiles files) {
     return files.exists(of(file, DONE)) || isWaiting(file) || files.exists(of(file, DONE));
   }
 
-  /** Whole segments that wait. */
+  /** Returns the whole segments that wait, oldest first. */
   public List<String> waitingSegments() throws IOException {
+    return waitingFiles().stream().filter(WalFiles::isSegment).toList();
+  }
+
+  /** Returns the segments and history files that exist and wait, oldest first. */
+  public List<String> waitingFiles() throws IOException {
+    if (files.notExists(directory())) {
+      return List.of();
+    }
     return files.list(directory()).stream()
         .map(entry -> entry.getFileName().toString())
-        .filter(name -> name.matches("[0-9A-F]{24}\\.ready"))
+        .filter(name -> name.endsWith(READY))
         .map(name -> name.substring(0, name.length() - READY.length()))
+        .filter(name -> WalFiles.isReadByRecovery(name) && !files.notExists(wal.resolve(name)))
+        .sorted()
         .toList();
   }
 
@@ -74,7 +99,7 @@ public record ArchiveStatus(Path wal, PostgresFiles files) {
     return directory().resolve(file + state);
   }
 
-  private Path directory() {
+  public Path directory() {
     return wal.resolve("archive_status");
   }
 }

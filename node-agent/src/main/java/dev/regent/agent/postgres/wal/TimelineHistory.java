@@ -1,8 +1,13 @@
 package dev.regent.agent.postgres.wal;
 
+import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.WalPosition;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,6 +40,42 @@ public record TimelineHistory(TimelineId timeline, List<WalPosition> forks) {
       }
     }
     return new TimelineHistory(timeline, forks);
+  }
+
+  /** Returns the history of the timeline that a primary writes. */
+  public static TimelineHistory ofPrimary(SqlSession primary) throws JobFailed {
+    return read(
+        primary,
+        WalFiles.timelineOf(primary.value("SELECT pg_walfile_name(pg_current_wal_lsn())")));
+  }
+
+  /** Reads a history file from the pg_wal of the session's server. */
+  public static TimelineHistory read(SqlSession session, TimelineId timeline) throws JobFailed {
+    String file = "pg_wal/" + fileName(timeline);
+    return parse(timeline, session.value("SELECT pg_read_file(?, 0, 1000000, true)", file));
+  }
+
+  /**
+   * Returns whether a segment or history file of an earlier timeline is part of this history. A
+   * segment that contains a fork is not, because recovery reads it from the newer timeline. An
+   * empty history file is, if it stands for a skipped number ({@link SkippedTimelines}).
+   */
+  public boolean inherits(PostgresFiles files, Path file) throws IOException {
+    String name = String.valueOf(file.getFileName());
+    TimelineId owner = WalFiles.timelineOf(name);
+    if (owner.compareTo(timeline) >= 0) {
+      return false;
+    }
+    if (WalFiles.isSegment(name)) {
+      return SegmentHeader.of(files, file)
+          .filter(header -> ownerOf(header.end()).equals(owner))
+          .isPresent();
+    }
+    List<WalPosition> expected =
+        forkFrom(owner).isEmpty()
+            ? List.of()
+            : forks.stream().takeWhile(fork -> !fork.timeline().equals(owner)).toList();
+    return parse(owner, files.read(file).orElse("")).forks().equals(expected);
   }
 
   public static String fileName(TimelineId timeline) {

@@ -9,6 +9,7 @@ import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * The segment files of a pg_wal directory, as far as their layout is the same in all versions.
@@ -20,6 +21,28 @@ public record WalFiles(Path directory, long segmentBytes) {
   private static final int SHORT_PAGE_HEADER = 24;
   private static final int LONG_PAGE_HEADER = 40;
   private static final int ALIGNMENT = 8;
+  private static final Pattern SEGMENT = Pattern.compile("[0-9A-F]{24}");
+  private static final Pattern HISTORY = Pattern.compile("[0-9A-F]{8}\\.history");
+
+  public static boolean isSegment(String name) {
+    return SEGMENT.matcher(name).matches();
+  }
+
+  /** Recovery reads segments and history files, but no .partial or .backup files. */
+  public static boolean isReadByRecovery(String name) {
+    return isSegment(name) || HISTORY.matcher(name).matches();
+  }
+
+  /** Returns the timeline in the name of a segment or a history file. */
+  public static TimelineId timelineOf(String name) {
+    return new TimelineId(Integer.parseInt(name.substring(0, 8), 16));
+  }
+
+  /** Returns the position of the first byte of the segment with this name. */
+  public static Lsn startOf(String segment, long segmentBytes) {
+    long log = Long.parseLong(segment.substring(8, 16), 16);
+    return new Lsn((log << 32) + Long.parseLong(segment.substring(16), 16) * segmentBytes);
+  }
 
   /** The name of the segment that holds the byte at {@code lsn}. */
   public String segmentName(TimelineId timeline, Lsn lsn) {
@@ -34,7 +57,7 @@ public record WalFiles(Path directory, long segmentBytes) {
     return files.list(directory).stream()
         .map(file -> file.getFileName().toString())
         .filter(name -> name.length() == 24 && name.endsWith(suffix))
-        .map(name -> new TimelineId(Integer.parseInt(name.substring(0, 8), 16)))
+        .map(WalFiles::timelineOf)
         .max(TimelineId::compareTo);
   }
 

@@ -66,6 +66,25 @@ class ReplacedDirectoriesTest {
   }
 
   @Test
+  @DisplayName("D3: WAL that was never archived outlasts its directory")
+  void unarchivedWalIsSetAside() throws IOException {
+    String waiting = "000000020000000000000008";
+    Path wal = layout.sibling("kept").resolve("pg_wal");
+    Files.createDirectories(wal.resolve("archive_status"));
+    Files.writeString(wal.resolve("000000020000000000000007"), "archived");
+    Files.writeString(wal.resolve(waiting), "the only copy");
+    Files.createFile(wal.resolve("archive_status/" + waiting + ".ready"));
+
+    assertThat(copies.expire(WEEK, Instant.now().plus(WEEK).plus(MINUTE))).isTrue();
+    copies.delete();
+
+    Path aside = layout.sibling("unarchived_aside");
+    assertThat(layout.sibling("expired")).doesNotExist();
+    assertThat(aside.toFile().list()).containsExactly(waiting);
+    assertThat(aside.resolve(waiting)).hasContent("the only copy");
+  }
+
+  @Test
   @DisplayName("D1: it goes after that time, and not before")
   void itGoesAfterTheTime() throws IOException {
     assertThat(copies.expire(WEEK, Instant.now().plus(WEEK).minus(MINUTE))).isFalse();

@@ -81,6 +81,7 @@ class RestoreTest {
       write(b, "INSERT INTO rows VALUES (4)");
       String last = b.query("SELECT pg_walfile_name(pg_switch_wal())");
       b.await(view -> Files.exists(archive.resolve(last)) && notedBy(b).isEmpty());
+      b.await(view -> Files.notExists(Layout.of(b.settings).unarchivedNote()));
 
       assertThat(restored(a, backup, archive)).isEqualTo("false 4");
     }
@@ -117,7 +118,7 @@ class RestoreTest {
     }
   }
 
-  private static String notedBy(TestNode standby) {
+  static String notedBy(TestNode standby) {
     try {
       standby.observe();
       return TestFiles.OWN.read(Layout.of(standby.settings).archivedNote()).orElse("").strip();
@@ -127,7 +128,7 @@ class RestoreTest {
   }
 
   /** Whether it is in recovery, and its rows. */
-  private static String restored(TestNode node, Path backup, Path archive) throws Exception {
+  static String restored(TestNode node, Path backup, Path archive) throws Exception {
     Files.createFile(backup.resolve("recovery.signal"));
     Files.write(
         backup.resolve("postgresql.conf"),
@@ -165,14 +166,14 @@ class RestoreTest {
     }
   }
 
-  private static void lead(TestNode node, int timeline) {
+  static void lead(TestNode node, int timeline) {
     node.must(new Job.Start());
     node.promote(timeline);
     node.sync(SyncRule.NONE);
     node.must(new Job.Open());
   }
 
-  private static void write(TestNode node, String sql) throws Exception {
+  static void write(TestNode node, String sql) throws Exception {
     try (Connection admin = node.admin()) {
       admin.createStatement().execute(sql);
     }
