@@ -245,15 +245,23 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
             job.target());
   }
 
-  /** A fast stop waits for every walsender, for a frozen standby's as long as its timeout. */
+  /**
+   * Ends the other WAL senders, because a fast shutdown would wait for that of a frozen standby. As
+   * many synchronous standbys stay as the last commits need, since those cannot be canceled (S6).
+   */
   private void endOtherWalSenders(Job.StopForSwitchover job) throws JobFailed {
+    Sql receivers = Sql.array(receivers(job));
     server
         .sql()
         .run(
             "SELECT pg_terminate_backend(pid) FROM pg_stat_replication WHERE pid <>"
                 + " pg_backend_pid() AND application_name <> 'regent_agent'"
-                + " AND application_name <> ALL (?)",
-            Sql.array(receivers(job)));
+                + " AND application_name <> ALL (?) AND pid NOT IN (SELECT pid"
+                + " FROM pg_stat_replication WHERE sync_priority > 0"
+                + " ORDER BY application_name = ANY (?) DESC, flush_lsn DESC NULLS LAST"
+                + " LIMIT substring(current_setting('synchronous_standby_names'), '[0-9]+')::int)",
+            receivers,
+            receivers);
   }
 
   private JobFailed boundReached(Job.StopForSwitchover job) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.agent.engine.Job;
+import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.postgres.Programs;
 import dev.regent.agent.postgres.TestCluster;
 import dev.regent.agent.postgres.TestNode;
@@ -20,6 +21,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Tag;
@@ -153,6 +155,38 @@ class S6CanceledCommitTest {
       assertThat(notice).contains("clients may have seen", "/LOST.txt");
       Files.delete(Path.of(notice.substring(notice.lastIndexOf(' ') + 1)));
       assertThat(lostCommits(a)).isEmpty();
+    }
+  }
+
+  @Test
+  void aSwitchoverKeepsTheStandbysThatAWaitingCommitNeeds() throws Exception {
+    try (TestCluster cluster = new TestCluster("a", "b", "c")) {
+      TestNode a = cluster.get(0);
+      TestNode b = cluster.get(1);
+      TestNode c = cluster.get(2);
+      a.becomeFirstPrimary();
+      b.follow(a, Remedy.NONE);
+      c.follow(a, Remedy.NONE);
+      a.sync(new SyncRule(2, List.of(b.id, c.id)));
+      c.query("SELECT pg_wal_replay_pause()");
+      Nodes.execute(a, "ALTER ROLE app SET synchronous_commit = remote_apply");
+      try (Connection client = a.client()) {
+        var _ = Nodes.startWaiting(a, () -> client.createStatement().execute(INSERT));
+        Job stop = new Job.StopForSwitchover(b.id, Duration.ofSeconds(20), false);
+        Future<JobResult> stopped = CompletableFuture.supplyAsync(() -> a.run(stop));
+        TestNode.await(() -> isStopping(a), "the shutdown begins");
+        c.query("SELECT pg_wal_replay_resume()");
+
+        assertThat(stopped.get()).isInstanceOf(JobResult.Stopped.class);
+      }
+    }
+  }
+
+  private static boolean isStopping(TestNode node) {
+    try (Connection _ = node.admin()) {
+      return false;
+    } catch (SQLException refused) {
+      return true;
     }
   }
 
