@@ -48,6 +48,15 @@ class PackageSetupTest extends PackagedCluster {
   }
 
   @Test
+  @Order(2)
+  void postgreSqlPreloadsThePackagesCommitLibrary() {
+    for (NodeId node : List.of(A, B)) {
+      assertThat(hosts.await(node, "sudo -iu postgres psql -Atc 'SHOW shared_preload_libraries'"))
+          .containsPattern("/usr/lib/regent/.*/regent_commit.so");
+    }
+  }
+
+  @Test
   @Order(3)
   void aClientWritesThroughTheVip() {
     admitClients();

@@ -5,6 +5,7 @@ import dev.regent.agent.os.RawText;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.process.Failure;
 import dev.regent.agent.sql.Quote;
 import dev.regent.config.settings.parameters.ServerParameters;
@@ -32,8 +33,18 @@ public record CommitLibrary(ServerContext server) {
   private static final Pattern ENTRY = Pattern.compile(",?\"([^\"]|\"\")*regent_commit\\.so\"$");
 
   /** Returns the operator's part of a running server's {@code shared_preload_libraries}. */
-  public static String withoutIt(String libraries) {
-    return ENTRY.matcher(libraries).replaceFirst("");
+  static String withoutIt(String libraries) {
+    return ENTRY.matcher(libraries).replaceFirst("").strip();
+  }
+
+  /** Returns the libraries that the operator's files name for a running server's next start. */
+  public String operatorsLibraries(SqlSession session) throws JobFailed {
+    return withoutIt(
+        session.value(
+            "SELECT (SELECT setting FROM pg_file_settings"
+                + " WHERE lower(name) = ? AND sourcefile <> ? ORDER BY seqno DESC LIMIT 1)",
+            PRELOAD,
+            server.layout().preloadSettings().toString()));
   }
 
   /** Forgets the last start's list. Call this before the settings for a start are written. */

@@ -43,15 +43,8 @@ public record CommitLibraryCheck(ServerContext server) implements PeriodicChecks
    * the operator has changed it. PostgreSQL cannot tell, because Regent adds to the list.
    */
   public Optional<List<String>> pendingLibraries(SqlSession session) throws JobFailed {
-    List<String> row =
-        session.row(
-            "SELECT current_setting(?), (SELECT setting FROM pg_file_settings"
-                + " WHERE lower(name) = ? AND sourcefile <> ? ORDER BY seqno DESC LIMIT 1)",
-            CommitLibrary.PRELOAD,
-            CommitLibrary.PRELOAD,
-            server.layout().preloadSettings().toString());
-    String running = CommitLibrary.withoutIt(row.get(0)).strip();
-    String next = CommitLibrary.withoutIt(row.get(1)).strip();
+    String running = CommitLibrary.withoutIt(session.value("SHOW shared_preload_libraries"));
+    String next = new CommitLibrary(server).operatorsLibraries(session);
     return running.equals(next)
         ? Optional.empty()
         : Optional.of(List.of(CommitLibrary.PRELOAD, running, next));

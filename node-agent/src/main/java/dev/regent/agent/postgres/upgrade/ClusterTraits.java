@@ -1,10 +1,10 @@
 package dev.regent.agent.postgres.upgrade;
 
+import dev.regent.agent.postgres.commits.CommitLibrary;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.postgres.wal.FlushPosition;
-import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -25,7 +25,7 @@ record ClusterTraits(
     long segmentBytes,
     Map<String, String> settings) {
 
-  static ClusterTraits read(ServerContext server) throws JobFailed, IOException {
+  static ClusterTraits read(ServerContext server) throws JobFailed {
     try (SqlSession session = new Databases(server).open("postgres")) {
       List<String> row =
           session.row(
@@ -42,7 +42,7 @@ record ClusterTraits(
           .forEach(setting -> settings.put(setting.get(0), setting.get(1)));
       // If Regent has started the server, it may have added a library that fits only this version.
       if (session.value("SHOW hba_file").equals(server.layout().hba().toString())) {
-        settings.put("shared_preload_libraries", server.startValue("shared_preload_libraries"));
+        settings.put(CommitLibrary.PRELOAD, new CommitLibrary(server).operatorsLibraries(session));
       }
       return new ClusterTraits(
           row.get(0),

@@ -153,7 +153,7 @@ public final class MajorUpgrade {
         : own.get();
   }
 
-  private void takeInventory(StagedUpgrade own) throws JobFailed, IOException {
+  private void takeInventory(StagedUpgrade own) throws JobFailed {
     List<String> obstacles = new PrimaryChecks(server).obstacles();
     if (!obstacles.isEmpty()) {
       throw failed(obstacles.getFirst());
