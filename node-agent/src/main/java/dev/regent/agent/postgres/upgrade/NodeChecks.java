@@ -73,10 +73,18 @@ record NodeChecks(ServerContext server, Path binaries, int to) {
             tablespaces(),
             space(),
             accessRules(),
-            backupTool())
+            backupTool(),
+            unarchivedWal())
         .flatMap(Optional::stream)
         .map(Quote::forMessage)
         .toList();
+  }
+
+  /** The new version starts another archive, which would never take these files (D3). */
+  private Optional<String> unarchivedWal() {
+    return server.files().exists(server.layout().unarchivedNote())
+        ? Optional.of("WAL from before a role change is not archived yet; see regent status")
+        : Optional.empty();
   }
 
   private Optional<String> extensions() throws JobFailed, IOException {
