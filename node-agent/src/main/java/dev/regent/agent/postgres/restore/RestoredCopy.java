@@ -35,7 +35,7 @@ import java.util.Optional;
  * thread that started it, so one thread must use an instance from beginning to end.
  */
 public final class RestoredCopy {
-  private static final int PORT_OFFSET = 10_000;
+  public static final int PORT_OFFSET = 10_000;
   private static final int PORTS = 65_536;
 
   private final ServerContext live;

@@ -35,9 +35,9 @@ import java.util.TreeMap;
  *
  * @param server its own files, sessions and binaries
  */
-record CopyServer(CopyDirectory directory, ServerContext server) {
+public record CopyServer(CopyDirectory directory, ServerContext server) {
   /** A copy listens on its node's port plus this number. */
-  static final int PORT_OFFSET = 20_000;
+  public static final int PORT_OFFSET = 20_000;
 
   private static final Waits.Pace STARTING =
       new Waits.Pace(Duration.ofMillis(20), Duration.ofMinutes(5));
