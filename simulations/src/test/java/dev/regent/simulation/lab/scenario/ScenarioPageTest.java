@@ -25,6 +25,10 @@ class ScenarioPageTest {
 
       `./regent test` runs every scenario in the simulator, and `./regent simulate --all --table` \
       prints the outcomes.
+
+      Unless a scenario sets `cluster.guards-renew`, only the daemons renew the lease, as behind a \
+      firewall that drops UDP. A frozen daemon then costs the primary its lease, which it \
+      [normally does not](operations/profiles.md#renewal-without-the-daemon).
       """;
 
   @Test
