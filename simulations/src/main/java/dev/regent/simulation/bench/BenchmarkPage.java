@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -86,21 +85,9 @@ public record BenchmarkPage(Report failover, SortedMap<String, IdleUsage> usage,
     return failover.outcomes().stream()
         .map(PageRow::of)
         .distinct()
-        .map(row ->
-            "| %s | %s | %s | %s |"
-                .formatted(row.title(), cell(REGENT, row), cell(PATRONI, row), target(row)))
+        .map(
+            row -> "| %s | %s | %s |".formatted(row.title(), cell(REGENT, row), cell(PATRONI, row)))
         .collect(Collectors.joining("\n"));
-  }
-
-  private String target(PageRow row) {
-    return row.target()
-        .map(Duration::toMillis)
-        .map(target ->
-            Spread.seconds(target)
-                + outage(REGENT, row)
-                    .map(spread -> spread.median() <= target ? ", met" : ", missed")
-                    .orElse(""))
-        .orElse("none");
   }
 
   private String cell(String product, PageRow row) {

@@ -3,10 +3,8 @@ package dev.regent.simulation.bench;
 import dev.regent.simulation.bench.contender.Level;
 import dev.regent.simulation.bench.report.Report;
 import dev.regent.simulation.bench.report.RunOutcome;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /** One row of the benchmark page: a fault, with the default or with the shortest timings. */
 record PageRow(String fault, boolean shortest) {
@@ -24,16 +22,6 @@ record PageRow(String fault, boolean shortest) {
           Map.entry("daemons-killed", "All daemons are killed"),
           Map.entry("all-restarted", "All three machines restart"),
           Map.entry("replay-conflict", "PostgreSQL crashes while a query blocks replay"));
-  private static final Map<PageRow, Duration> TARGETS =
-      Map.of(
-          new PageRow("postmaster-killed", false), Duration.ofMillis(300),
-          new PageRow("switchover", false), Duration.ofMillis(350),
-          new PageRow("data-disk-stalled", false), Duration.ofSeconds(5),
-          new PageRow("daemon-killed", false), Duration.ofMillis(300),
-          new PageRow("daemons-killed", false), Duration.ofMillis(300),
-          new PageRow("all-restarted", false), Duration.ofSeconds(7),
-          new PageRow("node-killed", true), Duration.ofMillis(900),
-          new PageRow("cable-pulled", true), Duration.ofMillis(900));
 
   static PageRow of(RunOutcome run) {
     return new PageRow(run.fault(), run.settings().equals(Level.LAN.id()));
@@ -41,11 +29,6 @@ record PageRow(String fault, boolean shortest) {
 
   String title() {
     return "%s (`%s`)%s".formatted(TITLES.get(fault), fault, shortest ? ", shortest timings" : "");
-  }
-
-  /** Returns the median outage that Regent aims for, if it has a target for this row. */
-  Optional<Duration> target() {
-    return Optional.ofNullable(TARGETS.get(this));
   }
 
   /** Returns the runs of one product. */

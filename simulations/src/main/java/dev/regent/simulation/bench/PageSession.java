@@ -42,6 +42,9 @@ final class PageSession {
   /** The faults whose outage is mostly the wait for a timer. */
   private static final Set<String> TIMED_OUT = Set.of("node-killed", "cable-pulled");
 
+  private static final Set<PageRow> REPEATED =
+      Set.of(new PageRow("data-disk-stalled", false), new PageRow("cable-pulled", true));
+
   private static final List<Product> PRODUCTS = List.of(Product.REGENT, Product.PATRONI);
 
   /** Patroni 3.0.2, which Debian 12 has, can lose commits after a partition. */
@@ -74,16 +77,16 @@ final class PageSession {
 
   /**
    * Returns one system's faults in order. To keep the benchmark short, a fault that lasts a minute
-   * is repeated only where Regent's median is compared with a target.
+   * is repeated only for Regent, and only in the rows of {@link #REPEATED}.
    */
   static List<FaultUnderLoad> strikes(ComparedSystem system, List<String> faults, long runs) {
     boolean shortest = system.level() != Level.DEFAULT;
     List<FaultUnderLoad> strikes = new ArrayList<>();
     for (long left = runs; left > 0; left--) {
       for (String fault : faults) {
-        boolean hasTarget =
-            system.product() == Product.REGENT && new PageRow(fault, shortest).target().isPresent();
-        boolean isDue = left == 1 || hasTarget || !BenchFaults.isLasting(fault);
+        boolean isRepeated =
+            system.product() == Product.REGENT && REPEATED.contains(new PageRow(fault, shortest));
+        boolean isDue = left == 1 || isRepeated || !BenchFaults.isLasting(fault);
         if (isDue && (!shortest || TIMED_OUT.contains(fault))) {
           strikes.add(new FaultUnderLoad(fault, RunOutcome.NO_LOAD));
         }

@@ -81,7 +81,7 @@ class BenchPlanTest {
   }
 
   @Test
-  void thePageRepeatsShortFaultsAndThoseWithATarget() {
+  void thePageRepeatsShortFaultsAndSelectedLongOnes() {
     assertThat(pageFaults(Product.REGENT, Level.DEFAULT))
         .containsExactly("switchover", "switchover", "cable-pulled");
     assertThat(pageFaults(Product.REGENT, Level.LAN))

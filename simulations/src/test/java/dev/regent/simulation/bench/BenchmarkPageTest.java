@@ -31,16 +31,10 @@ class BenchmarkPageTest {
   }
 
   @Test
-  void comparesTheMedianWithTheTarget() {
-    assertThat(page(run("regent", 350, 0))).contains("| not measured | 0.35, met |");
-    assertThat(page(run("regent", 351, 0))).contains("| not measured | 0.35, missed |");
-  }
-
-  @Test
   void theShortestTimingsHaveRowsOfTheirOwn() {
     assertThat(page(machineLost("default", 4000), machineLost("lan", 800)))
-        .contains("(`node-killed`) | 4.00 in 1 run | not measured | none |")
-        .contains("(`node-killed`), shortest timings | 0.80 in 1 run | not measured | 0.90, met |");
+        .contains("(`node-killed`) | 4.00 in 1 run | not measured |\n")
+        .contains("(`node-killed`), shortest timings | 0.80 in 1 run | not measured |\n");
   }
 
   @Test
