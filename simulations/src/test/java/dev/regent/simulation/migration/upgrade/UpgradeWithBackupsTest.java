@@ -32,7 +32,7 @@ class UpgradeWithBackupsTest extends OnlineUpgradeDeployment {
   void eachVersionOfAnOnlineUpgradeIsBackedUpWhileItServes() {
     hosts.run(A, upgradeCommand(15) + " --online --yes");
     for (String option : List.of("--switch", "--switch-back")) {
-      switchKeepingValues(B, option);
+      switchKeepingValues(awaitRedundant(), option);
       hosts.await(A, "regent backup now");
       hosts.run(A, "regent backup test");
       assertThat(hosts.run(A, "regent backup list")).contains("full", "restorable from");
