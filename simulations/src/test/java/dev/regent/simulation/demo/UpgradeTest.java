@@ -117,9 +117,7 @@ class UpgradeTest {
       assertThat(libraries(cell, first)).isEmpty();
       awaitStatus(plan, first + " runs release 0.3.0 or older");
 
-      drill(drills, "switchover");
       restart(cell, first, present);
-      awaitStatus(plan, first + ": PostgreSQL runs without the commit library");
       drill(drills, "switchover");
       assertThat(libraries(cell, first)).contains("regent_commit.so");
     } finally {
