@@ -58,6 +58,8 @@ class PrivilegeArchitectureTest {
           "FenceWarmUp",
           "ServerSecurity",
           "SignedSettings",
+          // Regent's own installation:
+          "ShippedLibrary",
           // /proc, /sys and /dev:
           "Cgroups",
           "GuardMain",

@@ -1,6 +1,5 @@
 package dev.regent.agent.postgres.commits;
 
-import dev.regent.agent.os.PostgresFiles;
 import dev.regent.agent.os.RawText;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.Layout;
@@ -11,9 +10,6 @@ import dev.regent.agent.sql.Quote;
 import dev.regent.config.settings.parameters.ServerParameters;
 import dev.regent.config.settings.parameters.SettingValues;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +25,6 @@ import java.util.regex.Pattern;
 public record CommitLibrary(ServerContext server) {
   public static final String PRELOAD = "shared_preload_libraries";
 
-  private static final String FILE = "regent_commit.so";
   private static final Pattern ENTRY = Pattern.compile(",?\"([^\"]|\"\")*regent_commit\\.so\"$");
 
   /** Returns the operator's part of a running server's {@code shared_preload_libraries}. */
@@ -96,24 +91,15 @@ public record CommitLibrary(ServerContext server) {
    * has the library in a jar, so these get a copy on a volume that is not mounted with noexec.
    */
   private Path install(int major) throws IOException {
-    String name = "commit-library/%d/%s".formatted(major, FILE);
-    Path packaged = jar().resolveSibling(name);
+    ShippedLibrary shipped = new ShippedLibrary(major);
     LibraryProbe probe = new LibraryProbe(server);
-    if (Files.exists(packaged) && probe.refusal(packaged).isEmpty()) {
-      return packaged;
+    Optional<Path> packaged = shipped.file();
+    if (packaged.isPresent() && probe.refusal(packaged.get()).isEmpty()) {
+      return packaged.get();
     }
-    String content;
-    try (InputStream source =
-        Files.exists(packaged)
-            ? Files.newInputStream(packaged)
-            : CommitLibrary.class.getResourceAsStream("/" + name)) {
-      if (source == null) {
-        throw new IOException("this build of Regent has none for PostgreSQL " + major);
-      }
-      content = RawText.decode(source.readNBytes(PostgresFiles.MOST_BYTES));
-    }
+    String content = RawText.decode(shipped.content());
     Optional<String> refusal = Optional.empty();
-    for (Path copy : List.of(server.layout().run().resolve(FILE), besideData())) {
+    for (Path copy : List.of(server.layout().run().resolve(ShippedLibrary.FILE), besideData())) {
       server.files().replaceIfDifferent(copy, content);
       refusal = probe.refusal(copy);
       if (refusal.isEmpty()) {
@@ -122,12 +108,6 @@ public record CommitLibrary(ServerContext server) {
       server.files().deleteUnsynced(copy);
     }
     throw new IOException(refusal.orElseThrow());
-  }
-
-  private static Path jar() {
-    return Path.of(
-        URI.create(
-            CommitLibrary.class.getProtectionDomain().getCodeSource().getLocation().toString()));
   }
 
   private Path besideData() {
