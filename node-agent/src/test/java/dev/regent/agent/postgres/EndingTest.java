@@ -51,6 +51,8 @@ class EndingTest {
     try (TestCluster cluster = new TestCluster("a")) {
       TestNode a = cluster.get(0);
       a.becomeFirstPrimary();
+      a.engine.server().sql().run("ALTER SYSTEM SET regent.protect_commits = off");
+      a.engine.server().reloadProven();
       Thread busy = Thread.ofVirtual().start(() -> commitForEver(a));
       TestNode.await(() -> count(a) > 10, "the procedure commits");
       a.view();
@@ -64,6 +66,18 @@ class EndingTest {
       a.must(new Job.Kill());
       assertThat(a.view().status()).isEqualTo(PostgresStatus.STOPPED);
       busy.join();
+    }
+  }
+
+  @Test
+  void theCommitLibraryEndsABackendThatCommitsWithoutItsPostmaster() throws Exception {
+    try (TestCluster cluster = new TestCluster("a")) {
+      TestNode a = cluster.get(0);
+      a.becomeFirstPrimary();
+      Thread busy = Thread.ofVirtual().start(() -> commitForEver(a));
+      TestNode.await(() -> count(a) > 10, "the procedure commits");
+      a.engine.server().processes().signalPostmaster(Libc.SIGKILL);
+      assertThat(busy.join(TestNode.LIMIT)).isTrue();
     }
   }
 

@@ -9,8 +9,8 @@ import java.sql.SQLException;
 import java.time.Duration;
 
 /**
- * The postmaster is killed while a procedure commits in a loop: that backend never looks whether
- * its postmaster lives, and would go on committing for minutes.
+ * Kills the postmaster while a procedure commits in a loop. Without the commit library, such a
+ * backend can go on committing for minutes.
  */
 record BusyBackend() implements Fault {
   private static final Duration LIMIT = Duration.ofSeconds(20);
