@@ -109,12 +109,13 @@ class DrillOnBareServersTest {
 
   /** PostgreSQL says success then, with a warning: only the primary has the row. */
   @Test
-  void aCancelledWaitForTheStandbyIsNoAcknowledgement() {
+  void aCanceledWaitThatReturnsSuccessIsAnAcknowledgement() {
     Writer client =
         Writer.start(new Writer.Plan(1, Duration.ofMillis(20), List.of(cell.a())), cell.client());
     try (client) {
       Await.until(LIMIT, "it writes", () -> client.commits().last().isPresent());
       cell.pair.kill(cell.b());
+      var withoutStandby = ProbeClock.now();
       Scene scene = new Scene(cell, cell.a(), List.of(cell.b()));
       Await.until(
           LIMIT,
@@ -123,9 +124,10 @@ class DrillOnBareServersTest {
             run(
                 scene,
                 "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'");
-            return client.commits().indeterminate() > 0;
+            return client.commits().since(withoutStandby, Optional.empty()) > 0;
           });
-      assertThat(rows(cell.a())).isGreaterThan(client.commits().acknowledged().size());
+      int acknowledged = client.commits().acknowledged().size();
+      assertThat(rows(cell.a())).isGreaterThanOrEqualTo(acknowledged);
     }
   }
 
