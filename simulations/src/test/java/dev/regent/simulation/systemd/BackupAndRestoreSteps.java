@@ -1,10 +1,5 @@
 package dev.regent.simulation.systemd;
 
-import static dev.regent.simulation.systemd.InstalledCluster.A;
-import static dev.regent.simulation.systemd.InstalledCluster.ALL;
-import static dev.regent.simulation.systemd.InstalledCluster.B;
-import static dev.regent.simulation.systemd.InstalledCluster.DATA_NODES;
-import static dev.regent.simulation.systemd.InstalledCluster.W;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,30 +13,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * On three machines under systemd, while clients write: backups run through two failovers, the
  * clients' table is dropped, and a restore brings back exactly its rows. This happens first with a
  * shared directory and then with an S3 server. A subclass chooses the release of Debian.
  */
-@Tag("process")
 @Tag("backup-systemd")
-@ResourceLock("real nodes")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-abstract class BackupAndRestoreSteps {
+abstract class BackupAndRestoreSteps extends ObservedCluster {
   private static final String VIP = "host=" + Topology.VIP;
   private static final String CONTENT =
       "count(*), md5(string_agg(format($$%s %s$$, writer, sequence), $$,$$"
@@ -53,35 +38,25 @@ abstract class BackupAndRestoreSteps {
 
   private final String release;
   private final int postgres;
-  private InstalledCluster cluster;
-  private SystemdHosts hosts;
 
   BackupAndRestoreSteps(String release, int postgres) {
     this.release = release;
     this.postgres = postgres;
   }
 
-  @BeforeAll
-  @Timeout(value = 40, unit = TimeUnit.MINUTES)
-  void install(@TempDir Path directory) throws IOException {
-    InstalledCluster.assumeRoot();
-    Path file = Packages.current();
-    cluster = new InstalledCluster("backup" + postgres, directory, release);
-    hosts = cluster.hosts();
-    for (NodeId node : ALL) {
-      hosts.copy(file, node, "regent.deb");
-    }
-    cluster.create("regent.deb");
-    assertThat(cluster.query(VIP, "SHOW server_version")).startsWith(postgres + ".");
-    assertThat(hosts.run(cluster.primary(), "regent doctor || true"))
-        .containsPattern("pgbackrest .* supports PostgreSQL " + postgres);
+  @Override
+  final SystemdHosts bootHosts(Topology topology, Path directory) throws IOException {
+    return SystemdHosts.boot(topology, directory, release, System.out::println);
   }
 
-  @AfterAll
-  void switchOff() {
-    if (cluster != null) {
-      cluster.close();
-    }
+  @Override
+  protected void start(Path directory) throws IOException {
+    boot("backup" + postgres, DATA_NODES, directory);
+    install();
+    create();
+    assertThat(query(VIP, "SHOW server_version")).startsWith(postgres + ".");
+    assertThat(hosts.run(primary(), "regent doctor || true"))
+        .containsPattern("pgbackrest .* supports PostgreSQL " + postgres);
   }
 
   @Test
@@ -97,7 +72,7 @@ abstract class BackupAndRestoreSteps {
   @Test
   @Order(2)
   void withAnS3Server(@TempDir Path directory) throws IOException {
-    try (S3Server server = new S3Server(cluster.topology(), directory)) {
+    try (S3Server server = new S3Server(hosts.network().topology(), directory)) {
       for (NodeId node : DATA_NODES) {
         hosts.run(node, "cat >/etc/s3.pem", Files.readString(server.certificate()));
         hosts.run(node, "echo %s %s >>/etc/hosts".formatted(server.address(), S3Server.NAME));
@@ -119,7 +94,7 @@ abstract class BackupAndRestoreSteps {
 
     assertThatThrownBy(() -> hosts.run(A, "regent restore --to latest"))
         .hasMessageContaining("the repository cannot be reached");
-    assertThat(cluster.query(VIP, "SELECT pg_is_in_recovery()")).isEqualTo("f");
+    assertThat(query(VIP, "SELECT pg_is_in_recovery()")).isEqualTo("f");
   }
 
   /** The transaction that dropped the table, and the table's content at that moment. */
@@ -128,7 +103,7 @@ abstract class BackupAndRestoreSteps {
   /** The observation also checks that every acknowledged row is there at the end. */
   private void backUpAndRestore(String repository, Function<Drop, String> target)
       throws IOException {
-    cluster.observe(
+    observe(
         "back up, fail over twice, and restore",
         () -> {
           hosts.run(A, "regent backup setup " + repository);
@@ -139,14 +114,14 @@ abstract class BackupAndRestoreSteps {
               .doesNotContain("gap", "not usable");
 
           Drop drop = dropTable();
-          cluster.query(VIP, "CREATE TABLE later ()");
+          query(VIP, "CREATE TABLE later ()");
           Matcher copy = COPY.matcher(hosts.run(A, "regent restore " + target.apply(drop)));
           assertThat(copy.find()).isTrue();
           String connection = "host=%s port=%s".formatted(copy.group(1), copy.group(2));
-          assertThat(cluster.query(connection, "SELECT " + CONTENT)).isEqualTo(drop.content());
+          assertThat(query(connection, "SELECT " + CONTENT)).isEqualTo(drop.content());
 
           hosts.run(A, "regent restore --accept --accept-data-loss");
-          assertThat(cluster.query(VIP, "SELECT to_regclass($$later$$) IS NULL")).isEqualTo("t");
+          assertThat(query(VIP, "SELECT to_regclass($$later$$) IS NULL")).isEqualTo("t");
         });
     awaitBackup();
     hosts.await(W, "regent status | grep 'restorable .* to the present'");
@@ -154,8 +129,8 @@ abstract class BackupAndRestoreSteps {
 
   /** The backup cannot end before the power is cut, because the archiver is frozen. */
   private void failOverDuringABackup() throws IOException {
-    cluster.awaitRedundant();
-    NodeId old = cluster.primary();
+    awaitRedundant();
+    NodeId old = primary();
     hosts.await(old, FREEZE_ARCHIVER);
     hosts.run(old, "regent backup now --no-wait");
     hosts.await(old, "pgrep -f '^pgbackrest .* backup '");
@@ -163,9 +138,9 @@ abstract class BackupAndRestoreSteps {
     hosts.cutPower(old);
 
     awaitBackup();
-    assertThat(cluster.primary()).isNotEqualTo(old);
+    assertThat(primary()).isNotEqualTo(old);
     hosts.powerOn(old);
-    cluster.awaitRedundant();
+    awaitRedundant();
   }
 
   private void awaitBackup() {
@@ -176,8 +151,7 @@ abstract class BackupAndRestoreSteps {
   /** The lock lets the clients' open transactions end, so that the content is exact. */
   private Drop dropTable() {
     String[] fields =
-        cluster
-            .query(
+        query(
                 VIP,
                 "LOCK writes; SELECT to_json(clock_timestamp()) #>> $${}$$, txid_current(), "
                     + CONTENT

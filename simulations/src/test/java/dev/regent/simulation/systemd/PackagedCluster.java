@@ -98,11 +98,19 @@ public abstract class PackagedCluster extends OrderedSteps {
   /** The same with more options for the data nodes. */
   public final void setUp(String options) {
     String vip = subnet().withPrefix(subnet().vip());
-    var first =
-        inBackground(A, "regent setup --database orders --yes --vip " + vip + " " + options, "");
+    setUp(
+        "regent setup --database orders --yes --vip " + vip + " " + options,
+        "regent setup --join a --yes " + options,
+        "regent setup --join a");
+  }
+
+  /** Runs a setup command on each machine. Those on b and w read the tokens that a prints. */
+  final void setUp(String onA, String onB, String onW) {
+    var first = inBackground(A, onA, "");
     String printed = awaitPrinted(A, first, "Waiting for");
-    var second = inBackground(B, "regent setup --join a --yes " + options, token("data", printed));
-    var witness = inBackground(W, "regent setup --join a", token("witness", printed));
+    assertThat(first).isNotDone();
+    var second = inBackground(B, onB, token("data", printed));
+    var witness = inBackground(W, onW, token("witness", printed));
     List.of(witness, second, first).forEach(CompletableFuture::join);
     hosts.awaitOutput(A, "regent status", "a is the primary, redundant");
   }

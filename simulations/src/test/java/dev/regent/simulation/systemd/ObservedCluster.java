@@ -1,19 +1,16 @@
 package dev.regent.simulation.systemd;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
-import dev.regent.simulation.harness.hosts.SystemdHosts;
 import dev.regent.simulation.harness.hosts.Topology;
 import dev.regent.simulation.harness.os.Await;
 import dev.regent.simulation.harness.os.DrillFailed;
 import dev.regent.simulation.harness.os.NetworkNamespaces;
 import dev.regent.simulation.harness.os.ProbeClock;
 import dev.regent.simulation.harness.postgres.Login;
-import dev.regent.simulation.harness.postgres.PostgresBinaries;
 import dev.regent.simulation.harness.postgres.Server;
 import dev.regent.simulation.harness.probes.AcknowledgedRows;
 import dev.regent.simulation.harness.probes.DualWrites;
@@ -31,13 +28,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 
-/** Three machines under systemd, and what the suite does to the cluster that it installs there. */
-final class InstalledCluster implements AutoCloseable {
-  static final NodeId A = new NodeId("a");
-  static final NodeId B = new NodeId("b");
-  static final NodeId W = new NodeId("w");
+/** Three machines whose clients write during each step, and notice gaps and lost commits. */
+abstract class ObservedCluster extends PackagedCluster {
   static final List<NodeId> DATA_NODES = List.of(A, B);
   static final List<NodeId> ALL = List.of(A, B, W);
 
@@ -58,21 +51,8 @@ final class InstalledCluster implements AutoCloseable {
           + " | grep -E 'left-over|remains running|regent.*(timed out|Failed with)'"
           + " || [ $? = 1 ]";
 
-  private final Topology topology;
-  private final SystemdHosts hosts;
   private final AcknowledgedRows promised = new AcknowledgedRows();
   private int observations;
-
-  InstalledCluster(String id, Path directory) throws IOException {
-    this.topology = Topology.of(id, DATA_NODES, List.of(W));
-    this.hosts = SystemdHosts.boot(topology, directory, System.out::println);
-  }
-
-  /** Machines of another release of Debian. */
-  InstalledCluster(String id, Path directory, String release) throws IOException {
-    this.topology = Topology.of(id, DATA_NODES, List.of(W));
-    this.hosts = SystemdHosts.boot(topology, directory, release, System.out::println);
-  }
 
   /** Something that an operator does. */
   interface Step {
@@ -99,30 +79,15 @@ final class InstalledCluster implements AutoCloseable {
 
     /** Only an idle machine can meet the limit, so it applies only to a benchmark run. */
     void withShortGap() {
-      if (Boolean.getBoolean("regent.benchmark")) {
+      if (BENCHMARK) {
         assertThat(gap).as("the longest write gap").isLessThanOrEqualTo(GAP_LIMIT);
       }
     }
   }
 
-  static void assumeRoot() {
-    assumeTrue(PostgresBinaries.isRoot(), "booting hosts needs root");
-  }
-
-  SystemdHosts hosts() {
-    return hosts;
-  }
-
-  Topology topology() {
-    return topology;
-  }
-
-  /** Installs a package that is on all machines, and creates the cluster and the clients' table. */
-  void create(String file) {
-    onAll("systemctl disable --now postgresql && dpkg --install " + file);
-    setUp(
-        "regent setup --database orders --yes --vip " + Topology.vip(),
-        "regent setup --yes --join 192.0.2.11");
+  /** Creates the cluster and the clients' table on machines that have the package. */
+  void create() {
+    setUp();
     awaitRedundant();
     hosts.run(
         A,
@@ -138,38 +103,12 @@ final class InstalledCluster implements AutoCloseable {
     createTable();
   }
 
-  /** Runs one setup command on a, and the other on b and w with the tokens that a prints. */
-  void setUp(String create, String join) {
-    var first =
-        inBackground(
-            () -> hosts.run(A, "set -o pipefail; %s 2>&1 | tee setup.log".formatted(create)));
-    Await.until(
-        WRITE_LIMIT,
-        "regent setup prints its tokens",
-        () ->
-            first.isDone()
-                || hosts.run(A, "sleep 0.5; cat setup.log || true").contains("Waiting for"));
-    assertThat(first).isNotDone();
-    var second = inBackground(() -> hosts.run(B, join, token("data")));
-    hosts.run(W, join, token("witness"));
-    second.join();
-    first.join();
-  }
-
   /** Runs a command on all machines at the same time. */
   void onAll(String command) {
     ALL.stream()
-        .map(node -> inBackground(() -> hosts.run(node, command)))
+        .map(node -> inBackground(node, command, ""))
         .toList()
         .forEach(CompletableFuture::join);
-  }
-
-  private static CompletableFuture<String> inBackground(Supplier<String> command) {
-    return CompletableFuture.supplyAsync(command, work -> new Thread(work).start());
-  }
-
-  private String token(String kind) {
-    return hosts.run(A, "grep -oE '%s-[A-Za-z0-9_-]{20,}' setup.log | tail -1".formatted(kind));
   }
 
   void awaitRedundant() {
@@ -211,7 +150,7 @@ final class InstalledCluster implements AutoCloseable {
     assertThat(
             promised.missingIn(
                 NetworkNamespaces.call(
-                    hosts.threads(Topology.CLIENT_BY_VIP), InstalledCluster::rows)))
+                    hosts.threads(Topology.CLIENT_BY_VIP), ObservedCluster::rows)))
         .as("lost commits")
         .isZero();
     List<String> newCrashes = added(crashes, lines(DATA_NODES, CRASHES));
@@ -266,9 +205,7 @@ final class InstalledCluster implements AutoCloseable {
 
   private Probes.Places places() {
     return new Probes.Places(
-        DATA_NODES.stream()
-            .map(node -> server(node, topology.host(node.name()).address()))
-            .toList(),
+        DATA_NODES.stream().map(node -> server(node, hosts.address(node))).toList(),
         APP,
         hosts.threads(Topology.CLIENT_BY_HOSTS),
         node -> hosts.threads(node.name()),
@@ -302,10 +239,5 @@ final class InstalledCluster implements AutoCloseable {
     List<String> added = new ArrayList<>(after);
     before.forEach(added::remove);
     return added;
-  }
-
-  @Override
-  public void close() {
-    hosts.close();
   }
 }
