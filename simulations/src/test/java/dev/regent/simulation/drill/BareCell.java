@@ -9,6 +9,7 @@ import dev.regent.simulation.harness.control.Timings;
 import dev.regent.simulation.harness.os.DrillFailed;
 import dev.regent.simulation.harness.postgres.Login;
 import dev.regent.simulation.harness.postgres.PostgresBinaries;
+import dev.regent.simulation.harness.postgres.PostgresInstallation;
 import dev.regent.simulation.harness.postgres.Server;
 import dev.regent.simulation.harness.postgres.Sql;
 import dev.regent.simulation.harness.probes.UnmanagedPair;
@@ -40,14 +41,7 @@ final class BareCell implements RunningCluster, AutoCloseable {
   }
 
   static Path newestPrograms() {
-    try (var versions = Files.list(Path.of("/usr/lib/postgresql"))) {
-      return versions
-          .max((a, b) -> a.getFileName().toString().compareTo(b.getFileName().toString()))
-          .orElseThrow()
-          .resolve("bin");
-    } catch (IOException none) {
-      throw new IllegalStateException("PostgreSQL is not installed", none);
-    }
+    return new PostgresInstallation(System.out::println).find().directory();
   }
 
   /** Both are held at once, or the kernel may give the same one twice. */

@@ -30,7 +30,7 @@ public final class PostgresInstallation {
    * @throws CannotStart when there are none, with the command that installs them
    */
   public PostgresBinaries find() {
-    Optional<Path> found = newest();
+    Optional<Path> found = chosen().or(PostgresInstallation::newest);
     if (found.isEmpty()) {
       install();
       found = newest();
@@ -39,6 +39,23 @@ public final class PostgresInstallation {
     return new PostgresBinaries(
         found.orElseThrow(() -> new CannotStart("PostgreSQL was installed, but is not found")),
         user);
+  }
+
+  /** Returns the version that a test run names with {@code -Dregent.postgresql=MAJOR}. */
+  private static Optional<Path> chosen() {
+    Path fetched =
+        Path.of(
+            System.getenv()
+                .getOrDefault("REGENT_POSTGRESQL_ROOTS", "/var/cache/regent/postgresql"));
+    return Optional.ofNullable(System.getProperty("regent.postgresql"))
+        .map(major ->
+            Stream.of(DEBIAN, fetched)
+                .map(root -> root.resolve(major, "bin"))
+                .filter(PostgresInstallation::isComplete)
+                .findFirst()
+                .orElseThrow(() ->
+                    new CannotStart(
+                        "PostgreSQL %s is missing; run .ci/postgresql %1$s".formatted(major))));
   }
 
   private static Optional<Path> newest() {
