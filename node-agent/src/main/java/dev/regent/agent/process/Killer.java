@@ -4,8 +4,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Kills every process of a data directory and makes certain of it (V4, H2, H3).
@@ -92,8 +94,9 @@ public final class Killer {
   private static void kill(List<ProcessStat> found) {
     List<ProcessStat> roots = Processes.roots(found);
     roots.forEach(process -> Libc.kill(process.pid(), Libc.SIGSTOP));
+    Set<Long> last = roots.stream().map(ProcessStat::pid).collect(Collectors.toSet());
     for (ProcessStat process : found) {
-      if (roots.stream().noneMatch(root -> root.pid() == process.pid())) {
+      if (!last.contains(process.pid())) {
         Libc.kill(process.pid(), Libc.SIGKILL);
       }
     }

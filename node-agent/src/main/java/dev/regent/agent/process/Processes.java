@@ -8,6 +8,8 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Who works in a directory: the definition of "no process left" (V4).
@@ -53,7 +55,7 @@ public final class Processes {
 
   /** Those whose parent is none of them: the postmaster, or backends that it left behind. */
   public static List<ProcessStat> roots(List<ProcessStat> found) {
-    List<Long> pids = found.stream().map(ProcessStat::pid).toList();
+    Set<Long> pids = found.stream().map(ProcessStat::pid).collect(Collectors.toSet());
     return found.stream().filter(process -> !pids.contains(process.parent())).toList();
   }
 
