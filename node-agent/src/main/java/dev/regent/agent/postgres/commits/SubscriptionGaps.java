@@ -37,6 +37,7 @@ public final class SubscriptionGaps implements PeriodicChecks.Check {
 
   private final ServerContext server;
   private volatile boolean followed;
+  private volatile boolean promotedAlone;
 
   public SubscriptionGaps(ServerContext server) {
     this.server = server;
@@ -50,9 +51,14 @@ public final class SubscriptionGaps implements PeriodicChecks.Check {
   /**
    * Notes the first rule of a promotion. Without a standby in it, all subscriptions are at risk.
    */
-  public void promotingUnder(SyncRule initial) throws IOException {
-    if (initial.required() == 0 && (followed || server.files().exists(marker()))) {
-      server.files().replaceIfDifferent(marker(), ASYNCHRONOUS);
+  public void promotingUnder(SyncRule initial) {
+    promotedAlone = initial.required() == 0;
+    try {
+      if (promotedAlone && server.files().exists(marker())) {
+        server.files().replaceIfDifferent(marker(), ASYNCHRONOUS);
+      }
+    } catch (IOException failed) {
+      LOG.warn("Cannot write {}, but the promotion continues: {}", marker(), failed.getMessage());
     }
   }
 
@@ -80,7 +86,8 @@ public final class SubscriptionGaps implements PeriodicChecks.Check {
 
   private void judge(SqlSession session, List<Subscription> subscriptions)
       throws JobFailed, IOException {
-    boolean asynchronous = server.files().read(marker()).equals(Optional.of(ASYNCHRONOUS));
+    boolean asynchronous =
+        promotedAlone || server.files().read(marker()).equals(Optional.of(ASYNCHRONOUS));
     List<String> exposed =
         subscriptions.stream()
             .filter(one -> asynchronous || AsynchronousCommits.isWeak(one.synchronousCommit()))
