@@ -140,12 +140,22 @@ public final class CompletionWaiter {
   }
 
   private String abortReason(ApiRevision accepted) {
-    return outcome.request().nodes().read(path + "/operations/" + accepted).stream()
-        .flatMap(read -> read.json().objects("entries").stream())
-        .filter(entry -> entry.shown("event").equals("switchover-aborted"))
+    return entry(outcome.request().nodes(), path + "/operations/" + accepted, "switchover-aborted")
         .map(entry -> entry.shown("why"))
-        .findFirst()
         .orElse("see regent history");
+  }
+
+  /** Finds an event of an operation. All nodes are asked if the first one's history lacks it. */
+  static Optional<JsonObject> entry(ClusterClient nodes, String operation, String event) {
+    Function<Stream<ClusterClient.Read>, Optional<JsonObject>> search =
+        reads ->
+            reads
+                .flatMap(read -> read.json().objects("entries").stream())
+                .filter(entry -> entry.shown("event").equals(event))
+                .findFirst();
+    return search
+        .apply(nodes.read(operation).stream())
+        .or(() -> search.apply(nodes.readAll(operation).stream()));
   }
 
   /** A line for each phase, and one more for what keeps it, if that lasts. */

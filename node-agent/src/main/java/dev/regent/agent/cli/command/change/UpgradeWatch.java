@@ -150,10 +150,7 @@ record UpgradeWatch(OutcomeReporter outcome, String path, Confirmation consent) 
 
   /** Returns a field of an event in the history of an operation. */
   Optional<String> entry(ApiRevision operation, String event, String field) {
-    return request().nodes().read(path + "/operations/" + operation).stream()
-        .flatMap(read -> read.json().objects("entries").stream())
-        .filter(entry -> entry.shown("event").equals(event))
-        .map(entry -> entry.shown(field))
-        .findFirst();
+    return CompletionWaiter.entry(request().nodes(), path + "/operations/" + operation, event)
+        .map(entry -> entry.shown(field));
   }
 }
