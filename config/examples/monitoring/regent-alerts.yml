@@ -148,3 +148,43 @@ groups:
           summary: "The backups of {{ $labels.database }} failed their restore test"
           description: "A real restore may fail too. `regent status` shows why, and `regent backup test` repeats the test."
           runbook: docs/monitoring.md#regentrestoretestfailed
+
+      - alert: RegentDiskFilling
+        expr: min by (database, node) (regent_volume_time_left_seconds) < 1800
+        for: 1m
+        labels:
+          severity: page
+        annotations:
+          summary: "A volume of {{ $labels.node }} will be full within 30 minutes"
+          description: "Regent will stop writes before it is full. `regent space` shows what takes the room."
+          runbook: docs/monitoring.md#regentdiskfilling
+
+      - alert: RegentWritesStopped
+        expr: max by (database, member) (regent_node_warning{code=~"writes-stopped|new-sessions"}) == 1
+        for: 30s
+        labels:
+          severity: page
+        annotations:
+          summary: "{{ $labels.member }} cannot serve new writes"
+          description: "It has no free space, or cannot open sessions. `regent status` shows which."
+          runbook: docs/monitoring.md#regentwritesstopped
+
+      - alert: RegentDamagedPages
+        expr: max by (database, node) (regent_damaged_pages) == 1
+        for: 1m
+        labels:
+          severity: page
+        annotations:
+          summary: "{{ $labels.node }} has damaged pages"
+          description: "Queries may fail, and only the other nodes have this data. Run `regent repair`."
+          runbook: docs/monitoring.md#regentdamagedpages
+
+      - alert: RegentWraparound
+        expr: max by (database) (regent_wraparound_ratio) >= 0.75
+        for: 5m
+        labels:
+          severity: page
+        annotations:
+          summary: "{{ $labels.database }} is running out of transaction IDs"
+          description: "PostgreSQL will refuse writes. `regent status` names what holds VACUUM back."
+          runbook: docs/monitoring.md#regentwraparound

@@ -155,3 +155,71 @@ tests:
               summary: "The backups of orders failed their restore test"
               description: "A real restore may fail too. `regent status` shows why, and `regent backup test` repeats the test."
               runbook: docs/monitoring.md#regentrestoretestfailed
+
+  - name: RegentDiskFilling fires only past its limit
+    interval: 1m
+    input_series:
+      - series: 'regent_volume_time_left_seconds{database="orders",node="a"}'
+        values: 7200x10 900x10
+    alert_rule_test:
+      - alertname: RegentDiskFilling
+        eval_time: 10m
+      - alertname: RegentDiskFilling
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: page, database: orders, node: a}
+            exp_annotations:
+              summary: "A volume of a will be full within 30 minutes"
+              description: "Regent will stop writes before it is full. `regent space` shows what takes the room."
+              runbook: docs/monitoring.md#regentdiskfilling
+
+  - name: RegentWritesStopped fires only past its limit
+    interval: 1m
+    input_series:
+      - series: 'regent_node_warning{database="orders",node="a",member="a",code="writes-stopped"}'
+        values: 0x10 1x10
+    alert_rule_test:
+      - alertname: RegentWritesStopped
+        eval_time: 10m
+      - alertname: RegentWritesStopped
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: page, database: orders, member: a}
+            exp_annotations:
+              summary: "a cannot serve new writes"
+              description: "It has no free space, or cannot open sessions. `regent status` shows which."
+              runbook: docs/monitoring.md#regentwritesstopped
+
+  - name: RegentDamagedPages fires only past its limit
+    interval: 1m
+    input_series:
+      - series: 'regent_damaged_pages{database="orders",node="a"}'
+        values: 0x10 1x10
+    alert_rule_test:
+      - alertname: RegentDamagedPages
+        eval_time: 10m
+      - alertname: RegentDamagedPages
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: page, database: orders, node: a}
+            exp_annotations:
+              summary: "a has damaged pages"
+              description: "Queries may fail, and only the other nodes have this data. Run `regent repair`."
+              runbook: docs/monitoring.md#regentdamagedpages
+
+  - name: RegentWraparound fires only past its limit
+    interval: 1m
+    input_series:
+      - series: 'regent_wraparound_ratio{database="orders",node="a"}'
+        values: 0.6x10 0.8x10
+    alert_rule_test:
+      - alertname: RegentWraparound
+        eval_time: 10m
+      - alertname: RegentWraparound
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: page, database: orders}
+            exp_annotations:
+              summary: "orders is running out of transaction IDs"
+              description: "PostgreSQL will refuse writes. `regent status` names what holds VACUUM back."
+              runbook: docs/monitoring.md#regentwraparound

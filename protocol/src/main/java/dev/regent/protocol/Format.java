@@ -56,8 +56,11 @@ public final class Format {
    */
   public static final int VOLUMES = 13;
 
+  /** Webhooks, and the record of what was sent. */
+  public static final int NOTIFICATIONS = 14;
+
   /** The newest that this release reads. */
-  public static final int NEWEST = VOLUMES;
+  public static final int NEWEST = NOTIFICATIONS;
 
   private Format() {}
 }

@@ -15,8 +15,15 @@ public record HookResult(
     String hook,
     boolean succeeded,
     @Limit(bytes = Limit.MESSAGE_BYTES) String outcome) {
+  public static final String PROTECTIVE_ACTION = "protective-action";
+
   /** Every reader sees the outcome in the history. */
   public HookResult {
     outcome = MessageText.forReaders(outcome);
+  }
+
+  /** Records a step that Regent took on its own. Older releases show it like a hook's result. */
+  public static HookResult protectiveAction(NodeId node, String text) {
+    return new HookResult(node, PROTECTIVE_ACTION, true, text);
   }
 }

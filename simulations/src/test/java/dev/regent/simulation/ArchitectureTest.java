@@ -66,6 +66,8 @@ class ArchitectureTest {
     "dev.regent.controller.voter..",
     "dev.regent.agent.holder..",
     "dev.regent.agent.guard.core..",
+    "dev.regent.agent.health.core..",
+    "dev.regent.agent.notify.core..",
   };
 
   /** What they may see beside themselves. */

@@ -40,6 +40,7 @@ final class LocalReader {
             node.path("on-role-change"),
             node.path("pre-promote"),
             node.path("fence-program"),
+            node.path("notify-program"),
             node.optional("hook-user", Forms.USER)),
         otherCells(node));
   }

@@ -70,6 +70,7 @@ record Schema(String where, String nameKey, List<String> keys) {
           "https-certificate",
           "on-role-change",
           "pre-promote",
+          "notify-program",
           "fence-program",
           "hook-user",
           "other-clusters",

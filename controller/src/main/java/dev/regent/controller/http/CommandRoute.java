@@ -205,14 +205,13 @@ final class CommandRoute {
                 .accepted()
                 .map(now -> HistoryViews.planned(now, event))
                 .map(text ->
-                    new PossibleView(
-                        true, text.event(), text.details() + slotsAtRisk(voter, event))))
+                    new PossibleView(true, text.event(), text.details() + risks(voter, event))))
         .map(view -> Reply.json(200, view))
         .orElseGet(() -> DatabaseRoutes.down(access, database));
   }
 
   /** Returns the warnings about replication slots of the nodes that the event may promote. */
-  private String slotsAtRisk(VoterState voter, LedgerEvent event) {
+  private String risks(VoterState voter, LedgerEvent event) {
     Optional<NodeId> target;
     if (event instanceof LedgerEvent.SwitchoverStarted started) {
       target = Optional.of(started.target());
@@ -222,9 +221,12 @@ final class CommandRoute {
       return "";
     }
     return StatusViews.of(voter, access.now()).nodes().stream()
-        .filter(node -> target.map(NodeId::name).orElse(node.node()).equals(node.node()))
-        .flatMap(node -> node.warnings().stream())
-        .filter(warning -> warning.code().equals(WarningCode.SLOTS_AT_RISK.text()))
+        .flatMap(node ->
+            node.warnings().stream()
+                .filter(warning ->
+                    WarningCode.concernsRoleChange(
+                        warning.code(),
+                        target.map(NodeId::name).orElse(node.node()).equals(node.node()))))
         .map(warning -> "; warning: " + warning.message())
         .collect(Collectors.joining());
   }

@@ -3,6 +3,7 @@ package dev.regent.controller.http;
 import dev.regent.controller.actor.metrics.Milestones;
 import dev.regent.controller.actor.metrics.VoterMetrics;
 import dev.regent.controller.http.backup.BackupAccess;
+import dev.regent.controller.http.health.HealthAccess;
 import dev.regent.controller.http.patroni.LocalNode;
 import dev.regent.controller.http.upgrade.UpgradeAccess;
 import dev.regent.controller.journal.History;
@@ -16,6 +17,7 @@ import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.ServerInfo;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -53,6 +55,16 @@ public interface DatabaseAccess {
   /** This node's part in an upgrade of PostgreSQL; empty on a witness. */
   default Optional<UpgradeAccess> upgrades(DatabaseName database) {
     return Optional.empty();
+  }
+
+  /** Empty on a witness, and for openGauss. */
+  default Optional<HealthAccess> health(DatabaseName database) {
+    return Optional.empty();
+  }
+
+  /** Sends a test message to each receiver, and returns the error of each. It blocks meanwhile. */
+  default Map<String, Optional<String>> testNotifications(DatabaseName database, String by) {
+    return Map.of();
   }
 
   /**

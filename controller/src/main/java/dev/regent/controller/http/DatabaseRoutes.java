@@ -41,6 +41,7 @@ final class DatabaseRoutes {
   private final HttpOptions options;
   private final CommandRoute commands;
   private final BackupRoutes backups;
+  private final NodeRoutes node;
   private final HistoryService history;
   private final Map<DatabaseName, SettingsBody> settings = new ConcurrentHashMap<>();
 
@@ -50,6 +51,7 @@ final class DatabaseRoutes {
     this.access = access;
     this.options = options;
     this.commands = new CommandRoute(access, options, gate);
+    this.node = new NodeRoutes(access, commands);
     this.backups = new BackupRoutes(access, commands);
   }
 
@@ -95,6 +97,9 @@ final class DatabaseRoutes {
     }
     if (action.equals(UpgradeRoute.PATH)) {
       return new UpgradeRoute(access, commands).answer(request, database);
+    }
+    if (NodeRoutes.PATHS.contains(action)) {
+      return node.answer(request, database, action);
     }
     if (action.equals("stop-postgres")) {
       return commands.stopPostgres(request, database);

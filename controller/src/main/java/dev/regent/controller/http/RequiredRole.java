@@ -39,7 +39,9 @@ final class RequiredRole {
     if (!READING.contains(request.method().name())) {
       boolean isCheck =
           segments(request).stream()
-              .anyMatch(List.of(BackupRoutes.CHECK, UpgradeRoute.PATH)::contains);
+              .anyMatch(
+                  List.of(BackupRoutes.CHECK, UpgradeRoute.PATH, NodeRoutes.KEPT, NodeRoutes.TEST)
+                      ::contains);
       return Optional.of(isCheck ? AccessRole.ADMIN : AccessRole.OPERATOR);
     }
     List<String> segments = segments(request);
@@ -84,6 +86,7 @@ final class RequiredRole {
           Command.SetMode _,
           Command.SetProfile _,
           Command.SetPooler _,
+          Command.Notify _,
           Command.AddNode _,
           Command.RemoveNode _,
           Command.SetVote _,

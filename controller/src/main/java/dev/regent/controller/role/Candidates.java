@@ -166,4 +166,9 @@ final class Candidates {
                 report.session().node(), report.postgres().rank(), eligible.contains(report)))
         .toList();
   }
+
+  /** Q3: an impaired node is no target of a switchover, unless the primary stops in any case. */
+  static Optional<String> impairment(RoleView view, NodeReport target) {
+    return target.impairment().filter(_ -> !view.isPrimaryStopping()).map("it "::concat);
+  }
 }

@@ -70,6 +70,7 @@ public final class CommandRules {
       case Command.SetMode order -> ModeRules.decide(view, order);
       case Command.SetProfile order -> ProfileRules.decide(view, order);
       case Command.SetPooler order -> PoolerRules.decide(view, order);
+      case Command.Notify order -> WebhookRules.decide(view, order);
       case Command.OfMembers order -> MemberRules.decide(view, order);
       case Command.RunTask order -> TaskRules.decide(view, order);
       case Command.OfSettings order -> SettingsRules.decide(view, order);
@@ -166,7 +167,7 @@ public final class CommandRules {
     if (report.isEmpty()) {
       return Optional.of("no report from it within " + suspectTime(view));
     }
-    Optional<String> unable = unable(report.get());
+    Optional<String> unable = unable(view, report.get());
     if (unable.isPresent()) {
       return unable;
     }
@@ -189,12 +190,12 @@ public final class CommandRules {
   }
 
   /** Returns what the target's own report says against a switchover to it. */
-  private static Optional<String> unable(NodeReport target) {
+  private static Optional<String> unable(RoleView view, NodeReport target) {
     if (target.announcesStop()) {
       return Optional.of("it is shutting down");
     }
     return Candidates.isFit(target)
-        ? target.promotionObstacle()
+        ? target.promotionObstacle().or(() -> Candidates.impairment(view, target))
         : Optional.of("its PostgreSQL is " + target.postgres().status());
   }
 

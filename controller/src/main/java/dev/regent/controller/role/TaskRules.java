@@ -35,7 +35,11 @@ final class TaskRules {
                 .flatMap(
                     node -> refusal(view, node, order.kind(), primary.holder().node()).stream())
                 .findFirst();
-    Optional<Verdict> unfit = order.source().flatMap(source -> source(view, nodes, source));
+    Optional<Verdict> unfit =
+        order
+            .source()
+            .flatMap(source -> source(view, nodes, source))
+            .or(() -> damagedSource(view, order));
     if (refusal.isEmpty() && unfit.isPresent()) {
       return unfit.get();
     }
@@ -66,6 +70,18 @@ final class TaskRules {
       case ARCHIVE_LAST_WAL, USE_RESTORE, UNDO_RESTORE ->
           refuse(Kind.INVALID, "only a restore orders this task");
     };
+  }
+
+  /** Q5: no copy is replaced from a damaged one. */
+  private static Optional<Verdict> damagedSource(RoleView view, Command.RunTask order) {
+    NodeId source = order.source().orElse(view.serving().holder().node());
+    return view.last(source)
+        .filter(report -> report.warns(WarningCode.DAMAGED_PAGES))
+        .filter(_ -> order.kind() == NodeTask.Kind.COPY)
+        .flatMap(_ ->
+            refuse(
+                Kind.UNFIT,
+                source + " has damaged pages and must not be copied; run regent repair"));
   }
 
   /** Refuses a source for a copy unless it is another node with a running, intact server. */

@@ -80,6 +80,9 @@ final class RequiredFormat {
   }
 
   private static int of(Entry entry) {
+    if (entry.event() instanceof LedgerEvent.NotifyChanged) {
+      return Format.NOTIFICATIONS;
+    }
     if (entry.event() instanceof LedgerEvent.PoolerChanged) {
       return Math.max(Format.POOLER, entry.state().format());
     }

@@ -47,6 +47,7 @@ final class EventLog {
           LedgerEvent.OfBackups _,
           LedgerEvent.ProfileChanged _,
           LedgerEvent.PoolerChanged _,
+          LedgerEvent.NotifyChanged _,
           LedgerEvent.OfRestore _,
           LedgerEvent.HookRan _ ->
           "";

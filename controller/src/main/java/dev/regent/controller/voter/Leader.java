@@ -125,6 +125,7 @@ final class Leader {
           LedgerEvent.OfBackups _,
           LedgerEvent.ProfileChanged _,
           LedgerEvent.PoolerChanged _,
+          LedgerEvent.NotifyChanged _,
           LedgerEvent.OfRestore _,
           UpgradeEvent _,
           LedgerEvent.HookRan _ ->

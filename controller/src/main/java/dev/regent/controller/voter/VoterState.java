@@ -17,6 +17,7 @@ import dev.regent.protocol.command.Command;
 import dev.regent.protocol.journal.HighWaterMark;
 import dev.regent.protocol.message.Message;
 import dev.regent.protocol.message.SlotReport;
+import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.site.SiteReport;
 import dev.regent.protocol.state.DatabaseState;
 import java.util.List;
@@ -205,5 +206,14 @@ public record VoterState(
                 new SiteReport.Primary(
                     last.node(), new WalPosition(last.timeline(), last.endOfRecovery())));
     return state.site().flatMap(site -> state.systemId().map(id -> site.report(id, primary)));
+  }
+
+  /** Returns the reports of the data nodes that have been heard recently. */
+  public List<NodeReport> freshReports(MonotonicTime now) {
+    return setup().database().dataNodes().stream()
+        .flatMap(data -> observations().report(data.node()).stream())
+        .filter(heard -> heard.isWithin(setup().lease().patience(), now))
+        .map(Observations.Heard::what)
+        .toList();
   }
 }

@@ -72,7 +72,8 @@ class ActivityStatusTest {
             .build()
             .with(
                 Specimens.one(SilenceSummary.class),
-                Optional.of(Specimens.one(PoolerReport.class)));
+                Optional.of(Specimens.one(PoolerReport.class)),
+                Optional.empty());
 
     assertThat(status(100, Observations.EMPTY.with(report, Samples.NOW)).work().activities())
         .map(ActivityView::kind)

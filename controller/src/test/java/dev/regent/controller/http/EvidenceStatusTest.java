@@ -79,8 +79,12 @@ class EvidenceStatusTest {
             List.of());
     Observations reports =
         Observations.EMPTY
-            .with(Reports.primary().build().with(summary, Optional.empty()), Samples.ago(100))
-            .with(Reports.standby().build().with(summary, Optional.empty()), Samples.ago(100));
+            .with(
+                Reports.primary().build().with(summary, Optional.empty(), Optional.empty()),
+                Samples.ago(100))
+            .with(
+                Reports.standby().build().with(summary, Optional.empty(), Optional.empty()),
+                Samples.ago(100));
     return status(reports).at("/lease/advice");
   }
 

@@ -6,6 +6,7 @@ import dev.regent.controller.http.backup.BackupAccess;
 import dev.regent.controller.http.backup.BackupListView;
 import dev.regent.controller.http.backup.BackupsView;
 import dev.regent.controller.http.backup.RepositoryCheck;
+import dev.regent.controller.http.health.HealthAccess;
 import dev.regent.controller.http.upgrade.UpgradeAccess;
 import dev.regent.controller.http.upgrade.UpgradeCheck;
 import dev.regent.controller.journal.History;
@@ -20,10 +21,14 @@ import dev.regent.protocol.message.CommandResult;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.ServerInfo;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -86,7 +91,7 @@ final class FakeAccess implements DatabaseAccess {
                 Optional.empty(),
                 Optional.of(new BackupListView.Progress(40, Optional.empty())),
                 Optional.of(at),
-                List.of(new BackupListView.Item("F", "full", at, at, 2, 100, 10, true, 17)),
+                List.of(new BackupListView.Item("F", "full", at, at, 2, 100, 10, true, 17, false)),
                 List.of(new BackupsView.Period(at, at, Optional.empty())),
                 Optional.of(
                     new BackupListView.Second(
@@ -191,5 +196,21 @@ final class FakeAccess implements DatabaseAccess {
   @Override
   public Optional<ServerInfo> serverInfo(DatabaseName database) {
     return serverInfo;
+  }
+
+  @Override
+  public Optional<HealthAccess> health(DatabaseName database) {
+    return Optional.of(
+        new HealthAccess() {
+          @Override
+          public Instant requestScan() {
+            return Samples.AT;
+          }
+
+          @Override
+          public SortedMap<String, Long> keptFiles(Optional<String> delete, String by) {
+            return new TreeMap<>(Map.of("unarchived-wal", 1L << 24));
+          }
+        });
   }
 }

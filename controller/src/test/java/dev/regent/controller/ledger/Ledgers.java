@@ -50,6 +50,7 @@ final class Ledgers {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty()),
         Given.WALL,
         Optional.empty(),

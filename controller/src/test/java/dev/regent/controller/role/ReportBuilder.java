@@ -272,7 +272,8 @@ public final class ReportBuilder {
         watchdogTtl,
         Optional.empty(),
         Optional.empty(),
-        Optional.of(true));
+        Optional.of(true),
+        Optional.empty());
   }
 
   public ReportBuilder failingWith(String code) {

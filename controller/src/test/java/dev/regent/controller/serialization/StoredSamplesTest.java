@@ -16,6 +16,8 @@ import dev.regent.protocol.event.UpgradeEvent;
 import dev.regent.protocol.journal.Abridgement;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.journal.JournalEvent;
+import dev.regent.protocol.notify.Notifications;
+import dev.regent.protocol.notify.Webhook;
 import dev.regent.protocol.pooler.PoolerPlan;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.ProfileOrder;
@@ -143,8 +145,22 @@ class StoredSamplesTest {
   }
 
   @Test
+  void aJournalOfEachOlderFormatCanAddAndRemoveAWebhook() throws IOException {
+    var webhook = new Webhook("team", Webhook.Kind.JSON, "https://example.org", Optional.empty());
+    var add = new LedgerEvent.NotifyChanged(new Notifications.Add(webhook), "ann");
+    var remove = new LedgerEvent.NotifyChanged(new Notifications.Remove("team"), "ann");
+    for (Entry entry :
+        entriesToMigrate(Format.NOTIFICATIONS, state -> state.notifications().isEmpty())) {
+      DatabaseState added = StateChange.apply(entry.state(), entry.revision(), add);
+      assertThat(added.format()).isEqualTo(Format.NOTIFICATIONS);
+      assertThat(StateChange.apply(added, entry.revision(), remove)).isEqualTo(entry.state());
+    }
+  }
+
+  @Test
   void aJournalOfEachOlderFormatCanTakeTheProfileLan() throws IOException {
-    for (Entry entry : entriesToMigrate(Format.LAN_PROFILE, state -> true)) {
+    for (Entry entry :
+        entriesToMigrate(Format.LAN_PROFILE, state -> state.notifications().isEmpty())) {
       var lan = new ProfileOrder(ProfileName.LAN, entry.revision(), Duration.ofSeconds(4));
       DatabaseState changed = entry.state().with(lan);
       assertThat(changed.format()).isEqualTo(Format.LAN_PROFILE);
@@ -173,7 +189,10 @@ class StoredSamplesTest {
   }
 
   private static List<String> journalManifestsBefore(int format) {
-    return IntStream.range(Format.FIRST, format).mapToObj("journal-event/%d"::formatted).toList();
+    return IntStream.range(Format.FIRST, format)
+        .filter(one -> one != Format.VOLUMES)
+        .mapToObj("journal-event/%d"::formatted)
+        .toList();
   }
 
   /**
@@ -200,6 +219,7 @@ class StoredSamplesTest {
         old.profile(),
         Optional.empty(),
         old.pooler(),
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -341,7 +341,8 @@ class R2RoundTest {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        Optional.of(true));
+        Optional.of(true),
+        Optional.empty());
   }
 
   private static void report(Cell cell, ReportBuilder report) {

@@ -62,7 +62,9 @@ final class AgentEffectRunner {
       case AgentEffect.Broadcast(var report) -> {
         ports.reports().accept(report);
         Message message =
-            new Message.Report(report.with(ports.silences().summary(), ports.pooler().get()));
+            new Message.Report(
+                report.with(
+                    ports.silences().summary(), ports.pooler().get(), ports.health().get()));
         Stream.concat(
                 state.setup().database().nodes().stream(), ports.voter().get().nodes().stream())
             .distinct()

@@ -10,6 +10,7 @@ import dev.regent.controller.actor.metrics.VoterMetrics;
 import dev.regent.protocol.Milestone;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.Token;
+import dev.regent.protocol.health.NodeHealth;
 import dev.regent.protocol.message.Envelope;
 import dev.regent.protocol.pooler.PoolerReport;
 import dev.regent.protocol.report.NodeReport;
@@ -51,4 +52,5 @@ public record AgentPorts(
     Function<Job.Promote, Optional<JobResult>> gate,
     VoterMetrics measures,
     SilenceLog silences,
-    Supplier<Optional<PoolerReport>> pooler) {}
+    Supplier<Optional<PoolerReport>> pooler,
+    Supplier<Optional<NodeHealth>> health) {}

@@ -35,7 +35,8 @@ record BackupListing(List<BackupListView.Item> backups, List<BackupsView.Period>
               backup.databaseBytes(),
               backup.repositoryBytes(),
               usable.contains(backup),
-              catalog.major()));
+              catalog.major(),
+              backup.damaged()));
     }
     catalog.periods(timeline).forEach(period -> periods.add(BackupsView.Period.of(period)));
   }

@@ -24,7 +24,7 @@ final class BackupScheduler {
     Optional<BackupResult> recent =
         backups
             .last()
-            .filter(last -> last.at().plus(RETRY).isAfter(now))
+            .filter(last -> last.foundDamage() || last.at().plus(RETRY).isAfter(now))
             .filter(last -> !last.at().isBefore(schedule.lastDue(now)));
     if (recent.isPresent()) {
       return Optional.empty();

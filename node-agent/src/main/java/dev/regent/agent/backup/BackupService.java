@@ -91,7 +91,7 @@ public final class BackupService implements BackupAccess, AutoCloseable {
     if (committed.isPresent() && tool.isPresent() && tenure.isPresent()) {
       nextCommand(backups.get(), tenure.get()).ifPresent(cluster::ask);
     }
-    tester.step(state.orElseThrow(), tool).ifPresent(cluster::ask);
+    tester.step(state.orElseThrow(), tool, cluster.isShortOfSpace()).ifPresent(cluster::ask);
     server
         .warnings()
         .set(

@@ -15,4 +15,7 @@ public interface ClusterLink {
 
   /** Gives a command to the coordinator, and waits briefly. The state shows what became of it. */
   void ask(Command command);
+
+  /** Returns whether this node must give up the copy of a restore test (F4). */
+  boolean isShortOfSpace();
 }

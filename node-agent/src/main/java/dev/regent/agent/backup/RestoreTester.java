@@ -15,6 +15,7 @@ import dev.regent.protocol.state.Promotion;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +34,7 @@ final class RestoreTester {
   private volatile Optional<Thread> worker = Optional.empty();
   private volatile Optional<RestoreTests.Result> result = Optional.empty();
   private Optional<RestoreTestRun> running = Optional.empty();
+  private Optional<RestoreTests.Order> abandoned = Optional.empty();
   private Optional<Long> orderedAt = Optional.empty();
 
   RestoreTester(ServerContext server) {
@@ -40,7 +42,7 @@ final class RestoreTester {
   }
 
   /** Compares the ledger with what runs here, and returns the command that is due. */
-  Optional<Command> step(DatabaseState state, Optional<PgBackRest> tool) {
+  Optional<Command> step(DatabaseState state, Optional<PgBackRest> tool, boolean isShortOfSpace) {
     NodeId self = server.settings().node();
     Backups backups = state.backups().orElseThrow();
     Optional<Promotion> primary =
@@ -48,6 +50,20 @@ final class RestoreTester {
     boolean isPrimary = primary.filter(serving -> serving.node().equals(self)).isPresent();
     Optional<RestoreTests.Order> order =
         backups.tests().order().filter(one -> one.node().equals(self) && !isPrimary);
+    if (isShortOfSpace && order.isPresent() && result.isEmpty()) {
+      abandoned = order;
+    }
+    if (order.isPresent() && order.equals(abandoned)) {
+      follow(Optional.empty());
+      return Optional.of(
+          new Command.RecordRestoreTest(
+              new RestoreTests.Result(
+                  order.get(),
+                  Instant.now().truncatedTo(ChronoUnit.SECONDS),
+                  Duration.ZERO,
+                  Optional.empty(),
+                  "the test was abandoned, because this node is short of disk space")));
+    }
     follow(order.flatMap(one -> primary.map(it -> new RestoreTestRun(server, one, it, tool))));
     return isPrimary ? nextOrder(backups) : result.map(Command.RecordRestoreTest::new);
   }

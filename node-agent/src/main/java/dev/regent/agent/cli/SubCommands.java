@@ -13,6 +13,10 @@ import dev.regent.agent.cli.command.change.RestoreCommand;
 import dev.regent.agent.cli.command.change.StartCommand;
 import dev.regent.agent.cli.command.change.StopCommand;
 import dev.regent.agent.cli.command.change.UpgradePostgresCommand;
+import dev.regent.agent.cli.command.health.CheckCommand;
+import dev.regent.agent.cli.command.health.NotifyCommands;
+import dev.regent.agent.cli.command.health.RepairCommand;
+import dev.regent.agent.cli.command.health.SpaceCommand;
 import dev.regent.agent.cli.command.migrate.AdoptCommand;
 import dev.regent.agent.cli.command.migrate.ImportCommand;
 import dev.regent.agent.cli.command.migrate.ReleaseCommand;
@@ -78,15 +82,7 @@ public final class SubCommands {
             new NodeCommand(),
             new UpgradeCommand(),
             new VersionCommand()),
-        Section.of(
-            "Monitor",
-            new StatusCommand(),
-            new WatchCommand(TtyKeyboard::open),
-            new TopologyCommand(),
-            new HistoryCommand(),
-            new ExplainCommand(),
-            new ConnectionStringCommand(),
-            new ClustersCommand()),
+        monitoring(),
         Section.of(
             "Switch over and maintain",
             change(ChangeCommands.SWITCHOVER),
@@ -126,6 +122,8 @@ public final class SubCommands {
             "Recover from failures",
             change(ChangeCommands.FAILOVER),
             change(ChangeCommands.REINIT),
+            new RepairCommand(Confirmation.ofProcess()),
+            new SpaceCommand(Confirmation.ofProcess()),
             change(ChangeCommands.CONFIRM_FENCED),
             change(ChangeCommands.CONFIRM_VOTER_GONE),
             new RecoverCommand(new MachineService(Path.of("/")))),
@@ -135,6 +133,20 @@ public final class SubCommands {
             new KeyCommand(),
             new TokenCommand()),
         Section.of("Migrate", new AdoptCommand(), new ImportCommand(), new ReleaseCommand()));
+  }
+
+  private static Section monitoring() {
+    return Section.of(
+        "Monitor",
+        new StatusCommand(),
+        new WatchCommand(TtyKeyboard::open),
+        new TopologyCommand(),
+        new HistoryCommand(),
+        new ExplainCommand(),
+        new CheckCommand(),
+        NotifyCommands.group(),
+        new ConnectionStringCommand(),
+        new ClustersCommand());
   }
 
   private static SubCommand pooler() {

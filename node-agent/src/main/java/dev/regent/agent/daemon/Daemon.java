@@ -104,9 +104,9 @@ public final class Daemon implements AutoCloseable {
     this.cell = startCluster();
     started.complete(cell);
     await(opening).forEach(dataNodes::add);
+    this.access = new NodeAccess(settings, cell, List.copyOf(dataNodes), clock);
     startAgents();
     dataNodes.forEach(node -> node.awaitLease(LEASE_FIRST));
-    this.access = new NodeAccess(settings, cell, List.copyOf(dataNodes), clock);
     serveHttp();
     // A node without a vote would change the majority that Akka Cluster counts (M8).
     if (settings.cell().databases().stream()
@@ -306,6 +306,7 @@ public final class Daemon implements AutoCloseable {
     var local = settings.local();
     for (DatabaseSettings database : settings.cell().databases()) {
       DatabaseHooks hooks = DatabaseHooks.start(local, database.name(), cell, clock::now);
+      access.startNotifier(database.name(), hooks);
       var wiring =
           new DataNode.AgentWiring(local.self(), local.stateDirectory(), hooks, clock, this::lost);
       for (DataNode node : dataNodes) {

@@ -1,8 +1,6 @@
 package dev.regent.agent.daemon;
 
 import akka.actor.typed.ActorSystem;
-import com.typesafe.config.ConfigFactory;
-import dev.regent.agent.actor.AgentActor;
 import dev.regent.agent.actor.AgentCommand;
 import dev.regent.agent.actor.AgentPorts;
 import dev.regent.agent.actor.LocalVoter;
@@ -19,6 +17,7 @@ import dev.regent.agent.guard.GuardSettings;
 import dev.regent.agent.guard.client.GuardClient;
 import dev.regent.agent.guard.client.GuardLauncher;
 import dev.regent.agent.guard.client.GuardStopper;
+import dev.regent.agent.health.HealthService;
 import dev.regent.agent.holder.AgentInput;
 import dev.regent.agent.holder.AgentSetup;
 import dev.regent.agent.hook.DatabaseHooks;
@@ -80,6 +79,7 @@ final class DataNode implements AutoCloseable {
   private final GuardClient guard;
   private final ManagedEngine engine;
   private final Optional<BackupService> backups;
+  private final Optional<HealthService> health;
   private final AtomicReference<Observations.@Nullable Heard<NodeReport>> latest =
       new AtomicReference<>();
   private final CountDownLatch leased = new CountDownLatch(1);
@@ -97,6 +97,8 @@ final class DataNode implements AutoCloseable {
     this.engine = engine;
     Path state = guardSettings.stateDirectory();
     this.backups = postgres().map(it -> new BackupService(it.server(), state));
+    this.health =
+        engine instanceof PostgresEngine it ? Optional.of(new HealthService(it)) : Optional.empty();
   }
 
   /** Takes over or starts the guard, and takes over whatever PostgreSQL runs under it. */
@@ -143,14 +145,15 @@ final class DataNode implements AutoCloseable {
   /** Starts the agent; from here on the node takes part. */
   ActorSystem<AgentCommand> start(
       ClusterSystem cell, ClusterSettings settings, AgentWiring wiring) {
-    BackupLink link = new BackupLink(cell, database.name(), this::lastReport);
+    ServiceLink link = new ServiceLink(cell, database.name(), this::lastReport, health);
     var poolerLink =
         new PoolerService.Link(cell.view(database.name()), link::committed, wiring.clock()::now);
     pooler = postgres().map(it -> new PoolerService(it, poolerLink));
     AgentPorts ports = ports(cell, settings, wiring);
     startServices(cell, wiring, link);
     guard.onLost(() -> wiring.lost().accept("the guard is gone or serves a newer daemon"));
-    ActorSystem<AgentCommand> agent = startActor(cell, ports);
+    ActorSystem<AgentCommand> agent = AgentActors.start(cell, ports);
+    stopper.complete(new ServerStopper(engine, agent, this::lastReport, guard));
     var reportWanted = new AgentCommand.Input(new AgentInput.ReportWanted());
     pooler.ifPresent(service -> service.start(() -> agent.tell(reportWanted)));
     return agent;
@@ -184,16 +187,18 @@ final class DataNode implements AutoCloseable {
         wiring.hooks().gate(),
         cell.view(database.name()).measures(),
         recordSilences(wiring),
-        () -> pooler.flatMap(PoolerService::report));
+        () -> pooler.flatMap(PoolerService::report),
+        () -> health.flatMap(HealthService::report));
   }
 
-  private void startServices(ClusterSystem cell, AgentWiring wiring, BackupLink link) {
+  private void startServices(ClusterSystem cell, AgentWiring wiring, ServiceLink link) {
     database.vip().ifPresent(vip -> watch(vip, wiring.clock()));
     database.vip().ifPresent(vip -> serveReaders(vip, cell, wiring));
     postgres()
         .flatMap(it -> database.site().map(new SiteWatch(database, cell, it, wiring)::start))
         .ifPresent(housekeeping::addAll);
     backups.ifPresent(service -> service.start(link));
+    health.ifPresent(service -> housekeeping.addAll(service.start(link.forHealth(wiring))));
     var upgradeLink = new UpgradeService.Link(link::committed, link.report(), link::ask);
     upgrades =
         postgres().map(it -> new UpgradeService(it, upgradeLink, InstalledServers.LOCAL::of));
@@ -234,18 +239,8 @@ final class DataNode implements AutoCloseable {
     return engine instanceof PostgresEngine postgres ? Optional.of(postgres) : Optional.empty();
   }
 
-  private ActorSystem<AgentCommand> startActor(ClusterSystem cell, AgentPorts ports) {
-    ActorSystem<AgentCommand> agent =
-        ActorSystem.create(
-            AgentActor.create(ports),
-            "agent-" + database.name(),
-            ConfigFactory.parseResources("regent-agent.conf")
-                .withFallback(ConfigFactory.defaultReference())
-                .resolve());
-    cell.registerAgent(
-        database.name(), envelope -> agent.tell(new AgentCommand.Delivered(envelope)));
-    stopper.complete(new ServerStopper(engine, agent, this::lastReport, guard));
-    return agent;
+  Optional<HealthService> health() {
+    return health;
   }
 
   private void serveReaders(VipSettings vip, ClusterSystem cell, AgentWiring wiring) {
@@ -382,6 +377,7 @@ final class DataNode implements AutoCloseable {
     housekeeping.forEach(Thread::interrupt);
     backups.ifPresent(BackupService::close);
     pooler.ifPresent(PoolerService::close);
+    health.ifPresent(HealthService::close);
     engine.close();
     guard.close();
     lock.close();

@@ -1,6 +1,9 @@
 package dev.regent.agent.daemon;
 
 import dev.regent.agent.clock.BootClock;
+import dev.regent.agent.hook.DatabaseHooks;
+import dev.regent.agent.notify.Notifier;
+import dev.regent.agent.postgres.settings.SignedSettings;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.ClusterSecurity;
 import dev.regent.config.settings.ClusterSettings;
@@ -11,6 +14,7 @@ import dev.regent.controller.actor.metrics.VoterMetrics;
 import dev.regent.controller.actor.voter.VoterView;
 import dev.regent.controller.http.DatabaseAccess;
 import dev.regent.controller.http.backup.BackupAccess;
+import dev.regent.controller.http.health.HealthAccess;
 import dev.regent.controller.http.upgrade.UpgradeAccess;
 import dev.regent.controller.journal.History;
 import dev.regent.controller.role.PoolerRules;
@@ -22,6 +26,8 @@ import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.message.CommandResult;
+import dev.regent.protocol.notify.Notifications;
+import dev.regent.protocol.notify.Webhook;
 import dev.regent.protocol.pooler.PoolerPlan;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.ServerInfo;
@@ -31,10 +37,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 
 /** What the HTTP server sees of this node. */
 final class NodeAccess implements DatabaseAccess {
@@ -43,6 +53,7 @@ final class NodeAccess implements DatabaseAccess {
   private final ClusterSystem system;
   private final List<DataNode> dataNodes;
   private final BootClock clock;
+  private final Map<DatabaseName, Notifier> notifiers = new ConcurrentHashMap<>();
   private final Executor blocking = task -> Thread.startVirtualThread(task);
 
   NodeAccess(
@@ -102,6 +113,39 @@ final class NodeAccess implements DatabaseAccess {
   @Override
   public Optional<UpgradeAccess> upgrades(DatabaseName database) {
     return dataNode(database).flatMap(DataNode::upgrades).map(UpgradeAccess.class::cast);
+  }
+
+  @Override
+  public Optional<HealthAccess> health(DatabaseName database) {
+    return dataNode(database).flatMap(DataNode::health).map(HealthAccess.class::cast);
+  }
+
+  /** A node that has no part in a database cluster sends nothing about it. */
+  void startNotifier(DatabaseName database, DatabaseHooks hooks) {
+    Predicate<Webhook> isGenuine =
+        webhook ->
+            dataNode(database)
+                .flatMap(DataNode::signedSettings)
+                .map(authority -> authority.hasSigned(webhook))
+                .orElse(true);
+    var program = hooks.notifyProgram().filter(_ -> nodes(database).contains(self));
+    notifiers.put(
+        database,
+        Notifier.start(
+            new Notifier.Setup(cell.name(), database, self, program, isGenuine),
+            system,
+            clock::now));
+  }
+
+  @Override
+  public Map<String, Optional<String>> testNotifications(DatabaseName database, String by) {
+    return Objects.requireNonNull(notifiers.get(database)).test(by);
+  }
+
+  private SignedSettings signer(DatabaseName database) throws IOException {
+    return dataNode(database)
+        .flatMap(DataNode::signedSettings)
+        .orElseThrow(() -> new IOException("it is a witness"));
   }
 
   private Optional<DataNode> dataNode(DatabaseName database) {
@@ -185,10 +229,10 @@ final class NodeAccess implements DatabaseAccess {
       case Command.Once(var wanted, var key) ->
           new Command.Once(signed(database, wanted, now), key);
       case Command.Try(var wanted) -> new Command.Try(signed(database, wanted, Optional.empty()));
+      case Command.Notify(Notifications.Add(Webhook added), String by) ->
+          new Command.Notify(new Notifications.Add(signer(database).signed(added)), by);
       case Command.OfSettings change ->
-          dataNode(database)
-              .flatMap(DataNode::signedSettings)
-              .orElseThrow(() -> new IOException("it is a witness"))
+          signer(database)
               .sign(
                   change,
                   view(database)

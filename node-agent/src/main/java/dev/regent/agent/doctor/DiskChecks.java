@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /** How quick a disk is, and how much room it has. */
 final class DiskChecks {
@@ -90,6 +91,18 @@ final class DiskChecks {
     } catch (IOException unreadable) {
       return Diagnosis.look(about, data + " cannot be read: " + unreadable.getMessage());
     }
+  }
+
+  /** Warns of a file system on which an allocated file guarantees no room (F3). */
+  static Optional<Diagnosis> reserve(Path data) {
+    Path wal = data.resolve("pg_wal");
+    return Volumes.type(wal)
+        .filter(List.of("zfs", "btrfs")::contains)
+        .map(type ->
+            Diagnosis.look(
+                "reserve for WAL",
+                "%s is on %s, where Regent's reserve file may reserve nothing;".formatted(wal, type)
+                    + " set a quota that you can raise in an emergency"));
   }
 
   private static double millis(Duration time) {

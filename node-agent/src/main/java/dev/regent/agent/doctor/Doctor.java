@@ -101,6 +101,7 @@ public final class Doctor {
     findings.add(
         DiskChecks.speed("disk of the data directory", () -> DataLocation.account(postgres), data));
     findings.add(DiskChecks.room(DataLocation.files(postgres), data));
+    DiskChecks.reserve(data).ifPresent(findings::add);
     database
         .flatMap(one -> one.dataNode(settings.local().self()))
         .map(node -> node.endpoint().port())

@@ -25,7 +25,8 @@ public final class Warnings {
     Optional<String> before =
         Optional.ofNullable(
             message.isPresent() ? messages.put(code, message.get()) : messages.remove(code));
-    if (!before.equals(message)) {
+    if (!before.equals(message)
+        && !before.map(Warnings::gist).equals(message.map(Warnings::gist))) {
       LOG.warn("warning={} {}", code, message.orElse("is over"));
     }
   }
@@ -35,5 +36,10 @@ public final class Warnings {
     return messages.entrySet().stream()
         .map(entry -> new Warning(entry.getKey().text(), entry.getValue()))
         .toList();
+  }
+
+  /** A warning is not logged again when only a size or a percentage in it has changed. */
+  private static String gist(String message) {
+    return message.replaceAll("[0-9.]+(%| [kMGT]B)", "");
   }
 }

@@ -68,7 +68,8 @@ final class Reporter {
         state.setup().watchdogTtl(),
         Optional.empty(),
         Optional.empty(),
-        Optional.of(true));
+        Optional.of(true),
+        Optional.empty());
   }
 
   /** Returns whether the last probe still shows the server as it was before a restart or reload. */

@@ -8,6 +8,7 @@ import dev.regent.config.settings.local.LocalSettings;
 import dev.regent.controller.actor.ClusterSystem;
 import dev.regent.controller.actor.voter.VoterView;
 import dev.regent.protocol.DatabaseName;
+import dev.regent.protocol.HookResult;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.journal.Entry;
@@ -15,6 +16,8 @@ import dev.regent.protocol.message.CommandResult;
 import dev.regent.protocol.report.NodeReport;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
@@ -86,6 +89,28 @@ public final class DatabaseHooks {
             .map(file ->
                 new PromotionGate(program("pre-promote", file, GATE_LIMIT), this::newest, history));
     return job -> gate.flatMap(one -> one.refusal(job));
+  }
+
+  /** Runs the notification program, and returns why it failed, if it did. */
+  public interface NotifyProgram {
+    Optional<String> run(Map<String, String> environment) throws InterruptedException;
+  }
+
+  public Optional<NotifyProgram> notifyProgram() {
+    return local
+        .hooks()
+        .notification()
+        .map(file -> program("notify-program", file, GATE_LIMIT))
+        .map(program ->
+            environment ->
+                Optional.of(program.run(List.of(), environment))
+                    .filter(result -> !result.succeeded())
+                    .map(HookResult::outcome));
+  }
+
+  /** Puts results into the history as soon as the coordinator takes them. Never blocks. */
+  public Consumer<HookResult> history() {
+    return history;
   }
 
   private Optional<Entry> newest() {

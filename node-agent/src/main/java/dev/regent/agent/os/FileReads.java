@@ -133,6 +133,15 @@ public abstract sealed class FileReads permits PostgresFiles {
     return ((FileTime) time).toInstant();
   }
 
+  public long inode(Path path) throws IOException {
+    return (Long) asUser(path, at -> Files.getAttribute(at, "unix:ino"));
+  }
+
+  /** Identifies the volume that holds a path. */
+  public long device(Path path) throws IOException {
+    return (Long) asUser(path, at -> Files.getAttribute(at, "unix:dev"));
+  }
+
   public Path readLink(Path link) throws IOException {
     return asUser(link, Files::readSymbolicLink);
   }
@@ -219,10 +228,10 @@ public abstract sealed class FileReads permits PostgresFiles {
         : stat(directory, LinkOption.NOFOLLOW_LINKS).isEmpty();
   }
 
-  /** The total size of the files in a tree. What vanishes or is closed meanwhile counts as zero. */
+  /** Returns the size of a file or a tree. What vanishes or is closed meanwhile counts as zero. */
   public long sizeOfTree(Path root) throws IOException {
     TreeSize size = new TreeSize();
-    asUser(root, at -> Files.walkFileTree(at.resolve("."), size));
+    asUser(root, at -> Files.walkFileTree(Files.isDirectory(at) ? at.resolve(".") : at, size));
     return size.bytes();
   }
 

@@ -25,6 +25,11 @@ public final class OpenFile implements AutoCloseable {
     return ProcessBuilder.Redirect.appendTo(path().toFile());
   }
 
+  /** Makes the file occupy this many bytes of its volume. */
+  public void allocate(long bytes) throws IOException {
+    SystemCalls.allocate(descriptor, bytes);
+  }
+
   @Override
   public void close() {
     SystemCalls.close(descriptor);

@@ -48,13 +48,14 @@ final class SystemCalls {
       int prctl,
       int openat,
       int close,
-      int getxattr) {
+      int getxattr,
+      int fallocate) {
     static Numbers of(String architecture) {
       return switch (architecture) {
-        case "amd64" -> new Numbers(107, 108, 116, 117, 119, 157, 257, 3, 191);
-        case "aarch64", "riscv64" -> new Numbers(175, 177, 159, 147, 149, 167, 56, 57, 8);
-        case "ppc64le" -> new Numbers(49, 50, 81, 164, 169, 171, 286, 6, 212);
-        case "s390x" -> new Numbers(201, 202, 206, 208, 210, 172, 288, 6, 227);
+        case "amd64" -> new Numbers(107, 108, 116, 117, 119, 157, 257, 3, 191, 285);
+        case "aarch64", "riscv64" -> new Numbers(175, 177, 159, 147, 149, 167, 56, 57, 8, 47);
+        case "ppc64le" -> new Numbers(49, 50, 81, 164, 169, 171, 286, 6, 212, 309);
+        case "s390x" -> new Numbers(201, 202, 206, 208, 210, 172, 288, 6, 227, 314);
         default -> throw new IllegalStateException("Regent does not run on " + architecture);
       };
     }
@@ -128,6 +129,14 @@ final class SystemCalls {
       throw -result == EACCES
           ? new AccessDeniedException(file.toString())
           : new FileSystemException(file.toString(), null, Libc.meaning(-result));
+    }
+  }
+
+  /** Allocates a file's blocks without writing them. */
+  static void allocate(int descriptor, long bytes) throws IOException {
+    long result = call(NUMBERS.fallocate, descriptor, 0, 0, bytes);
+    if (result < 0) {
+      throw new IOException("fallocate failed: " + Libc.meaning((int) -result));
     }
   }
 

@@ -13,13 +13,19 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * What statvfs(3) says about a volume and the JDK does not.
+ * What statvfs(3) says about a volume.
  *
  * @param freeInodes {@link Long#MAX_VALUE} if the file system has no such limit
+ * @param freeBytes what a user other than root can use
  */
-public record VolumeState(long freeInodes, boolean isReadOnly) {
+public record VolumeState(
+    long freeInodes, boolean isReadOnly, long totalInodes, long usedBytes, long freeBytes) {
   // On every 64-bit Linux, struct statvfs has 14 words, and its fields are at these indexes.
   private static final int WORDS = 14;
+  private static final int F_FRSIZE = 1;
+  private static final int F_BLOCKS = 2;
+  private static final int F_BFREE = 3;
+  private static final int F_BAVAIL = 4;
   private static final int F_FILES = 5;
   private static final int F_FAVAIL = 7;
   private static final int F_FLAG = 9;
@@ -39,7 +45,11 @@ public record VolumeState(long freeInodes, boolean isReadOnly) {
       boolean isUnlimited = words[F_FILES] == 0 || words[F_FAVAIL] < 0;
       return Optional.of(
           new VolumeState(
-              isUnlimited ? Long.MAX_VALUE : words[F_FAVAIL], (words[F_FLAG] & ST_RDONLY) != 0));
+              isUnlimited ? Long.MAX_VALUE : words[F_FAVAIL],
+              (words[F_FLAG] & ST_RDONLY) != 0,
+              words[F_FILES],
+              (words[F_BLOCKS] - words[F_BFREE]) * words[F_FRSIZE],
+              words[F_BAVAIL] * words[F_FRSIZE]));
     }
   }
 

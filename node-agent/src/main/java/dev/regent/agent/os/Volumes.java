@@ -69,4 +69,13 @@ public final class Volumes {
     }
     return existing;
   }
+
+  /** Returns the type of a volume's file system, such as ext4, if the mount table has it. */
+  public static Optional<String> type(Path path) {
+    try {
+      return Optional.of(Files.getFileStore(existing(path)).type());
+    } catch (IOException notListed) {
+      return Optional.empty();
+    }
+  }
 }

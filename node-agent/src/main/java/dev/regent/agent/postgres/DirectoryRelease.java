@@ -47,6 +47,7 @@ final class DirectoryRelease {
       values.putAll(following());
     }
     alter(values);
+    files.deleteUnsynced(layout.reserve());
     Path signal = layout.standbySignal();
     files.delete(signal);
     if (!writable) {

@@ -193,6 +193,15 @@ public final class PostgresEngine implements ManagedEngine {
     return server;
   }
 
+  /** Adds a check to those that run every second while the server answers. */
+  public void addCheck(PeriodicChecks.Check check) {
+    checks.add(check);
+  }
+
+  public KeptFiles keptFiles() {
+    return new KeptFiles(server, jobs, unarchived);
+  }
+
   public MajorUpgrade upgrade() {
     return upgrade;
   }

@@ -63,6 +63,7 @@ final class Ports {
         _ -> Optional.empty(),
         new VoterMetrics(),
         new SilenceLog(InstantSource.fixed(Instant.EPOCH)),
+        Optional::empty,
         Optional::empty);
   }
 

@@ -84,7 +84,8 @@ class RoleHookTest {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        Optional.of(true));
+        Optional.of(true),
+        Optional.empty());
   }
 
   private static void await(BooleanSupplier condition) throws InterruptedException {

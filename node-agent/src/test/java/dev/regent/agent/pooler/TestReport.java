@@ -94,6 +94,7 @@ public final class TestReport {
         Optional.empty(),
         Optional.empty(),
         Optional.of(pooler),
-        Optional.of(true));
+        Optional.of(true),
+        Optional.empty());
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.agent.os.RawText;
 import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.layout.Versions;
 import dev.regent.agent.postgres.server.Sessions;
 import dev.regent.agent.postgres.slots.SlotNotes;
 import dev.regent.agent.postgres.slots.UserSlot;
@@ -89,6 +90,19 @@ class HostileNamesTest {
         "postgres");
   }
 
+  /** PostgreSQL 19 has only standard strings, and no line breaks in the names of databases. */
+  private boolean isBefore19() {
+    return Versions.of(node.engine.server().layout()) < 19;
+  }
+
+  private String oddestConforming() {
+    return isBefore19() ? "off" : "on";
+  }
+
+  private String asDatabaseName(String text) {
+    return isBefore19() ? text : text.replaceAll("[\r\n]", "\t");
+  }
+
   private static String hex(String text) {
     return HexFormat.of().formatHex(text.getBytes(UTF_8));
   }
@@ -97,7 +111,7 @@ class HostileNamesTest {
   void literalsAndIdentifiersArriveUnchanged() throws Exception {
     try (SqlSession session = in("postgres")) {
       session.run("SET backslash_quote = off");
-      for (String conforming : List.of("on", "off")) {
+      for (String conforming : List.of("on", oddestConforming())) {
         session.run("SET standard_conforming_strings = ?", conforming);
         for (String text : texts(500)) {
           assertThat(session.row("SELECT ?, encode(convert_to(?, 'UTF8'), 'hex')", text, text))
@@ -178,7 +192,7 @@ class HostileNamesTest {
       session.run("CREATE DATABASE renamed");
       session.run("CREATE ROLE visitor LOGIN");
       String name = "renamed";
-      for (String text : texts(25).stream().distinct().toList()) {
+      for (String text : texts(25).stream().map(this::asDatabaseName).distinct().toList()) {
         session.run("ALTER DATABASE ? RENAME TO ?", Sql.identifier(name), Sql.identifier(text));
         name = text;
         String password = text.replaceAll("[\r\n]", ":");
@@ -223,9 +237,10 @@ class HostileNamesTest {
           CREATE FUNCTION public.lower(text) RETURNS text LANGUAGE sql AS 'SELECT ''taken''';
           ALTER DATABASE rented SET search_path = public, pg_catalog;
           ALTER DATABASE rented SET role = tenant;
-          ALTER DATABASE rented SET standard_conforming_strings = off;
+          ALTER DATABASE rented SET standard_conforming_strings = ?;
           ALTER DATABASE rented SET client_encoding = 'SJIS'
-          """);
+          """,
+          oddestConforming());
     }
     try (SqlSession session = in("rented")) {
       assertThat(session.row("SELECT current_user, lower('A'), '\\', ?", "表"))

@@ -18,6 +18,13 @@ public record BackupResult(
     Instant at,
     boolean succeeded,
     @Limit(bytes = Limit.MESSAGE_BYTES) String detail) {
+  /** Begins the detail of a backup that is complete, but contains damaged pages (Q6). */
+  public static final String DAMAGED = "it contains damaged pages";
+
+  public boolean foundDamage() {
+    return !succeeded && detail.contains(DAMAGED);
+  }
+
   /** Why the backup failed, if it did. */
   public Optional<String> error() {
     return succeeded ? Optional.empty() : Optional.of(detail);

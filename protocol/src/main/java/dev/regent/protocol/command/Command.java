@@ -17,6 +17,7 @@ import dev.regent.protocol.backup.BackupPlan;
 import dev.regent.protocol.backup.BackupResult;
 import dev.regent.protocol.backup.BackupSummary;
 import dev.regent.protocol.backup.BackupType;
+import dev.regent.protocol.notify.Notifications;
 import dev.regent.protocol.pooler.PoolerPlan;
 import dev.regent.protocol.restore.RestoreProgress;
 import dev.regent.protocol.restore.RestoreTarget;
@@ -44,6 +45,7 @@ import java.util.SortedMap;
   @JsonSubTypes.Type(value = Command.SetMode.class, name = "set-mode"),
   @JsonSubTypes.Type(value = Command.SetProfile.class, name = "set-profile"),
   @JsonSubTypes.Type(value = Command.SetPooler.class, name = "set-pooler"),
+  @JsonSubTypes.Type(value = Command.Notify.class, name = "notify"),
   @JsonSubTypes.Type(value = Command.AddNode.class, name = "add-node"),
   @JsonSubTypes.Type(value = Command.RemoveNode.class, name = "remove-node"),
   @JsonSubTypes.Type(value = Command.SetVote.class, name = "set-vote"),
@@ -97,6 +99,7 @@ public sealed interface Command {
       case Try tried -> Math.max(Format.SETTINGS, tried.command().format());
       case AddNode _, RemoveNode _, SetVote _ -> Format.MEMBERS;
       case SetProfile order -> order.profile().format();
+      case Notify _ -> Format.NOTIFICATIONS;
       case SetPooler _ -> Format.POOLER;
       case OfOnlineUpgrade _ -> Format.ONLINE_UPGRADES;
       case OfUpgrade _ -> Format.UPGRADES;
@@ -134,6 +137,9 @@ public sealed interface Command {
 
   /** Enables the managed pooler, or disables it if there is no plan. */
   record SetPooler(Optional<PoolerPlan> plan, String by) implements Command {}
+
+  /** Changes the webhooks, or records what was sent to them. */
+  record Notify(Notifications.Change change, String by) implements Command {}
 
   /** Changes who belongs to the database, or who votes. */
   sealed interface OfMembers extends Command {

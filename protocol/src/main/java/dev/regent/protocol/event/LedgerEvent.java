@@ -26,6 +26,7 @@ import dev.regent.protocol.backup.BackupResult;
 import dev.regent.protocol.backup.BackupSummary;
 import dev.regent.protocol.backup.BackupType;
 import dev.regent.protocol.command.Command;
+import dev.regent.protocol.notify.Notifications;
 import dev.regent.protocol.pooler.PoolerPlan;
 import dev.regent.protocol.restore.RestorePoint;
 import dev.regent.protocol.restore.RestoreProgress;
@@ -63,6 +64,7 @@ import java.util.SortedMap;
   @JsonSubTypes.Type(value = LedgerEvent.ModeRelaxed.class, name = "mode-relaxed"),
   @JsonSubTypes.Type(value = LedgerEvent.ProfileChanged.class, name = "profile-changed"),
   @JsonSubTypes.Type(value = LedgerEvent.PoolerChanged.class, name = "pooler-changed"),
+  @JsonSubTypes.Type(value = LedgerEvent.NotifyChanged.class, name = "notify-changed"),
   @JsonSubTypes.Type(value = LedgerEvent.MembersRecorded.class, name = "members-recorded"),
   @JsonSubTypes.Type(value = LedgerEvent.NodeAdded.class, name = "node-added"),
   @JsonSubTypes.Type(value = LedgerEvent.VoteOrdered.class, name = "vote-ordered"),
@@ -378,4 +380,7 @@ public sealed interface LedgerEvent {
 
   /** An operator enabled the managed pooler, or disabled it if there is no plan. */
   record PoolerChanged(Optional<PoolerPlan> plan, String by) implements LedgerEvent {}
+
+  /** The webhooks have changed, or messages were delivered to them. */
+  record NotifyChanged(Notifications.Change change, String by) implements LedgerEvent {}
 }

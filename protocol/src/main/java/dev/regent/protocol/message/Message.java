@@ -266,10 +266,11 @@ public sealed interface Message
       long id, NodeId node, @Limit(bytes = Limit.MESSAGE_BYTES, items = 100) List<String> problems)
       implements Message {}
 
-  /** Whether the message may carry large settings or a change of them. */
+  /** Whether the message may carry large settings, notifications, or a change of them. */
   default boolean isBulky() {
     return switch (this) {
       case Accept(var entry) -> isBulky(entry);
+      case Form form -> isBulky(form.genesis());
       case Promise promise -> promise.accepted().filter(Message::isBulky).isPresent();
       case Instruction order -> order.serverSettings().filter(Message::isBulky).isPresent();
       case CommandRequest _, CommandReply _, TrySettings _, SettingsTried _ -> true;
@@ -278,7 +279,10 @@ public sealed interface Message
   }
 
   private static boolean isBulky(Entry entry) {
-    return entry.event() instanceof LedgerEvent.OfSettings || isBulky(entry.settings());
+    return entry.event() instanceof LedgerEvent.OfSettings
+        || entry.event() instanceof LedgerEvent.NotifyChanged
+        || entry.state().notifications().isPresent()
+        || isBulky(entry.settings());
   }
 
   private static boolean isBulky(ServerSettings settings) {

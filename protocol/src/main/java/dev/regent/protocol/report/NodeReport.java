@@ -8,6 +8,7 @@ import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.Term;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.Token;
+import dev.regent.protocol.health.NodeHealth;
 import dev.regent.protocol.pooler.PoolerReport;
 import dev.regent.protocol.text.Limit;
 import dev.regent.protocol.text.MessageText;
@@ -43,6 +44,7 @@ import java.util.Optional;
  * @param pooler empty unless the managed pooler is enabled
  * @param checksCommitLibrary empty from a release that neither loads the commit library nor warns
  *     of its absence (S6)
+ * @param health empty from release 0.3.0 or older, and for openGauss
  */
 public record NodeReport(
     Session session,
@@ -70,7 +72,8 @@ public record NodeReport(
     Optional<Duration> watchdogTtl,
     Optional<SilenceSummary> silences,
     Optional<PoolerReport> pooler,
-    Optional<Boolean> checksCommitLibrary) {
+    Optional<Boolean> checksCommitLibrary,
+    Optional<NodeHealth> health) {
 
   /** The receiver is cut for good under {@code revision}; {@code request} is the one answered. */
   public record Cut(Revision revision, long request) {}
@@ -120,6 +123,18 @@ public record NodeReport(
 
     public boolean is(WarningCode known) {
       return code.equals(known.text());
+    }
+
+    /** Returns why a node with this warning would serve badly as the primary, if it would. */
+    public static Optional<String> impairment(String code) {
+      if (code.equals(WarningCode.DAMAGED_PAGES.text())) {
+        return Optional.of("has damaged pages");
+      }
+      if (code.equals(WarningCode.WRITES_STOPPED.text())) {
+        return Optional.of("has too little free space for writes");
+      }
+      return Optional.of("cannot open new sessions")
+          .filter(_ -> code.equals(WarningCode.NEW_SESSIONS.text()));
     }
 
     /** Returns why the promotion of a node with this warning would fail, if it would. */
@@ -177,7 +192,8 @@ public record NodeReport(
   }
 
   /** The same report with what the daemon knows and the agent does not. */
-  public NodeReport with(SilenceSummary summary, Optional<PoolerReport> poolerNow) {
+  public NodeReport with(
+      SilenceSummary summary, Optional<PoolerReport> poolerNow, Optional<NodeHealth> healthNow) {
     return new NodeReport(
         session,
         sequence,
@@ -204,12 +220,24 @@ public record NodeReport(
         watchdogTtl,
         Optional.of(summary),
         poolerNow,
-        checksCommitLibrary);
+        checksCommitLibrary,
+        healthNow);
   }
 
   /** Whether the node has announced that it is shutting down. */
   public boolean announcesStop() {
-    return warnings.orElse(List.of()).stream().anyMatch(one -> one.is(WarningCode.STOPPING));
+    return warns(WarningCode.STOPPING);
+  }
+
+  public boolean warns(WarningCode code) {
+    return warnings.orElse(List.of()).stream().anyMatch(one -> one.is(code));
+  }
+
+  /** Returns why this node would serve badly. It remains a candidate in a failover (Q3). */
+  public Optional<String> impairment() {
+    return warnings.orElse(List.of()).stream()
+        .flatMap(one -> Warning.impairment(one.code()).stream())
+        .findFirst();
   }
 
   /** Returns why a promotion of this node would fail, if one of its warnings shows that. */

@@ -14,6 +14,8 @@ public enum WarningCode {
   COMMIT_LIBRARY("commit-library"),
   CONFIGURATION("configuration"),
   COPY_PROGRAM("copy-program"),
+  DAMAGED_PAGES("damaged-pages"),
+  DISK_SPACE("disk-space"),
   GUARD("guard"),
   HOOK("hook"),
   HOST_NAMES("host-names"),
@@ -21,15 +23,18 @@ public enum WarningCode {
   IGNORED_SETTINGS("ignored-settings"),
   JOURNAL_WENT_BACK("journal-went-back"),
   LEDGER_WENT_BACK("ledger-went-back"),
+  LIMITS("limits"),
   LOCAL_OVERRIDE("local-override"),
   LOGIN_REFUSED("login-refused"),
   MOUNT_POINT("mount-point"),
+  NEW_SESSIONS("new-sessions"),
   NO_DATAGRAMS("no-datagrams"),
   NO_LOGICAL_ANCHOR("no-logical-anchor"),
   NO_WATCHDOG("no-watchdog"),
   NODE_ADDRESS("node-address"),
   NOT_DELAYED("not-delayed"),
   NOT_WRITABLE("not-writable"),
+  NOTIFICATIONS("notifications"),
   OTHER_SITE("other-site"),
   PENDING_RESTART("pending-restart"),
   PG_HBA("pg-hba"),
@@ -43,6 +48,7 @@ public enum WarningCode {
   REFRESHCONF("refreshconf"),
   REWIND_FAILED("rewind-failed"),
   ROLES("roles"),
+  SCAN_FAILED("scan-failed"),
   SETTINGS("settings"),
   SLOTS_AT_RISK("slots-at-risk"),
   SLOTS_DROPPED("slots-dropped"),
@@ -59,7 +65,10 @@ public enum WarningCode {
   UPGRADE_COPY("upgrade-copy"),
   VIP("vip"),
   VOLUME_FULL("volume-full"),
-  VOTER_WENT_BACK("voter-went-back");
+  VOTER_WENT_BACK("voter-went-back"),
+  WRAPAROUND_VACUUM("wraparound-vacuum"),
+  WRAPAROUND("wraparound"),
+  WRITES_STOPPED("writes-stopped");
 
   private final String text;
 
@@ -70,6 +79,11 @@ public enum WarningCode {
   /** Returns the code as it appears in reports, the API and the manual. */
   public String text() {
     return text;
+  }
+
+  /** Returns whether a switchover or failover repeats this warning of a node before it begins. */
+  public static boolean concernsRoleChange(String code, boolean isTarget) {
+    return code.equals(WRAPAROUND_VACUUM.text) || (isTarget && code.equals(SLOTS_AT_RISK.text));
   }
 
   @Override

@@ -7,11 +7,14 @@ import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTags;
 import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.ProtectionMode;
+import dev.regent.protocol.Revision;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.notify.Notifications;
+import dev.regent.protocol.notify.Webhook;
 import dev.regent.protocol.pooler.PoolerPlan;
 import dev.regent.protocol.restore.Restore;
 import dev.regent.protocol.restore.Restores;
@@ -71,7 +74,8 @@ public record DatabaseState(
     Optional<ProfileOrder> profile,
     Optional<Restores> restores,
     Optional<PoolerPlan> pooler,
-    Optional<Upgrade> upgrade) {
+    Optional<Upgrade> upgrade,
+    Optional<Notifications> notifications) {
 
   /** The rule that the primary's PostgreSQL is to run at this revision. */
   public SyncRule syncRule() {
@@ -177,54 +181,23 @@ public record DatabaseState(
     return upgrade.filter(one -> one.stage() == stage);
   }
 
-  /** The format that whoever is to read this state must know (M17). */
+  /** Returns the format that a node must know to read this state (M17). */
   public int format() {
-    return Math.max(
-        formatWithoutProfile(), profile.map(order -> order.name().format()).orElse(Format.FIRST));
+    return new StateFormat(this).format();
   }
 
-  private int formatWithoutProfile() {
-    if (upgrade.isPresent()) {
-      return upgrade.get().format();
-    }
-    if (pooler.isPresent()) {
-      return Format.POOLER;
-    }
-
-    if (backups.isPresent()) {
-      return Format.BACKUPS;
-    }
-    if (serverSettings.filter(ServerSettings::isLarge).isPresent()) {
-      return Format.LARGE_SETTINGS;
-    }
-    if (schedule.isPresent()
-        || site.isPresent()
-        || serverSettings.flatMap(ServerSettings::signature).isPresent()) {
-      return Format.SCHEDULE;
-    }
-    return formatOfMembers();
+  public List<Webhook> webhooks() {
+    return notifications.map(Notifications::webhooks).orElse(List.of());
   }
 
-  private int formatOfMembers() {
-    boolean isCascade =
-        members.stream()
-            .flatMap(List::stream)
-            .flatMap(member -> member.tags().stream())
-            .anyMatch(tags -> tags.follows().isPresent() || tags.delay().isPresent());
-    if (isCascade) {
-      return Format.CASCADES;
-    }
-    boolean isTagged =
-        members.stream()
-            .flatMap(List::stream)
-            .anyMatch(member -> member.tags().isPresent() || member.task().isPresent());
-    if (isTagged || serverSettings.isPresent()) {
-      return Format.SETTINGS;
-    }
-    if (members.isPresent()) {
-      return Format.MEMBERS;
-    }
-    return order.isPresent() ? Format.MODE_ORDERS : Format.FIRST;
+  /** Returns what is stored about notifications, or else how they would begin at a revision. */
+  public Notifications notificationsAt(Revision now) {
+    return notifications.orElseGet(() ->
+        Notifications.none(now, lastPromoted.map(Promotion::timeline).orElse(TimelineId.NONE)));
+  }
+
+  DatabaseState with(Notifications.Change change, Revision now) {
+    return changed(draft -> draft.notifications = notificationsAt(now).after(change));
   }
 
   DatabaseState with(FormationId next) {
@@ -338,6 +311,7 @@ public record DatabaseState(
     private Optional<Restores> restores;
     private Optional<PoolerPlan> pooler;
     private Optional<Upgrade> upgrade;
+    private Optional<Notifications> notifications;
 
     Draft(DatabaseState state) {
       formation = state.formation;
@@ -360,6 +334,7 @@ public record DatabaseState(
       restores = state.restores;
       pooler = state.pooler;
       upgrade = state.upgrade;
+      notifications = state.notifications;
     }
 
     DatabaseState state() {
@@ -383,7 +358,8 @@ public record DatabaseState(
           profile,
           restores,
           pooler,
-          upgrade);
+          upgrade,
+          notifications);
     }
   }
 }

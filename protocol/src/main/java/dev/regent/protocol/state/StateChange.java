@@ -47,6 +47,7 @@ public final class StateChange {
       case LedgerEvent.ModeOrdered ordered -> ModeChange.ordered(state, revision, ordered);
       case LedgerEvent.ModeRelaxed relaxed -> ModeChange.relaxed(state, relaxed);
       case LedgerEvent.ProfileChanged changed -> ProfileOrder.changed(state, revision, changed);
+      case LedgerEvent.NotifyChanged changed -> state.with(changed.change(), revision);
       case LedgerEvent.PoolerChanged changed -> state.withPooler(changed.plan());
       case LedgerEvent.OfMembers change -> members(state, revision, change);
       case LedgerEvent.SiteChanged changed -> SiteChange.changed(state, changed);

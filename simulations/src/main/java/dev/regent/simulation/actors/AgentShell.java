@@ -51,6 +51,7 @@ final class AgentShell implements AgentHost {
             _ -> Optional.empty(),
             new VoterMetrics(),
             new SilenceLog(InstantSource.fixed(Instant.EPOCH)),
+            Optional::empty,
             Optional::empty);
     this.agent = VirtualSystem.start("agent-" + self, AgentActor.create(ports), process);
   }

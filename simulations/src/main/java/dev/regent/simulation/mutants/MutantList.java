@@ -23,7 +23,8 @@ public final class MutantList {
           "postgres",
           "restore",
           "upgrade",
-          "sites");
+          "sites",
+          "health");
 
   private MutantList() {}
 

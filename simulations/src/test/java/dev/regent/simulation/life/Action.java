@@ -26,6 +26,9 @@ record Action(String name, Kind kind, Body body) {
           new Action("add-node", Kind.OPERATION, Members::add),
           new Action("remove-node", Kind.OPERATION, Members::remove),
           new Action("replace-node", Kind.OPERATION, Members::replace),
+          new Action("full-disk", Kind.OUTAGE, Outages::fillDisk),
+          new Action("failing-sessions", Kind.OUTAGE, Outages::breakSessions),
+          new Action("damaged-page", Kind.OUTAGE, Outages::damagePage),
           new Action("reboot", Kind.FAULT, Faults::reboot),
           new Action("reboot-all", Kind.FAULT, Faults::rebootAll),
           new Action("power-cut", Kind.FAULT, Faults::cutPower),
@@ -39,6 +42,8 @@ record Action(String name, Kind kind, Body body) {
     OPERATION,
     /** An operation that uses {@link Life#order}, so that a fault can overlap it. */
     INTERRUPTIBLE,
+    /** A fault that needs a steady cluster, and therefore overlaps no operation. */
+    OUTAGE,
     FAULT
   }
 

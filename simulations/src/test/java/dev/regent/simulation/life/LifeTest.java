@@ -34,9 +34,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Timeout(value = 90, unit = TimeUnit.MINUTES)
 class LifeTest extends PackagedCluster {
-  static final String SEEDS = "1,2,3,4,8";
+  static final String SEEDS = "1,2,3,4,5";
   static final int STEPS = 15;
-  private static final long SHORT_SEED = 12;
+  private static final long SHORT_SEED = 21;
   private static final int SHORT_STEPS = 5;
 
   private Path file;

@@ -6,7 +6,10 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 
-/** Both kinds of major upgrade. A moment before the upgrade must still be restorable after it. */
+/**
+ * Both kinds of major upgrade. A moment before the upgrade must still be restorable after it and a
+ * reboot.
+ */
 final class Upgrades {
   private Upgrades() {}
 
@@ -34,11 +37,13 @@ final class Upgrades {
     conclude(life, next, before);
   }
 
-  private static void conclude(Life life, int version, Instant before) {
+  private static void conclude(Life life, int version, Instant before) throws IOException {
     String edit =
         "sed -i 's|bin-directory = .*|bin-directory = \"%s\"|' %s"
             .formatted(Machines.binaries(version), Machines.NODE_FILE);
     life.cluster.dataNodes().forEach(node -> life.hosts.run(node, edit));
+    life.cluster.awaitRest();
+    Faults.rebootAll(life);
     life.cluster.awaitRest();
     life.facts.assertRestores(before);
   }

@@ -14,4 +14,5 @@ public record Hooks(
     Optional<String> onRoleChange,
     Optional<String> prePromote,
     Optional<String> fence,
+    Optional<String> notification,
     Optional<String> user) {}

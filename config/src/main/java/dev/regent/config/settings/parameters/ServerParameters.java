@@ -23,6 +23,12 @@ public final class ServerParameters {
   /** Turns the commit library on or off. */
   public static final String PROTECT_COMMITS = "regent.protect_commits";
 
+  /** Whether Regent may cancel queries, stop writes and switch over to avert an outage. */
+  public static final String PROTECTIVE_ACTIONS = "regent.protective_actions";
+
+  /** The megabytes that the weekly scan reads per second. 0 turns that scan off. */
+  public static final String SCAN_RATE = "regent.scan_rate";
+
   private static final Duration LONGEST_READER = Duration.ofMinutes(5);
   private static final Duration LONGEST_CHECKPOINT = Duration.ofMinutes(15);
 
@@ -34,6 +40,7 @@ public final class ServerParameters {
     fixedForDurability();
     fixedForTheAgent();
     bounded();
+    ofRegent();
     advised();
     advisedLimits();
   }
@@ -213,12 +220,22 @@ public final class ServerParameters {
         "each data node needs one slot for streaming and one for logical replication");
   }
 
-  private static void advised() {
+  private static void ofRegent() {
+    for (String name : List.of(PROTECT_COMMITS, PROTECTIVE_ACTIONS)) {
+      advise(
+          name,
+          value -> SettingValues.same(value, "on") || SettingValues.same(value, "off"),
+          "on, off",
+          "the value is not a Boolean");
+    }
     advise(
-        PROTECT_COMMITS,
-        value -> SettingValues.same(value, "on") || SettingValues.same(value, "off"),
-        "on, off",
-        "the value is not a Boolean");
+        SCAN_RATE,
+        value -> value.matches("\\d{1,5}"),
+        "0 to 99999",
+        "the value is not a number of megabytes per second");
+  }
+
+  private static void advised() {
     advise(
         "synchronous_commit",
         value -> SettingValues.same(value, "on"),

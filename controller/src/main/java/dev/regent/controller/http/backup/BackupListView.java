@@ -45,5 +45,6 @@ public record BackupListView(
       long databaseBytes,
       long repositoryBytes,
       boolean usable,
-      int postgresVersion) {}
+      int postgresVersion,
+      boolean damaged) {}
 }

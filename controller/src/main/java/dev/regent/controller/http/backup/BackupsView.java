@@ -1,5 +1,6 @@
 package dev.regent.controller.http.backup;
 
+import dev.regent.controller.http.health.AlertView;
 import dev.regent.protocol.backup.BackupPlan;
 import dev.regent.protocol.backup.BackupResult;
 import dev.regent.protocol.backup.BackupSummary;
@@ -90,7 +91,7 @@ public record BackupsView(
   }
 
   /** What an operator should look into. */
-  public Stream<String> problems() {
+  public Stream<AlertView> alerts() {
     Stream<String> failure =
         last.stream()
             .flatMap(ended ->
@@ -104,6 +105,10 @@ public record BackupsView(
                         ("the archive lacks the WAL segment %s, so the time from %s to the next"
                                 + " backup cannot be restored; see regent backup list")
                             .formatted(segment, period.until())));
-    return Stream.concat(Stream.concat(failure, gaps), restoreTest.problem().stream());
+    return Stream.of(
+            failure.map(text -> AlertView.of("backup-failed", text)),
+            gaps.map(text -> AlertView.of("archive-gap", text)),
+            restoreTest.problem().stream().map(text -> AlertView.of("restore-test-failed", text)))
+        .flatMap(some -> some);
   }
 }

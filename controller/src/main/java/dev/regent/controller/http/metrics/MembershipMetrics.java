@@ -16,14 +16,14 @@ final class MembershipMetrics {
   static void write(Exposition text, Map<String, StatusView> statuses) {
     text.head(STATE, "1 for the current state of each voter's daemon in Akka Cluster.");
     statuses.forEach((labels, status) -> {
-      for (StatusView.MemberView member : status.membership()) {
+      for (StatusView.MemberView member : status.daemons().membership()) {
         String state = Exposition.label("state", member.state());
         text.sample(STATE, of(labels, member) + "," + state, Optional.of(1));
       }
     });
     text.head(DOWNINGS, "counter", "Number of times that Akka Cluster downed a voter's daemon.");
     statuses.forEach((labels, status) -> {
-      for (StatusView.MemberView member : status.membership()) {
+      for (StatusView.MemberView member : status.daemons().membership()) {
         text.sample(DOWNINGS, of(labels, member), Optional.of(member.downings()));
       }
     });

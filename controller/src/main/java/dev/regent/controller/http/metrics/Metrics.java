@@ -66,7 +66,7 @@ public final class Metrics {
           flag(
               "regent_planned_changes_waiting",
               "1 if switchovers, restarts and voter changes wait for an unreachable daemon.",
-              s -> !s.status().plannedChangesWaitFor().isEmpty()),
+              s -> !s.status().daemons().plannedChangesWaitFor().isEmpty()),
           flag(
               "regent_settled",
               "1 if the ledger names a primary, with no change or pause in progress.",
@@ -176,6 +176,7 @@ public final class Metrics {
     samples.forEach(sample -> statuses.put(sample.labels(), sample.status()));
     MembershipMetrics.write(metrics.text, statuses);
     LeaseMetrics.write(metrics.text, statuses);
+    HealthMetrics.write(metrics.text, statuses);
     PoolerMetrics.write(metrics.text, statuses);
     ChangeMetrics.write(
         metrics.text, samples.stream().map(sample -> changes(sample, memory, measures)).toList());

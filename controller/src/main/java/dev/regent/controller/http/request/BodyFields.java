@@ -184,7 +184,7 @@ public final class BodyFields {
   }
 
   /** Who asks; in the ledger for good. */
-  String by() {
+  public String by() {
     return caller.signed(
         text("by", BY, "a name of 1 to 100 characters on one line").orElse("an HTTP client"));
   }

@@ -54,6 +54,8 @@ public final class CommandBody {
     ABORT_UPGRADE("abort-upgrade"),
     SWITCH_UPGRADE("switch-upgrade"),
     FINISH_UPGRADE("finish-upgrade"),
+    ADD_WEBHOOK("add-webhook"),
+    REMOVE_WEBHOOK("remove-webhook"),
     CANCEL("cancel");
 
     private final String path;
@@ -103,21 +105,22 @@ public final class CommandBody {
       case BACKUP -> BackupBodies.start(fields);
       case BACKUP_SETUP -> BackupBodies.setup(fields);
       case RESTORE_TEST -> BackupBodies.test(fields);
-      case SET_NODE,
-          RESTART,
-          REINIT,
-          RELOAD,
-          SETTINGS,
-          ACCESS_RULES,
-          SET_MODE,
-          SET_PROFILE,
-          ENABLE_POOLER,
-          DISABLE_POOLER,
-          ADD_NODE,
-          REMOVE_NODE,
-          GIVE_VOTE,
-          TAKE_VOTE ->
-          change(verb, fields);
+      case ADD_WEBHOOK -> WebhookBodies.add(fields);
+      case REMOVE_WEBHOOK -> WebhookBodies.remove(fields);
+      case SET_NODE -> tags(fields);
+      case RESTART -> restart(fields);
+      case REINIT -> reinit(fields);
+      case RELOAD -> reload(fields);
+      case SETTINGS -> settings(fields);
+      case ACCESS_RULES -> new Command.SetAccessRules(fields.lines("rules"), fields.by());
+      case SET_MODE -> mode(fields);
+      case SET_PROFILE -> new Command.SetProfile(fields.profile("profile"), fields.by());
+      case ENABLE_POOLER -> enablePooler(fields);
+      case DISABLE_POOLER -> new Command.SetPooler(Optional.empty(), fields.by());
+      case ADD_NODE -> new Command.AddNode(fields.node("node"), fields.flag("vote"), fields.by());
+      case REMOVE_NODE -> new Command.RemoveNode(fields.node("node"), fields.by());
+      case GIVE_VOTE -> new Command.SetVote(fields.node("node"), true, fields.by());
+      case TAKE_VOTE -> new Command.SetVote(fields.node("node"), false, fields.by());
     };
   }
 
@@ -131,46 +134,17 @@ public final class CommandBody {
         fields.optionalNode("target"), fields.flag("acceptDataLoss"), fields.by());
   }
 
-  /** What changes the nodes or their PostgreSQL, and not who is primary. */
-  private static Command change(Verb verb, BodyFields fields) {
-    return switch (verb) {
-      case SET_NODE -> tags(fields);
-      case RESTART -> restart(fields);
-      case REINIT -> reinit(fields);
-      case RELOAD ->
-          new Command.RunTask(
-              fields.optionalNode("node"), NodeTask.Kind.RELOAD, Optional.empty(), fields.by());
-      case SETTINGS ->
-          new Command.SetParameters(fields.texts("set"), fields.names("reset"), fields.by());
-      case ACCESS_RULES -> new Command.SetAccessRules(fields.lines("rules"), fields.by());
-      case SET_MODE ->
-          new Command.SetMode(fields.mode("mode"), fields.number("confirmations"), fields.by());
-      case SET_PROFILE -> new Command.SetProfile(fields.profile("profile"), fields.by());
-      case ENABLE_POOLER -> enablePooler(fields);
-      case DISABLE_POOLER -> new Command.SetPooler(Optional.empty(), fields.by());
-      case ADD_NODE -> new Command.AddNode(fields.node("node"), fields.flag("vote"), fields.by());
-      case REMOVE_NODE -> new Command.RemoveNode(fields.node("node"), fields.by());
-      case GIVE_VOTE -> new Command.SetVote(fields.node("node"), true, fields.by());
-      case TAKE_VOTE -> new Command.SetVote(fields.node("node"), false, fields.by());
-      case SWITCHOVER,
-          FAILOVER,
-          PAUSE,
-          RESUME,
-          CONFIRM_FENCED,
-          CONFIRM_VOTER_GONE,
-          BACKUP,
-          BACKUP_SETUP,
-          RESTORE_TEST,
-          RESTORE,
-          ACCEPT_RESTORE,
-          DISCARD_RESTORE,
-          UPGRADE_POSTGRES,
-          ABORT_UPGRADE,
-          SWITCH_UPGRADE,
-          FINISH_UPGRADE,
-          CANCEL ->
-          throw new IllegalArgumentException(verb + " changes no node");
-    };
+  private static Command reload(BodyFields fields) {
+    return new Command.RunTask(
+        fields.optionalNode("node"), NodeTask.Kind.RELOAD, Optional.empty(), fields.by());
+  }
+
+  private static Command settings(BodyFields fields) {
+    return new Command.SetParameters(fields.texts("set"), fields.names("reset"), fields.by());
+  }
+
+  private static Command mode(BodyFields fields) {
+    return new Command.SetMode(fields.mode("mode"), fields.number("confirmations"), fields.by());
   }
 
   private static Command enablePooler(BodyFields fields) {

@@ -104,7 +104,7 @@ final class Redundancy {
       return Optional.of("the primary %s is silent".formatted(node.node()));
     }
     return node.writable() && node.open()
-        ? aboutToStop(node)
+        ? aboutToStop(node).or(() -> impairment(node))
         : Optional.of("the primary %s does not serve writes yet".formatted(node.node()));
   }
 
@@ -153,7 +153,14 @@ final class Redundancy {
     return warns(node, WarningCode.CANNOT_SERVE)
         ? Optional.of(
             "standby %s could not serve clients if it were promoted".formatted(node.node()))
-        : aboutToStop(node);
+        : aboutToStop(node).or(() -> impairment(node));
+  }
+
+  private static Optional<String> impairment(NodeView node) {
+    return node.warnings().stream()
+        .flatMap(one -> Warning.impairment(one.code()).stream())
+        .map(why -> node.node() + " " + why)
+        .findFirst();
   }
 
   private static Optional<String> aboutToStop(NodeView node) {

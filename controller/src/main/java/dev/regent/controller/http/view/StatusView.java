@@ -2,6 +2,8 @@ package dev.regent.controller.http.view;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.regent.controller.http.backup.BackupsView;
+import dev.regent.controller.http.health.AlertView;
+import dev.regent.controller.http.health.HealthView;
 import java.util.List;
 import java.util.Optional;
 
@@ -18,7 +20,6 @@ import java.util.Optional;
  * @param upstream the other site's primary, while this site follows it
  * @param backups null until backups are set up
  * @param pooler null unless the managed pooler is enabled
- * @param plannedChangesWaitFor why switchovers, restarts and voter changes are delayed (R8)
  */
 public record StatusView(
     String name,
@@ -52,12 +53,26 @@ public record StatusView(
     List<ScheduledView> scheduled,
     Optional<String> upstream,
     Optional<BackupsView> backups,
-    List<MemberView> membership,
-    List<String> plannedChangesWaitFor,
+    @JsonUnwrapped Daemons daemons,
     LeaseView lease,
     @JsonUnwrapped RestoreView.Fields restores,
     Optional<PoolerView> pooler,
-    @JsonUnwrapped Work work) {
+    @JsonUnwrapped Work work,
+    @JsonUnwrapped Monitoring monitoring) {
+
+  /**
+   * What Akka Cluster reports about the daemons.
+   *
+   * @param plannedChangesWaitFor why switchovers, restarts and voter changes are delayed (R8)
+   */
+  public record Daemons(List<MemberView> membership, List<String> plannedChangesWaitFor) {}
+
+  /** What notifications and monitoring systems read. */
+  public record Monitoring(
+      List<HealthView> health, List<AlertView> alerts, List<WebhookView> webhooks) {}
+
+  /** A webhook without its address. */
+  public record WebhookView(String name, String format) {}
 
   /**
    * What is under way.

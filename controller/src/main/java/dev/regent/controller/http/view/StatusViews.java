@@ -2,6 +2,8 @@ package dev.regent.controller.http.view;
 
 import dev.regent.config.settings.VipSettings;
 import dev.regent.controller.http.backup.BackupsView;
+import dev.regent.controller.http.health.AlertView;
+import dev.regent.controller.http.health.HealthView;
 import dev.regent.controller.http.view.StatusView.NodeView;
 import dev.regent.controller.http.view.StatusView.PlannedSync;
 import dev.regent.controller.http.view.StatusView.SyncView;
@@ -33,6 +35,7 @@ public final class StatusViews {
   private final Optional<Reason> waiting;
   private final List<NodeView> nodes;
   private final List<String> missing;
+  private final List<AlertView> problems;
 
   private StatusViews(VoterState voter, MonotonicTime now) {
     this.voter = voter;
@@ -42,6 +45,7 @@ public final class StatusViews {
     this.phase = phase(state);
     this.waiting = WaitReason.of(voter, now).filter(reason -> reason != Reason.STEADY);
     this.nodes = NodeViews.of(voter, now);
+    this.problems = problems(voter, nodes, now);
     this.missing = Redundancy.missing(voter, quorum, nodes, VoterHealthReport.of(voter, now));
   }
 
@@ -86,18 +90,32 @@ public final class StatusViews {
         sync(voter, state),
         nodes,
         VoterViews.of(voter, now),
-        problems(voter, nodes, now),
+        problems.stream().map(AlertView::message).toList(),
         names(PossibleDataLoss.survivors(voter, now)),
         readers(),
         voter.replica().accepted().map(ScheduleTexts::waiting).orElse(List.of()),
         upstream(state),
         backups(state, nodes),
-        MembershipViews.members(voter, now),
-        MembershipViews.obstacles(voter, now),
+        daemons(),
         LeaseView.of(voter),
         RestoreView.of(voter),
         PoolerView.of(voter, now),
-        work());
+        work(),
+        monitoring());
+  }
+
+  private StatusView.Daemons daemons() {
+    return new StatusView.Daemons(
+        MembershipViews.members(voter, now), MembershipViews.obstacles(voter, now));
+  }
+
+  private StatusView.Monitoring monitoring() {
+    return new StatusView.Monitoring(
+        HealthView.allOf(voter, now),
+        new Alerts(voter, quorum, nodes, missing).with(problems),
+        state.map(DatabaseState::webhooks).orElse(List.of()).stream()
+            .map(one -> new StatusView.WebhookView(one.name(), Words.of(one.kind())))
+            .toList());
   }
 
   private StatusView.Work work() {
@@ -190,15 +208,18 @@ public final class StatusViews {
     return nodes.stream().map(NodeId::name).toList();
   }
 
-  private static List<String> problems(VoterState voter, List<NodeView> nodes, MonotonicTime now) {
+  private static List<AlertView> problems(
+      VoterState voter, List<NodeView> nodes, MonotonicTime now) {
     return Stream.of(
-            PossibleDataLoss.problem(voter, PossibleDataLoss.survivors(voter, now)).stream(),
-            OtherSettings.of(voter).stream(),
-            oddVoters(voter).stream(),
-            withoutCommitLibrary(voter),
+            coded(
+                "possible-data-loss",
+                PossibleDataLoss.problem(voter, PossibleDataLoss.survivors(voter, now)).stream()),
+            coded("different-configuration", OtherSettings.of(voter).stream()),
+            coded("even-voters", oddVoters(voter).stream()),
+            coded(WarningCode.COMMIT_LIBRARY.text(), withoutCommitLibrary(voter)),
             nodes.stream().flatMap(StatusViews::problems),
             VoterHealthReport.of(voter, now).stream().flatMap(StatusViews::told),
-            backups(voter.replica().state(), nodes).stream().flatMap(BackupsView::problems))
+            backups(voter.replica().state(), nodes).stream().flatMap(BackupsView::alerts))
         .flatMap(problems -> problems)
         .toList();
   }
@@ -230,14 +251,18 @@ public final class StatusViews {
                 .formatted(voters, voters - 1));
   }
 
-  private static Stream<String> told(VoterHealth voter) {
-    return voter.warnings().stream().map(warning -> voter.voter() + ": " + warning.message());
+  private static Stream<AlertView> told(VoterHealth voter) {
+    return voter.warnings().stream()
+        .map(warning -> AlertView.on(voter.voter().name(), warning.code(), warning.message()));
   }
 
-  private static Stream<String> problems(NodeView node) {
+  private static Stream<AlertView> problems(NodeView node) {
     return Stream.concat(
-            node.problem().map(StatusView.ProblemView::message).stream(),
-            node.warnings().stream().map(StatusView.WarningView::message))
-        .map(message -> node.node() + ": " + message);
+        node.problem().map(one -> AlertView.on(node.node(), one.code(), one.message())).stream(),
+        node.warnings().stream().map(one -> AlertView.on(node.node(), one.code(), one.message())));
+  }
+
+  private static Stream<AlertView> coded(String code, Stream<String> messages) {
+    return messages.map(message -> AlertView.of(code, message));
   }
 }

@@ -62,7 +62,11 @@ final class OutcomeRules {
       // These store a value, which each node applies when it learns of it.
       case LedgerEvent.ParametersChanged _, LedgerEvent.AccessRulesChanged _ -> DONE;
       case LedgerEvent.SettingsSigned _, LedgerEvent.ProfileChanged _ -> DONE;
-      case LedgerEvent.PoolerChanged _, LedgerEvent.Paused _, LedgerEvent.SyncPlanned _ -> DONE;
+      case LedgerEvent.PoolerChanged _,
+          LedgerEvent.NotifyChanged _,
+          LedgerEvent.Paused _,
+          LedgerEvent.SyncPlanned _ ->
+          DONE;
       // These record something that has happened.
       case LedgerEvent.Genesis _, LedgerEvent.LeaderElected _, LedgerEvent.VoterReplaced _ -> DONE;
       case LedgerEvent.Promoted _, LedgerEvent.Resumed _, LedgerEvent.SyncSetChanged _ -> DONE;

@@ -95,7 +95,7 @@ record Overlaps(
       case Command.StartBackup _ -> BACKUP;
       case Command.ConfigureBackups _, Command.ScheduleRestoreTests _ -> SETTLED;
       case Command.RecordBackup _, Command.RecordRepository _ -> SETTLED;
-      case Command.RecordRestoreTest _, Command.RecordHook _ -> SETTLED;
+      case Command.RecordRestoreTest _, Command.RecordHook _, Command.Notify _ -> SETTLED;
       case Command.StartRestore _, Command.AcceptRestore _ -> RESTORE;
       case Command.DiscardRestore _, Command.RecordRestore _ -> RESTORE;
       case Command.StartUpgrade _, Command.StartOnlineUpgrade _ -> UPGRADE;

@@ -83,7 +83,7 @@ public record LeaderMemory(
           case LedgerEvent.LeaderElected elected -> false;
           case LedgerEvent.ModeOrdered _, LedgerEvent.ModeRelaxed _ -> false;
           case LedgerEvent.ProfileChanged changed -> false;
-          case LedgerEvent.PoolerChanged changed -> false;
+          case LedgerEvent.PoolerChanged _, LedgerEvent.NotifyChanged _ -> false;
           case LedgerEvent.OfMembers change -> false;
           case LedgerEvent.OfSettings change -> false;
           case LedgerEvent.SiteChanged changed -> !changed.site().isActive();

@@ -7,6 +7,7 @@ import { Commands } from './command.js';
 import { el, named, show } from './dom.js';
 import { Live } from './live.js';
 import { picture } from './picture.js';
+import { healthTable } from './health.js';
 import { poolerTable } from './pooler.js';
 import { changesList, entriesTable } from './record.js';
 import { readParameters, settingsTable } from './settings.js';
@@ -47,6 +48,8 @@ function draw() {
   const later = status.scheduled ?? [];
   byId('later').hidden = later.length === 0;
   show(byId('later-list'), later.map(scheduled));
+  byId('health').hidden = !status.health?.length;
+  if (status.health) show(byId('health-table'), healthTable(status));
   byId('pooler').hidden = !status.pooler;
   if (status.pooler) show(byId('pooler-table'), poolerTable(status.pooler));
   byId('backups').hidden = !status.backups;

@@ -47,7 +47,8 @@ function facts(status, node, lease) {
   const rows = [];
   if (node.node === status.primary) {
     const left = node.reportFresh ? leaseLeft(status) : null;
-    if (node.reportFresh) rows.push(['writes', node.writable && node.open ? 'accepted' : 'not accepted', !(node.writable && node.open)]);
+    const accepted = node.writable && node.open && !node.warnings.some(({ code }) => ['writes-stopped', 'new-sessions'].includes(code));
+    if (node.reportFresh) rows.push(['writes', accepted ? 'accepted' : 'not accepted', !accepted]);
     if (left !== null && !status.paused) rows.push(['lease', gauge(left, lease)]);
   } else {
     const behind = node.lagBytes;

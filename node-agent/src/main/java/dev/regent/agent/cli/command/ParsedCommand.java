@@ -80,7 +80,7 @@ public abstract class ParsedCommand implements SubCommand {
     return ExitCodes.NO_ANSWER;
   }
 
-  protected final int usageError(String message, Terminal terminal) {
+  protected int usageError(String message, Terminal terminal) {
     return CommonOptions.usageError(name(), message, terminal);
   }
 }

@@ -1,15 +1,14 @@
 package dev.regent.agent.cli.terminal;
 
 import dev.regent.config.settings.check.DurationText;
+import dev.regent.protocol.text.ByteFormat;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
 /** Times and sizes as people write them. */
 public final class Units {
-  private static final List<String> UNITS = List.of("B", "kB", "MB", "GB", "TB", "PB", "EB");
 
   private Units() {}
 
@@ -32,11 +31,6 @@ public final class Units {
 
   /** {@code 0 B}, {@code 1.5 kB}; a unit is 1024 of the one before, as in PostgreSQL. */
   public static String bytes(long bytes) {
-    if (bytes < 1024) {
-      return bytes + " B";
-    }
-    int unit = (63 - Long.numberOfLeadingZeros(bytes)) / 10;
-    return String.format(
-        Locale.ROOT, "%.1f %s", bytes / (double) (1L << (unit * 10)), UNITS.get(unit));
+    return ByteFormat.of(bytes);
   }
 }

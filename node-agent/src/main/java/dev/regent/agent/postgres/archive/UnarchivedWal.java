@@ -186,7 +186,7 @@ public final class UnarchivedWal {
   }
 
   /** Returns the directory of the kept files, which is on the volume of pg_wal if possible. */
-  Path directory() throws IOException {
+  public Path directory() throws IOException {
     Optional<String> noted = files.read(layout.unarchivedNote());
     if (noted.isPresent() && noted.get().endsWith(".regent_" + SUFFIX)) {
       return Path.of(noted.get());
@@ -235,6 +235,17 @@ public final class UnarchivedWal {
       server.config().writeSettings(Versions.of(layout));
       server.reloadUnanswered();
     }
+  }
+
+  /** Gives up every segment that waits for the archive, at an operator's request (F8). */
+  public synchronized void discard() throws IOException {
+    live.settleAll(live.waitingSegments());
+    for (Path file : list()) {
+      if (WalFiles.isSegment(name(file))) {
+        release(file);
+      }
+    }
+    removeIfEmpty();
   }
 
   static String name(Path file) {

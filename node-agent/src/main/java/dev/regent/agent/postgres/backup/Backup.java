@@ -22,4 +22,5 @@ public record Backup(
     Lsn start,
     Lsn stop,
     long databaseBytes,
-    long repositoryBytes) {}
+    long repositoryBytes,
+    boolean damaged) {}

@@ -5,6 +5,7 @@ import dev.regent.protocol.Lsn;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.WalPosition;
+import dev.regent.protocol.backup.BackupResult;
 import dev.regent.protocol.backup.BackupSummary;
 import dev.regent.protocol.backup.BackupType;
 import dev.regent.protocol.backup.RestorablePeriod;
@@ -97,10 +98,24 @@ public record Catalog(
           "%s is %s; the nearest earlier target is about %s"
               .formatted(target, where, period.until()));
     }
-    return usableOn(timeline).stream()
+    return inOrderOfChoice(timeline).stream()
         .filter(backup -> !backup.finished().isAfter(target))
-        .toList()
-        .getLast();
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /**
+   * Returns the usable backups, the newest first. A damaged one comes after the clean ones from
+   * which the archive leads to it without a gap (Q6).
+   */
+  public List<Backup> inOrderOfChoice(TimelineId timeline) {
+    List<Backup> candidates = backupsOn(timeline).reversed();
+    return archive.runs(timeline).reversed().stream()
+        .flatMap(run ->
+            candidates.stream()
+                .filter(backup -> covers(run, backup))
+                .sorted(Comparator.comparing(Backup::damaged)))
+        .toList();
   }
 
   /** The first segment that is missing between the start of a backup and the archive's end. */
@@ -151,6 +166,12 @@ public record Catalog(
           "pgBackRest succeeded, but the archive lacks the backup's WAL or timeline"
               + " history file; see regent backup list");
     }
+    if (backups.getLast().damaged()) {
+      throw new BackupFailed(
+          "%s (backup %s), so no older backup expires; run regent repair"
+                  .formatted(BackupResult.DAMAGED, backups.getLast().label())
+              + ", and then regent backup now");
+    }
     return backups.getLast();
   }
 
@@ -168,7 +189,7 @@ public record Catalog(
 
   /** What the ledger records about a timeline's history. */
   public BackupSummary summary(TimelineId timeline) {
-    List<Backup> usable = usableOn(timeline);
+    List<Backup> usable = usableOn(timeline).stream().filter(one -> !one.damaged()).toList();
     return new BackupSummary(
         usable.size(),
         newest(usable, BackupSummary.MAX_RECENT).stream()

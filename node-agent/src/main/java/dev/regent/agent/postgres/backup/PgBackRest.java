@@ -186,11 +186,21 @@ public final class PgBackRest {
               case INCREMENTAL -> "--type=incr";
             },
             "--start-fast",
-            "--exclude=" + Layout.SIGNAL,
+            "--no-expire-auto",
+            "--exclude=" + Layout.SIGNAL));
+    List<String> policy =
+        List.of(
             "--repo%d-retention-full-type=time".formatted(number),
-            "--repo%d-retention-full=%d".formatted(number, retention.toDays())));
+            "--repo%d-retention-full=%d".formatted(number, retention.toDays()));
+    command.addAll(policy);
     command.addAll(moreOptions);
     copy(command, progress);
+    // Q6: nothing expires until the newest backup is clean.
+    if (info().backups().reversed().stream().limit(1).noneMatch(Backup::damaged)) {
+      List<String> expire = command("expire");
+      expire.addAll(policy);
+      copy(expire, _ -> {});
+    }
   }
 
   /**

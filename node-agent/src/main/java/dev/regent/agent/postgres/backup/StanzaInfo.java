@@ -120,6 +120,7 @@ public record StanzaInfo(
         Lsn.parse(backup.path("lsn").path("start").asText()),
         Lsn.parse(backup.path("lsn").path("stop").asText()),
         backup.path("info").path("size").asLong(),
-        backup.path("info").path("repository").path("delta").asLong());
+        backup.path("info").path("repository").path("delta").asLong(),
+        backup.path("error").asBoolean());
   }
 }

@@ -202,6 +202,21 @@ public record Layout(Path data, Path run, PostgresFiles files) {
     return run.resolve("archive.conf");
   }
 
+  /** Holds the settings that protect a nearly full volume, while there are any (F4, F6). */
+  public Path spaceSettings() {
+    return run.resolve("space.conf");
+  }
+
+  /** Keeps room free on the volume of the WAL (F3). pg_rewind skips a name with pgsql_tmp. */
+  public Path reserve() throws IOException {
+    if (RelocatedDirectories.isMountPoint(files, wal())) {
+      return wal().resolve("pgsql_tmp.regent_reserve");
+    }
+    return beside(
+        files.isSymbolicLink(wal()) ? RelocatedDirectories.origin(files, wal()) : place(),
+        "reserve");
+  }
+
   /** Holds the {@code shared_preload_libraries} that the server was started with. */
   public Path preloadSettings() {
     return run.resolve("preload.conf");

@@ -15,6 +15,8 @@ import java.util.regex.Pattern;
  * for both of its servers.
  */
 public final class SessionOptions {
+  public static final String NO_LIBRARIES = " -c session_preload_libraries=";
+
   private static final Pattern CLIENT =
       Pattern.compile(
           "(/.*/)?(psql|pg_(amcheck|dump|dumpall|restore|rewind|upgrade)|vacuumdb|pgbackrest)");
@@ -46,7 +48,8 @@ public final class SessionOptions {
   /** Adds English messages, and protection from a library or login trigger that fails. */
   public static String forSuperuser(int major) {
     return forAnyRole(major)
-        + " -c lc_messages=C -c session_preload_libraries="
+        + " -c lc_messages=C"
+        + NO_LIBRARIES
         + (major >= 17 ? " -c event_triggers=off" : "");
   }
 

@@ -166,7 +166,7 @@ public final class RestoredCopy {
    */
   private List<Backup> candidates(Order order) throws JobFailed, IOException, BackupFailed {
     Catalog catalog = order.catalog();
-    List<Backup> usable = catalog.usableOn(order.timeline()).reversed();
+    List<Backup> usable = catalog.inOrderOfChoice(order.timeline());
     if (usable.isEmpty()) {
       throw failed(
           "the repository has no usable backup for timeline "

@@ -8,6 +8,7 @@ import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.process.Failure;
 import dev.regent.protocol.report.ProblemCode;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.locks.ReentrantLock;
@@ -59,7 +60,7 @@ public final class JobRunner {
   }
 
   /** See {@link ManagedEngine#expireKept}. */
-  public void expireKept(DataDirectory directory, Duration retention, Instant now)
+  public synchronized void expireKept(DataDirectory directory, Duration retention, Instant now)
       throws IOException {
     ReplacedDirectories copies = new ReplacedDirectories(directory.layout(), directory);
     do {
@@ -87,5 +88,20 @@ public final class JobRunner {
         oneJob.unlock();
       }
     }
+  }
+
+  /** Deletes a kept directory before it expires. Only its renaming can delay a job. */
+  public synchronized void deleteKept(DataDirectory directory, Path kept) throws IOException {
+    ReplacedDirectories copies = new ReplacedDirectories(directory.layout(), directory);
+    copies.delete();
+    if (!oneJob.tryLock()) {
+      throw new IOException("this node is working on its data directory; try again later");
+    }
+    try {
+      copies.expireNow(kept);
+    } finally {
+      oneJob.unlock();
+    }
+    copies.delete();
   }
 }

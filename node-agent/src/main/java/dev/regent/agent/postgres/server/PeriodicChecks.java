@@ -6,6 +6,7 @@ import dev.regent.protocol.text.DurationFormat;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -57,9 +58,13 @@ public final class PeriodicChecks implements AutoCloseable {
   public PeriodicChecks(ServerContext server, LoginRepair logins, List<Check> checks) {
     this.server = server;
     this.logins = logins;
-    this.checks = List.copyOf(checks);
+    this.checks = new CopyOnWriteArrayList<>(checks);
     this.session = new HeldSession(server.sessions());
     this.ended = server.waits().now() - PAUSE.toNanos();
+  }
+
+  public void add(Check check) {
+    checks.add(check);
   }
 
   /** With each look. */

@@ -90,7 +90,8 @@ public final class RegentSettings {
     text.append("\n# This node's\n");
     user.forEach((key, value) -> line(text, key, value));
     tls.fixed().forEach((key, value) -> line(text, key, value));
-    for (Path file : List.of(layout.archiveSettings(), layout.preloadSettings())) {
+    for (Path file :
+        List.of(layout.archiveSettings(), layout.preloadSettings(), layout.spaceSettings())) {
       if (layout.files().exists(file)) {
         text.append("include = ").append(path(file)).append('\n');
       }

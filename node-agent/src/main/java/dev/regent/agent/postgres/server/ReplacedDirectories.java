@@ -50,6 +50,13 @@ record ReplacedDirectories(Layout layout, DataDirectory directory) {
     return false;
   }
 
+  void expireNow(Path kept) throws IOException {
+    unlinkReused(kept);
+    layout
+        .files()
+        .rename(kept, Path.of(kept.toString().replaceFirst("(.*\\.regent_).*", "$1" + EXPIRED)));
+  }
+
   private List<Path> keptBeside(Path place) throws IOException {
     String restored = Layout.beside(place, DataDirectory.KEPT_BY_RESTORE).toString();
     String upgraded = Layout.beside(place, DataDirectory.KEPT_BY_UPGRADE).toString();

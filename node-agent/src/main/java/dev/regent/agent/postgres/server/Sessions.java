@@ -92,6 +92,13 @@ public final class Sessions implements AutoCloseable {
     return replication(endpoint);
   }
 
+  /** Opens a session that, unlike Regent's others, loads {@code session_preload_libraries}. */
+  public SqlSession likeClient(Endpoint endpoint) throws JobFailed {
+    Properties properties = new Properties();
+    properties.setProperty("options", options().replace(SessionOptions.NO_LIBRARIES, ""));
+    return open(endpoint, "postgres", properties);
+  }
+
   public void dropObserving() {
     observing.ifPresent(SqlSession::close);
     observing = Optional.empty();
@@ -193,7 +200,7 @@ public final class Sessions implements AutoCloseable {
     properties.setProperty("allowEncodingChanges", "true");
     properties.setProperty("assumeMinServerVersion", "13");
     properties.setProperty("ApplicationName", "regent_agent");
-    properties.setProperty("options", options());
+    properties.putIfAbsent("options", options());
     properties.setProperty("connectTimeout", "1");
     properties.setProperty("socketTimeout", "1");
     properties.setProperty("tcpKeepAlive", "true");
@@ -201,7 +208,8 @@ public final class Sessions implements AutoCloseable {
     properties.setProperty("gssEncMode", "disable");
     if (!endpoint.equals(own())) {
       requireTrusted(endpoint);
-      properties.setProperty("options", options() + " " + RegentSettings.KEEPALIVES);
+      properties.setProperty(
+          "options", properties.getProperty("options") + " " + RegentSettings.KEEPALIVES);
       properties.putAll(new ServerTls(settings).properties());
     }
     return connect(Quote.jdbcUrl(endpoint, database), properties);

@@ -9,6 +9,7 @@ import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.command.Command;
+import dev.regent.protocol.notify.Webhook;
 import dev.regent.protocol.state.SettingsChange;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -75,6 +76,18 @@ public final class SignedSettings {
           .map(part -> part.length() + ":" + part)
           .collect(Collectors.joining());
     }
+  }
+
+  public Webhook signed(Webhook webhook) {
+    return webhook.signed(security.authority().sign(webhook.signedText(database)));
+  }
+
+  /** A witness cannot sign, so it cannot make a data node call an address of its choice. */
+  public boolean hasSigned(Webhook webhook) {
+    return webhook
+        .signature()
+        .filter(value -> security.authority().hasSigned(webhook.signedText(database), value))
+        .isPresent();
   }
 
   private Content content(long number, ServerSettings settings) {

@@ -12,10 +12,13 @@ import dev.regent.protocol.Lsn;
 import dev.regent.protocol.report.WarningCode;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +54,9 @@ public final class SlotFailover {
   private final HeldSession toPrimary;
   private final AtomicBoolean busy = new AtomicBoolean();
   private final Map<String, String> notHandedOver = new TreeMap<>();
+
+  /** The slots that the primary has lost or dropped, and whose copies here are still to go. */
+  private final Set<String> gone = new TreeSet<>();
 
   private volatile boolean hasLogical;
   private Optional<Long> begun = Optional.empty();
@@ -147,6 +153,7 @@ public final class SlotFailover {
     risks = Map.of();
     warnings.atRisk(risks);
     server.warnings().set(WarningCode.NO_LOGICAL_ANCHOR, Optional.empty());
+    gone.clear();
     notHandedOver.clear();
     warnings.notHandedOver(notHandedOver);
     if (!server.config().isOpen()) {
@@ -192,7 +199,7 @@ public final class SlotFailover {
     Lsn now = Lsn.parse(there.value("SELECT pg_current_wal_insert_lsn()"));
     List<UserSlot> here = UserSlot.of(own);
     handOver(primary, here, UserSlot.of(there));
-    List<UserSlot> known = SlotNotes.read(server.layout()).slots();
+    SlotNotes known = SlotNotes.read(server.layout());
     Optional<SlotNotes> superseded = SwitchoverSlots.received(server);
     SlotNotes notes = SlotNotes.of(readiness(there), there);
     if (primary(server).isEmpty()) {
@@ -270,22 +277,24 @@ public final class SlotFailover {
 
   /** Drops only slots that the primary has or had, because a standby may have its own consumers. */
   private void dropStale(
-      SqlSession own, List<UserSlot> here, List<UserSlot> theirs, List<UserSlot> known)
+      SqlSession own, List<UserSlot> here, List<UserSlot> theirs, SlotNotes known)
       throws JobFailed {
     boolean late = standbySince.filter(at -> server.waits().passed(at, GRACE)).isPresent();
-    for (UserSlot slot : here) {
-      boolean isThere = UserSlot.isIn(theirs, slot.name());
-      boolean gone = late && !isThere && UserSlot.isIn(known, slot.name());
-      if (gone || (isThere && slot.isLogical())) {
-        own.run(
-            "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots"
-                + " WHERE NOT active AND slot_name = ? AND pg_is_in_recovery()",
-            slot.name());
-        LOG.info(
-            "Dropped replication slot {} on this standby (present on the primary: {})",
-            slot.name(),
-            isThere);
-      }
+    if (late || known.as() != SlotNotes.Seen.PRIMARY) {
+      known.slots().forEach(slot -> gone.add(slot.name()));
+    }
+    gone.removeIf(name -> UserSlot.isIn(theirs, name));
+    List<String> stale = new ArrayList<>(late ? gone : List.of());
+    here.stream()
+        .filter(slot -> slot.isLogical() && UserSlot.isIn(theirs, slot.name()))
+        .forEach(slot -> stale.add(slot.name()));
+    for (String name : stale) {
+      own.rows(
+              "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots"
+                  + " WHERE NOT active AND slot_name = ? AND pg_is_in_recovery()",
+              name)
+          .forEach(_ -> LOG.info("Dropped this standby's copy of replication slot {}", name));
+      gone.remove(name);
     }
   }
 

@@ -155,7 +155,8 @@ class CatalogTest {
         lsn(segment, 40),
         lsn(segment, 400),
         0,
-        0);
+        0,
+        false);
   }
 
   private static Range range(TimelineId timeline, int first, int last) {

@@ -173,8 +173,8 @@ class ServerSecurityTest {
         awaitAnswer(a, "SHOW work_mem", "6MB");
       }
 
-      ServerSettings next = sign(a, "jit", "off", unsigned);
-      assertThat(next.parameters()).isEqualTo(Map.of("work_mem", "6MB", "jit", "off"));
+      ServerSettings next = sign(a, "geqo", "off", unsigned);
+      assertThat(next.parameters()).isEqualTo(Map.of("work_mem", "6MB", "geqo", "off"));
       assertThat(next.accessRules()).isEmpty();
       bringIn(a, third);
     }
@@ -210,8 +210,8 @@ class ServerSecurityTest {
 
       assertThat(a.query("SHOW ssl_cert_file")).isEqualTo("company.crt");
       assertThat(a.query("SHOW ssl_key_file")).isEqualTo("server.key");
-      assertThat(sign(a, "jit", "off", ServerSettings.NONE).parameters())
-          .containsOnlyKeys("jit", "ssl", "ssl_cert_file");
+      assertThat(sign(a, "geqo", "off", ServerSettings.NONE).parameters())
+          .containsOnlyKeys("geqo", "ssl", "ssl_cert_file");
       assertThat(
               a.query(
                   "SELECT string_agg(sourcefile, ' ') FROM pg_file_settings WHERE name = 'ssl'"))
@@ -241,7 +241,7 @@ class ServerSecurityTest {
   private static void bringIn(TestNode a, ServerSettings refused) throws Exception {
     a.engine.use(refused);
     awaitAnswer(a, "SHOW work_mem", "7MB");
-    assertThat(a.query("SHOW jit")).isEqualTo("on");
+    assertThat(a.query("SHOW geqo")).isEqualTo("on");
     a.engine.use(sign(a, "work_mem", "9MB", refused));
     awaitAnswer(a, "SHOW work_mem", "9MB");
   }

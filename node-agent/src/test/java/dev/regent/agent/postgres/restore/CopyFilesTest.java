@@ -30,7 +30,8 @@ class CopyFilesTest {
             Lsn.ZERO,
             Lsn.ZERO,
             bytes,
-            bytes);
+            bytes,
+            false);
 
     assertThatThrownBy(() -> new CopyFiles(live, "restore").requireSpace(backup, Map.of()))
         .hasMessageContainingAll("the copy needs", "in " + root, "free some space");

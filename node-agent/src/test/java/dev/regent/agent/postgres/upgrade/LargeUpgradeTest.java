@@ -13,9 +13,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Tag("process")
 @Tag("large-upgrade")
 @Execution(ExecutionMode.SAME_THREAD)
+@Timeout(value = 55, unit = TimeUnit.MINUTES)
 class LargeUpgradeTest {
   private static final int TABLES = Integer.getInteger("regent.tables", 2500);
   private static final int FILES = Integer.getInteger("regent.files", 200_000);

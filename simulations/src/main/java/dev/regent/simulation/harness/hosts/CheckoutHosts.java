@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Machines that have this machine's programs, and Regent from the checkout as {@code regent}. The
@@ -30,9 +31,9 @@ public final class CheckoutHosts implements Launcher {
 
   private static final String ENABLED = "enabled";
   private static final String ENVIRONMENT =
-      ("env -i -C %s --default-signal PATH=%1$s/bin:/usr/sbin:/usr/bin:/sbin:/bin HOME=%1$s"
-              + " LANG=C.UTF-8 REGENT_CONFIG=%1$s/node.conf")
-          .formatted(DISK);
+      ("env -i -C %s --default-signal PATH=%1$s/bin:%2$s/usr/sbin:/usr/bin:/sbin:/bin"
+              + " HOME=%1$s LANG=C.UTF-8 REGENT_CONFIG=%1$s/node.conf")
+          .formatted(DISK, fetchedPrograms());
 
   /**
    * Prepares the mounts, and then restarts the daemon as a service manager would. The arguments are
@@ -112,6 +113,14 @@ public final class CheckoutHosts implements Launcher {
       hosts.close();
       throw failed;
     }
+  }
+
+  /** Returns the entries of PATH with newer programs that a test run has fetched. */
+  private static String fetchedPrograms() {
+    return Stream.of(System.getenv().getOrDefault("PATH", "").split(":", -1))
+        .filter(entry -> entry.startsWith("/var/cache/regent/"))
+        .map(entry -> entry + ":")
+        .collect(Collectors.joining());
   }
 
   private void makeDisk(NodeId node) throws IOException {

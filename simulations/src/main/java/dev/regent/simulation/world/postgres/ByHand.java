@@ -1,7 +1,10 @@
 package dev.regent.simulation.world.postgres;
 
 import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.report.WarningCode;
 import dev.regent.simulation.world.base.Sim;
+import java.util.List;
 
 /** What people do to a server past Regent, and what users do to it. */
 public final class ByHand {
@@ -84,5 +87,11 @@ public final class ByHand {
     wal.append(new TimelineId(1), Wal.NO_ROW, 1_000);
     wal.flush(wal.insertEnd());
     postgres.replace(new SimDirectory(SimDirectory.newSystemId(postgres.sim()), wal));
+  }
+
+  /** Lets the node notice damage in its data directory (Q1). */
+  public void damagePage() {
+    postgres.directory().orElseThrow().warnings =
+        List.of(new NodeReport.Warning(WarningCode.DAMAGED_PAGES.text(), "a page is damaged"));
   }
 }

@@ -37,7 +37,7 @@ public final class ServerObservations {
         directory.get().intact,
         view.status().answers() && directory.get().open,
         view.status() == PostgresStatus.PRIMARY && awaitsDisk(),
-        List.of(),
+        directory.get().warnings,
         Optional.of(view.replayed().value()).filter(done -> view.unreplayed() > 0),
         false,
         Optional.empty());

@@ -6,7 +6,9 @@ import dev.regent.protocol.Revision;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.report.NodeReport;
 import dev.regent.simulation.world.base.Sim;
+import java.util.List;
 import java.util.Optional;
 
 /** A data directory, as the disk has it. */
@@ -16,6 +18,9 @@ final class SimDirectory {
 
   /** False from the first step of a rewind until the server follows again (S2). */
   boolean intact = true;
+
+  /** What the node reports about this directory, such as damaged pages. */
+  List<NodeReport.Warning> warnings = List.of();
 
   /** A copy that becomes consistent only with its upstream's WAL. */
   boolean fresh;

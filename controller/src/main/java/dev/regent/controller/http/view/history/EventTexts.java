@@ -15,6 +15,9 @@ import dev.regent.protocol.Voter;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.UpgradeEvent;
 import dev.regent.protocol.journal.Entry;
+import dev.regent.protocol.notify.Announced;
+import dev.regent.protocol.notify.Notifications;
+import dev.regent.protocol.notify.Webhook;
 import dev.regent.protocol.pooler.PoolerPort;
 import dev.regent.protocol.site.SiteState;
 import dev.regent.protocol.state.Phase;
@@ -48,6 +51,7 @@ final class EventTexts {
       case LedgerEvent.ModeOrdered ordered -> of(ordered);
       case LedgerEvent.ProfileChanged changed -> of(changed);
       case LedgerEvent.PoolerChanged changed -> of(changed);
+      case LedgerEvent.NotifyChanged changed -> of(changed);
       case LedgerEvent.ModeRelaxed relaxed -> of(relaxed);
       case LedgerEvent.OfMembers change -> MemberTexts.of(change);
       case LedgerEvent.OfSettings change -> SettingsTexts.of(change);
@@ -232,6 +236,22 @@ final class EventTexts {
             .orElse("the pooler is disabled"));
   }
 
+  private static EventText of(LedgerEvent.NotifyChanged changed) {
+    String why = "asked by " + changed.by();
+    return switch (changed.change()) {
+      case Notifications.Add(Webhook added) ->
+          EventText.general("webhook-added", why, "notifications go to " + added.name());
+      case Notifications.Remove(String name) ->
+          EventText.general("webhook-removed", why, "notifications no longer go to " + name);
+      case Notifications.Sent(Announced now) ->
+          EventText.general(
+              "notifications-recorded",
+              "the next coordinator continues from here",
+              "announced problems: %d; undelivered: %d"
+                  .formatted(now.open().size(), now.undelivered().size()));
+    };
+  }
+
   private static EventText of(LedgerEvent.ProfileChanged changed) {
     return EventText.general(
         "profile-changed",
@@ -249,6 +269,9 @@ final class EventTexts {
   }
 
   private static EventText of(HookResult result) {
+    if (result.hook().equals(HookResult.PROTECTIVE_ACTION)) {
+      return EventText.about(result.hook(), result.node(), "free space was low", result.outcome());
+    }
     return EventText.about(
         "hook-ran",
         result.node(),

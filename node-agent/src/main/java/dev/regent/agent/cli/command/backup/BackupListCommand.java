@@ -114,8 +114,15 @@ final class BackupListCommand extends DatabaseCommand {
           Units.bytes(backup.number("databaseBytes").orElse(0L)),
           Units.bytes(backup.number("repositoryBytes").orElse(0L)),
           backup.shown("postgresVersion"),
-          backup.is("usable") ? "" : "not usable: another timeline, or its WAL is missing");
+          remark(backup));
     }
     return table;
+  }
+
+  private static String remark(JsonObject backup) {
+    if (!backup.is("usable")) {
+      return "not usable: another timeline, or its WAL is missing";
+    }
+    return backup.is("damaged") ? "damaged: it has pages with wrong checksums" : "";
   }
 }

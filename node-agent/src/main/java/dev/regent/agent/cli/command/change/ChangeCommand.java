@@ -61,7 +61,7 @@ public final class ChangeCommand extends DatabaseCommand {
           End.REFUSED, "the primary changed while the command was waiting; see regent status");
     }
     if (!dryRun) {
-      slotsAtRisk(request.arguments(), before).forEach(outcome::warn);
+      risks(request.arguments(), before).forEach(outcome::warn);
     }
     String body = change.body(request.arguments(), request.terminal().person(), dryRun);
     return new CommandCall(outcome, database.path() + "/" + change.name(), body)
@@ -69,16 +69,19 @@ public final class ChangeCommand extends DatabaseCommand {
   }
 
   /** Returns the warnings about replication slots of the nodes that the command may promote. */
-  private List<String> slotsAtRisk(Arguments arguments, JsonObject status) {
+  private List<String> risks(Arguments arguments, JsonObject status) {
     if (change.goal() != CompletionCondition.OTHER_PRIMARY
         && change.goal() != CompletionCondition.NEW_PRIMARY) {
       return List.of();
     }
     Optional<String> target = change.target(arguments);
     return status.objects("nodes").stream()
-        .filter(node -> target.isEmpty() || target.equals(node.text("node")))
-        .flatMap(node -> node.objects("warnings").stream())
-        .filter(warning -> warning.shown("code").equals(WarningCode.SLOTS_AT_RISK.text()))
+        .flatMap(node ->
+            node.objects("warnings").stream()
+                .filter(warning ->
+                    WarningCode.concernsRoleChange(
+                        warning.shown("code"),
+                        target.isEmpty() || target.equals(node.text("node")))))
         .map(warning -> warning.shown("message"))
         .toList();
   }

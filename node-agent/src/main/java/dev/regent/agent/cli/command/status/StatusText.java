@@ -6,6 +6,7 @@ import dev.regent.agent.cli.terminal.Styled;
 import dev.regent.agent.cli.terminal.Table;
 import dev.regent.agent.cli.terminal.Text;
 import dev.regent.agent.cli.terminal.Units;
+import dev.regent.protocol.report.WarningCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -41,6 +42,7 @@ public final class StatusText {
         .add(nodes.lines())
         .blankLine()
         .add(voters().lines())
+        .add(HealthTable.summary(status))
         .add(status.object("pooler").map(PoolerTable::of).orElseGet(Text::new))
         .add(remarks());
   }
@@ -208,7 +210,7 @@ public final class StatusText {
     return switch (node.shown("postgres")) {
       case "primary" ->
           node.is("writable") && node.is("open")
-              ? new Styled("writable", Colour.GOOD)
+              ? serving(node)
               : new Styled(
                   node.is("agentPaused") ? "writable (paused)" : "not accepting clients",
                   Colour.WARN);
@@ -334,5 +336,16 @@ public final class StatusText {
       text.blankLine();
     }
     lines.forEach(line -> text.labelled(label, line));
+  }
+
+  private static Styled serving(JsonObject primary) {
+    List<String> codes =
+        primary.objects("warnings").stream().map(one -> one.shown("code")).toList();
+    if (codes.contains(WarningCode.NEW_SESSIONS.text())) {
+      return new Styled("new sessions fail", Colour.BAD);
+    }
+    return codes.contains(WarningCode.WRITES_STOPPED.text())
+        ? new Styled("writes stopped", Colour.BAD)
+        : new Styled("writable", Colour.GOOD);
   }
 }

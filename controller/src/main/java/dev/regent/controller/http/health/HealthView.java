@@ -1,0 +1,72 @@
+package dev.regent.controller.http.health;
+
+import dev.regent.controller.voter.VoterState;
+import dev.regent.protocol.MonotonicTime;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.health.NodeHealth;
+import dev.regent.protocol.health.VolumeSpace;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The free space, the scans and the age of transaction IDs of one data node.
+ *
+ * @param scannedAt when the last scan began that has ended since the daemon's start
+ * @param wraparoundPercent how much of the nearest limit is used
+ */
+public record HealthView(
+    String node,
+    List<Volume> volumes,
+    Optional<Boolean> checksums,
+    boolean damaged,
+    boolean scanning,
+    Optional<String> scannedAt,
+    Optional<String> lastCleanScanAt,
+    Optional<Long> transactionAge,
+    Optional<Long> multixactAge,
+    Optional<Long> multixactMemberBytes,
+    Optional<Integer> wraparoundPercent) {
+  /** One volume, named by the first of the server's directories on it. */
+  public record Volume(
+      String path,
+      long totalBytes,
+      long freeBytes,
+      Optional<Long> freeInodes,
+      Optional<Long> leftMs) {}
+
+  /** Leaves out the nodes that are silent, because their figures may be long out of date. */
+  public static List<HealthView> allOf(VoterState voter, MonotonicTime now) {
+    return voter.freshReports(now).stream()
+        .flatMap(
+            report -> report.health().map(health -> of(report.session().node(), health)).stream())
+        .toList();
+  }
+
+  private static HealthView of(NodeId node, NodeHealth health) {
+    Optional<NodeHealth.Pages> pages = health.pages();
+    Optional<NodeHealth.Ages> ages = health.ages();
+    return new HealthView(
+        node.name(),
+        health.volumes().stream().map(HealthView::of).toList(),
+        pages.map(NodeHealth.Pages::checksums),
+        pages.filter(NodeHealth.Pages::damaged).isPresent(),
+        pages.filter(NodeHealth.Pages::scanning).isPresent(),
+        pages.flatMap(NodeHealth.Pages::scanned).map(Instant::toString),
+        pages.flatMap(NodeHealth.Pages::clean).map(Instant::toString),
+        ages.map(NodeHealth.Ages::transactions),
+        ages.map(NodeHealth.Ages::multixacts),
+        ages.map(NodeHealth.Ages::memberBytes),
+        ages.map(known -> (int) (100 * known.share())));
+  }
+
+  private static Volume of(VolumeSpace volume) {
+    return new Volume(
+        volume.path(),
+        volume.totalBytes(),
+        volume.freeBytes(),
+        volume.freeInodes(),
+        volume.timeLeft().map(Duration::toMillis));
+  }
+}

@@ -1,0 +1,32 @@
+// The free space, the last clean scan and the age of transaction IDs: one row for each data node.
+
+import { el } from './dom.js';
+import { bytes, span } from './words.js';
+
+const COLUMNS = ['Node', 'Free space', 'Last clean scan', 'Transaction ID age'];
+
+function volume({ path, freeBytes, totalBytes, leftMs }) {
+  const left = leftMs === null ? '' : `, full in ${span(leftMs)}`;
+  return el('div', {}, `${bytes(freeBytes)} (${Math.floor((100 * freeBytes) / totalBytes)}%) for ${path}${left}`);
+}
+
+function scan({ checksums, damaged, scanning, lastCleanScanAt }) {
+  if (!checksums) return checksums === null ? '–' : 'no data checksums';
+  const last = lastCleanScanAt ? lastCleanScanAt.slice(0, 10) : 'none yet';
+  return `${damaged ? 'damaged' : last}${scanning ? ', scanning' : ''}`;
+}
+
+function age({ transactionAge, wraparoundPercent }) {
+  return transactionAge === null ? '–' : `${transactionAge.toLocaleString('en')} (${wraparoundPercent}% of the way to wraparound)`;
+}
+
+export function healthTable({ health, alerts }) {
+  const mark = ({ node }, code) => ({ class: alerts.some((one) => one.node === node && one.code === code) ? 'odd' : null });
+  return el('table', {},
+    el('thead', {}, el('tr', {}, COLUMNS.map((title) => el('th', { scope: 'col' }, title)))),
+    el('tbody', {}, health.map((one) => el('tr', {},
+      el('th', { scope: 'row' }, one.node),
+      el('td', mark(one, 'disk-space'), one.volumes.map(volume)),
+      el('td', mark(one, 'damaged-pages'), scan(one)),
+      el('td', mark(one, 'wraparound'), age(one))))));
+}

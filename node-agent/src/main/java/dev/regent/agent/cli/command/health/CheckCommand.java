@@ -1,0 +1,95 @@
+package dev.regent.agent.cli.command.health;
+
+import dev.regent.agent.cli.Terminal;
+import dev.regent.agent.cli.client.ClusterClient;
+import dev.regent.agent.cli.client.DatabaseSelection;
+import dev.regent.agent.cli.client.JsonBuilder;
+import dev.regent.agent.cli.client.JsonObject;
+import dev.regent.agent.cli.command.DatabaseCommand;
+import dev.regent.agent.cli.syntax.CommonOptions;
+import dev.regent.agent.cli.syntax.Syntax;
+import dev.regent.protocol.text.MessageText;
+import java.util.List;
+import java.util.Optional;
+
+/** {@code regent check}: one line and an exit code, as Nagios and its successors expect. */
+public final class CheckCommand extends DatabaseCommand {
+  private static final int MOST_BYTES = 1000;
+
+  private enum State {
+    OK(0),
+    WARNING(1),
+    CRITICAL(2),
+    UNKNOWN(3);
+
+    private final int code;
+
+    State(int code) {
+      this.code = code;
+    }
+  }
+
+  public CheckCommand() {
+    super(
+        new Syntax(
+                "check",
+                """
+                Print one line about the cluster's health, as a Nagios plugin does. The exit code
+                is 0 for OK, 1 for a warning, 2 for a critical problem or if no node answers, and 3
+                if the state is unknown or the command line is wrong.
+                """,
+                CommonOptions.with())
+            .withExamples("regent check"),
+        "Print one line for a monitoring system");
+  }
+
+  @Override
+  protected int run(Request request, DatabaseSelection.Made.One database) {
+    Optional<JsonObject> status =
+        request.nodes().read(database.path()).map(ClusterClient.Read::json);
+    if (status.isEmpty()) {
+      return noAnswer(request.nodes().failures(), request.terminal());
+    }
+    List<JsonObject> alerts = status.get().objects("alerts");
+    State state = alerts.isEmpty() ? State.OK : State.WARNING;
+    String text =
+        alerts.stream()
+            .map(one -> one.shown("message"))
+            .reduce((one, other) -> one + "; " + other)
+            .orElse(status.get().shown("phaseText") + ", redundant");
+    if (!status.get().fields().containsKey("alerts")) {
+      state = State.UNKNOWN;
+      text = "upgrade Regent on " + status.get().shown("answeredBy");
+    } else if (alerts.stream().anyMatch(one -> one.shown("severity").equals("critical"))) {
+      state = State.CRITICAL;
+    }
+    if (request.json()) {
+      request
+          .terminal()
+          .printJson(
+              new JsonBuilder().text("state", MessageText.name(state)).text("message", text).end());
+      return state.code;
+    }
+    return print(state, database.name() + ": " + text, request.terminal());
+  }
+
+  @Override
+  protected int noAnswer(List<String> failures, Terminal terminal) {
+    return print(State.CRITICAL, "no node answered: " + String.join("; ", failures), terminal);
+  }
+
+  @Override
+  protected int usageError(String message, Terminal terminal) {
+    return print(State.UNKNOWN, message, terminal);
+  }
+
+  /** Nagios would take everything after a vertical bar for performance data. */
+  private static int print(State state, String text, Terminal terminal) {
+    terminal
+        .out()
+        .printf(
+            "REGENT %s - %s%n",
+            state, MessageText.shorten(text, MOST_BYTES).replaceAll("[|\\v]+", " "));
+    return state.code;
+  }
+}

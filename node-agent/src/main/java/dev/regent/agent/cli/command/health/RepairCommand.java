@@ -1,0 +1,125 @@
+package dev.regent.agent.cli.command.health;
+
+import dev.regent.agent.cli.client.DataNodes;
+import dev.regent.agent.cli.client.DatabaseSelection;
+import dev.regent.agent.cli.client.JsonObject;
+import dev.regent.agent.cli.command.Confirmation;
+import dev.regent.agent.cli.command.DatabaseCommand;
+import dev.regent.agent.cli.command.change.ChangeDefinition;
+import dev.regent.agent.cli.command.change.ChangeSteps;
+import dev.regent.agent.cli.command.change.OutcomeReporter;
+import dev.regent.agent.cli.command.change.OutcomeReporter.End;
+import dev.regent.agent.cli.syntax.CommonOptions;
+import dev.regent.agent.cli.syntax.Option;
+import dev.regent.agent.cli.syntax.Syntax;
+import dev.regent.agent.health.core.RepairPlan;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.text.MessageText;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntSupplier;
+
+/** {@code regent repair}: finds damaged copies, and replaces them from a sound one (Q4, Q5). */
+public final class RepairCommand extends DatabaseCommand {
+  private static final Option CHECK =
+      Option.flag("--check", "Only scan. Exit with 1 unless every copy is sound.");
+
+  private final Confirmation consent;
+
+  public RepairCommand(Confirmation consent) {
+    super(
+        new Syntax(
+                "repair",
+                """
+                Verify the checksum of every page on every data node. If the primary is damaged,
+                switch over to a sound standby. Then reinitialize each damaged node, keep its old
+                data directory, and scan the new copy. If no copy is sound, nothing is changed.
+                If the command is interrupted, run it again.
+                """,
+                CommonOptions.with(CHECK, ChangeDefinition.YES))
+            .withExamples("regent repair --check", "regent repair"),
+        "Find damaged pages, and replace a damaged copy");
+    this.consent = consent;
+  }
+
+  @Override
+  protected int run(Request request, DatabaseSelection.Made.One database) {
+    NodeCalls calls = NodeCalls.of(request.nodes(), database.path());
+    Optional<JsonObject> first = calls.status();
+    if (first.isEmpty()) {
+      return noAnswer(request.nodes().failures(), request.terminal());
+    }
+    OutcomeReporter outcome = new OutcomeReporter(name(), database.name(), request);
+    ScanResult scan =
+        ScanResult.of(
+            DataNodes.of(first.get()).all().stream().map(node -> node.shown("node")).toList(),
+            calls,
+            outcome);
+    if (scan.damaged().isEmpty() || request.arguments().has(CHECK.name())) {
+      return scan.report(outcome, "no copy has damaged pages");
+    }
+    scan.findings().forEach(finding -> outcome.step("found", finding));
+    return repair(scan, calls.status().orElse(first.get()), calls, outcome);
+  }
+
+  private int repair(ScanResult scan, JsonObject status, NodeCalls calls, OutcomeReporter outcome) {
+    Request request = outcome.request();
+    Optional<RepairPlan> plan =
+        status
+            .text("primary")
+            .flatMap(primary -> RepairPlan.of(new NodeId(primary), scan.sound(), scan.damaged()));
+    if (plan.isEmpty()) {
+      return outcome.end(
+          End.REFUSED,
+          "nothing was changed, because no sound copy can serve as the source; "
+              + backupAdvice(status));
+    }
+    String question =
+        "%s %s. Continue?"
+            .formatted(
+                plan.get().switchover() ? "Switch over, and reinitialize" : "Reinitialize",
+                MessageText.few(scan.damaged(), ", "));
+    if (consent
+        .personToAsk(request)
+        .filter(person -> !person.confirm(question, request.terminal()))
+        .isPresent()) {
+      return outcome.end(End.REFUSED, Confirmation.DECLINED);
+    }
+    ChangeSteps steps = new ChangeSteps(outcome, calls.path());
+    IntSupplier copies =
+        () -> steps.reinitialize(plan.get().reinitialize(), () -> verify(scan, calls, outcome));
+    return plan.get().switchover()
+        ? steps.switchOver(status, target(status, scan.sound()), copies)
+        : copies.getAsInt();
+  }
+
+  /** Prefers a synchronous standby, and then one without tags that may exclude it. */
+  private static String target(JsonObject status, List<NodeId> sound) {
+    return DataNodes.of(status).all().stream()
+        .filter(node -> sound.contains(new NodeId(node.shown("node"))))
+        .max(
+            Comparator.comparing((JsonObject node) -> node.is("syncMember"))
+                .thenComparing(node -> node.texts("tags").isEmpty()))
+        .orElseThrow()
+        .shown("node");
+  }
+
+  private static int verify(ScanResult before, NodeCalls calls, OutcomeReporter outcome) {
+    return ScanResult.of(before.damaged().stream().map(NodeId::name).toList(), calls, outcome)
+        .report(
+            outcome,
+            "the new copy on %s is sound; regent space lists the old data directory"
+                .formatted(MessageText.few(before.damaged(), ", ")));
+  }
+
+  private static String backupAdvice(JsonObject status) {
+    return status
+        .object("backups")
+        .flatMap(backups -> backups.objects("recent").reversed().stream().findFirst())
+        .map(newest ->
+            "the newest clean backup ended at %s; see regent help restore"
+                .formatted(newest.shown("at")))
+        .orElse("Regent knows no clean backup");
+  }
+}

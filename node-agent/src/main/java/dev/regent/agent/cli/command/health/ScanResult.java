@@ -1,0 +1,85 @@
+package dev.regent.agent.cli.command.health;
+
+import dev.regent.agent.cli.client.DataNodes;
+import dev.regent.agent.cli.client.JsonBuilder;
+import dev.regent.agent.cli.client.JsonObject;
+import dev.regent.agent.cli.command.change.CompletionWaiter;
+import dev.regent.agent.cli.command.change.OutcomeReporter;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.report.WarningCode;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+
+/** What a new scan has shown. A node that could not be scanned is neither sound nor damaged. */
+record ScanResult(List<NodeId> sound, List<NodeId> damaged, List<String> findings) {
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+  /** Scans the nodes one after another, so that only one bears the load at a time. */
+  static ScanResult of(List<String> nodes, NodeCalls calls, OutcomeReporter outcome) {
+    ScanResult result = new ScanResult(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+    for (String node : nodes) {
+      try {
+        outcome.step("scan", node + " is reading all its pages");
+        Instant asked =
+            Instant.parse(calls.post(node, "scan", new JsonBuilder()).shown("requestedAt"));
+        result.await(node, asked, calls, outcome.request().terminal().nanoTime());
+      } catch (IOException failed) {
+        result.findings.add(String.valueOf(failed.getMessage()));
+      }
+    }
+    return result;
+  }
+
+  private void await(String node, Instant asked, NodeCalls calls, LongSupplier clock)
+      throws IOException {
+    long workedAt = clock.getAsLong();
+    while (clock.getAsLong() - workedAt < PATIENCE.toNanos() && CompletionWaiter.pause()) {
+      JsonObject status = calls.status().orElseGet(() -> new JsonObject(Map.of()));
+      for (JsonObject health : status.objects("health")) {
+        if (health.shown("node").equals(node)) {
+          if (health.shown("checksums").equals("false")) {
+            throw new IOException(node + " has no data checksums, so it cannot be scanned");
+          }
+          if (isSince(asked, health, "scannedAt") && judge(health, asked, status)) {
+            return;
+          }
+          workedAt = health.is("scanning") ? clock.getAsLong() : workedAt;
+        }
+      }
+    }
+    throw new IOException(node + " is not scanning; check that its daemon and PostgreSQL run");
+  }
+
+  /** Returns false while the node's warnings have not caught up with the scan's result. */
+  private boolean judge(JsonObject health, Instant asked, JsonObject status) {
+    NodeId node = new NodeId(health.shown("node"));
+    List<String> warnings =
+        DataNodes.of(status)
+            .only(health.text("node"))
+            .warnings(WarningCode.DAMAGED_PAGES, WarningCode.SCAN_FAILED);
+    boolean isSound = !health.is("damaged") && isSince(asked, health, "lastCleanScanAt");
+    if (isSound != warnings.isEmpty()) {
+      return false;
+    }
+    if (isSound || health.is("damaged")) {
+      (isSound ? sound : damaged).add(node);
+    }
+    findings.addAll(warnings);
+    return true;
+  }
+
+  private static boolean isSince(Instant asked, JsonObject health, String field) {
+    return health.text(field).map(Instant::parse).filter(at -> !at.isBefore(asked)).isPresent();
+  }
+
+  int report(OutcomeReporter outcome, String success) {
+    return findings.isEmpty()
+        ? outcome.end(OutcomeReporter.End.DONE, success)
+        : outcome.end(OutcomeReporter.End.FAILED, String.join("\n", findings));
+  }
+}

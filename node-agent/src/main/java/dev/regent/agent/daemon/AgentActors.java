@@ -1,0 +1,27 @@
+package dev.regent.agent.daemon;
+
+import akka.actor.typed.ActorSystem;
+import com.typesafe.config.ConfigFactory;
+import dev.regent.agent.actor.AgentActor;
+import dev.regent.agent.actor.AgentCommand;
+import dev.regent.agent.actor.AgentPorts;
+import dev.regent.controller.actor.ClusterSystem;
+import dev.regent.protocol.DatabaseName;
+
+/** Starts the actor system of a data node's agent, which is separate from that of the voters. */
+final class AgentActors {
+  private AgentActors() {}
+
+  static ActorSystem<AgentCommand> start(ClusterSystem cell, AgentPorts ports) {
+    DatabaseName database = ports.setup().database().name();
+    ActorSystem<AgentCommand> agent =
+        ActorSystem.create(
+            AgentActor.create(ports),
+            "agent-" + database,
+            ConfigFactory.parseResources("regent-agent.conf")
+                .withFallback(ConfigFactory.defaultReference())
+                .resolve());
+    cell.registerAgent(database, envelope -> agent.tell(new AgentCommand.Delivered(envelope)));
+    return agent;
+  }
+}

@@ -1,0 +1,250 @@
+package dev.regent.agent.health;
+
+import dev.regent.agent.health.core.Autonomy;
+import dev.regent.agent.health.core.ProtectiveSwitchover;
+import dev.regent.agent.health.pages.PageWatch;
+import dev.regent.agent.health.space.SpaceWatch;
+import dev.regent.agent.postgres.KeptFiles;
+import dev.regent.agent.postgres.PostgresEngine;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.server.PeriodicChecks;
+import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.postgres.sql.SqlSession;
+import dev.regent.agent.sql.Sql;
+import dev.regent.config.settings.parameters.ServerParameters;
+import dev.regent.config.settings.parameters.SettingValues;
+import dev.regent.controller.http.health.HealthAccess;
+import dev.regent.controller.task.Periodic;
+import dev.regent.protocol.DatabaseName;
+import dev.regent.protocol.HookResult;
+import dev.regent.protocol.MonotonicTime;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.backup.BackupResult;
+import dev.regent.protocol.command.Command;
+import dev.regent.protocol.health.NodeHealth;
+import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.state.Activity;
+import dev.regent.protocol.state.Backups;
+import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.text.MessageText;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the watches of one data node, and asks for a switchover where that helps. It has threads of
+ * its own, so no role change ever waits for it.
+ */
+public final class HealthService implements HealthAccess {
+  private static final Logger LOG = LoggerFactory.getLogger(HealthService.class);
+  private static final Duration PACE = Duration.ofSeconds(1);
+  private static final int DEFAULT_SCAN_RATE = 10;
+
+  private static final Sql FACTS =
+      Sql.of(
+          "SELECT current_setting('data_checksums'), current_setting(?, true),"
+              + " current_setting(?, true), coalesce(ceil(1000 * extract(epoch FROM"
+              + " max(pg_stat_get_db_checksum_last_failure(oid)))), 0)::bigint"
+              + " FROM (SELECT oid FROM pg_database UNION ALL SELECT 0) AS every",
+          ServerParameters.PROTECTIVE_ACTIONS,
+          ServerParameters.SCAN_RATE);
+
+  private final ServerContext server;
+  private final KeptFiles kept;
+  private final SpaceWatch space;
+  private final PageWatch pages;
+  private final WraparoundCheck wraparound;
+  private final SessionProbe sessions;
+  private final CompletableFuture<Link> link = new CompletableFuture<>();
+  private volatile Autonomy configured = Autonomy.SUSPENDED;
+  private volatile Optional<NodeHealth> report = Optional.empty();
+  private final Map<ProtectiveSwitchover.Cause, ProtectiveSwitchover> attempts =
+      new EnumMap<>(ProtectiveSwitchover.Cause.class);
+
+  /**
+   * The service's view of the cluster.
+   *
+   * @param others the recent reports of the other data nodes
+   * @param ask sends a command to the coordinator, and returns whether it was accepted
+   */
+  public record Link(
+      Supplier<Optional<DatabaseState>> committed,
+      Supplier<Optional<NodeReport>> own,
+      Supplier<List<NodeReport>> others,
+      Predicate<Command> ask,
+      Consumer<HookResult> history) {}
+
+  public HealthService(PostgresEngine engine) throws IOException {
+    this.server = engine.server();
+    this.kept = engine.keptFiles();
+    this.space = new SpaceWatch(kept, this::record);
+    this.pages = new PageWatch(server, this::othersScanning);
+    this.wraparound = new WraparoundCheck(server);
+    this.sessions = new SessionProbe(server);
+    PeriodicChecks.Check facts = this::readFacts;
+    engine.addCheck(facts.oncePer(10));
+    engine.addCheck(new LimitsCheck(server.warnings()).oncePer(10));
+    engine.addCheck(wraparound.oncePer(60));
+  }
+
+  /** Returns the threads, which end when they are interrupted. */
+  public List<Thread> start(Link cluster) {
+    link.complete(cluster);
+    DatabaseName database = server.settings().database();
+    return List.of(
+        Thread.ofPlatform()
+            .daemon()
+            .name("space-" + database)
+            .start(() -> Periodic.repeat(PACE, this::measure)),
+        Periodic.start("health-" + database, PACE, this::step));
+  }
+
+  /** Never blocks. */
+  public Optional<NodeHealth> report() {
+    return report;
+  }
+
+  public boolean isShortOfSpace() {
+    return space.isSaving();
+  }
+
+  private Duration measure() {
+    Duration pause = space.step(autonomy());
+    report = Optional.of(new NodeHealth(space.volumes(), pages.report(), wraparound.ages()));
+    return pause;
+  }
+
+  private void readFacts(SqlSession session) throws JobFailed, IOException {
+    List<String> row = session.preparedRow(FACTS);
+    configured = SettingValues.same(row.get(1), "off") ? Autonomy.OFF : Autonomy.ON;
+    space.verify(session);
+    pages.observe(
+        new PageWatch.Facts(
+            row.get(0).equals("on"),
+            Instant.ofEpochMilli(Long.parseLong(row.get(3))),
+            row.get(2).matches("\\d{1,5}") ? Integer.parseInt(row.get(2)) : DEFAULT_SCAN_RATE));
+  }
+
+  private Autonomy autonomy() {
+    boolean paused = link.join().own().get().map(NodeReport::paused).orElse(true);
+    return paused && configured == Autonomy.ON ? Autonomy.SUSPENDED : configured;
+  }
+
+  private void step() {
+    if (link.join()
+        .own()
+        .get()
+        .filter(own -> own.postgres().status().answers() && own.directoryIntact())
+        .isEmpty()) {
+      return;
+    }
+    Optional<DatabaseState> state = link.join().committed().get();
+    state
+        .flatMap(DatabaseState::backups)
+        .flatMap(Backups::last)
+        .filter(BackupResult::foundDamage)
+        .ifPresent(result -> pages.suspect(result.at()));
+    pages.scanIfDue();
+    sessions.probeIfDue();
+    if (sessions.hasFault() || space.hasLocalFault()) {
+      state
+          .filter(one -> one.isLastPromoted(server.settings().node()) && autonomy() == Autonomy.ON)
+          .ifPresent(this::switchOver);
+    }
+  }
+
+  private void switchOver(DatabaseState state) {
+    List<ProtectiveSwitchover.Standby> standbys =
+        link.join().others().get().stream()
+            .filter(other -> other.impairment().isEmpty())
+            .map(this::probed)
+            .toList();
+    // A mistake in the shared settings may have been corrected since the last probe.
+    if (sessions.hasFault()) {
+      sessions.probe();
+    }
+    if (!sessions.hasFault() && !space.hasLocalFault()) {
+      return;
+    }
+    var cause =
+        sessions.hasFault()
+            ? ProtectiveSwitchover.Cause.SESSIONS
+            : ProtectiveSwitchover.Cause.SPACE;
+    var found =
+        new ProtectiveSwitchover.Situation(
+            server.settings().node(), cause, autonomy(), state, standbys);
+    MonotonicTime now = new MonotonicTime(server.waits().now());
+    for (Command request :
+        attempts.getOrDefault(cause, ProtectiveSwitchover.NONE).requests(found, now)) {
+      if (link.join().ask().test(request)) {
+        LOG.warn("A {} was started by {}", MessageText.kind(request), request.by());
+        attempts.put(cause, ProtectiveSwitchover.accepted(request, now));
+        return;
+      }
+    }
+  }
+
+  private ProtectiveSwitchover.Standby probed(NodeReport other) {
+    NodeId node = other.session().node();
+    return new ProtectiveSwitchover.Standby(
+        node,
+        other.health().map(NodeHealth::volumes).orElse(List.of()),
+        server.peers().now().stream()
+            .anyMatch(
+                peer -> peer.node().equals(node) && sessions.failure(peer.endpoint()).isEmpty()));
+  }
+
+  private List<NodeId> othersScanning() {
+    return link.join().others().get().stream()
+        .filter(other ->
+            other
+                .health()
+                .flatMap(NodeHealth::pages)
+                .filter(NodeHealth.Pages::scanning)
+                .isPresent())
+        .map(other -> other.session().node())
+        .toList();
+  }
+
+  private void record(String action) {
+    NodeId self = server.settings().node();
+    LOG.warn("Protective action: {}", action);
+    link.join().history().accept(HookResult.protectiveAction(self, self + " " + action));
+  }
+
+  @Override
+  public Instant requestScan() {
+    return pages.request();
+  }
+
+  @Override
+  public SortedMap<String, Long> keptFiles(Optional<String> delete, String by) throws IOException {
+    if (delete.isPresent()) {
+      if (link.join().committed().get().stream()
+          .flatMap(state -> Activity.allOf(state).stream())
+          .anyMatch(
+              one -> one instanceof Activity.Upgrading || one instanceof Activity.Restoring)) {
+        throw new IOException("a restore or an upgrade may still need it; finish that first");
+      }
+      kept.delete(delete.get());
+      record("deleted %s at the request of %s".formatted(delete.get(), by));
+      space.checkpoint();
+    }
+    return kept.sizes();
+  }
+
+  public void close() {
+    pages.close();
+  }
+}

@@ -1,0 +1,50 @@
+package dev.regent.agent.health.core;
+
+import dev.regent.protocol.MonotonicTime;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * What {@link SpaceRules} remembers of one volume.
+ *
+ * @param low whether the volume has a warning (F2)
+ * @param saving whether Regent gives up what can be made again (F4)
+ * @param slotNamedAt since when the warning names a slot that is about to be lost
+ * @param slotLimit the lowered {@code max_slot_wal_keep_size}, in bytes
+ * @param stop present while writes are stopped (F6)
+ */
+public record SpaceState(
+    SpaceTrend trend,
+    boolean low,
+    boolean saving,
+    Optional<MonotonicTime> slotNamedAt,
+    Optional<Long> slotLimit,
+    Optional<Stop> stop) {
+  public static final SpaceState NONE =
+      new SpaceState(
+          SpaceTrend.NONE, false, false, Optional.empty(), Optional.empty(), Optional.empty());
+
+  /**
+   * Writes are stopped.
+   *
+   * @param threshold the room below which they were stopped
+   * @param room what was left then, or when sessions were last ended
+   */
+  public record Stop(long threshold, long room) {}
+
+  /** Returns the state of a volume whose writes an earlier daemon has stopped. */
+  public static SpaceState stopped(SpaceReading reading) {
+    Stop stop = new Stop(SpaceRules.lowestThreshold(reading), reading.room());
+    return new SpaceState(
+        SpaceTrend.NONE, false, false, Optional.empty(), Optional.empty(), Optional.of(stop));
+  }
+
+  public Optional<Duration> timeLeft(SpaceReading reading) {
+    return trend.timeLeft(reading.free(), low);
+  }
+
+  /** Returns how many bytes must be freed before writes are allowed again (F7). */
+  public Optional<Long> shortfall(SpaceReading reading) {
+    return stop.map(one -> 2 * one.threshold() - reading.room());
+  }
+}

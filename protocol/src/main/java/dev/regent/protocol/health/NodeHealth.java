@@ -1,0 +1,62 @@
+package dev.regent.protocol.health;
+
+import dev.regent.protocol.text.Limit;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The slowly changing facts about a data node. The last two are empty until PostgreSQL has
+ * answered.
+ */
+public record NodeHealth(
+    @Limit(items = MAX_VOLUMES) List<VolumeSpace> volumes,
+    Optional<Pages> pages,
+    Optional<Ages> ages) {
+  /** A node with more volumes watches them all, and reports the fullest. */
+  public static final int MAX_VOLUMES = 16;
+
+  /**
+   * What the scans of this data directory have found (Q2). A scan is dated by its start.
+   *
+   * @param checksums whether the cluster has data checksums, without which nothing is scanned
+   * @param scanned the last scan that has ended, whatever its result
+   * @param clean the last scan that read every page and found no damage
+   */
+  public record Pages(
+      boolean checksums,
+      boolean damaged,
+      boolean scanning,
+      Optional<Instant> scanned,
+      Optional<Instant> clean) {}
+
+  /**
+   * The highest ages in any database (Q7).
+   *
+   * @param memberBytes the size of pg_multixact/members, or 0 if this version does not limit it
+   */
+  public record Ages(long transactions, long multixacts, long memberBytes) {
+    private static final double MAX_AGE = Integer.MAX_VALUE;
+
+    /** There can be 2^32 members, of five bytes each. */
+    private static final double MAX_MEMBER_BYTES = 5.0 * (1L << 32);
+
+    /** Returns how much of the nearest limit is used, from 0 to 1. */
+    public double share() {
+      return Math.max(Math.max(transactions, multixacts) / MAX_AGE, memberBytes / MAX_MEMBER_BYTES);
+    }
+
+    public boolean needsWarning() {
+      return share() >= 0.5;
+    }
+
+    public boolean isUrgent() {
+      return share() >= 0.75;
+    }
+
+    /** Returns whether the nearest limit is that of transaction IDs. */
+    public boolean isOfTransactions() {
+      return transactions / MAX_AGE >= share();
+    }
+  }
+}

@@ -1,0 +1,61 @@
+package dev.regent.protocol.state;
+
+import dev.regent.protocol.Format;
+import dev.regent.protocol.ServerSettings;
+import java.util.List;
+
+/** Finds the lowest {@link Format} in which a state can be stored (M17). */
+record StateFormat(DatabaseState state) {
+  int format() {
+    if (state.notifications().isPresent()) {
+      return Format.NOTIFICATIONS;
+    }
+    return Math.max(
+        formatWithoutProfile(),
+        state.profile().map(order -> order.name().format()).orElse(Format.FIRST));
+  }
+
+  private int formatWithoutProfile() {
+    if (state.upgrade().isPresent()) {
+      return state.upgrade().get().format();
+    }
+    if (state.pooler().isPresent()) {
+      return Format.POOLER;
+    }
+
+    if (state.backups().isPresent()) {
+      return Format.BACKUPS;
+    }
+    if (state.serverSettings().filter(ServerSettings::isLarge).isPresent()) {
+      return Format.LARGE_SETTINGS;
+    }
+    if (state.schedule().isPresent()
+        || state.site().isPresent()
+        || state.serverSettings().flatMap(ServerSettings::signature).isPresent()) {
+      return Format.SCHEDULE;
+    }
+    return formatOfMembers();
+  }
+
+  private int formatOfMembers() {
+    boolean isCascade =
+        state.members().stream()
+            .flatMap(List::stream)
+            .flatMap(member -> member.tags().stream())
+            .anyMatch(tags -> tags.follows().isPresent() || tags.delay().isPresent());
+    if (isCascade) {
+      return Format.CASCADES;
+    }
+    boolean isTagged =
+        state.members().stream()
+            .flatMap(List::stream)
+            .anyMatch(member -> member.tags().isPresent() || member.task().isPresent());
+    if (isTagged || state.serverSettings().isPresent()) {
+      return Format.SETTINGS;
+    }
+    if (state.members().isPresent()) {
+      return Format.MEMBERS;
+    }
+    return state.order().isPresent() ? Format.MODE_ORDERS : Format.FIRST;
+  }
+}

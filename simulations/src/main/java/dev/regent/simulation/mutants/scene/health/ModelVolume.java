@@ -1,0 +1,92 @@
+package dev.regent.simulation.mutants.scene.health;
+
+import dev.regent.agent.health.core.Autonomy;
+import dev.regent.agent.health.core.ProtectiveSwitchover;
+import dev.regent.agent.health.core.SpaceReading;
+import dev.regent.agent.health.core.SpaceRules;
+import dev.regent.agent.health.core.SpaceState;
+import dev.regent.agent.health.core.SpaceUsage;
+import dev.regent.protocol.MonotonicTime;
+import dev.regent.protocol.health.VolumeSpace;
+import java.util.Optional;
+
+/** A data node's volume of 10,000 MB, on which the real {@link SpaceRules} act. Sizes are in MB. */
+final class ModelVolume {
+  private static final long TOTAL = 10_000;
+  private static final long RESERVE = SpaceRules.reserveBytes(TOTAL << 20) >> 20;
+
+  long tables = 5000;
+  long temporary;
+  long unarchived;
+  long slot;
+  long other;
+
+  /** Whether a session writes although the default is read-only. */
+  boolean stubbornWriter;
+
+  boolean acceptsSessions = true;
+  SpaceState state = SpaceState.NONE;
+  SpaceReading.Reserve reserve = SpaceReading.Reserve.MISSING;
+  ProtectiveSwitchover switchover = ProtectiveSwitchover.NONE;
+  private long wal;
+
+  long free() {
+    return Math.max(
+        0,
+        TOTAL
+            - tables
+            - temporary
+            - wal
+            - other
+            - (reserve == SpaceReading.Reserve.ALLOCATED ? RESERVE : 0));
+  }
+
+  boolean isStopped() {
+    return state.stop().isPresent();
+  }
+
+  VolumeSpace space() {
+    return new VolumeSpace("data", TOTAL << 20, free() << 20, Optional.empty(), Optional.empty());
+  }
+
+  /** Applies the rules once, and returns whether they call for a switchover. */
+  boolean step(Autonomy autonomy, MonotonicTime now) {
+    long needed = Math.max(unarchived, slot);
+    wal = Math.max(wal, needed);
+    var usage =
+        new SpaceUsage(
+            tables << 20,
+            temporary << 20,
+            wal << 20,
+            unarchived << 20,
+            Optional.of(new SpaceUsage.Slot("consumer", slot << 20)),
+            (wal - needed) << 20,
+            0,
+            other << 20);
+    var reading =
+        new SpaceReading(
+            TOTAL << 20,
+            free() << 20,
+            reserve,
+            RESERVE << 20,
+            Optional.of(usage).filter(_ -> state.low()));
+    SpaceRules.Step step = SpaceRules.decide(state, reading, autonomy, now);
+    state = step.next();
+    step.actions().forEach(this::carryOut);
+    return step.actions().contains(SpaceRules.Action.SWITCH_OVER);
+  }
+
+  private void carryOut(SpaceRules.Action action) {
+    switch (action) {
+      case RELEASE_RESERVE -> reserve = SpaceReading.Reserve.RELEASED;
+      case ALLOCATE_RESERVE -> reserve = SpaceReading.Reserve.ALLOCATED;
+      case CANCEL_LARGEST_QUERY -> temporary = 0;
+      case END_WRITERS -> stubbornWriter = false;
+      case CHECKPOINT -> {
+        slot = state.slotLimit().filter(limit -> (limit >> 20) < slot).isPresent() ? 0 : slot;
+        wal = Math.max(unarchived, slot);
+      }
+      case SWITCH_OVER -> {}
+    }
+  }
+}
