@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 
 /**
  * Answers the primary's health checks while its daemon is away (G9). Requests are served by a
- * thread of normal priority that shares no lock with the deciding thread, so none delays fencing.
+ * thread of normal priority for which the deciding thread never waits, so none delays fencing.
  */
 final class GuardHealth {
   private static final Duration INTERVAL = Duration.ofMillis(50);
