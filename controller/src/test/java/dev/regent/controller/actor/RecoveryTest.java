@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A voter that comes back is what its journal says, and is back soon. */
+@Tag("process")
 class RecoveryTest {
   private static final int EVENTS = 10_000;
   private static final int AT_ONCE = 100;

@@ -8,10 +8,12 @@ import dev.regent.simulation.scenario.Scenario;
 import dev.regent.simulation.scenario.ScenarioReader;
 import dev.regent.simulation.scenario.Scenarios;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Disks that fail, hands that interfere and daemons that end, on the shipped actors. */
+@Tag("actor-faults")
 class PeersTest {
 
   @ParameterizedTest

@@ -10,9 +10,11 @@ import dev.regent.simulation.script.Cluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The faults of the scenarios D000 to D004, with every invariant, on the shipped actors. */
+@Tag("actor-faults")
 class ScenariosTest {
   private static final Duration LONG = Duration.ofSeconds(15);
 

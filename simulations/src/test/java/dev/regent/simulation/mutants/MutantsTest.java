@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -71,6 +72,7 @@ class MutantsTest {
         "accept-below-the-promise",
         "any-session-gets-it"
       })
+  @Tag("search")
   void isFound(String id) {
     Mutant mutant =
         MutantList.all().stream().filter(one -> one.id().equals(id)).findFirst().orElseThrow();
@@ -79,6 +81,7 @@ class MutantsTest {
   }
 
   @Test
+  @Tag("search")
   void whatHarmsNobodySurvives() {
     Mutant harmless = mutant("restsUntil()));", "restsUntil() /* as before */));");
 
@@ -96,6 +99,7 @@ class MutantsTest {
   }
 
   @Test
+  @Tag("search")
   void whatDoesNotCompileIsSaid() {
     MutantVerdict verdict = RUNNER.judge(mutant("restsUntil()));", "restsUntil()"));
 
@@ -106,6 +110,7 @@ class MutantsTest {
   }
 
   @Test
+  @Tag("search")
   void aSurvivorFailsTheRunAndUnknownNamesAreRefused() {
     ByteArrayOutputStream printed = new ByteArrayOutputStream();
     PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);

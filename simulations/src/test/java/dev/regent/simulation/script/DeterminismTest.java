@@ -7,9 +7,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The same seed gives the same trace, byte for byte, whatever else goes on. */
+@Tag("search")
 class DeterminismTest {
   private static final long FIRST = 1;
   private static final long COUNT = 12;

@@ -9,6 +9,7 @@ import dev.regent.simulation.search.model.LeaseBounds;
 import dev.regent.simulation.search.model.LedgerBounds;
 import dev.regent.simulation.search.model.Participants;
 import dev.regent.simulation.search.model.VoterChange;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * A search that finds nothing proves nothing unless it finds what is there: one broken rule each.
  */
+@Tag("search")
 class SearchNoticesTest {
   private static final long MOST = 3_000_000;
 
