@@ -24,8 +24,4 @@ public record SpaceReading(
   long room() {
     return reserve == Reserve.RELEASED ? free - reserveBytes : free;
   }
-
-  boolean holdsWal() {
-    return reserve != Reserve.NOT_NEEDED;
-  }
 }

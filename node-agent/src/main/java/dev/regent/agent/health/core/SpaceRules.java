@@ -103,7 +103,7 @@ public final class SpaceRules {
   }
 
   private boolean isSaving() {
-    return isShort() || (before.saving() && room < 2 * threshold);
+    return isShort() || (before.saving() && room < threshold * 9 / 4);
   }
 
   private Optional<SpaceState.Stop> stop() {
@@ -157,13 +157,15 @@ public final class SpaceRules {
       case CANCEL_LARGEST_QUERY ->
           mayIntervene() && usage.filter(one -> one.temporary() >= threshold / 2).isPresent();
       case END_WRITERS -> autonomy == Autonomy.ON && shrinksAlthoughStopped();
-      case CHECKPOINT ->
-          isSaving()
-              && reading.holdsWal()
-              && (before.slotLimit().isPresent()
-                  || usage.filter(one -> one.spareWal() > 0).isPresent());
+      case CHECKPOINT -> isSaving() && usage.filter(this::hasWalToRemove).isPresent();
       case SWITCH_OVER -> mayIntervene() && usage.filter(this::isLocalCause).isPresent();
     };
+  }
+
+  /** A checkpoint makes the following writes larger, so it must free a good deal. */
+  private boolean hasWalToRemove(SpaceUsage usage) {
+    return usage.spareWal() > threshold / 4
+        || before.slotLimit().filter(limit -> usage.slotBytes() > limit).isPresent();
   }
 
   /** PostgreSQL needs two segments to start, and a burst must not overrun the next reading. */

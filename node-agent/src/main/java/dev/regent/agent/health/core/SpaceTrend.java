@@ -12,9 +12,14 @@ import java.util.Optional;
  *
  * @param seconds a sample for each recent second, the oldest first
  * @param minutes the same for each recent minute
+ * @param burstRate the rate of the present burst, in bytes per second
  */
-public record SpaceTrend(List<Sample> seconds, List<Sample> minutes) {
-  public static final SpaceTrend NONE = new SpaceTrend(List.of(), List.of());
+public record SpaceTrend(
+    List<Sample> seconds, List<Sample> minutes, long burstRate, MonotonicTime burstAt) {
+  public static final SpaceTrend NONE = new SpaceTrend(List.of(), List.of(), 0, MonotonicTime.ZERO);
+
+  /** WAL grows by whole segments, so a pause shorter than this does not end a burst. */
+  private static final Duration BURST_PAUSE = Duration.ofSeconds(15);
 
   private static final Window BURST = new Window(Duration.ofSeconds(1), 2, 2);
   private static final Window RECENT = new Window(Duration.ofMinutes(1), 1, 2);
@@ -54,12 +59,11 @@ public record SpaceTrend(List<Sample> seconds, List<Sample> minutes) {
 
   SpaceTrend with(MonotonicTime now, long free) {
     Sample next = new Sample(now, free);
-    return new SpaceTrend(BURST.add(seconds, next), SUSTAINED.add(minutes, next));
-  }
-
-  /** Returns the bytes that were used per second in the last few seconds. */
-  long burstRate() {
-    return BURST.rate(seconds);
+    List<Sample> recent = BURST.add(seconds, next);
+    long rate = BURST.rate(recent);
+    boolean holds = rate < burstRate / 2 && now.isBefore(burstAt.plus(BURST_PAUSE));
+    return new SpaceTrend(
+        recent, SUSTAINED.add(minutes, next), holds ? burstRate : rate, holds ? burstAt : now);
   }
 
   /** Only a volume that is low already is judged by a trend of less than half an hour. */

@@ -2,11 +2,10 @@ package dev.regent.agent.health.pages;
 
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.job.Waits;
-import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.agent.postgres.layout.RelationDirectories;
 import dev.regent.agent.postgres.server.ServerContext;
-import dev.regent.agent.postgres.slots.SlotFailover;
 import dev.regent.agent.postgres.sql.SqlSession;
+import dev.regent.agent.postgres.standby.Checkpoints;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -17,7 +16,6 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -41,8 +39,6 @@ final class PageScan {
   private static final int MOST_DAMAGED_FILES = 100;
   private static final int READINGS = 3;
   private static final Duration BETWEEN_READINGS = Duration.ofMillis(50);
-  private static final Duration CHECKPOINT_LIMIT = Duration.ofMinutes(30);
-  private static final Duration REPLAY_LIMIT = Duration.ofMinutes(1);
 
   private final ServerContext server;
   private final Throttle throttle;
@@ -144,7 +140,7 @@ final class PageScan {
   private void confirm() throws JobFailed, IOException {
     reread();
     if (!suspects.isEmpty()) {
-      checkpoint();
+      new Checkpoints(server).force();
       for (int reading = 0; reading < READINGS; reading++) {
         Waits.pause(BETWEEN_READINGS);
         reread();
@@ -163,26 +159,6 @@ final class PageScan {
       } catch (NoSuchFileException dropped) {
         // The relation was dropped during the scan.
       }
-    }
-  }
-
-  /** A standby writes its buffers only after it has replayed a checkpoint of the primary. */
-  private void checkpoint() throws JobFailed, IOException {
-    try (SqlSession own = server.sessions().fresh()) {
-      Optional<PostgresSettings.Peer> primary = SlotFailover.primary(server);
-      if (primary.isPresent() && own.isTrue("SELECT pg_is_in_recovery()")) {
-        try (SqlSession other = server.sessions().in(primary.get().endpoint(), "postgres")) {
-          other.runWithin(CHECKPOINT_LIMIT, "CHECKPOINT");
-          String at = other.value("SELECT checkpoint_lsn FROM pg_control_checkpoint()");
-          server
-              .waits()
-              .until(
-                  () -> own.isTrue("SELECT pg_last_wal_replay_lsn() > ?", at),
-                  BETWEEN_READINGS,
-                  REPLAY_LIMIT);
-        }
-      }
-      own.runWithin(CHECKPOINT_LIMIT, "CHECKPOINT");
     }
   }
 }

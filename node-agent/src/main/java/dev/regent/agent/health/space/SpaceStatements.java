@@ -8,6 +8,7 @@ import dev.regent.agent.postgres.layout.RelationDirectories;
 import dev.regent.agent.postgres.layout.RolePasswords;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.sql.SqlSession;
+import dev.regent.agent.postgres.standby.Checkpoints;
 import dev.regent.agent.sql.Quote;
 import dev.regent.protocol.text.ByteFormat;
 import java.io.IOException;
@@ -24,7 +25,6 @@ import java.util.regex.Pattern;
 /** The statements that make room. They run beside the measurements, which must never wait. */
 final class SpaceStatements {
   private static final Duration CHECKPOINT_PAUSE = Duration.ofSeconds(10);
-  private static final Duration CHECKPOINT_LIMIT = Duration.ofMinutes(30);
   private static final Duration CANCEL_PAUSE = Duration.ofSeconds(2);
   private static final Pattern TEMPORARY = Pattern.compile("pgsql_tmp(\\d{1,9})\\..*");
 
@@ -46,8 +46,8 @@ final class SpaceStatements {
 
   void checkpoint() {
     checkpointing.startUnlessRunning(() -> {
-      try (SqlSession session = server.sessions().fresh()) {
-        session.runWithin(CHECKPOINT_LIMIT, "CHECKPOINT");
+      try {
+        new Checkpoints(server).force();
       } finally {
         Waits.pause(CHECKPOINT_PAUSE);
       }

@@ -68,4 +68,17 @@ class SpaceRulesTest {
     assertThat(state.stop()).isEmpty();
     assertThat(state.low()).isTrue();
   }
+
+  @Test
+  void aWarningLastsThroughThePausesOfABurst() {
+    long free = 400 * MB;
+    boolean warned = false;
+    for (int time = 0; free > 120 * MB; time++) {
+      free -= time % 8 < 4 ? 16 * MB : 0;
+      second(1000 * MB, free, Autonomy.ON);
+      warned |= state.low();
+      assertThat(state.low() || !warned).as("second %d", time).isTrue();
+    }
+    assertThat(warned).isTrue();
+  }
 }
