@@ -13,14 +13,14 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Receives notifications in the plain JSON format. */
-final class WebhookServer implements AutoCloseable {
-  static final int PORT = 8099;
+public final class WebhookServer implements AutoCloseable {
+  public static final int PORT = 8099;
 
-  final List<JsonNode> accepted = new CopyOnWriteArrayList<>();
+  public final List<JsonNode> accepted = new CopyOnWriteArrayList<>();
   volatile boolean refuses;
   private final HttpServer server;
 
-  WebhookServer() {
+  public WebhookServer() {
     try {
       server = HttpServer.create(new InetSocketAddress(PORT), 0, "/", this::receive);
       server.start();

@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.regent.protocol.NodeId;
+import dev.regent.simulation.harness.hosts.Launcher;
 import dev.regent.simulation.harness.hosts.SystemdHosts;
+import dev.regent.simulation.harness.hosts.Topology;
 import dev.regent.simulation.harness.os.Await;
 import dev.regent.simulation.harness.os.Shell;
+import dev.regent.simulation.health.WebhookServer;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,6 +32,7 @@ final class Life implements AutoCloseable {
   final Commits commits = new Commits();
   final Clients clients;
   final Facts facts;
+  private final WebhookServer webhook;
 
   /** The roles when the step began. A fault uses them, because it must not wait for a primary. */
   NodeId primary = A;
@@ -43,6 +47,16 @@ final class Life implements AutoCloseable {
     this.hosts = machines.hosts();
     this.cluster = new Cluster(hosts, machines.password());
     cluster.awaitStatus("the first backup", status -> !status.at("/backups/periods").isEmpty());
+    this.webhook =
+        CompletableFuture.supplyAsync(
+                WebhookServer::new,
+                work -> hosts.threads(Topology.CLIENT_BY_HOSTS).newThread(work).start())
+            .join();
+    hosts.run(
+        A,
+        "regent notify add team --url-file /dev/stdin && regent notify test",
+        "http://%s:%d/"
+            .formatted(hosts.address(new NodeId(Topology.CLIENT_BY_HOSTS)), WebhookServer.PORT));
     this.clients = new Clients(cluster, commits);
     this.facts = new Facts(cluster, commits, clients);
   }
@@ -63,6 +77,12 @@ final class Life implements AutoCloseable {
   void check() {
     facts.assertSurvivesTheLossOfThePrimary();
     cluster.awaitRest();
+    String promotion = "-timeline-" + cluster.status().required("timeline");
+    Await.until(
+        Launcher.WAIT_LIMIT,
+        "the failover is announced",
+        () ->
+            webhook.accepted.stream().anyMatch(one -> one.path("id").asText().endsWith(promotion)));
     facts.assertEveryNodeIsComplete();
     cluster.dataNodes().forEach(machines::assertUsesItsVolumes);
     facts.assertRestoresAListedMoment(random);
@@ -121,6 +141,7 @@ final class Life implements AutoCloseable {
 
   @Override
   public void close() {
+    webhook.close();
     clients.close();
   }
 }

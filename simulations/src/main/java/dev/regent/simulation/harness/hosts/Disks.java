@@ -19,7 +19,7 @@ public final class Disks {
   static final String SOURCE = "regent-lab";
 
   private static final Path MOUNTS = Path.of("/proc/self/mounts");
-  private static final int MEGABYTES = 400;
+  private static final int MEGABYTES = 500;
   private static final String FILE_SIZE = "2G";
 
   private Disks() {}
