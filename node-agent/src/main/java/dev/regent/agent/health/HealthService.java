@@ -142,11 +142,8 @@ public final class HealthService implements HealthAccess {
   }
 
   private void step() {
-    if (link.join()
-        .own()
-        .get()
-        .filter(own -> own.postgres().status().answers() && own.directoryIntact())
-        .isEmpty()) {
+    Optional<NodeReport> own = link.join().own().get();
+    if (own.filter(one -> one.postgres().status().answers() && one.directoryIntact()).isEmpty()) {
       return;
     }
     Optional<DatabaseState> state = link.join().committed().get();
@@ -156,7 +153,7 @@ public final class HealthService implements HealthAccess {
         .filter(BackupResult::foundDamage)
         .ifPresent(result -> pages.suspect(result.at()));
     pages.scanIfDue();
-    sessions.probeIfDue();
+    sessions.probeIfDue(own.orElseThrow().postgres().status().isOutOfRecovery());
     if (sessions.hasFault() || space.hasLocalFault()) {
       state
           .filter(one -> one.isLastPromoted(server.settings().node()) && autonomy() == Autonomy.ON)

@@ -37,8 +37,10 @@ final class SessionProbe {
     return failures >= FAILURES_THAT_PROVE;
   }
 
-  void probeIfDue() {
-    if (server.waits().passed(probedAt, failures > 0 ? AFTER_FAILURE : PACE)) {
+  /** A login costs as much CPU time as all other watches together, so standbys try less often. */
+  void probeIfDue(boolean isPrimary) {
+    Duration pace = isPrimary ? PACE : PACE.multipliedBy(4);
+    if (server.waits().passed(probedAt, failures > 0 ? AFTER_FAILURE : pace)) {
       probe();
     }
   }

@@ -42,7 +42,7 @@ import java.util.stream.Stream;
  * node without a majority only for itself. No thread runs until there is a receiver.
  */
 public final class Notifier {
-  private static final Duration PACE = Duration.ofMillis(500);
+  private static final Duration PACE = Duration.ofSeconds(1);
   private static final Duration REPEAT = Duration.ofMinutes(1);
 
   /** A starting daemon needs some time to find the other nodes. */
@@ -163,7 +163,7 @@ public final class Notifier {
 
   /** Returns whether a primary serves. */
   private boolean coordinate(VoterState voter, Entry committed, MonotonicTime now) {
-    List<AlertView> alerts = StatusViews.of(voter, now).monitoring().alerts();
+    List<AlertView> alerts = StatusViews.alerts(voter, now);
     Announcer announcer = coordinating.orElseGet(() -> takeOver(committed, now));
     Optional<Promotion> promotion = committed.state().lastPromoted().filter(announcer::isNews);
     if (promotion.isPresent()) {

@@ -87,7 +87,7 @@ class DataHealthTest extends WatchedCluster {
     for (NodeId node : List.of(other(broken), broken)) {
       reconfigure(node, "$a session_preload_libraries = missing");
     }
-    dataNodes.forEach(node -> awaitText("", node + ": New sessions fail"));
+    awaitText("", broken + ": New sessions fail");
     webhook.await("began new-sessions");
     assertThat(get("/history")).doesNotContain("cannot open new sessions");
     reconfigure(other(broken), "/= missing/d");

@@ -32,7 +32,6 @@ public final class StatusViews {
   private final Quorum quorum;
   private final Optional<DatabaseState> state;
   private final PhaseView phase;
-  private final Optional<Reason> waiting;
   private final List<NodeView> nodes;
   private final List<String> missing;
   private final List<AlertView> problems;
@@ -43,7 +42,6 @@ public final class StatusViews {
     this.quorum = Quorum.of(voter, now);
     this.state = voter.replica().state();
     this.phase = phase(state);
-    this.waiting = WaitReason.of(voter, now).filter(reason -> reason != Reason.STEADY);
     this.nodes = NodeViews.of(voter, now);
     this.problems = problems(voter, nodes, now);
     this.missing = Redundancy.missing(voter, quorum, nodes, VoterHealthReport.of(voter, now));
@@ -54,11 +52,21 @@ public final class StatusViews {
     return new StatusViews(voter, now).view();
   }
 
+  /** Returns only the alerts of the status, which costs less. */
+  public static List<AlertView> alerts(VoterState voter, MonotonicTime now) {
+    return new StatusViews(voter, now).alerts();
+  }
+
+  private List<AlertView> alerts() {
+    return new Alerts(voter, quorum, nodes, missing).with(problems);
+  }
+
   private Optional<String> leader() {
     return quorum.held() ? voter.leader().map(NodeId::name) : Optional.empty();
   }
 
   private StatusView.Waiting waiting() {
+    Optional<Reason> waiting = WaitReason.of(voter, now).filter(reason -> reason != Reason.STEADY);
     return new StatusView.Waiting(
         waiting.map(Words::of), waiting.map(reason -> WaitReason.text(reason, voter)));
   }
@@ -112,7 +120,7 @@ public final class StatusViews {
   private StatusView.Monitoring monitoring() {
     return new StatusView.Monitoring(
         HealthView.allOf(voter, now),
-        new Alerts(voter, quorum, nodes, missing).with(problems),
+        alerts(),
         state.map(DatabaseState::webhooks).orElse(List.of()).stream()
             .map(one -> new StatusView.WebhookView(one.name(), Words.of(one.kind())))
             .toList());
