@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  * No message or log line of the daemon, the guard or the command line shows Java's notation. This
  * reads the source code, so it covers the messages that no other test provokes.
  */
+@Tag("process")
 class JavaNotationTest {
   /** These classes produce such text on purpose, and do not show it. */
   private static final Set<String> EXEMPT =

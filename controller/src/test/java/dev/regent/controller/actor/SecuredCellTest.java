@@ -33,10 +33,12 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLSocketFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes that speak TLS, and whoever else comes to their ports. */
+@Tag("process")
 class SecuredCellTest {
   private static final int PATIENCE_MILLIS = 20_000;
   private static final int GLANCE_MILLIS = 500;

@@ -13,12 +13,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Every described operation with odd values in each field and parameter: none makes the node fail,
  * and none that is called malformed reaches the ledger.
  */
+@Tag("process")
 class BadRequestsTest {
   private static final List<String> VALUES =
       List.of(

@@ -28,12 +28,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Inflates a specimen of every message as far as it can go, and checks that it still fits a frame.
  * Every text exceeds its limit and is malformed. A list needs a {@link Limit} or a known length.
  */
+@Tag("process")
 class LargestMessageTest {
   private static final long FRAME_BYTES =
       ConfigFactory.parseResources("regent-akka.conf")

@@ -22,10 +22,12 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Judged as any client would: by the platform's own rules for authorities and names. */
+@Tag("process")
 class HttpsCertificatesTest {
   private static final NodeId A = new NodeId("a");
   private static final String HOST = "10.0.0.1";

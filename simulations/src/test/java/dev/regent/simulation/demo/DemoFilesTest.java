@@ -21,6 +21,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -61,6 +62,7 @@ class DemoFilesTest {
   }
 
   @Test
+  @Tag("process")
   void aSecuredCellNamesTheKeyOfEachNode() throws IOException {
     ClusterPlan open = plan();
     ClusterPlan plan =
