@@ -92,10 +92,14 @@ public final class SpaceRules {
   /** A warning ends later than it begins, so that it does not come and go at the limit. */
   private boolean isLow() {
     long limit = Math.clamp(4 * brakingRoom(), tenth(), 3 * tenth());
+    return room < limit + (before.low() ? tenth() / 10 : 0) || isSaving() || isFullSoon();
+  }
+
+  /** Half an hour says too little about a volume that is mostly empty, such as a new one. */
+  private boolean isFullSoon() {
     Duration time = before.low() ? WARNING_TIME.multipliedBy(2) : WARNING_TIME;
-    return room < limit + (before.low() ? tenth() / 10 : 0)
-        || isSaving()
-        || trend.timeLeft(room, false).filter(left -> left.compareTo(time) < 0).isPresent();
+    return room < (before.low() ? 5 : 4) * tenth()
+        && trend.timeLeft(room, false).filter(left -> left.compareTo(time) < 0).isPresent();
   }
 
   private boolean isShort() {

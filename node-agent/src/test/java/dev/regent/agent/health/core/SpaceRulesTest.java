@@ -27,7 +27,7 @@ class SpaceRulesTest {
   @Test
   void aSteadyRateIsAnnouncedSixHoursAhead() {
     long free = TOTAL * 3 / 4;
-    for (; !state.low(); free -= 2 * MB) {
+    for (; !state.low(); free -= MB) {
       second(TOTAL, free, Autonomy.ON);
     }
     assertThat(state.timeLeft(reading(TOTAL, free)).orElseThrow())
@@ -35,9 +35,9 @@ class SpaceRulesTest {
   }
 
   @Test
-  void nineMinutesOfBulkLoadAreNoTrend() {
+  void eightMinutesOfBulkLoadAreNoTrend() {
     for (int time = 0; time < 7200; time++) {
-      second(TOTAL, TOTAL - Math.clamp(time - 3000, 0, 540) * MB * 100, Autonomy.ON);
+      second(TOTAL, TOTAL * 8 / 10 - Math.clamp(time - 3000, 0, 480) * MB * 100, Autonomy.ON);
       assertThat(state.low()).isFalse();
     }
   }
@@ -80,5 +80,13 @@ class SpaceRulesTest {
       assertThat(state.low() || !warned).as("second %d", time).isTrue();
     }
     assertThat(warned).isTrue();
+  }
+
+  @Test
+  void theFirstLoadsOfANewVolumeCauseNoWarning() {
+    for (int time = 0; time < 3600; time++) {
+      second(TOTAL, TOTAL - time * MB * 10, Autonomy.ON);
+      assertThat(state.low()).isFalse();
+    }
   }
 }
