@@ -2,6 +2,7 @@ package dev.regent.simulation.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.protocol.NodeId;
 import dev.regent.protocol.TimelineId;
 import dev.regent.simulation.demo.ArchivedClasses;
 import dev.regent.simulation.harness.os.Await;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -67,7 +69,8 @@ class FromBackupTest {
     original.regent("backup", "setup", repository(), passphrase, "--retention=90d").succeeded();
     original.awaitRedundant();
     original.regent("set-profile", "relaxed").succeeded();
-    original.regent("pooler", "enable", "--port=16500", "--pool-size=3", "--no-wait").succeeded();
+    // This cluster has no authority, so only its witness accepts a plan for the pooler.
+    original.cluster().ask(new NodeId("w"), "enable-pooler", Map.of("port", 16_500, "poolSize", 3));
     original.regent("backup", "test", "--every=3d").succeeded();
     original.regent("backup", "now").succeeded();
     original.run("INSERT INTO kept VALUES ('early')");
