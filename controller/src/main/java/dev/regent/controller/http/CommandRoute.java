@@ -210,7 +210,7 @@ final class CommandRoute {
         .orElseGet(() -> DatabaseRoutes.down(access, database));
   }
 
-  /** Returns the warnings about replication slots of the nodes that the event may promote. */
+  /** Returns the warnings that an operator should read before this role change. */
   private String risks(VoterState voter, LedgerEvent event) {
     Optional<NodeId> target;
     if (event instanceof LedgerEvent.SwitchoverStarted started) {

@@ -9,6 +9,7 @@ import dev.regent.agent.cli.terminal.Colour;
 import dev.regent.agent.cli.terminal.Styled;
 import dev.regent.agent.cli.terminal.Table;
 import dev.regent.agent.cli.terminal.Units;
+import dev.regent.protocol.text.ByteFormat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -148,7 +149,7 @@ class CommandLineTest {
   @ParameterizedTest
   @CsvSource({"0,0 B", "1023,1023 B", "1024,1.0 kB", "1572864,1.5 MB", "5368709120,5.0 GB"})
   void sizesAreReadable(long bytes, String text) {
-    assertThat(Units.bytes(bytes)).isEqualTo(text);
+    assertThat(ByteFormat.of(bytes)).isEqualTo(text);
   }
 
   @ParameterizedTest

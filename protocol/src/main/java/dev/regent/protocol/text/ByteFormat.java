@@ -3,7 +3,7 @@ package dev.regent.protocol.text;
 import java.util.List;
 import java.util.Locale;
 
-/** Formats a size for people. */
+/** Formats a size for people. Each unit is 1024 of the one before, as in PostgreSQL. */
 public final class ByteFormat {
   private static final List<String> UNITS = List.of("B", "kB", "MB", "GB", "TB", "PB", "EB");
 

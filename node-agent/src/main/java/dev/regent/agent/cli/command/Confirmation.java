@@ -23,6 +23,13 @@ public record Confirmation(Supplier<Optional<Prompt>> person) {
         : person.get();
   }
 
+  /** Asks the user, if there is one to ask, and returns whether the answer was no. */
+  public boolean isDeclined(DatabaseCommand.Request request, String question) {
+    return personToAsk(request)
+        .filter(person -> !person.confirm(question, request.terminal()))
+        .isPresent();
+  }
+
   public static Confirmation ofProcess() {
     return new Confirmation(() -> isTyped() ? Optional.of(Prompt.ofProcess()) : Optional.empty());
   }

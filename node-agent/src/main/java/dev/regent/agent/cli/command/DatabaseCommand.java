@@ -10,7 +10,6 @@ import dev.regent.agent.cli.syntax.Arguments;
 import dev.regent.agent.cli.syntax.CommonOptions;
 import dev.regent.agent.cli.syntax.Syntax;
 import dev.regent.agent.cli.terminal.Text;
-import java.util.Optional;
 import java.util.function.Function;
 
 /** The way to a database that most commands share: options, nodes, database. */
@@ -37,15 +36,28 @@ public abstract class DatabaseCommand extends ParsedCommand {
         request.terminal());
   }
 
-  /** Prints what {@code text} makes of the status; gives the exit code. */
+  /** Reads the status and returns the exit code of the work, or reports that no node answers. */
+  protected final int withStatus(
+      Request request,
+      DatabaseSelection.Made.One database,
+      Function<ClusterClient.Read, Integer> work) {
+    return request
+        .nodes()
+        .read(database.path())
+        .map(work)
+        .orElseGet(() -> noAnswer(request.nodes().failures(), request.terminal()));
+  }
+
+  /** Prints what {@code text} makes of the status, and returns the exit code. */
   protected final int showStatus(
       Request request, DatabaseSelection.Made.One database, Function<JsonObject, Text> text) {
-    Optional<ClusterClient.Read> status = request.nodes().read(database.path());
-    if (status.isEmpty()) {
-      return noAnswer(request.nodes().failures(), request.terminal());
-    }
-    request.terminal().print(text.apply(status.get().json()));
-    return status.get().quorum() ? ExitCodes.OK : ExitCodes.NO_ANSWER;
+    return withStatus(
+        request,
+        database,
+        status -> {
+          request.terminal().print(text.apply(status.json()));
+          return status.quorum() ? ExitCodes.OK : ExitCodes.NO_ANSWER;
+        });
   }
 
   /** Empty when the arguments make sense. */

@@ -1,15 +1,13 @@
 package dev.regent.agent.cli.terminal;
 
 import dev.regent.config.settings.check.DurationText;
-import dev.regent.protocol.text.ByteFormat;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Times and sizes as people write them. */
+/** Times as people write them. */
 public final class Units {
-
   private Units() {}
 
   /** Parses a positive duration. A number without a unit counts in seconds. */
@@ -27,10 +25,5 @@ public final class Units {
 
   public static String ago(long millis) {
     return time(millis) + " ago";
-  }
-
-  /** {@code 0 B}, {@code 1.5 kB}; a unit is 1024 of the one before, as in PostgreSQL. */
-  public static String bytes(long bytes) {
-    return ByteFormat.of(bytes);
   }
 }

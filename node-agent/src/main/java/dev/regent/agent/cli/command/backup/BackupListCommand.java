@@ -11,7 +11,7 @@ import dev.regent.agent.cli.syntax.CommonOptions;
 import dev.regent.agent.cli.syntax.Syntax;
 import dev.regent.agent.cli.terminal.Table;
 import dev.regent.agent.cli.terminal.Text;
-import dev.regent.agent.cli.terminal.Units;
+import dev.regent.protocol.text.ByteFormat;
 import java.util.Comparator;
 import java.util.Optional;
 
@@ -32,12 +32,11 @@ final class BackupListCommand extends DatabaseCommand {
 
   @Override
   protected int run(Request request, DatabaseSelection.Made.One database) {
-    Optional<JsonObject> status =
-        request.nodes().read(database.path()).map(ClusterClient.Read::json);
-    if (status.isEmpty()) {
-      return noAnswer(request.nodes().failures(), request.terminal());
-    }
-    Optional<JsonObject> plan = status.get().object("backups");
+    return withStatus(request, database, read -> listBackups(request, database, read.json()));
+  }
+
+  private int listBackups(Request request, DatabaseSelection.Made.One database, JsonObject status) {
+    Optional<JsonObject> plan = status.object("backups");
     if (plan.isEmpty()) {
       return failed(request, "backups are not set up; run regent backup setup");
     }
@@ -46,7 +45,7 @@ final class BackupListCommand extends DatabaseCommand {
         request.nodes().withoutWitnesses().readAll(path).stream()
             .max(
                 Comparator.comparing(
-                    read -> read.json().text("answeredBy").equals(status.get().text("primary"))))
+                    read -> read.json().text("answeredBy").equals(status.text("primary"))))
             .map(read -> request.nodes().only(read.node()))
             .orElseGet(request.nodes()::withoutWitnesses);
     Optional<ClusterClient.Read> list = node.read(path + "?refresh=true");
@@ -111,8 +110,8 @@ final class BackupListCommand extends DatabaseCommand {
           backup.shown("type"),
           backup.shown("finishedAt"),
           backup.shown("timeline"),
-          Units.bytes(backup.number("databaseBytes").orElse(0L)),
-          Units.bytes(backup.number("repositoryBytes").orElse(0L)),
+          ByteFormat.of(backup.number("databaseBytes").orElse(0L)),
+          ByteFormat.of(backup.number("repositoryBytes").orElse(0L)),
           backup.shown("postgresVersion"),
           remark(backup));
     }

@@ -109,10 +109,7 @@ record BackupSetup(
     boolean isDeclined =
         !toRestart(answers).isEmpty()
             && !has(BackupSetupCommand.NO_RESTART)
-            && consent
-                .personToAsk(request())
-                .filter(person -> !person.confirm(question, request().terminal()))
-                .isPresent();
+            && consent.isDeclined(request(), question);
     if (isDeclined) {
       throw new BackupFailed(Confirmation.DECLINED);
     }

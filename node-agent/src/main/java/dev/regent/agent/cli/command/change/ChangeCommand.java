@@ -68,7 +68,7 @@ public final class ChangeCommand extends DatabaseCommand {
         .give(revision -> accepted(outcome, database, revision, before));
   }
 
-  /** Returns the warnings about replication slots of the nodes that the command may promote. */
+  /** Returns the warnings that an operator should read before this role change. */
   private List<String> risks(Arguments arguments, JsonObject status) {
     if (change.goal() != CompletionCondition.OTHER_PRIMARY
         && change.goal() != CompletionCondition.NEW_PRIMARY) {

@@ -74,13 +74,12 @@ public final class RestartCommand extends DatabaseCommand {
 
   @Override
   protected int run(Request request, DatabaseSelection.Made.One database) {
-    Optional<JsonObject> status =
-        request.nodes().read(database.path()).map(ClusterClient.Read::json);
-    if (status.isEmpty()) {
-      return noAnswer(request.nodes().failures(), request.terminal());
-    }
+    return withStatus(request, database, read -> restart(request, database, read.json()));
+  }
+
+  private int restart(Request request, DatabaseSelection.Made.One database, JsonObject status) {
     OutcomeReporter outcome = new OutcomeReporter(name(), database.name(), request);
-    return new Run(outcome, database.path()).begin(status.get());
+    return new Run(outcome, database.path()).begin(status);
   }
 
   /** One thing to do: a path's last part, and the node that it is about. */

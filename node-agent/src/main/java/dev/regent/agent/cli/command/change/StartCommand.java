@@ -1,7 +1,6 @@
 package dev.regent.agent.cli.command.change;
 
 import dev.regent.agent.cli.client.ApiRevision;
-import dev.regent.agent.cli.client.ClusterClient;
 import dev.regent.agent.cli.client.DatabaseSelection;
 import dev.regent.agent.cli.client.JsonBuilder;
 import dev.regent.agent.cli.client.JsonObject;
@@ -36,15 +35,13 @@ public final class StartCommand extends DatabaseCommand {
 
   @Override
   protected int run(Request request, DatabaseSelection.Made.One database) {
-    Optional<JsonObject> status =
-        request.nodes().read(database.path()).map(ClusterClient.Read::json);
-    if (status.isEmpty()) {
-      return noAnswer(request.nodes().failures(), request.terminal());
-    }
+    return withStatus(request, database, read -> start(request, database, read.json()));
+  }
+
+  private int start(Request request, DatabaseSelection.Made.One database, JsonObject before) {
     OutcomeReporter outcome = new OutcomeReporter(name(), database.name(), request);
     CompletionWaiter wait =
         new CompletionWaiter(outcome, database.path(), StopCommand.timeout(request.arguments()));
-    JsonObject before = status.get();
     if (!before.is("paused")) {
       return awaitPrimary(wait, ApiRevision.of(before), before);
     }

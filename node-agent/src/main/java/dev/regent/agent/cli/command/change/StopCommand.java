@@ -60,18 +60,17 @@ public final class StopCommand extends DatabaseCommand {
 
   @Override
   protected int run(Request request, DatabaseSelection.Made.One database) {
-    Optional<JsonObject> status =
-        request.nodes().read(database.path()).map(ClusterClient.Read::json);
-    if (status.isEmpty()) {
-      return noAnswer(request.nodes().failures(), request.terminal());
-    }
+    return withStatus(request, database, read -> stop(request, database, read.json()));
+  }
+
+  private int stop(Request request, DatabaseSelection.Made.One database, JsonObject status) {
     boolean declined = isDeclined(request, database);
     OutcomeReporter outcome = new OutcomeReporter(name(), database.name(), request);
     if (declined) {
       return outcome.end(End.REFUSED, "the answer was not yes, and nothing was changed");
     }
     return new Run(outcome, database.path(), request.nodes().readAll(database.path()))
-        .begin(status.get());
+        .begin(status);
   }
 
   private boolean isDeclined(Request request, DatabaseSelection.Made.One database) {

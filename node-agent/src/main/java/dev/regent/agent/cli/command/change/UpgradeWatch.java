@@ -64,11 +64,7 @@ record UpgradeWatch(OutcomeReporter outcome, String path, Confirmation consent) 
 
   /** Does the step unless the operator declines the question. */
   int confirmed(String question, IntSupplier step) {
-    boolean isDeclined =
-        consent
-            .personToAsk(request())
-            .filter(person -> !person.confirm(question + " Continue?", request().terminal()))
-            .isPresent();
+    boolean isDeclined = consent.isDeclined(request(), question + " Continue?");
     return isDeclined ? outcome.end(End.REFUSED, Confirmation.DECLINED) : step.getAsInt();
   }
 

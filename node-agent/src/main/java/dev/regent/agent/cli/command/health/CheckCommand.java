@@ -1,7 +1,6 @@
 package dev.regent.agent.cli.command.health;
 
 import dev.regent.agent.cli.Terminal;
-import dev.regent.agent.cli.client.ClusterClient;
 import dev.regent.agent.cli.client.DatabaseSelection;
 import dev.regent.agent.cli.client.JsonBuilder;
 import dev.regent.agent.cli.client.JsonObject;
@@ -10,7 +9,6 @@ import dev.regent.agent.cli.syntax.CommonOptions;
 import dev.regent.agent.cli.syntax.Syntax;
 import dev.regent.protocol.text.MessageText;
 import java.util.List;
-import java.util.Optional;
 
 /** {@code regent check}: one line and an exit code, as Nagios and its successors expect. */
 public final class CheckCommand extends DatabaseCommand {
@@ -45,21 +43,20 @@ public final class CheckCommand extends DatabaseCommand {
 
   @Override
   protected int run(Request request, DatabaseSelection.Made.One database) {
-    Optional<JsonObject> status =
-        request.nodes().read(database.path()).map(ClusterClient.Read::json);
-    if (status.isEmpty()) {
-      return noAnswer(request.nodes().failures(), request.terminal());
-    }
-    List<JsonObject> alerts = status.get().objects("alerts");
+    return withStatus(request, database, read -> check(request, database, read.json()));
+  }
+
+  private int check(Request request, DatabaseSelection.Made.One database, JsonObject status) {
+    List<JsonObject> alerts = status.objects("alerts");
     State state = alerts.isEmpty() ? State.OK : State.WARNING;
     String text =
         alerts.stream()
             .map(one -> one.shown("message"))
             .reduce((one, other) -> one + "; " + other)
-            .orElse(status.get().shown("phaseText") + ", redundant");
-    if (!status.get().fields().containsKey("alerts")) {
+            .orElse(status.shown("phaseText") + ", redundant");
+    if (!status.fields().containsKey("alerts")) {
       state = State.UNKNOWN;
-      text = "upgrade Regent on " + status.get().shown("answeredBy");
+      text = "upgrade Regent on " + status.shown("answeredBy");
     } else if (alerts.stream().anyMatch(one -> one.shown("severity").equals("critical"))) {
       state = State.CRITICAL;
     }

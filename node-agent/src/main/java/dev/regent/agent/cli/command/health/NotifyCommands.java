@@ -21,7 +21,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** {@code regent notify}: manages the webhooks. */
 public final class NotifyCommands {
@@ -179,15 +178,15 @@ public final class NotifyCommands {
 
     @Override
     protected int run(Request request, DatabaseSelection.Made.One database) {
+      return withStatus(request, database, read -> sendFromAll(request, database, read.json()));
+    }
+
+    private int sendFromAll(
+        Request request, DatabaseSelection.Made.One database, JsonObject status) {
       NodeCalls calls = NodeCalls.of(request.nodes(), database.path());
-      Optional<JsonObject> status = calls.status();
-      if (status.isEmpty()) {
-        return noAnswer(request.nodes().failures(), request.terminal());
-      }
       OutcomeReporter outcome = new OutcomeReporter(name(), database.name(), request);
       List<String> failures = new ArrayList<>();
       status
-          .get()
           .objects("nodes")
           .forEach(node -> failures.addAll(sendFrom(node.shown("node"), calls, outcome)));
       return failures.isEmpty()

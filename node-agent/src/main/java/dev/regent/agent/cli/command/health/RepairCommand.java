@@ -45,22 +45,23 @@ public final class RepairCommand extends DatabaseCommand {
 
   @Override
   protected int run(Request request, DatabaseSelection.Made.One database) {
+    return withStatus(request, database, read -> scanAndRepair(request, database, read.json()));
+  }
+
+  private int scanAndRepair(
+      Request request, DatabaseSelection.Made.One database, JsonObject first) {
     NodeCalls calls = NodeCalls.of(request.nodes(), database.path());
-    Optional<JsonObject> first = calls.status();
-    if (first.isEmpty()) {
-      return noAnswer(request.nodes().failures(), request.terminal());
-    }
     OutcomeReporter outcome = new OutcomeReporter(name(), database.name(), request);
     ScanResult scan =
         ScanResult.of(
-            DataNodes.of(first.get()).all().stream().map(node -> node.shown("node")).toList(),
+            DataNodes.of(first).all().stream().map(node -> node.shown("node")).toList(),
             calls,
             outcome);
     if (scan.damaged().isEmpty() || request.arguments().has(CHECK.name())) {
       return scan.report(outcome, "no copy has damaged pages");
     }
     scan.findings().forEach(finding -> outcome.step("found", finding));
-    return repair(scan, calls.status().orElse(first.get()), calls, outcome);
+    return repair(scan, calls.status().orElse(first), calls, outcome);
   }
 
   private int repair(ScanResult scan, JsonObject status, NodeCalls calls, OutcomeReporter outcome) {
@@ -80,10 +81,7 @@ public final class RepairCommand extends DatabaseCommand {
             .formatted(
                 plan.get().switchover() ? "Switch over, and reinitialize" : "Reinitialize",
                 MessageText.few(scan.damaged(), ", "));
-    if (consent
-        .personToAsk(request)
-        .filter(person -> !person.confirm(question, request.terminal()))
-        .isPresent()) {
+    if (consent.isDeclined(request, question)) {
       return outcome.end(End.REFUSED, Confirmation.DECLINED);
     }
     ChangeSteps steps = new ChangeSteps(outcome, calls.path());

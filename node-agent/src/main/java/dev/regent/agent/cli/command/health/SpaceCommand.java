@@ -17,12 +17,11 @@ import dev.regent.agent.cli.syntax.Option;
 import dev.regent.agent.cli.syntax.Syntax;
 import dev.regent.agent.cli.terminal.Table;
 import dev.regent.agent.cli.terminal.Text;
-import dev.regent.agent.cli.terminal.Units;
 import dev.regent.protocol.report.WarningCode;
+import dev.regent.protocol.text.ByteFormat;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * {@code regent space}: shows the volumes and what Regent keeps on them, and deletes on request.
@@ -59,14 +58,15 @@ public final class SpaceCommand extends DatabaseCommand {
 
   @Override
   protected int run(Request request, DatabaseSelection.Made.One database) {
+    return withStatus(request, database, read -> listOrDelete(request, database, read.json()));
+  }
+
+  private int listOrDelete(
+      Request request, DatabaseSelection.Made.One database, JsonObject status) {
     NodeCalls calls = NodeCalls.of(request.nodes(), database.path());
-    Optional<JsonObject> status = calls.status();
-    if (status.isEmpty()) {
-      return noAnswer(request.nodes().failures(), request.terminal());
-    }
     return request.arguments().has(DELETE.name())
         ? delete(new OutcomeReporter(name(), database.name(), request), calls)
-        : list(request, calls, status.get());
+        : list(request, calls, status);
   }
 
   private static int list(Request request, NodeCalls calls, JsonObject status) {
@@ -78,7 +78,7 @@ public final class SpaceCommand extends DatabaseCommand {
       try {
         for (JsonObject item : calls.post(node, PATH, new JsonBuilder()).objects("items")) {
           long bytes = item.number("bytes").orElse(0L);
-          table.row(node, Units.bytes(bytes), item.shown("name"));
+          table.row(node, ByteFormat.of(bytes), item.shown("name"));
           items.add(
               new JsonBuilder()
                   .text("node", node)
@@ -110,10 +110,7 @@ public final class SpaceCommand extends DatabaseCommand {
     String node = request.arguments().value(NODE.name()).orElseThrow();
     String item = request.arguments().value(DELETE.name()).orElseThrow();
     String question = "Delete %s on %s? This cannot be undone.".formatted(item, node);
-    if (consent
-        .personToAsk(request)
-        .filter(person -> !person.confirm(question, request.terminal()))
-        .isPresent()) {
+    if (consent.isDeclined(request, question)) {
       return outcome.end(End.REFUSED, Confirmation.DECLINED);
     }
     try {

@@ -83,9 +83,6 @@ record HbaChange(
   private boolean isLockoutDeclined() {
     request.terminal().err().println(LOCKOUT);
     return !request.arguments().has(ChangeDefinition.DRY_RUN.name())
-        && consent
-            .personToAsk(request)
-            .filter(person -> !person.confirm("Apply the rules anyway?", request.terminal()))
-            .isPresent();
+        && consent.isDeclined(request, "Apply the rules anyway?");
   }
 }

@@ -3,7 +3,7 @@ package dev.regent.agent.cli.command.status;
 import dev.regent.agent.cli.client.JsonObject;
 import dev.regent.agent.cli.terminal.Table;
 import dev.regent.agent.cli.terminal.Text;
-import dev.regent.agent.cli.terminal.Units;
+import dev.regent.protocol.text.ByteFormat;
 import dev.regent.protocol.text.DurationFormat;
 import java.time.Duration;
 
@@ -41,7 +41,7 @@ public final class HealthTable {
     long free = volume.number("freeBytes").orElse(0L);
     return "%s (%d%%)%s"
         .formatted(
-            Units.bytes(free),
+            ByteFormat.of(free),
             100 * free / Math.max(1, volume.number("totalBytes").orElse(0L)),
             volume
                 .number("leftMs")

@@ -7,6 +7,7 @@ import dev.regent.agent.cli.terminal.Table;
 import dev.regent.agent.cli.terminal.Text;
 import dev.regent.agent.cli.terminal.Units;
 import dev.regent.protocol.report.WarningCode;
+import dev.regent.protocol.text.ByteFormat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -179,7 +180,7 @@ public final class StatusText {
   static String lag(JsonObject node) {
     return node.number("lagBytes")
         .filter(_ -> node.is("reportFresh"))
-        .map(Units::bytes)
+        .map(ByteFormat::of)
         .orElse("-");
   }
 
@@ -235,7 +236,7 @@ public final class StatusText {
             .map(bytes ->
                 ", %s to replay (%s)"
                     .formatted(
-                        Units.bytes(bytes),
+                        ByteFormat.of(bytes),
                         node.number("backlogMs").map(Units::time).orElse("time unknown")));
     boolean isWell = (streams || isDelayed) && backlog.isEmpty();
     return new Styled(text + backlog.orElse(""), isWell ? Colour.GOOD : Colour.WARN);
