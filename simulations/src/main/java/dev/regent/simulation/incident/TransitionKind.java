@@ -43,7 +43,11 @@ enum TransitionKind {
   COMMAND_SCHEDULED,
   SITE_CHANGED,
   SCHEDULE_ENDED,
-  HOOK_RAN;
+  HOOK_RAN,
+  WEBHOOK_ADDED,
+  WEBHOOK_REMOVED,
+  NOTIFICATIONS_RECORDED,
+  PROTECTIVE_ACTION;
 
   String text() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -101,6 +101,8 @@ final class Translation {
           case VOTER_ADDED, VOTERS_SETTLED, VOTER_REMOVED, NODE_TAGGED -> List.of();
           case TASK_ORDERED, TASK_ENDED, PARAMETERS_CHANGED, ACCESS_RULES_CHANGED -> List.of();
           case COMMAND_SCHEDULED, SITE_CHANGED, SCHEDULE_ENDED, HOOK_RAN -> List.of();
+          case WEBHOOK_ADDED, WEBHOOK_REMOVED, NOTIFICATIONS_RECORDED, PROTECTIVE_ACTION ->
+              List.of();
         };
     return alive.stream()
         .filter(node -> away.containsKey(node))
@@ -156,12 +158,7 @@ final class Translation {
       case SWITCHOVER_ABORTED ->
           remark(moment, "the obstacle is not recorded; add it to the scenario");
       case SYNC_PLANNED, MODE_RELAXED -> follows(moment);
-      case MODE_ORDERED ->
-          new TransitionWords(it)
-              .orderedMode()
-              .ifPresentOrElse(
-                  mode -> cause(moment, step(moment, Duration.ZERO, StepVerb.SET_MODE, mode)),
-                  () -> remark(moment, "which mode was ordered is not recorded"));
+      case MODE_ORDERED -> modeOrdered(moment, it);
       case PROFILE_CHANGED ->
           remark(moment, "the replay's cluster has the profile that it ended with");
 
@@ -174,10 +171,20 @@ final class Translation {
           remark(moment, "not replayed, because it concerns only PostgreSQL on single nodes");
       case COMMAND_SCHEDULED, SITE_CHANGED, SCHEDULE_ENDED, HOOK_RAN, POOLER_CHANGED ->
           remark(moment, "not replayed");
+      case WEBHOOK_ADDED, WEBHOOK_REMOVED, NOTIFICATIONS_RECORDED, PROTECTIVE_ACTION ->
+          remark(moment, "not replayed");
       case VOTER_REPLACED -> replaced(moment);
       case PAUSED -> cause(moment, step(moment, Duration.ZERO, StepVerb.PAUSE));
       case RESUME_REQUESTED -> cause(moment, step(moment, Duration.ZERO, StepVerb.RESUME));
     }
+  }
+
+  private void modeOrdered(Moment moment, Transition order) {
+    new TransitionWords(order)
+        .orderedMode()
+        .ifPresentOrElse(
+            mode -> cause(moment, step(moment, Duration.ZERO, StepVerb.SET_MODE, mode)),
+            () -> remark(moment, "which mode was ordered is not recorded"));
   }
 
   /**

@@ -111,8 +111,18 @@ class DumpReaderTest {
             .filter(type -> type != LedgerEvent.ClusterRecovered.class)
             .map(type -> type.getSimpleName().replaceAll("(?<!^)([A-Z])", "-$1"))
             .map(name -> name.toLowerCase(Locale.ROOT))
+            .flatMap(DumpReaderTest::namesInTheHistory)
             .toList();
 
     assertThat(TransitionKind.texts()).containsExactlyInAnyOrderElementsOf(events);
+  }
+
+  private static Stream<String> namesInTheHistory(String event) {
+    return switch (event) {
+      case "notify-changed" ->
+          Stream.of("webhook-added", "webhook-removed", "notifications-recorded");
+      case "hook-ran" -> Stream.of(event, "protective-action");
+      default -> Stream.of(event);
+    };
   }
 }
