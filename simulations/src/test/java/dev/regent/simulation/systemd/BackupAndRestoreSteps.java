@@ -82,7 +82,7 @@ abstract class BackupAndRestoreSteps extends ObservedCluster {
       String place = "--repository s3://%s/orders --options-file ".formatted(S3Server.BUCKET);
       String wrongKey = "<(sed s/secret=/secret=wrong/ s3.conf)";
       assertThatThrownBy(() -> hosts.run(A, "regent backup setup " + place + wrongKey))
-          .hasMessageContaining("the S3 server denies access");
+          .hasMessageContaining("the storage server denies access");
 
       backUpAndRestore(place + "s3.conf", drop -> "--before-xid " + drop.xid());
 
