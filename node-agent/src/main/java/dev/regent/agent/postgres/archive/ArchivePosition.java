@@ -77,7 +77,7 @@ public record ArchivePosition(ServerContext server) {
     if (archived.equals(TimelineId.NONE)) {
       archived = history.ownerOf(next);
     }
-    TimelineId parent = history.forks().getLast().timeline();
+    TimelineId parent = history.lineage().getLast().timeline();
     ArchiveStatus status = new ArchiveStatus(server.layout().wal(), server.files());
     List<String> unknown = new ArrayList<>();
     for (Path file : server.files().list(status.wal())) {

@@ -134,7 +134,7 @@ public record Catalog(
 
   /** Where the archived part of a timeline's history ends, and which timeline has that segment. */
   public Optional<WalPosition> end(TimelineId timeline) {
-    List<WalPosition> limits = new ArrayList<>(archive.history(timeline).forks());
+    List<WalPosition> limits = new ArrayList<>(archive.history(timeline).lineage());
     limits.add(new WalPosition(timeline, new Lsn(Long.MAX_VALUE)));
     return limits.reversed().stream().flatMap(limit -> endUpTo(limit).stream()).findFirst();
   }

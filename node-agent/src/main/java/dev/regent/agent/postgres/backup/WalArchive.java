@@ -50,7 +50,7 @@ public record WalArchive(
   private List<Range> parts(TimelineId timeline) {
     List<Range> parts = new ArrayList<>();
     long first = 0;
-    for (WalPosition fork : history(timeline).forks()) {
+    for (WalPosition fork : history(timeline).lineage()) {
       long next = segmentOf(fork.lsn());
       parts.addAll(within(fork.timeline(), first, next - 1));
       first = next;

@@ -199,7 +199,8 @@ public final class Observer {
       WalPosition end = new WalPosition(timeline, Lsn.max(look.flushed(), look.replayed()));
       return whole ? end : new WalPosition(timeline, positions.wholeEnd(session, end));
     }
-    WalPosition position = positions.resolve(session, look.flushed());
+    WalPosition position =
+        positions.resolve(session, look.inRecovery() ? look.flushed() : Lsn.ZERO);
     timeline = position.timeline();
     return position;
   }

@@ -72,7 +72,7 @@ public record TimelineHistory(TimelineId timeline, List<WalPosition> forks) {
           .isPresent();
     }
     List<WalPosition> expected =
-        forkFrom(owner).isEmpty()
+        forks.stream().noneMatch(fork -> fork.timeline().equals(owner))
             ? List.of()
             : forks.stream().takeWhile(fork -> !fork.timeline().equals(owner)).toList();
     return parse(owner, files.read(file).orElse("")).forks().equals(expected);
@@ -89,7 +89,7 @@ public record TimelineHistory(TimelineId timeline, List<WalPosition> forks) {
 
   /** Where this line leaves {@code ancestor}; empty for the timeline itself and for strangers. */
   Optional<Lsn> forkFrom(TimelineId ancestor) {
-    return forks.stream()
+    return lineage().stream()
         .filter(fork -> fork.timeline().equals(ancestor))
         .map(WalPosition::lsn)
         .findFirst();
@@ -103,7 +103,7 @@ public record TimelineHistory(TimelineId timeline, List<WalPosition> forks) {
 
   /** The timeline of the record that ends at {@code end} on this line. */
   public TimelineId ownerOf(Lsn end) {
-    return forks.stream()
+    return lineage().stream()
         .filter(fork -> fork.lsn().isAtLeast(end))
         .map(WalPosition::timeline)
         .findFirst()
@@ -116,7 +116,7 @@ public record TimelineHistory(TimelineId timeline, List<WalPosition> forks) {
    */
   public Optional<WalPosition> divergence(TimelineHistory other) {
     Optional<WalPosition> last = Optional.empty();
-    for (WalPosition fork : forks) {
+    for (WalPosition fork : lineage()) {
       Optional<Lsn> theirs =
           other.timeline().equals(fork.timeline())
               ? Optional.of(fork.lsn())
@@ -127,5 +127,24 @@ public record TimelineHistory(TimelineId timeline, List<WalPosition> forks) {
       }
     }
     return last;
+  }
+
+  /**
+   * Returns the forks of the timelines whose WAL leads to this one.
+   *
+   * <p>A recovery can stop before its target timeline begins. PostgreSQL still copies that
+   * timeline's history, so the file then lists forks that lie beyond a later one and were never
+   * reached.
+   */
+  public List<WalPosition> lineage() {
+    List<WalPosition> reached = new ArrayList<>();
+    for (WalPosition fork : forks) {
+      TimelineId left = fork.timeline();
+      while (!reached.isEmpty() && !fork.lsn().isAtLeast(reached.getLast().lsn())) {
+        left = reached.removeLast().timeline();
+      }
+      reached.add(new WalPosition(left, fork.lsn()));
+    }
+    return reached;
   }
 }

@@ -46,4 +46,18 @@ class TimelineHistoryTest {
   private static WalPosition at(int timeline, String lsn) {
     return new WalPosition(new TimelineId(timeline), Lsn.parse(lsn));
   }
+
+  @Test
+  void forksThatARecoveryNeverReachedDoNotCount() {
+    TimelineHistory restored =
+        TimelineHistory.parse(new TimelineId(9), "1\t0/1000\n2\t0/8000\n3\t0/9000\n4\t0/7000\n");
+
+    assertThat(restored.lineage()).containsExactly(at(1, "0/1000"), at(2, "0/7000"));
+    assertThat(restored.ownerOf(Lsn.parse("0/7800"))).isEqualTo(new TimelineId(9));
+    assertThat(restored.contains(at(2, "0/7800"))).isFalse();
+    assertThat(restored.contains(at(3, "0/8800"))).isFalse();
+    assertThat(
+            restored.divergence(TimelineHistory.parse(new TimelineId(3), "1\t0/1000\n2\t0/8000\n")))
+        .contains(at(2, "0/7000"));
+  }
 }
