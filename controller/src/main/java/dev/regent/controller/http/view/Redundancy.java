@@ -69,7 +69,8 @@ final class Redundancy {
 
   /** A cluster has fewer than three voters only while it grows again after a disaster (L9). */
   private static Optional<String> tooFewVoters(DatabaseState state) {
-    int count = state.voters().voters().size();
+    // A voter whose addition is still open cannot grant leases yet.
+    int count = state.voters().former().orElse(state.voters().voters()).size();
     return count < 3
         ? Optional.of("the cluster has only %d of the 3 voters that it needs".formatted(count))
         : Optional.empty();
