@@ -150,7 +150,8 @@ final class OperatorCommands {
         yield true;
       }
       case CommandRules.Verdict.RecordFirst _ -> {
-        Proposals.propose(turn, new LedgerEvent.MembersRecorded(turn.setup().members()));
+        Proposals.propose(
+            turn, new LedgerEvent.MembersRecorded(Relocation.members(turn, ask.command())));
         yield true;
       }
     };
@@ -172,7 +173,9 @@ final class OperatorCommands {
         refusal(turn, mayUndo ? Format.VOLUMES : command.format());
     return refusal.isPresent()
         ? refusal.get()
-        : ScheduleControl.past(turn, command).orElseGet(() -> CommandRules.decide(view, command));
+        : ScheduleControl.past(turn, command)
+            .orElseGet(
+                () -> Relocation.decide(turn, view, plain, CommandRules.decide(view, command)));
   }
 
   /** Refuses a change that needs {@code format} while a node may be unable to read it. */
