@@ -10,7 +10,10 @@
     - name: Invite {{ regent_new }}
       ansible.builtin.include_tasks: start_command.yml
       vars:
-        regent_arguments: "{{ ['invite'] + ([] if regent_new in groups.regent_data else ['--witness']) }}"
+        regent_arguments: >-
+          {{ ['invite'] + (['--yes', '--replace', regent_replace]
+             if regent_replace | default('') == hostvars[regent_new].regent_node_name | default(regent_new.split('.')[0])
+             else [] if regent_new in groups.regent_data else ['--witness']) }}
       when: inventory_hostname == regent_inviter
 
     - name: Wait for the join token
@@ -22,32 +25,6 @@
     - name: Join the cluster
       ansible.builtin.include_tasks: join.yml
       when: inventory_hostname == regent_new and not regent_is_configured
-
-    - name: Wait until the new node has introduced itself
-      ansible.builtin.include_tasks: await_command.yml
-      vars:
-        regent_text: waiting
-      when: inventory_hostname == regent_new
-
-    - name: Wait until the shared configuration lists the new node
-      ansible.builtin.include_tasks: await_command.yml
-      vars:
-        regent_text: Copy this file to
-      when: inventory_hostname == regent_inviter
-
-    - name: Read the shared configuration
-      ansible.builtin.slurp:
-        src: /etc/regent/cluster.conf
-      register: regent_shared
-      when: inventory_hostname == regent_inviter
-
-    - name: Copy it to the other nodes
-      ansible.builtin.copy:
-        content: "{{ hostvars[regent_inviter].regent_shared.content | b64decode }}"
-        dest: /etc/regent/cluster.conf
-        mode: "0644"
-        backup: true
-      when: inventory_hostname in regent_members[1:]
 
     - name: Finish both commands
       ansible.builtin.include_tasks: finish_command.yml

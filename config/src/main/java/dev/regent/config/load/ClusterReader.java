@@ -64,6 +64,7 @@ final class ClusterReader {
             databases,
             cell.has("security") ? Optional.of(security(cell)) : Optional.empty());
     findings.refuseAll(ClusterRules.violations(nodes, databases, draft.clockwork, draft.security));
+    findings.refuseAll(ClusterRules.ofSize(databases));
     return draft;
   }
 

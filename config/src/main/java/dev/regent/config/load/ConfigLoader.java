@@ -3,10 +3,15 @@ package dev.regent.config.load;
 import com.typesafe.config.ConfigObject;
 import dev.regent.config.settings.ClusterSettings;
 import dev.regent.config.settings.SettingsHash;
+import dev.regent.config.settings.check.InvalidSettings;
 import dev.regent.config.settings.local.LocalRules;
 import dev.regent.config.settings.local.LocalSettings;
+import dev.regent.config.trust.TrustFile;
+import dev.regent.config.trust.TrustOverlay;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
@@ -14,15 +19,20 @@ import java.util.function.UnaryOperator;
  *
  * <p><b>Failure modes.</b> Never throws for what is in the file, or when there is none: all
  * problems come back at once, except that a file that is not HOCON has only one. Nothing but the
- * files and the environment variables that they name is looked at; whether directories exist is for
- * those who use them.
+ * files, the environment variables that they name and the trust list is looked at; whether
+ * directories exist is for those who use them.
  */
 public final class ConfigLoader {
   private ConfigLoader() {}
 
-  /** Reads the file and what it includes: files beside it, wherever this process stands. */
+  /** Reads the file and the files that it includes, and applies the node's trust list. */
   public static LoadResult load(Path file) {
-    return load(file, root -> root);
+    return load(file, root -> root, true);
+  }
+
+  /** Reads the files alone, for a daemon that applies the trust list itself. */
+  public static LoadResult loadWithoutTrustList(Path file) {
+    return load(file, root -> root, false);
   }
 
   /**
@@ -30,40 +40,64 @@ public final class ConfigLoader {
    * and cannot yet.
    */
   public static LoadResult loadWithoutSecurity(Path file) {
-    return load(file, root -> root.toConfig().withoutPath("regent.cell.security").root());
+    return load(file, root -> root.toConfig().withoutPath("regent.cell.security").root(), false);
   }
 
-  private static LoadResult load(Path file, UnaryOperator<ConfigObject> part) {
+  private static LoadResult load(
+      Path file, UnaryOperator<ConfigObject> part, boolean withTrustList) {
     Path whole = file.toAbsolutePath();
     return switch (HoconFile.read(whole)) {
-      case HoconFile.Content.Parsed parsed ->
-          read(
-              part.apply(parsed.root()), new SourceLine(whole.toString(), 1), parsed.usesOldName());
+      case HoconFile.Content.Parsed parsed -> {
+        try {
+          yield read(part.apply(parsed.root()), whole, parsed.usesOldName(), withTrustList);
+        } catch (IOException | InvalidSettings unusable) {
+          yield new LoadResult.Invalid(
+              List.of(
+                  new ConfigProblem(
+                      whole.toString(),
+                      1,
+                      "",
+                      Optional.empty(),
+                      "cannot apply the trust list in the state directory: "
+                          + unusable.getMessage(),
+                      "")));
+        }
+      }
       case HoconFile.Content.Unreadable unreadable ->
           new LoadResult.Invalid(List.of(unreadable.problem()));
     };
   }
 
-  private static LoadResult read(ConfigObject root, SourceLine start, boolean usesOldName) {
+  private static LoadResult read(
+      ConfigObject root, Path file, boolean usesOldName, boolean withTrustList) throws IOException {
+    SourceLine start = new SourceLine(file.toString(), 1);
     Findings findings = new Findings(start);
     Defaults defaults = Defaults.fromReference();
     Section regent = Section.file(root, start, findings).section("regent", defaults.regent());
     Section cellSection = regent.section("cell", Defaults.none(Schema.CELL));
-
     ClusterReader.Draft cell =
         new ClusterReader(defaults, findings)
             .read(cellSection, regent.value("profile", Forms.PROFILE));
     LocalSettings local = new LocalReader(defaults).read(regent);
-    findings.refuseAll(LocalRules.violations(cell.forLocalRules(), local));
-
-    List<ConfigProblem> problems =
-        findings.problems().stream()
-            .map(problem -> usesOldName ? problem : problem.withClusterKeys())
-            .toList();
-    return problems.isEmpty() ? loaded(cell.settings(), local) : new LoadResult.Invalid(problems);
-  }
-
-  private static LoadResult loaded(ClusterSettings cell, LocalSettings local) {
-    return new LoadResult.Loaded(cell, local, SettingsHash.of(cell));
+    Optional<ClusterSettings> changed = Optional.empty();
+    Optional<Path> list =
+        TrustFile.find(local, file).filter(_ -> !withTrustList || cell.security().isPresent());
+    if (list.isEmpty()) {
+      findings.refuseAll(LocalRules.violations(cell.forLocalRules(), local));
+    } else if (withTrustList && findings.problems().isEmpty()) {
+      ClusterSettings now =
+          new TrustOverlay(cell.settings(), TrustFile.read(list.get()), local.self()).settings();
+      findings.refuseAll(
+          LocalRules.violations(new LocalRules.Cell(now.nodes(), now.databases()), local));
+      changed = Optional.of(now);
+    }
+    if (!findings.problems().isEmpty()) {
+      return new LoadResult.Invalid(
+          findings.problems().stream()
+              .map(problem -> usesOldName ? problem : problem.withClusterKeys())
+              .toList());
+    }
+    ClusterSettings written = cell.settings();
+    return new LoadResult.Loaded(changed.orElse(written), local, SettingsHash.of(written));
   }
 }

@@ -10,7 +10,8 @@ public sealed interface LoadResult {
   /**
    * All settings, and all relations between them hold.
    *
-   * @param settingsHash of the cell; equal on all nodes, or they do not belong together (L6)
+   * @param settingsHash the hash of the shared files, without the trust list; it must be equal on
+   *     all nodes (L6)
    */
   record Loaded(ClusterSettings cell, LocalSettings local, String settingsHash)
       implements LoadResult {}

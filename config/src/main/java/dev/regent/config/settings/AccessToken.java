@@ -4,18 +4,20 @@ import dev.regent.protocol.Invariants;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Instant;
 import java.util.HexFormat;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What is known of a token that lets somebody command the cell: enough to know it again, and not
- * enough to use it.
+ * What a node knows of an API token or a client certificate: enough to recognize it, but not enough
+ * to use it.
  *
- * @param digest SHA-256 of the token, 64 hexadecimal digits
+ * @param digest the SHA-256 of the token, in 64 hexadecimal digits
  */
-public record AccessToken(AccessRole role, String digest) {
+public record AccessToken(AccessRole role, String digest, Optional<Instant> expires) {
   private static final Pattern DIGEST = Pattern.compile("[0-9a-f]{64}");
   private static final Pattern FORM = Pattern.compile("(reader|operator|admin) +(\\S+)");
 
@@ -23,7 +25,16 @@ public record AccessToken(AccessRole role, String digest) {
     Invariants.require(DIGEST.matcher(digest).matches(), "a digest has 64 digits: " + digest);
   }
 
-  /** What a token that somebody shows is known by. */
+  /** Creates a token that never expires. */
+  public AccessToken(AccessRole role, String digest) {
+    this(role, digest, Optional.empty());
+  }
+
+  public boolean isValidAt(Instant now) {
+    return expires.stream().allMatch(now::isBefore);
+  }
+
+  /** Returns the digest of a token that a client has presented. */
   public static String digest(String secret) {
     try {
       byte[] hash =

@@ -41,4 +41,9 @@ public final class ClusterRules {
         ? List.of(new Violation(List.of(Keys.DATABASES), "no database", "at least one database"))
         : List.of();
   }
+
+  /** Checks what a new cluster needs. A running one can shrink below that, as after a recovery. */
+  public static List<Violation> ofSize(List<DatabaseSettings> databases) {
+    return databases.stream().flatMap(DatabaseRules::ofSize).toList();
+  }
 }

@@ -77,4 +77,8 @@ public record ClusterSettings(
     int index = databases.stream().map(DatabaseSettings::name).toList().indexOf(database);
     return new Endpoint(node.host(), Math.min(node.clusterPort() + index, Character.MAX_VALUE));
   }
+
+  public boolean isDataNode(NodeId id) {
+    return node(id).filter(node -> node.role() == NodeRole.DATA).isPresent();
+  }
 }

@@ -27,16 +27,19 @@ final class DatabaseRules {
 
   private DatabaseRules() {}
 
+  static Stream<Violation> ofSize(DatabaseSettings database) {
+    return Stream.concat(
+        voterCount(database).stream(), confirmationsAreReachable(database).stream());
+  }
+
   static List<Violation> violations(DatabaseSettings database, List<NodeSettings> nodes) {
     return Stream.of(
-            voterCount(database),
             eachVoterOnce(database),
             votersAreNodes(database, nodes),
             atLeastOneDataNode(database),
             eachDataNodeOnce(database),
             dataNodesAreDataNodes(database, nodes),
-            otherSiteHasOtherNames(database, nodes),
-            confirmationsAreReachable(database))
+            otherSiteHasOtherNames(database, nodes))
         .flatMap(List::stream)
         .toList();
   }

@@ -30,6 +30,7 @@ import java.util.random.RandomGenerator;
  */
 public record ClusterSetup(
     ClusterSettings cell,
+    String settingsHash,
     NodeId self,
     Journal journal,
     Path state,

@@ -213,9 +213,10 @@ public final class ClusterSystem implements AutoCloseable {
 
   private static ActorSystem<ClusterHealth.Told> startMembership(
       SharedParts parts, Consumer<Map<NodeId, Membership.State>> listener) {
-    ClusterSettings cell = parts.cell();
+    ClusterSettings cell = parts.given().latest().get();
     NodeSettings self = self(parts);
-    Peers peers = new Peers(cell, parts.self(), parts.views()::mayBeginCluster, listener);
+    Peers peers =
+        new Peers(parts.given().latest(), parts.self(), parts.views()::mayBeginCluster, listener);
     return bound(
         AkkaConfig.membershipEndpoint(cell, self),
         () ->

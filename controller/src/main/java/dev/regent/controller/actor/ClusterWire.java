@@ -32,7 +32,7 @@ public final class ClusterWire implements AutoCloseable {
             guardian(part),
             part.cell().name(),
             speakingFrom(self, AkkaConfig.withoutVoters(part.cell(), self)));
-    Peers peers = new Peers(part.cell(), part.self(), part.mayBegin(), part.members());
+    Peers peers = new Peers(part::cell, part.self(), part.mayBegin(), part.members());
     this.membership =
         new RestartingSystem<>(() ->
             ActorSystem.create(

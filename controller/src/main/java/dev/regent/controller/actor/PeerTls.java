@@ -59,9 +59,8 @@ final class PeerTls implements SSLEngineProvider {
   public SSLEngine createClientSSLEngine(String host, int port) {
     Endpoint called = new Endpoint(host, port);
     return tls.calling(
-        addresses
-            .at(called)
-            .or(() -> listed(called))
+        listed(called)
+            .or(() -> addresses.at(called))
             .orElseThrow(
                 () -> new IllegalStateException("no node of this cluster is at " + called)));
   }

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Whom {@link ClusterHealth} deals with.
@@ -18,7 +19,7 @@ import java.util.function.Consumer;
  * @param listener receives the state of each member, including this node
  */
 record Peers(
-    ClusterSettings cell,
+    Supplier<ClusterSettings> latest,
     NodeId self,
     BooleanSupplier mayBegin,
     Consumer<Map<NodeId, Membership.State>> listener) {
@@ -28,10 +29,11 @@ record Peers(
   }
 
   int quorum() {
-    return AkkaConfig.quorum(cell);
+    return AkkaConfig.quorum(latest.get());
   }
 
   List<Address> others() {
+    ClusterSettings cell = latest.get();
     return cell.nodes().stream()
         .filter(node -> !node.id().equals(self))
         .map(node -> address(AkkaConfig.membershipEndpoint(cell, node)))
@@ -39,6 +41,7 @@ record Peers(
   }
 
   Optional<NodeId> node(Address address) {
+    ClusterSettings cell = latest.get();
     return cell.nodes().stream()
         .filter(node -> address(AkkaConfig.membershipEndpoint(cell, node)).equals(address))
         .map(node -> node.id())
@@ -46,6 +49,6 @@ record Peers(
   }
 
   private Address address(Endpoint endpoint) {
-    return new Address("akka", systemName(cell), endpoint.urlHost(), endpoint.port());
+    return new Address("akka", systemName(latest.get()), endpoint.urlHost(), endpoint.port());
   }
 }

@@ -2,7 +2,6 @@ package dev.regent.controller.actor;
 
 import dev.regent.config.settings.ClusterSettings;
 import dev.regent.config.settings.DatabaseSettings;
-import dev.regent.config.settings.SettingsHash;
 import dev.regent.controller.actor.voter.DatabaseSetup;
 import dev.regent.controller.actor.voter.VoterLogic;
 import dev.regent.controller.journal.MarkFile;
@@ -10,13 +9,8 @@ import dev.regent.controller.voter.VoterSetup;
 import dev.regent.protocol.NodeId;
 import java.util.Optional;
 
-/**
- * What outlives the ActorSystems of a cell, and each new one is built from.
- *
- * @param settingsHash worked out once: it reads the settings of all databases
- */
-record SharedParts(
-    ClusterSetup given, String settingsHash, Agents agents, Views views, AddressBook addresses) {
+/** What outlives the ActorSystems of a cell, and each new one is built from. */
+record SharedParts(ClusterSetup given, Agents agents, Views views, AddressBook addresses) {
   static SharedParts of(ClusterSetup given) {
     Views views = new Views();
     AddressBook addresses = new AddressBook(given.cell());
@@ -25,7 +19,7 @@ record SharedParts(
       views.of(database.name()).subscribe(addresses.reader());
       views.of(database.name()).subscribe(snapshot -> agents.observe(database.name(), snapshot));
     }
-    return new SharedParts(given, SettingsHash.of(given.cell()), agents, views, addresses);
+    return new SharedParts(given, agents, views, addresses);
   }
 
   ClusterSettings cell() {
@@ -44,7 +38,7 @@ record SharedParts(
             cell().lease(),
             cell().election(),
             database.votersInOrder(),
-            settingsHash,
+            given.settingsHash(),
             given.machine(),
             cell().members(database),
             Optional.empty());

@@ -5,6 +5,7 @@ import dev.regent.controller.actor.metrics.VoterMetrics;
 import dev.regent.controller.http.backup.BackupAccess;
 import dev.regent.controller.http.health.HealthAccess;
 import dev.regent.controller.http.patroni.LocalNode;
+import dev.regent.controller.http.security.NodeRequest;
 import dev.regent.controller.http.upgrade.UpgradeAccess;
 import dev.regent.controller.journal.History;
 import dev.regent.controller.role.view.Observations;
@@ -15,6 +16,7 @@ import dev.regent.protocol.command.Command;
 import dev.regent.protocol.message.CommandResult;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.ServerInfo;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -94,5 +96,10 @@ public interface DatabaseAccess {
   /** This node as its replica and its agent have it now; empty while the replica is down. */
   default Optional<LocalNode> local(DatabaseName database) {
     return view(database).map(voter -> new LocalNode(voter, localReport(database), now()));
+  }
+
+  /** Carries out a request that concerns this node, and returns the answer. It may block. */
+  default Record perform(NodeRequest request) throws NodeRequest.Refused, IOException {
+    throw new NodeRequest.Refused("this node does not offer " + request.action().path());
   }
 }

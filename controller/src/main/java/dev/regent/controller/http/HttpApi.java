@@ -8,6 +8,7 @@ import dev.regent.config.settings.AccessRole;
 import dev.regent.controller.http.history.HistoryService;
 import dev.regent.controller.http.patroni.PatroniRequests;
 import dev.regent.controller.http.request.Caller;
+import dev.regent.controller.http.security.NodeAction;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -30,6 +31,7 @@ final class HttpApi implements Function<HttpRequest, CompletionStage<HttpRespons
   private final transient DatabaseRoutes databases;
   private final transient PatroniRoutes patroni;
   private final transient PageRoutes pages;
+  private final transient NodeActionRoutes node;
   private final transient ClustersRoute cells;
   private final transient HttpAuthenticator door;
   private final transient Materializer materializer;
@@ -43,6 +45,7 @@ final class HttpApi implements Function<HttpRequest, CompletionStage<HttpRespons
             access, options, new PatroniCommands(access, options, gate, materializer), history);
     this.pages = new PageRoutes(access, options);
     this.cells = new ClustersRoute(options.cells(), access::now);
+    this.node = new NodeActionRoutes(access, options.door(), gate);
     this.door = options.door();
     this.materializer = materializer;
   }
@@ -71,6 +74,10 @@ final class HttpApi implements Function<HttpRequest, CompletionStage<HttpRespons
     List<String> segments = RequiredRole.segments(request);
     if (segments.equals(ClustersRoute.PATH)) {
       return DatabaseRoutes.reading(request, cells::answer);
+    }
+    Optional<NodeAction> action = NodeAction.of(segments);
+    if (action.isPresent()) {
+      return node.answer(request, action.get());
     }
     boolean own = segments.size() >= 3 && segments.subList(0, 3).equals(OWN);
     return own

@@ -9,15 +9,15 @@ import dev.regent.config.settings.AccessRole;
 import dev.regent.config.settings.AccessToken;
 import dev.regent.config.settings.ClusterSecurity;
 import dev.regent.config.settings.ClusterSettings;
-import dev.regent.config.settings.NodeRole;
 import dev.regent.controller.http.request.Caller;
+import dev.regent.controller.http.security.LoginLinks;
 import dev.regent.controller.tls.MemberTls;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.Endpoint;
-import dev.regent.protocol.NodeId;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Scheduled;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -46,11 +46,20 @@ public sealed interface HttpAuthenticator {
    * @param cell of the moment: its data nodes' keys may do everything, a witness' key reads, and it
    *     has the tokens
    */
-  record Keyed(MemberTls tls, Supplier<ClusterSettings> cell) implements HttpAuthenticator {
+  record Keyed(MemberTls tls, Supplier<ClusterSettings> cell, LoginLinks links)
+      implements HttpAuthenticator {
     private static final String BEARER = "bearer ";
 
-    /** By the better of what is shown. */
+    public Keyed(MemberTls tls, Supplier<ClusterSettings> cell) {
+      this(tls, cell, new LoginLinks(System::nanoTime));
+    }
+
     private Caller known(HttpRequest request) {
+      return bearer(request).flatMap(links::caller).orElseGet(() -> listed(request));
+    }
+
+    /** Returns the caller with the highest role among the listed credentials in the request. */
+    Caller listed(HttpRequest request) {
       return Stream.of(byKey(request), byCertificate(request), byToken(request))
           .flatMap(Optional::stream)
           .max(Comparator.comparing(caller -> caller.role().orElseThrow()))
@@ -63,33 +72,35 @@ public sealed interface HttpAuthenticator {
           .flatMap(info -> tls.caller(info.getSession()))
           .map(node ->
               caller(
-                  isDataNode(node) ? AccessRole.ADMIN : AccessRole.READER, "the key of " + node));
-    }
-
-    private boolean isDataNode(NodeId node) {
-      return cell.get().node(node).filter(it -> it.role() == NodeRole.DATA).isPresent();
+                  cell.get().isDataNode(node) ? AccessRole.ADMIN : AccessRole.READER,
+                  "the key of " + node));
     }
 
     private Optional<Caller> byToken(HttpRequest request) {
+      return bearer(request)
+          .flatMap(digest -> holder(ClusterSecurity::tokens, digest, "the token of "));
+    }
+
+    private static Optional<String> bearer(HttpRequest request) {
       return request
           .getHeader("Authorization")
           .map(HttpHeader::value)
           .filter(value -> value.toLowerCase(Locale.ROOT).startsWith(BEARER))
-          .map(value -> AccessToken.digest(value.substring(BEARER.length()).strip()))
-          .flatMap(digest -> listed(ClusterSecurity::tokens, digest, "the token of "));
+          .map(value -> AccessToken.digest(value.substring(BEARER.length()).strip()));
     }
 
     private Optional<Caller> byCertificate(HttpRequest request) {
       return request
           .getHeader(TlsSessionInfo.class)
           .flatMap(info -> MemberTls.shown(info.getSession()))
-          .flatMap(key -> listed(ClusterSecurity::clients, key.hex(), "the certificate of "));
+          .flatMap(key -> holder(ClusterSecurity::clients, key.hex(), "the certificate of "));
     }
 
-    private Optional<Caller> listed(
+    private Optional<Caller> holder(
         Function<ClusterSecurity, Map<String, AccessToken>> list, String digest, String proof) {
       return cell.get().security().map(list).orElse(Map.of()).entrySet().stream()
           .filter(known -> known.getValue().digest().equals(digest))
+          .filter(known -> known.getValue().isValidAt(Instant.now()))
           .findFirst()
           .map(known -> caller(known.getValue().role(), proof + known.getKey()));
     }

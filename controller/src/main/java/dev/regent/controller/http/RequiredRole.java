@@ -3,6 +3,7 @@ package dev.regent.controller.http;
 import akka.http.javadsl.model.HttpRequest;
 import dev.regent.config.settings.AccessRole;
 import dev.regent.controller.http.patroni.Probe;
+import dev.regent.controller.http.security.NodeAction;
 import dev.regent.controller.http.view.SettingsView;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.state.Scheduled;
@@ -17,6 +18,7 @@ import java.util.Optional;
  *   <li>Health paths and metrics ask for nothing, since load balancers and monitoring have no key.
  *       Nor do the files of the live page, which say nothing of the cell.
  *   <li>Settings, access rules and backup repositories may hold secrets: {@link AccessRole#ADMIN}.
+ *   <li>A {@link NodeAction} names its own role.
  *   <li>A command: {@link AccessRole#OPERATOR} before its body is looked at, and then what is said
  *       here of that command.
  *   <li>Everything else, also what nobody thought of: {@link AccessRole#READER}.
@@ -36,6 +38,10 @@ final class RequiredRole {
   }
 
   static Optional<AccessRole> by(HttpRequest request) {
+    Optional<NodeAction> action = NodeAction.of(segments(request));
+    if (action.isPresent()) {
+      return action.get().role();
+    }
     if (!READING.contains(request.method().name())) {
       boolean isCheck =
           segments(request).stream()

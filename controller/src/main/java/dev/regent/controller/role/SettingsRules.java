@@ -60,7 +60,12 @@ public final class SettingsRules {
       return CommandRules.refuse(Kind.CONFLICT, "the settings changed meanwhile; ask again");
     }
     Verdict verdict = decide(view, order.change());
-    return verdict instanceof Verdict.AskNodes
+    // A change of nothing stores the signature of a new authority.
+    boolean isEmpty =
+        order.change() instanceof Command.SetParameters set
+            && set.set().isEmpty()
+            && set.reset().isEmpty();
+    return isEmpty || verdict instanceof Verdict.AskNodes
         ? ask(view, new LedgerEvent.SettingsSigned(event(order.change()), order.after()))
         : verdict;
   }

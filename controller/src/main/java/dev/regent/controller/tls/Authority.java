@@ -1,13 +1,9 @@
 package dev.regent.controller.tls;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.Signature;
 import java.security.cert.X509Certificate;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -22,7 +18,6 @@ public record Authority(MemberKey key) {
   /** Among a data node's secrets. */
   public static final String FILE = "authority.pem";
 
-  private static final String SIGNATURE = "SHA256withECDSA";
   private static final String ALIAS = "authority";
   private static final List<String> EXTENSIONS =
       List.of("-ext", "bc:c=ca:true,pathlen:0", "-ext", "ku:c=keyCertSign,digitalSignature");
@@ -172,25 +167,11 @@ public record Authority(MemberKey key) {
 
   /** The signature of a text, in base64. */
   public String sign(String text) {
-    try {
-      Signature signature = Signature.getInstance(SIGNATURE);
-      signature.initSign(key.secret());
-      signature.update(text.getBytes(StandardCharsets.UTF_8));
-      return Base64.getEncoder().encodeToString(signature.sign());
-    } catch (GeneralSecurityException impossible) {
-      throw new IllegalStateException("the key was read as an elliptic one", impossible);
-    }
+    return key.sign(text);
   }
 
-  /** Whether {@link #sign} gave that for this text. */
-  public boolean hasSigned(String text, String shown) {
-    try {
-      Signature signature = Signature.getInstance(SIGNATURE);
-      signature.initVerify(key.certificate().getPublicKey());
-      signature.update(text.getBytes(StandardCharsets.UTF_8));
-      return signature.verify(Base64.getDecoder().decode(shown));
-    } catch (GeneralSecurityException | IllegalArgumentException noSignature) {
-      return false;
-    }
+  /** Returns whether {@link #sign} made this signature for this text. */
+  public boolean hasSigned(String text, String signature) {
+    return MemberKey.hasSigned(key.certificate().getPublicKey(), text, signature);
   }
 }

@@ -24,7 +24,7 @@ public final class HttpsCertificates {
   private static final Duration NOTICE = Duration.ofDays(30);
 
   private final MemberTls tls;
-  private final Sources sources;
+  private Sources sources;
   private KeyWithChain own;
   private Optional<KeyWithChain> given = Optional.empty();
   private List<KeyWithChain> shown = List.of();
@@ -54,6 +54,24 @@ public final class HttpsCertificates {
   /** From the next refresh on, a node without an authority shows this self-signed certificate. */
   public void useSelfSigned(MemberKey corrected) {
     own = KeyWithChain.of(corrected);
+  }
+
+  /** From the next refresh on, the certificate comes from this authority. */
+  public void use(Optional<Authority> authority) {
+    sources =
+        new Sources(
+            authority, sources.issued(), sources.names(), sources.given(), sources.outside());
+  }
+
+  /** Changes the node's key, and presents it with a new certificate. */
+  public void use(MemberKey key, Instant now) throws IOException {
+    own =
+        sources.authority().isPresent()
+            ? sources.authority().get().issue(sources.issued(), sources.names(), key, DAYS)
+            : KeyWithChain.of(key);
+    given = given.filter(one -> !isForOwnKey(one));
+    tls.use(key);
+    var _ = refresh(now);
   }
 
   /** Renews and reads them, which may take seconds; gives what a person has to mend. */

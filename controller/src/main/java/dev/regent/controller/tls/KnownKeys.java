@@ -4,9 +4,8 @@ import dev.regent.protocol.KeyDigest;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.Predicate;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
@@ -15,14 +14,14 @@ import org.jspecify.annotations.Nullable;
  * Trusts some keys and nobody else. Neither who signed a certificate nor its dates and names count.
  */
 final class KnownKeys extends X509ExtendedTrustManager {
-  private final Supplier<List<KeyDigest>> known;
+  private final Predicate<KeyDigest> known;
   private final Consumer<KeyDigest> refused;
 
   /**
-   * @param known those of the moment; asked during each handshake, so it must not block
+   * @param known is asked during each handshake, so it must not block
    * @param refused is told of each key that is shown and not known
    */
-  KnownKeys(Supplier<List<KeyDigest>> known, Consumer<KeyDigest> refused) {
+  KnownKeys(Predicate<KeyDigest> known, Consumer<KeyDigest> refused) {
     this.known = known;
     this.refused = refused;
   }
@@ -32,7 +31,7 @@ final class KnownKeys extends X509ExtendedTrustManager {
       throw new CertificateException("no key was shown");
     }
     KeyDigest shown = MemberKey.digest(chain[0].getPublicKey());
-    if (!known.get().contains(shown)) {
+    if (!known.test(shown)) {
       refused.accept(shown);
       throw new CertificateException(
           "the key %s is not the one in regent.cluster.security.keys".formatted(shown));

@@ -8,12 +8,17 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
 import java.security.MessageDigest;
 import java.security.PrivateKey;
 import java.security.PublicKey;
+import java.security.Signature;
 import java.security.cert.X509Certificate;
+import java.security.spec.X509EncodedKeySpec;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.HexFormat;
+import java.util.Set;
 
 /**
  * A machine's own key and the certificate that it signed itself.
@@ -25,6 +30,7 @@ public record MemberKey(PrivateKey secret, X509Certificate certificate) {
   public static final String FILE = "node-key.pem";
 
   static final String ALGORITHM = "EC";
+  private static final String SIGNATURE = "SHA256withECDSA";
 
   /**
    * Reads what {@link KeyMaker} made.
@@ -85,5 +91,46 @@ public record MemberKey(PrivateKey secret, X509Certificate certificate) {
   @Override
   public String toString() {
     return "MemberKey[" + digest() + "]";
+  }
+
+  /** Returns the public key in base64. */
+  public String publicKey() {
+    return Base64.getEncoder().encodeToString(certificate.getPublicKey().getEncoded());
+  }
+
+  /** Returns the signature of a text, in base64. */
+  public String sign(String text) {
+    try {
+      Signature signature = Signature.getInstance(SIGNATURE);
+      signature.initSign(secret);
+      signature.update(text.getBytes(StandardCharsets.UTF_8));
+      return Base64.getEncoder().encodeToString(signature.sign());
+    } catch (GeneralSecurityException impossible) {
+      throw new IllegalStateException("the key was read as an elliptic one", impossible);
+    }
+  }
+
+  /** Returns whether the {@link #publicKey} is a trusted one, and has signed the text. */
+  public static boolean isSignedBy(
+      Set<KeyDigest> trusted, String publicKey, String text, String signature) {
+    try {
+      PublicKey key =
+          KeyFactory.getInstance(ALGORITHM)
+              .generatePublic(new X509EncodedKeySpec(Base64.getDecoder().decode(publicKey)));
+      return trusted.contains(digest(key)) && hasSigned(key, text, signature);
+    } catch (GeneralSecurityException | IllegalArgumentException noKey) {
+      return false;
+    }
+  }
+
+  static boolean hasSigned(PublicKey key, String text, String shown) {
+    try {
+      Signature signature = Signature.getInstance(SIGNATURE);
+      signature.initVerify(key);
+      signature.update(text.getBytes(StandardCharsets.UTF_8));
+      return signature.verify(Base64.getDecoder().decode(shown));
+    } catch (GeneralSecurityException | IllegalArgumentException noSignature) {
+      return false;
+    }
   }
 }

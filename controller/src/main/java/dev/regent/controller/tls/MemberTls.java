@@ -5,11 +5,14 @@ import dev.regent.protocol.KeyDigest;
 import dev.regent.protocol.NodeId;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
@@ -26,8 +29,7 @@ import javax.net.ssl.TrustManager;
  * Creates the TLS connections of a node in a secured cluster.
  *
  * <p>Both sides present a key that the configuration lists. A server accepts the key of any node,
- * and a client only the key of the node that it is connecting to. Only TLS 1.3 is used. When a key
- * is removed from the configuration, new connections with it are refused, but open ones continue.
+ * and a client only the key of the node that it is connecting to. Only TLS 1.3 is used.
  */
 public final class MemberTls {
   private static final String VERSION = "TLSv1.3";
@@ -35,23 +37,55 @@ public final class MemberTls {
   private final Refusals refusals;
   private final NodeId self;
   private final Supplier<ClusterSecurity> security;
-  private final SSLContext called;
-  private final MemberKey own;
+  private final Set<SSLEngine> open =
+      Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+  private volatile Identity identity;
   private volatile SSLContext https;
-  private final Function<NodeId, SSLContext> maker;
-  private final Map<NodeId, SSLContext> calling = new ConcurrentHashMap<>();
+
+  /** The node's key, and the contexts that present it to other nodes. */
+  private record Identity(MemberKey key, SSLContext called, Map<NodeId, SSLContext> calling) {}
 
   private MemberTls(
       NodeId self, MemberKey own, Supplier<ClusterSecurity> security, Refusals refusals) {
     this.refusals = refusals;
     this.self = self;
     this.security = security;
-    this.called =
-        context(own, () -> List.copyOf(security.get().keys().values()), "An unknown peer");
-    this.own = own;
+    this.identity = identity(own);
     this.https = forHttps(new NodeKeyManager(own));
-    this.maker =
-        node -> context(own, () -> security.get().key(node).stream().toList(), "Node " + node);
+  }
+
+  private Identity identity(MemberKey own) {
+    return new Identity(
+        own,
+        context(own, () -> security.get().validKeys(), "An unknown peer"),
+        new ConcurrentHashMap<>());
+  }
+
+  /** Presents another key on all new connections. */
+  public void use(MemberKey own) {
+    identity = identity(own);
+    https = forHttps(new NodeKeyManager(own));
+  }
+
+  /** Ends the connections of nodes whose keys are no longer valid (K2). */
+  public void closeRevoked() {
+    for (SSLEngine engine : List.copyOf(open)) {
+      if (shown(engine.getSession())
+          .filter(key -> security.get().owner(key).isEmpty())
+          .isPresent()) {
+        open.remove(engine);
+        close(engine);
+      }
+    }
+  }
+
+  private static void close(SSLEngine engine) {
+    engine.closeOutbound();
+    try {
+      engine.closeInbound();
+    } catch (SSLException expected) {
+      // The engine reports that the peer has not closed its side, but it is closed all the same.
+    }
   }
 
   /** Is notified of each key that was refused. */
@@ -75,7 +109,7 @@ public final class MemberTls {
       NodeId self, MemberKey own, Supplier<ClusterSecurity> security, Refusals refusals)
       throws IOException {
     Optional<KeyDigest> expected = security.get().key(self);
-    if (!expected.equals(Optional.of(own.digest()))) {
+    if (!security.get().validKeys(self).contains(own.digest())) {
       throw new IOException(
           "this machine's key is %s, but regent.cluster.security.keys has %s for %s; correct"
                   .formatted(own.digest(), expected.map(KeyDigest::hex).orElse("none"), self)
@@ -87,18 +121,22 @@ public final class MemberTls {
   private SSLContext context(MemberKey own, Supplier<List<KeyDigest>> known, String who) {
     return context(
         new KeyManager[] {new NodeKeyManager(own)},
-        new KnownKeys(known, key -> refusals.refused(who, key)));
+        new KnownKeys(key -> known.get().contains(key), key -> refusals.refused(who, key)));
   }
 
   /** Returns sockets for a client that has no key and trusts only this one. */
   public static SSLSocketFactory visiting(KeyDigest node) {
-    return context(new KeyManager[0], new KnownKeys(() -> List.of(node), key -> {}))
-        .getSocketFactory();
+    return visiting(node::equals);
+  }
+
+  /** Returns sockets for a client that has no key. */
+  public static SSLSocketFactory visiting(Predicate<KeyDigest> isTrusted) {
+    return context(new KeyManager[0], new KnownKeys(isTrusted, key -> {})).getSocketFactory();
   }
 
   /** Returns server sockets for a node that has a key but no configuration yet. */
   public static SSLServerSocketFactory welcoming(MemberKey own) {
-    return context(new KeyManager[] {new NodeKeyManager(own)}, new KnownKeys(List::of, key -> {}))
+    return context(new KeyManager[] {new NodeKeyManager(own)}, new KnownKeys(_ -> false, key -> {}))
         .getServerSocketFactory();
   }
 
@@ -114,7 +152,8 @@ public final class MemberTls {
 
   /** Returns a server engine that accepts only nodes of the cluster. */
   public SSLEngine called() {
-    SSLEngine engine = called.createSSLEngine();
+    SSLEngine engine = identity.called().createSSLEngine();
+    open.add(engine);
     engine.setUseClientMode(false);
     engine.setNeedClientAuth(true);
     return versioned(engine);
@@ -128,8 +167,8 @@ public final class MemberTls {
     return versioned(engine);
   }
 
-  MemberKey own() {
-    return own;
+  public MemberKey own() {
+    return identity.key();
   }
 
   /** Replaces the certificate that {@link #calledByAnybody} presents. */
@@ -142,20 +181,28 @@ public final class MemberTls {
     Supplier<List<KeyDigest>> known =
         () ->
             Stream.concat(
-                    security.get().keys().values().stream(),
+                    security.get().validKeys().stream(),
                     security.get().clients().values().stream()
                         .map(client -> new KeyDigest(client.digest())))
                 .toList();
     return context(
         new KeyManager[] {keys},
-        new KnownKeys(known, key -> refusals.refused("An unknown peer", key)));
+        new KnownKeys(
+            key -> known.get().contains(key), key -> refusals.refused("An unknown peer", key)));
   }
 
   /** Returns a client engine for a connection to that node. */
   public SSLEngine calling(NodeId node) {
     SSLEngine engine = context(node).createSSLEngine();
+    open.add(engine);
     engine.setUseClientMode(true);
     return versioned(engine);
+  }
+
+  /** Returns sockets that accept any server. The user must check its key with {@link #caller}. */
+  public SSLSocketFactory unverifiedSockets() {
+    return context(new KeyManager[] {new NodeKeyManager(own())}, new KnownKeys(_ -> true, _ -> {}))
+        .getSocketFactory();
   }
 
   /** Returns sockets for connections to that node. */
@@ -167,7 +214,10 @@ public final class MemberTls {
     if (security.get().key(node).isEmpty()) {
       throw new IllegalArgumentException("regent.cluster.security.keys has no key of " + node);
     }
-    return calling.computeIfAbsent(node, maker);
+    Identity own = identity;
+    return own.calling()
+        .computeIfAbsent(
+            node, _ -> context(own.key(), () -> security.get().validKeys(node), "Node " + node));
   }
 
   private static SSLEngine versioned(SSLEngine engine) {
@@ -177,12 +227,7 @@ public final class MemberTls {
 
   /** Returns the node whose key the peer has presented, if any. */
   public Optional<NodeId> caller(SSLSession session) {
-    return shown(session)
-        .flatMap(key ->
-            security.get().keys().entrySet().stream()
-                .filter(entry -> entry.getValue().equals(key))
-                .map(Map.Entry::getKey)
-                .findFirst());
+    return shown(session).flatMap(security.get()::owner);
   }
 
   /** Returns the key that the peer has presented, if any. */

@@ -3,6 +3,7 @@ package dev.regent.controller.actor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.config.settings.ClusterSettings;
+import dev.regent.config.settings.SettingsHash;
 import dev.regent.config.settings.local.JournalSettings;
 import dev.regent.controller.journal.Journal;
 import dev.regent.controller.keeper.KeeperLink;
@@ -69,6 +70,7 @@ final class LocalNodes implements AutoCloseable {
   ClusterSetup setup(NodeId node, Journal journal) {
     return new ClusterSetup(
         cell,
+        SettingsHash.of(cell),
         node,
         journal,
         directory.resolve(node.name()),

@@ -29,6 +29,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Permissions that depend on more than the request: what is listed now, and what is scheduled. */
 class RevokedAccessTest {
@@ -153,5 +155,31 @@ class RevokedAccessTest {
     socket.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));
     return new BufferedReader(
         new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
+  }
+
+  @Test
+  void anExpiredTokenIsRefused() throws IOException {
+    var expired =
+        new AccessToken(AccessRole.ADMIN, AccessToken.digest("a"), Optional.of(Instant.now()));
+    security = new ClusterSecurity(complete.keys(), new TreeMap<>(Map.of("ada", expired)));
+
+    assertThat(cancel("a")).contains(" 401 ");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "secrets",
+        "admit",
+        "security",
+        "add-token",
+        "revoke-token",
+        "rotate",
+        "diagnostics"
+      })
+  void anOperatorHasNoAccessToKeysTokensOrLogs(String action) throws IOException {
+    try (BufferedReader response = send(anonymous, "POST /api/v1/node/" + action, "o", "{}")) {
+      assertThat(response.readLine()).contains(" 403 ");
+    }
   }
 }

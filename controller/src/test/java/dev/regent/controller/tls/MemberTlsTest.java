@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.BeforeAll;
@@ -154,5 +155,32 @@ class MemberTlsTest {
         .hasMessageContaining("regent key");
     Path damaged = Files.writeString(directory.resolve("damaged"), "no key");
     assertThatThrownBy(() -> MemberKey.read(damaged)).hasMessageContaining("damaged");
+  }
+
+  @Test
+  void revokingAKeyEndsOnlyTheConnectionsThatUseIt() throws IOException {
+    var security =
+        new AtomicReference<>(
+            new ClusterSecurity(
+                cell.keys(),
+                cell.tokens(),
+                cell.clients(),
+                cell.postgresTls(),
+                new TreeMap<>(Map.of(B, foreign.digest()))));
+    MemberTls a = MemberTls.of(A, keyOfA, security::get, (_, _) -> {});
+    MemberTls b = MemberTls.of(B, keyOfB, security::get, (_, _) -> {});
+    SSLEngine withOldKey = a.called();
+    Handshake.between(b.calling(A), withOldKey);
+    b.use(foreign);
+    SSLEngine withNewKey = a.called();
+    Handshake.between(b.calling(A), withNewKey);
+
+    security.set(
+        new ClusterSecurity(
+            new TreeMap<>(Map.of(A, keyOfA.digest(), B, foreign.digest())), cell.tokens()));
+    a.closeRevoked();
+
+    assertThat(withOldKey.isInboundDone()).isTrue();
+    assertThat(withNewKey.isInboundDone()).isFalse();
   }
 }

@@ -3,6 +3,7 @@ package dev.regent.agent.cli;
 import dev.regent.agent.cli.command.CommandGroup;
 import dev.regent.agent.cli.command.Confirmation;
 import dev.regent.agent.cli.command.Prompt;
+import dev.regent.agent.cli.command.WithSubcommands;
 import dev.regent.agent.cli.command.backup.BackupCommands;
 import dev.regent.agent.cli.command.change.ChangeCommand;
 import dev.regent.agent.cli.command.change.ChangeCommands;
@@ -25,6 +26,10 @@ import dev.regent.agent.cli.command.node.DrillCommand;
 import dev.regent.agent.cli.command.node.NodeCommand;
 import dev.regent.agent.cli.command.node.UpgradeCommand;
 import dev.regent.agent.cli.command.node.VersionCommand;
+import dev.regent.agent.cli.command.security.RotateCommand;
+import dev.regent.agent.cli.command.security.SupportBundleCommand;
+import dev.regent.agent.cli.command.security.TokenCommands;
+import dev.regent.agent.cli.command.security.UiCommand;
 import dev.regent.agent.cli.command.settings.SettingsCommands;
 import dev.regent.agent.cli.command.setup.ApplicationMachines;
 import dev.regent.agent.cli.command.setup.InviteCommand;
@@ -32,7 +37,6 @@ import dev.regent.agent.cli.command.setup.KeyCommand;
 import dev.regent.agent.cli.command.setup.RecoverCommand;
 import dev.regent.agent.cli.command.setup.SecurityCommand;
 import dev.regent.agent.cli.command.setup.SetupCommand;
-import dev.regent.agent.cli.command.setup.TokenCommand;
 import dev.regent.agent.cli.command.status.ClustersCommand;
 import dev.regent.agent.cli.command.status.ConnectionStringCommand;
 import dev.regent.agent.cli.command.status.ExplainCommand;
@@ -109,7 +113,7 @@ public final class SubCommands {
     return Stream.of(
         Section.of(
             "Add and remove nodes",
-            new InviteCommand(),
+            new InviteCommand(Confirmation.ofProcess()),
             change(ChangeCommands.ADD_NODE),
             change(ChangeCommands.REMOVE_NODE),
             change(ChangeCommands.GIVE_VOTE),
@@ -129,9 +133,10 @@ public final class SubCommands {
             new RecoverCommand(new MachineService(Path.of("/")))),
         Section.of(
             "Secure",
-            new SecurityCommand(Prompt.ofProcess()),
+            new WithSubcommands(
+                new SecurityCommand(Prompt.ofProcess()), List.of(new RotateCommand()), _ -> false),
             new KeyCommand(),
-            new TokenCommand()),
+            TokenCommands.group()),
         Section.of("Migrate", new AdoptCommand(), new ImportCommand(), new ReleaseCommand()));
   }
 
@@ -140,10 +145,12 @@ public final class SubCommands {
         "Monitor",
         new StatusCommand(),
         new WatchCommand(TtyKeyboard::open),
+        new UiCommand(),
         new TopologyCommand(),
         new HistoryCommand(),
         new ExplainCommand(),
         new CheckCommand(),
+        new SupportBundleCommand(),
         NotifyCommands.group(),
         new ConnectionStringCommand(),
         new ClustersCommand());

@@ -2,10 +2,7 @@ package dev.regent.agent.daemon;
 
 import akka.actor.typed.ActorSystem;
 import dev.regent.agent.clock.BootClock;
-import dev.regent.agent.daemon.security.CertificateWatch;
-import dev.regent.agent.daemon.security.CredentialReloader;
 import dev.regent.agent.daemon.security.LocalHttpProxy;
-import dev.regent.agent.daemon.security.NodeKey;
 import dev.regent.agent.daemon.security.RootSocket;
 import dev.regent.agent.daemon.startup.DirectoryLock;
 import dev.regent.agent.daemon.startup.NodeDirectories;
@@ -15,6 +12,7 @@ import dev.regent.agent.hook.DatabaseHooks;
 import dev.regent.agent.postgres.layout.DataLocation;
 import dev.regent.agent.process.Supervisor;
 import dev.regent.agent.shutdown.NodeShutdown;
+import dev.regent.agent.support.Diagnostics;
 import dev.regent.agent.systemd.ServiceUnit;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
@@ -30,7 +28,6 @@ import dev.regent.controller.http.HttpServer;
 import dev.regent.controller.journal.Journal;
 import dev.regent.controller.journal.JournalRefused;
 import dev.regent.controller.tls.MemberTls;
-import dev.regent.controller.tls.RefusedKeyLog;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.report.WarningCode;
 import java.io.IOException;
@@ -70,7 +67,7 @@ public final class Daemon implements AutoCloseable {
   /** How long HTTP and Akka Cluster wait at startup, to leave the CPU to an expiring lease. */
   private static final Duration LEASE_FIRST = Duration.ofMillis(1500);
 
-  private final CredentialReloader latest;
+  private final NodeSecurity security;
   private final LoadResult.Loaded settings;
   private final BootClock clock = BootClock.open();
   private final CountDownLatch ended = new CountDownLatch(1);
@@ -89,22 +86,23 @@ public final class Daemon implements AutoCloseable {
   private volatile boolean exiting;
 
   private Daemon(Path file, LoadResult.Loaded settings) throws Refused {
-    this.latest = new CredentialReloader(file, settings.cell());
     this.settings = settings;
     awaitVolumes();
     this.lock = DirectoryLock.inside(Path.of(settings.local().stateDirectory()));
     createDirectories();
+    this.security = new NodeSecurity(file, settings);
     this.keepers = new Keepers(settings);
     CompletableFuture<List<DataNode>> opening =
         CompletableFuture.supplyAsync(this::openDataNodes, Thread::startVirtualThread);
     CompletableFuture<Optional<MemberTls>> readying =
-        CompletableFuture.supplyAsync(this::readyTls, Thread::startVirtualThread);
+        CompletableFuture.supplyAsync(security::readyTls, Thread::startVirtualThread);
     this.journal = Journal.open(settings.local().journal());
     this.tls = await(readying);
     this.cell = startCluster();
     started.complete(cell);
     await(opening).forEach(dataNodes::add);
     this.access = new NodeAccess(settings, cell, List.copyOf(dataNodes), clock);
+    access.use(new Diagnostics(file, settings));
     startAgents();
     dataNodes.forEach(node -> node.awaitLease(LEASE_FIRST));
     serveHttp();
@@ -217,7 +215,7 @@ public final class Daemon implements AutoCloseable {
   }
 
   private List<DataNode> openDataNodes() {
-    var start = new DataNode.Start(started, clock, latest, keepers);
+    var start = new DataNode.Start(started, clock, security.latest(), keepers);
     List<DataNode> opened = new ArrayList<>();
     try {
       for (DatabaseSettings database : settings.cell().databases()) {
@@ -250,19 +248,6 @@ public final class Daemon implements AutoCloseable {
     }
   }
 
-  /** The first handshake is made here, before there is a lease that it could delay. */
-  private Optional<MemberTls> readyTls() {
-    try {
-      Optional<MemberTls> own = NodeKey.tls(settings, latest, new RefusedKeyLog());
-      if (own.isPresent()) {
-        own.get().rehearse();
-      }
-      return own;
-    } catch (IOException unusable) {
-      throw new CompletionException(new Refused(String.valueOf(unusable.getMessage()), unusable));
-    }
-  }
-
   private static <T> T await(CompletableFuture<T> opening) throws Refused {
     try {
       return opening.join();
@@ -278,6 +263,7 @@ public final class Daemon implements AutoCloseable {
     return ClusterSystem.start(
         new ClusterSetup(
             settings.cell(),
+            settings.settingsHash(),
             settings.local().self(),
             journal,
             Path.of(settings.local().stateDirectory()),
@@ -285,7 +271,7 @@ public final class Daemon implements AutoCloseable {
             clock::now,
             InstantSource.system(),
             new SecureRandom(),
-            latest,
+            security.latest(),
             tls,
             keepers::link));
   }
@@ -321,11 +307,7 @@ public final class Daemon implements AutoCloseable {
   private void checkDisk() {
     var local = settings.local();
     List<Path> needed = List.of(Path.of(local.stateDirectory()), Path.of(local.runDirectory()));
-    new DiskCheck(needed).start(found -> tell(WarningCode.NOT_WRITABLE, found));
-  }
-
-  private void tell(WarningCode code, Optional<String> found) {
-    settings.cell().databases().forEach(database -> cell.tell(database.name(), code, found));
+    new DiskCheck(needed).start(found -> access.warn(WarningCode.NOT_WRITABLE, found));
   }
 
   /** H3: a daemon without its guard may not act; its supervisor starts the next one. */
@@ -346,18 +328,17 @@ public final class Daemon implements AutoCloseable {
     HttpOptions plain = HttpOptions.of(settings.cell(), settings.local());
     List<HttpService> services = new ArrayList<>();
     services.add(new HttpService(access, plain, HealthHandover.start(dataNodes, access, clock)));
-    tls.ifPresent(
-        keys -> services.add(new HttpService(access, forCommands(keys), HttpService.Turns.ALWAYS)));
-    services.forEach(cell::listen);
+    cell.listen(services.getFirst());
+    if (tls.isPresent()) {
+      security.start(tls.get(), access, cell, this::lost);
+      services.add(new HttpService(access, forCommands(tls.get()), HttpService.Turns.ALWAYS));
+      cell.listen(services.getLast());
+    }
     NodeSettings self = settings.cell().node(settings.local().self()).orElseThrow();
     tls.ifPresent(keys -> listen(run -> LocalHttpProxy.open(run, keys, self)));
     boolean running = dataNodes.stream().anyMatch(DataNode::wasRunning);
     if (!running) {
       services.forEach(HttpService::requireFirst);
-    }
-    if (tls.isPresent()) {
-      latest.watch(found -> tell(WarningCode.CONFIGURATION, found));
-      CertificateWatch.start(settings, tls.get(), found -> tell(WarningCode.CERTIFICATE, found));
     }
   }
 
@@ -376,7 +357,7 @@ public final class Daemon implements AutoCloseable {
   }
 
   private HttpOptions forCommands(MemberTls keys) {
-    return HttpOptions.of(settings.cell(), settings.local(), keys, latest);
+    return HttpOptions.of(settings.cell(), settings.local(), keys, security.latest());
   }
 
   @Override

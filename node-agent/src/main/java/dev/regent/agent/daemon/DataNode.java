@@ -145,7 +145,7 @@ final class DataNode implements AutoCloseable {
   /** Starts the agent; from here on the node takes part. */
   ActorSystem<AgentCommand> start(
       ClusterSystem cell, ClusterSettings settings, AgentWiring wiring) {
-    ServiceLink link = new ServiceLink(cell, database.name(), this::lastReport, health);
+    ServiceLink link = link(cell);
     var poolerLink =
         new PoolerService.Link(cell.view(database.name()), link::committed, wiring.clock()::now);
     pooler = postgres().map(it -> new PoolerService(it, poolerLink));
@@ -157,6 +157,10 @@ final class DataNode implements AutoCloseable {
     var reportWanted = new AgentCommand.Input(new AgentInput.ReportWanted());
     pooler.ifPresent(service -> service.start(() -> agent.tell(reportWanted)));
     return agent;
+  }
+
+  ServiceLink link(ClusterSystem cell) {
+    return new ServiceLink(cell, database.name(), this::lastReport, health);
   }
 
   private AgentPorts ports(ClusterSystem cell, ClusterSettings settings, AgentWiring wiring) {
@@ -235,7 +239,7 @@ final class DataNode implements AutoCloseable {
   }
 
   /** For what no other engine has: PgBouncers, a second site, settings in the ledger. */
-  private Optional<PostgresEngine> postgres() {
+  Optional<PostgresEngine> postgres() {
     return engine instanceof PostgresEngine postgres ? Optional.of(postgres) : Optional.empty();
   }
 

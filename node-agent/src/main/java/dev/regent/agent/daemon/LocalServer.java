@@ -11,6 +11,7 @@ import dev.regent.agent.guard.ServerKind;
 import dev.regent.agent.os.Account;
 import dev.regent.agent.os.PathControl;
 import dev.regent.agent.os.Volumes;
+import dev.regent.agent.postgres.layout.Authorities;
 import dev.regent.agent.postgres.layout.Binaries;
 import dev.regent.agent.postgres.layout.DataLocation;
 import dev.regent.agent.postgres.layout.PgBouncerAccess;
@@ -27,7 +28,6 @@ import dev.regent.config.settings.local.LocalPostgres;
 import dev.regent.config.settings.local.LocalSettings;
 import dev.regent.config.settings.local.WatchdogSettings;
 import dev.regent.config.settings.timing.LeaseTimings;
-import dev.regent.controller.tls.Authority;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
 import java.io.IOException;
@@ -110,13 +110,13 @@ public record LocalServer(
         runDirectory(),
         Path.of(local.logDirectory(), database.name() + "-postgresql.log"),
         postgres.osUser(),
-        SecretStore.read(local.secrets()),
+        SecretStore.passwords(local.secrets()),
         database.mode(),
         settings.cell().lease().ttl(),
         pgbouncers(),
         postgres.copyProgram().map(Path::of),
         extra,
-        SecretStore.authority(settings).map(authority -> security(authority, latest)),
+        SecretStore.authorities(settings).map(authorities -> security(authorities, latest)),
         container(),
         postgres.defaultSharedBuffers());
   }
@@ -155,7 +155,7 @@ public record LocalServer(
     return Path.of(settings.local().runDirectory(), database.name().name(), "postgres");
   }
 
-  private ServerSecurity security(Authority authority, Supplier<ClusterSettings> latest) {
+  private ServerSecurity security(Authorities authorities, Supplier<ClusterSettings> latest) {
     Stream<String> vips =
         database.vip().stream()
             .flatMap(vip -> Stream.concat(vip.addresses().stream(), vip.readers().stream()))
@@ -163,7 +163,7 @@ public record LocalServer(
     String host = database.dataNode(settings.local().self()).orElseThrow().endpoint().host();
     return new ServerSecurity(
         settings.cell().security().orElseThrow().postgresTls(),
-        authority,
+        authorities,
         Path.of(settings.local().stateDirectory(), database.name().name()),
         Stream.concat(Stream.of(host), vips).toList(),
         endpoint -> isOfDataNode(latest.get(), endpoint));

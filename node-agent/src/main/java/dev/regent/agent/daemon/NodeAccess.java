@@ -4,6 +4,9 @@ import dev.regent.agent.clock.BootClock;
 import dev.regent.agent.hook.DatabaseHooks;
 import dev.regent.agent.notify.Notifier;
 import dev.regent.agent.postgres.settings.SignedSettings;
+import dev.regent.agent.support.Diagnostics;
+import dev.regent.agent.trust.MemberCommands;
+import dev.regent.agent.trust.TrustService;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.ClusterSecurity;
 import dev.regent.config.settings.ClusterSettings;
@@ -15,6 +18,8 @@ import dev.regent.controller.actor.voter.VoterView;
 import dev.regent.controller.http.DatabaseAccess;
 import dev.regent.controller.http.backup.BackupAccess;
 import dev.regent.controller.http.health.HealthAccess;
+import dev.regent.controller.http.security.NodeAction;
+import dev.regent.controller.http.security.NodeRequest;
 import dev.regent.controller.http.upgrade.UpgradeAccess;
 import dev.regent.controller.journal.History;
 import dev.regent.controller.role.PoolerRules;
@@ -31,6 +36,7 @@ import dev.regent.protocol.notify.Webhook;
 import dev.regent.protocol.pooler.PoolerPlan;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.ServerInfo;
+import dev.regent.protocol.report.WarningCode;
 import dev.regent.protocol.state.DatabaseState;
 import java.io.IOException;
 import java.time.Duration;
@@ -53,6 +59,8 @@ final class NodeAccess implements DatabaseAccess {
   private final ClusterSystem system;
   private final List<DataNode> dataNodes;
   private final BootClock clock;
+  private volatile Optional<TrustService> trust = Optional.empty();
+  private volatile Optional<Diagnostics> diagnostics = Optional.empty();
   private final Map<DatabaseName, Notifier> notifiers = new ConcurrentHashMap<>();
   private final Executor blocking = task -> Thread.startVirtualThread(task);
 
@@ -158,6 +166,18 @@ final class NodeAccess implements DatabaseAccess {
     if (view(database).isEmpty()) {
       return notTaken(downReason(database));
     }
+    Optional<MemberCommands> members =
+        trust.map(TrustService::memberCommands).filter(one -> one.concerns(command));
+    if (members.isPresent()) {
+      return CompletableFuture.supplyAsync(
+          () ->
+              members
+                  .get()
+                  .give(
+                      command,
+                      one -> system.ask(database, one, timeout).toCompletableFuture().join()),
+          blocking);
+    }
     Optional<PoolerPlan> plan = planIn(command).filter(_ -> pooler(database).isEmpty());
     if (plan.isPresent()) {
       return CompletableFuture.supplyAsync(() -> poolerObstacle(database, plan.get()), blocking)
@@ -262,5 +282,34 @@ final class NodeAccess implements DatabaseAccess {
   @Override
   public VoterMetrics measures(DatabaseName database) {
     return system.view(database).measures();
+  }
+
+  void use(TrustService service) {
+    trust = Optional.of(service);
+  }
+
+  void use(Diagnostics collector) {
+    diagnostics = Optional.of(collector);
+  }
+
+  List<DataNode> dataNodes() {
+    return dataNodes;
+  }
+
+  /** Shows a problem of the whole node in the status of each database cluster, or ends it. */
+  void warn(WarningCode code, Optional<String> problem) {
+    cell.databases().forEach(database -> system.tell(database.name(), code, problem));
+  }
+
+  @Override
+  public Record perform(NodeRequest request) throws NodeRequest.Refused, IOException {
+    return request.action() == NodeAction.DIAGNOSTICS
+        ? diagnostics.orElseThrow().collect()
+        : trust
+            .orElseThrow(() ->
+                new NodeRequest.Refused(
+                    "this cluster is unsecured; run regent security enable first"))
+            .requests()
+            .perform(request);
   }
 }

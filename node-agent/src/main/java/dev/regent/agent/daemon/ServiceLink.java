@@ -53,7 +53,7 @@ record ServiceLink(
     }
   }
 
-  private boolean isAccepted(Command command) {
+  boolean isAccepted(Command command) {
     return cell.ask(database, command, LIMIT)
         .handle((result, _) -> result instanceof CommandResult.Accepted)
         .toCompletableFuture()

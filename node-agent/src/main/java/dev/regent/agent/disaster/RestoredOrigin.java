@@ -2,7 +2,6 @@ package dev.regent.agent.disaster;
 
 import dev.regent.agent.daemon.Daemon;
 import dev.regent.agent.daemon.startup.Refused;
-import dev.regent.agent.os.PostgresFiles;
 import dev.regent.agent.postgres.backup.BackupFailed;
 import dev.regent.agent.postgres.backup.ClusterRecord;
 import dev.regent.agent.postgres.backup.PgBackRest;
@@ -10,11 +9,8 @@ import dev.regent.agent.postgres.backup.Repository;
 import dev.regent.agent.postgres.backup.RepositoryStore;
 import dev.regent.agent.postgres.backup.StanzaInfo;
 import dev.regent.agent.postgres.job.JobFailed;
-import dev.regent.agent.postgres.layout.Binaries;
 import dev.regent.agent.postgres.layout.Layout;
-import dev.regent.agent.postgres.layout.PgBouncerAccess;
 import dev.regent.agent.postgres.layout.PostgresSettings;
-import dev.regent.agent.postgres.layout.RelocatedDirectories;
 import dev.regent.agent.postgres.layout.RolePasswords;
 import dev.regent.agent.postgres.layout.Versions;
 import dev.regent.agent.postgres.restore.RestoredCopy;
@@ -26,7 +22,6 @@ import dev.regent.agent.postgres.settings.SharedSettings;
 import dev.regent.agent.process.TraversableDirectories;
 import dev.regent.agent.setup.FirstMachine;
 import dev.regent.agent.setup.Origin;
-import dev.regent.agent.setup.SetupFiles;
 import dev.regent.agent.setup.SetupRefused;
 import dev.regent.agent.sql.Sql;
 import dev.regent.config.load.LoadResult;
@@ -37,10 +32,8 @@ import dev.regent.controller.journal.JournalRefused;
 import dev.regent.controller.journal.StoredReplica;
 import dev.regent.controller.ledger.Genesis;
 import dev.regent.controller.ledger.SoleVoter;
-import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.Incarnation;
 import dev.regent.protocol.ProfileName;
-import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.TimelineId;
@@ -58,7 +51,6 @@ import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -91,39 +83,13 @@ public final class RestoredOrigin implements Origin, AutoCloseable {
   /** Prepares a restore for the first machine, without contacting the repository yet. */
   public RestoredOrigin(FirstMachine machine, BackupSource source)
       throws SetupRefused, BackupFailed, IOException {
-    PostgresSettings settings = settings(machine);
+    PostgresSettings settings =
+        machine.server().temporarySettings(machine.database(), machine.own().name());
     this.source = source;
     this.place = ServerContext.withoutGuard(settings);
     this.tool = PgBackRest.beside(settings, source.repository(), NAME);
     this.copy = RestoredCopy.beside(place, NAME, tool);
     copy.mapTablespaces(source.tablespaces());
-  }
-
-  /** The cluster has no configuration yet. A temporary run directory keeps socket paths short. */
-  private static PostgresSettings settings(FirstMachine machine) throws SetupRefused, IOException {
-    SetupFiles.Server server = machine.server();
-    Path data = server.dataDirectory().toAbsolutePath();
-    boolean isVolume = RelocatedDirectories.isMountPoint(PostgresFiles.of("postgres", data), data);
-    Path run = Path.of("/tmp/regent-setup-%x".formatted(new SecureRandom().nextLong()));
-    return new PostgresSettings(
-        machine.database(),
-        machine.own().name(),
-        new Endpoint("127.0.0.1", 5432),
-        List.of(),
-        new Binaries(server.programs().toAbsolutePath()),
-        isVolume ? data.resolve(machine.database().name()) : data,
-        run,
-        run.resolve("postgresql.log"),
-        "postgres",
-        Origin.newPasswords(),
-        ProtectionMode.AVAILABILITY,
-        Profile.DEFAULT.lease().ttl(),
-        PgBouncerAccess.NONE,
-        Optional.empty(),
-        Map.of("listen_addresses", "127.0.0.1"),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty());
   }
 
   /** Restores the database, and ends its recovery on a timeline that the old cluster never used. */

@@ -149,7 +149,7 @@ public final class Survivor {
     }
   }
 
-  private static boolean isListening(Endpoint at) {
+  public static boolean isListening(Endpoint at) {
     try (Socket socket = new Socket()) {
       socket.connect(new InetSocketAddress(at.host(), at.port()), (int) CONNECT_LIMIT.toMillis());
       return true;

@@ -76,7 +76,7 @@ public final class PgBouncerProgram {
    *
    * @throws IOException with what the operator has to fix first
    */
-  static void requireStartable(String host, int port) throws IOException {
+  public static void requireStartable(String host, int port) throws IOException {
     Optional<String> problem = problem();
     if (problem.isPresent()) {
       throw new IOException(problem.get());

@@ -13,6 +13,7 @@ import dev.regent.agent.systemd.ServiceUnit;
 import dev.regent.config.settings.PostgresTls;
 import dev.regent.controller.actor.voter.VoterView;
 import dev.regent.controller.task.Periodic;
+import dev.regent.controller.tls.Authority;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.pooler.PoolerPlan;
@@ -66,6 +67,7 @@ public final class PoolerService implements AutoCloseable {
   private Optional<String> rulesText = Optional.empty();
   private Optional<PoolerHba> rules = Optional.empty();
   private Optional<String> clientCertificate = Optional.empty();
+  private Optional<Authority> clientIssuer = Optional.empty();
   private long round;
 
   /**
@@ -230,13 +232,15 @@ public final class PoolerService implements AutoCloseable {
         ConnectionBudget.of(
             plan.poolSize(), server.peers().now().size() + 1 + machines.size(), logins.usage());
     server.warnings().set(WarningCode.POOLER_CONNECTIONS, budget.warning());
-    if (clientCertificate.isEmpty()) {
+    Optional<Authority> authority = Optional.of(security.authority());
+    if (clientCertificate.isEmpty() || !authority.equals(clientIssuer)) {
       clientCertificate = Optional.of(security.poolerCertificate());
+      clientIssuer = authority;
     }
     return new PortSettings(
         budget.share(),
         security.tls() == PostgresTls.VERIFY_FULL,
-        security.authority().certificate(),
+        security.authorities().certificates(),
         new PortSettings.OnDataNode(
             listenAddresses(server.settings()),
             rules(),

@@ -42,7 +42,8 @@ record ClusterDraft(DatabaseName database, Optional<String> vip, List<ClusterMac
     if (another.role() == NodeRole.WITNESS) {
       return Optional.empty();
     }
-    if (another.postgres() != first.postgres()) {
+    // A running cluster names no version here. Its terms do, with all other requirements.
+    if (first.postgres() != 0 && another.postgres() != first.postgres()) {
       return Optional.of(
           ("this machine has PostgreSQL %d, but the version is %d on"
                   + " %s; install the same major version")

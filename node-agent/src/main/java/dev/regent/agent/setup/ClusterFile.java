@@ -33,14 +33,9 @@ record ClusterFile(Path place, String text) {
     return new ClusterFile(place, Files.readString(place));
   }
 
-  /**
-   * The same with one more machine; all else stays as somebody wrote it.
-   *
-   * @param node the node's own file, which includes this one
-   * @throws SetupRefused with what to write by hand, where that cannot be done
-   */
-  ClusterFile with(ClusterMachine machine, DatabaseName database, Path node)
-      throws SetupRefused, IOException {
+  /** Returns the file with lines for a new machine, unless its form or content rules that out. */
+  Optional<ClusterFile> with(ClusterMachine machine, DatabaseName database, Path node)
+      throws IOException {
     String name = ConfigUtil.quoteString(machine.name().name());
     String asNode =
         "{ name = %s, role = %s, host = %s }"
@@ -58,14 +53,7 @@ record ClusterFile(Path place, String text) {
                     file.start(database),
                     isWitness ? VOTERS : DATA_NODES,
                     isWitness ? name + ", " : "\n        { node = %s }".formatted(name)));
-    if (grown.isPresent() && grown.get().has(machine, database, node)) {
-      return grown.get();
-    }
-    throw new SetupRefused(
-        "%s is not written as regent setup writes it. Add by hand %s to nodes, %s to security.keys"
-                .formatted(place, asNode, key)
-            + " and %s to the %s of %s; then copy it, and follow docs/operations.md"
-                .formatted(name, isWitness ? "voters" : "data-nodes", database));
+    return grown.isPresent() && grown.get().has(machine, database, node) ? grown : Optional.empty();
   }
 
   private Optional<ClusterFile> insert(int from, Pattern opening, String more) {

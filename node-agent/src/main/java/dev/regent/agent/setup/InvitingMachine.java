@@ -2,9 +2,12 @@ package dev.regent.agent.setup;
 
 import dev.regent.agent.daemon.security.NodeKey;
 import dev.regent.agent.daemon.security.SecretStore;
-import dev.regent.agent.daemon.startup.PostgresPrograms;
 import dev.regent.agent.daemon.startup.Refused;
 import dev.regent.agent.postgres.layout.RolePasswords;
+import dev.regent.agent.process.Failure;
+import dev.regent.agent.setup.fitness.Requirements;
+import dev.regent.agent.trust.InvitedMachine;
+import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.ClusterSecurity;
 import dev.regent.config.settings.ClusterSettings;
@@ -12,31 +15,35 @@ import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.NodeRole;
 import dev.regent.config.settings.NodeSettings;
 import dev.regent.config.settings.VipSettings;
-import dev.regent.config.settings.local.LocalPostgres;
+import dev.regent.config.trust.TrustFile;
+import dev.regent.config.trust.TrustList;
+import dev.regent.config.trust.TrustOverlay;
+import dev.regent.controller.http.security.NodeRequest;
 import dev.regent.controller.tls.Authority;
 import dev.regent.controller.tls.MemberKey;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.NodeId;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.SocketException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A data node of a secured cell that runs: it lets one more machine in.
+ * A data node of a running secured cluster, which lets one more machine in. The cluster changes
+ * only after that machine has passed its checks and written its files.
  *
- * <p><b>Guarantees.</b> The machine gets its files when every node that runs knows it, and starts
- * then. When it comes to nothing this node's shared file is as before.
- *
- * @param node this node's own file
- * @param say takes lines for people
+ * @param node this node's own configuration file
+ * @param say receives lines for the operator
  */
 public record InvitingMachine(
     Path node, LoadResult.Loaded settings, DatabaseName database, Consumer<String> say) {
@@ -47,21 +54,37 @@ public record InvitingMachine(
   static final Duration LIFETIME = Duration.ofHours(1);
 
   /**
-   * Returns when the machine has what it needs and starts.
+   * The place that the machine is to take.
    *
-   * @param show takes the token, for a person alone
-   * @throws SetupRefused when it comes to nothing; nothing is left of it
+   * @param replaced the node whose name the machine gets
+   * @param absent the listed nodes whose names and addresses the machine may have
+   * @param requirements empty for a witness
    */
-  public NodeId invite(NodeRole role, Consumer<JoinToken> show)
-      throws SetupRefused, IOException, InterruptedException {
-    if (settings.cell().security().isEmpty()) {
-      throw new SetupRefused(
-          "this cluster is unsecured, so a new machine needs only its configuration and passwords;"
-              + " see docs/operations/nodes.md, or secure the cluster first (docs/security.md)");
+  public record Vacancy(
+      Optional<NodeId> replaced,
+      Set<NodeId> absent,
+      boolean votes,
+      Optional<Requirements> requirements) {
+    NodeRole role() {
+      return requirements.isPresent() ? NodeRole.DATA : NodeRole.WITNESS;
     }
-    Function<String, Offer> offer = offer(role);
+  }
+
+  /** Adds a machine to the cluster's trust list. */
+  public interface Admitter {
+    void admit(InvitedMachine machine) throws IOException;
+  }
+
+  /**
+   * Returns the machine's name when it has been admitted and is starting.
+   *
+   * @param show receives the join token, which only the operator may see
+   * @throws SetupRefused if the machine was not admitted; nothing has changed then
+   */
+  public NodeId invite(Vacancy vacancy, Consumer<JoinToken> show, Admitter admitter)
+      throws SetupRefused, IOException, InterruptedException {
     MemberKey key = MemberKey.read(NodeKey.file(settings.local()));
-    JoinToken token = JoinToken.make(role, key.digest(), new SecureRandom());
+    JoinToken token = JoinToken.make(vacancy.role(), key.digest(), new SecureRandom());
     try (JoinServer gathering =
         JoinServer.at(
             new InetSocketAddress(self().host(), PORT),
@@ -69,11 +92,43 @@ public record InvitingMachine(
             new JoinServer.Invitation(List.of(token), LIFETIME),
             say)) {
       show.accept(token);
-      gathering.await(cell());
-      JoinConnection guest = gathering.guests().getFirst();
-      take(guest, offer);
-      return guest.machine().name();
+      gathering.await(cell(vacancy));
+      return take(gathering.guests().getFirst(), vacancy, admitter);
     }
+  }
+
+  private NodeId take(JoinConnection guest, Vacancy vacancy, Admitter admitter)
+      throws SetupRefused, IOException {
+    ClusterMachine machine = guest.machine();
+    NodeId name = vacancy.replaced().orElse(machine.name());
+    var invited =
+        new InvitedMachine(
+            database,
+            name,
+            machine.role(),
+            machine.host(),
+            machine.key(),
+            vacancy.votes(),
+            settings.cell().security().orElseThrow().key(name));
+    ClusterFile shared = ClusterFile.beside(node);
+    Optional<ClusterFile> grown =
+        vacancy.replaced().isEmpty() ? shared.with(machine, database, node) : Optional.empty();
+    try {
+      prepare(guest, invited, vacancy, grown.orElse(shared));
+      admitter.admit(invited);
+    } catch (EOFException | SocketException gone) {
+      throw new SetupRefused(
+          "%s has disconnected; check that it has the same release of Regent, and start again"
+              .formatted(name),
+          gone);
+    } catch (SetupRefused | NodeRequest.Refused | IOException refused) {
+      guest.end(Failure.describe(refused));
+      throw new SetupRefused(
+          "%s has not joined: %s".formatted(name, Failure.describe(refused)), refused);
+    }
+    guest.start();
+    grown.ifPresent(this::keep);
+    return name;
   }
 
   /** Where the new machine finds this one. */
@@ -85,7 +140,7 @@ public record InvitingMachine(
     return settings.cell().node(settings.local().self()).orElseThrow();
   }
 
-  /** What goes with a shared file. Secrets are read before anybody comes; a witness gets none. */
+  /** Adds the secrets to the shared file. A witness gets none. */
   private Function<String, Offer> offer(NodeRole role) throws SetupRefused {
     if (role == NodeRole.WITNESS) {
       return cell -> new Offer(database, cell, Optional.empty(), Optional.empty(), true);
@@ -103,73 +158,53 @@ public record InvitingMachine(
   }
 
   /** This machine first, as the others are compared with it. */
-  private ClusterDraft cell() throws SetupRefused, IOException {
+  private ClusterDraft cell(Vacancy vacancy) {
     ClusterSettings cell = settings.cell();
     Optional<VipSettings> vip = cell.database(database).flatMap(DatabaseSettings::vip);
-    int major =
-        cell.database(database).orElseThrow().dataNode(self().id()).isPresent() ? major() : 0;
     ClusterSecurity security = cell.security().orElseThrow();
     List<ClusterMachine> machines =
         Stream.concat(Stream.of(self()), cell.nodes().stream().filter(node -> !node.equals(self())))
+            .filter(node -> !vacancy.absent().contains(node.id()))
             .map(node ->
                 new ClusterMachine(
                     node.role(),
                     node.id(),
                     node.host(),
                     vip.map(VipSettings::device).orElse(""),
-                    major,
+                    0,
                     security.key(node.id()).orElseThrow()))
             .toList();
     return new ClusterDraft(database, vip.map(VipSettings::text), machines);
   }
 
-  /** Returns the version that the daemon runs, which an upgrade changes without node.conf. */
-  private int major() throws SetupRefused, IOException {
-    Optional<LocalPostgres> server = settings.local().postgres(database);
-    try {
-      Optional<Path> programs =
-          server.isPresent() ? Optional.of(PostgresPrograms.find(server.get())) : Optional.empty();
-      return new MachineDefaults(self().id(), programs, Optional.empty()).major();
-    } catch (Refused missing) {
-      throw new SetupRefused(String.valueOf(missing.getMessage()), missing);
+  /** The files are read now, because they may have changed during the hour of the invitation. */
+  private void prepare(
+      JoinConnection guest, InvitedMachine invited, Vacancy vacancy, ClusterFile shared)
+      throws SetupRefused, NodeRequest.Refused, IOException {
+    ClusterSettings files =
+        switch (ConfigLoader.loadWithoutTrustList(node)) {
+          case LoadResult.Invalid invalid -> throw new SetupRefused(invalid.message());
+          case LoadResult.Loaded loaded -> loaded.cell();
+        };
+    TrustList list = TrustFile.read(TrustFile.of(settings.local()));
+    // The lowest possible number lets the daemon's own entries take the place of these.
+    TrustList next =
+        list.with(invited.entries(new TrustOverlay(files, list, self().id())), Instant.EPOCH);
+    Offer offer = offer(vacancy.role()).apply(SharedFileName.beside(node).toOffered(shared.text()));
+    guest.send(new Terms(invited.name(), next.text(), vacancy.requirements()));
+    String problem = guest.prepare(offer);
+    if (!problem.equals(JoinConnection.READY)) {
+      throw new SetupRefused(problem);
     }
   }
 
-  private void take(JoinConnection guest, Function<String, Offer> offer)
-      throws SetupRefused, IOException {
-    NodeId name = guest.machine().name();
-    ClusterFile before = ClusterFile.beside(node);
-    ClusterFile after;
+  /** The cluster does not need these lines, but operators who distribute the file rely on them. */
+  private void keep(ClusterFile grown) {
     try {
-      after = before.with(guest.machine(), database, node);
-    } catch (SetupRefused byHand) {
-      guest.end(String.valueOf(byHand.getMessage()));
-      throw byHand;
+      grown.write();
+    } catch (IOException readOnly) {
+      say.accept(
+          "The new node is only in the trust list, which is enough: " + Failure.describe(readOnly));
     }
-    after.write();
-    say.accept(
-        "%s now lists the new node. Copy this file to %s, at the same path. It takes effect within"
-                .formatted(after.place(), others())
-            + " seconds; %s is waiting for that".formatted(name));
-    try {
-      String problem =
-          guest.prepare(offer.apply(SharedFileName.beside(node).toOffered(after.text())));
-      if (!problem.equals(JoinConnection.READY)) {
-        guest.end(problem);
-        throw new SetupRefused(
-            "on %s: %s. %s is unchanged".formatted(name, problem, before.place()));
-      }
-      guest.start();
-    } catch (SetupRefused | IOException failed) {
-      before.write();
-      throw failed;
-    }
-  }
-
-  private String others() {
-    return settings.cell().nodes().stream()
-        .filter(other -> !other.equals(self()))
-        .map(other -> other.id().name())
-        .collect(Collectors.joining(" and "));
   }
 }

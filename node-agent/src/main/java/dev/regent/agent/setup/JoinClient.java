@@ -33,6 +33,11 @@ record JoinClient(Part part, Consumer<String> say) {
     /** Writes its files; gives what is in the way, or {@link JoinConnection#READY}. */
     String prepare(Offer offer);
 
+    /** Does the same for a machine that a running cluster has invited. */
+    default String prepare(Offer offer, Terms terms) {
+      return "this token is for regent setup --join";
+    }
+
     void undo() throws IOException;
   }
 
@@ -123,12 +128,16 @@ record JoinClient(Part part, Consumer<String> say) {
 
   private void follow(DataInputStream in, DataOutputStream out) throws SetupRefused, IOException {
     boolean written = false;
+    Optional<Terms> terms = Optional.empty();
     try {
       while (true) {
         switch (JoinConnection.Told.valueOf(in.readUTF())) {
           case PING -> answer(out, JoinConnection.READY);
+          case TERMS -> terms = Optional.of(Terms.read(in));
           case PREPARE -> {
-            String problem = part.prepare(Offer.read(in));
+            Offer offer = Offer.read(in);
+            String problem =
+                terms.isPresent() ? part.prepare(offer, terms.get()) : part.prepare(offer);
             written = problem.equals(JoinConnection.READY);
             answer(out, problem);
           }

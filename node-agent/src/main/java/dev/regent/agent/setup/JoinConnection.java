@@ -30,6 +30,8 @@ record JoinConnection(
   enum Told {
     /** Answer, if you are there. */
     PING,
+    /** The terms of a running cluster follow. They get no answer. */
+    TERMS,
     /** An {@link Offer} follows: write it, and answer what keeps you from starting. */
     PREPARE,
     /** All are ready: start. */
@@ -105,5 +107,10 @@ record JoinConnection(
   @Override
   public String toString() {
     return "guest " + machine.name();
+  }
+
+  void send(Terms terms) throws IOException {
+    out.writeUTF(Told.TERMS.name());
+    terms.write(out);
   }
 }

@@ -1,8 +1,14 @@
 package dev.regent.agent.setup;
 
+import dev.regent.agent.daemon.startup.InstalledServers;
+import dev.regent.agent.process.Failure;
+import dev.regent.agent.setup.fitness.MachineCheck;
+import dev.regent.agent.setup.fitness.Requirements;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.NodeRole;
+import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.text.MessageText;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -20,6 +26,7 @@ import java.util.function.Consumer;
  */
 public record JoiningMachine(MachineDefaults own, SetupFiles files, Consumer<String> say) {
   private static final Duration LOOK_INTERVAL = Duration.ofSeconds(1);
+  private static final int MAX_ANSWER_BYTES = 30_000;
 
   /**
    * Returns when this machine is set up; its service is to be started then.
@@ -43,6 +50,11 @@ public record JoiningMachine(MachineDefaults own, SetupFiles files, Consumer<Str
           @Override
           public String prepare(Offer offer) {
             return write(offer, token.role());
+          }
+
+          @Override
+          public String prepare(Offer offer, Terms terms) {
+            return write(offer, terms);
           }
 
           @Override
@@ -70,7 +82,41 @@ public record JoiningMachine(MachineDefaults own, SetupFiles files, Consumer<Str
     }
   }
 
-  /** A node that some do not hear would seem lost to them. */
+  private String write(Offer offer, Terms terms) {
+    try {
+      Optional<SetupFiles.Server> server =
+          terms.requirements().isPresent()
+              ? Optional.of(checked(offer.database(), terms.requirements().get()))
+              : Optional.empty();
+      files.writeTrustList(terms.trustList());
+      return String.join("\n", files.write(terms.name(), offer, server));
+    } catch (SetupRefused | IOException failed) {
+      return Failure.describe(failed);
+    }
+  }
+
+  private SetupFiles.Server checked(DatabaseName database, Requirements wanted)
+      throws SetupRefused, IOException {
+    var matching =
+        new MachineDefaults(
+            own.name(),
+            own.programs().or(() -> InstalledServers.LOCAL.of(wanted.major())),
+            own.data());
+    SetupFiles.Server server = matching.server(database);
+    List<String> missing =
+        new MachineCheck(wanted, server.temporarySettings(database, own.name()))
+            .missing(matching.major());
+    if (!missing.isEmpty()) {
+      throw new SetupRefused(
+          MessageText.shorten(
+              "the machine lacks what the cluster uses, so nothing was changed:\n  "
+                  + String.join("\n  ", missing),
+              MAX_ANSWER_BYTES));
+    }
+    return server;
+  }
+
+  /** In a cluster of release 0.3.0, the operator has to copy the shared file to the other nodes. */
   private void awaitIntroduction(LoadResult.Loaded draft)
       throws SetupRefused, InterruptedException {
     long end = System.nanoTime() + InvitingMachine.LIFETIME.toNanos();

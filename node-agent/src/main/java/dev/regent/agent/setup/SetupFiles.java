@@ -7,19 +7,32 @@ import com.typesafe.config.ConfigUtil;
 import dev.regent.agent.doctor.Diagnosis;
 import dev.regent.agent.doctor.DistributionCluster;
 import dev.regent.agent.doctor.Doctor;
+import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.postgres.layout.Binaries;
+import dev.regent.agent.postgres.layout.Passwords;
+import dev.regent.agent.postgres.layout.PgBouncerAccess;
+import dev.regent.agent.postgres.layout.PostgresSettings;
+import dev.regent.agent.postgres.layout.RelocatedDirectories;
 import dev.regent.agent.postgres.layout.RolePasswords;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
+import dev.regent.config.settings.timing.Profile;
+import dev.regent.config.trust.TrustFile;
 import dev.regent.controller.tls.Authority;
+import dev.regent.protocol.DatabaseName;
+import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.ProtectionMode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -44,7 +57,35 @@ public record SetupFiles(Path node, Path state, Path root, List<DistributionClus
   private static final FileAttribute<?> OWN_FILE = rights("rw-------");
 
   /** What a data node's own file says of its PostgreSQL. */
-  public record Server(Path programs, Path dataDirectory, long memoryBytes) {}
+  public record Server(Path programs, Path dataDirectory, long memoryBytes) {
+    /** Returns settings for work before the daemon exists, with a run directory of their own. */
+    public PostgresSettings temporarySettings(DatabaseName database, NodeId node)
+        throws IOException {
+      Path data = dataDirectory.toAbsolutePath();
+      boolean isVolume =
+          RelocatedDirectories.isMountPoint(PostgresFiles.of("postgres", data), data);
+      Path run = Path.of("/tmp/regent-setup-%x".formatted(new SecureRandom().nextLong()));
+      return new PostgresSettings(
+          database,
+          node,
+          new Endpoint("127.0.0.1", 5432),
+          List.of(),
+          new Binaries(programs.toAbsolutePath()),
+          isVolume ? data.resolve(database.name()) : data,
+          run,
+          run.resolve("postgresql.log"),
+          "postgres",
+          new Passwords(Origin.newPasswords()),
+          ProtectionMode.AVAILABILITY,
+          Profile.DEFAULT.lease().ttl(),
+          PgBouncerAccess.NONE,
+          Optional.empty(),
+          Map.of("listen_addresses", "127.0.0.1"),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty());
+    }
+  }
 
   private static FileAttribute<?> rights(String text) {
     return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(text));
@@ -59,6 +100,16 @@ public record SetupFiles(Path node, Path state, Path root, List<DistributionClus
     return name.in(node);
   }
 
+  private Path trustList() {
+    return state.resolve(TrustFile.NAME);
+  }
+
+  /** An invited machine is a node only according to this list. */
+  void writeTrustList(String text) throws IOException {
+    Files.writeString(trustList(), text, StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
+    Files.setPosixFilePermissions(trustList(), PosixFilePermissions.fromString("rw-r--r--"));
+  }
+
   private Path secrets() {
     return state.resolve("secrets");
   }
@@ -70,7 +121,13 @@ public record SetupFiles(Path node, Path state, Path root, List<DistributionClus
    */
   void requireNew() throws SetupRefused {
     for (Path file :
-        List.of(node, shared(CLUSTER), shared(CELL), secrets(), state.resolve("journal.sqlite"))) {
+        List.of(
+            node,
+            shared(CLUSTER),
+            shared(CELL),
+            secrets(),
+            trustList(),
+            state.resolve("journal.sqlite"))) {
       if (Files.exists(file)) {
         throw new SetupRefused(
             "this machine has been set up: %s exists. regent status shows its cluster; to start"
@@ -153,6 +210,7 @@ public record SetupFiles(Path node, Path state, Path root, List<DistributionClus
   /** Takes back what {@link #write} did. The key stays: another try has the same one. */
   void undo() throws IOException {
     Files.deleteIfExists(node);
+    Files.deleteIfExists(trustList());
     Files.deleteIfExists(shared(CLUSTER));
     Files.deleteIfExists(shared(CELL));
     for (String role : ROLES) {

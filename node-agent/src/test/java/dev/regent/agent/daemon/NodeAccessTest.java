@@ -6,6 +6,7 @@ import dev.regent.agent.clock.BootClock;
 import dev.regent.agent.postgres.TestCluster;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
+import dev.regent.config.settings.SettingsHash;
 import dev.regent.controller.actor.ClusterSetup;
 import dev.regent.controller.actor.ClusterSystem;
 import dev.regent.controller.journal.Journal;
@@ -85,6 +86,7 @@ class NodeAccessTest {
   private static ClusterSetup setup(LoadResult.Loaded settings, Journal journal) {
     return new ClusterSetup(
         settings.cell(),
+        SettingsHash.of(settings.cell()),
         settings.local().self(),
         journal,
         Path.of(settings.local().stateDirectory()),

@@ -13,6 +13,7 @@ import dev.regent.agent.guard.client.GuardLauncher;
 import dev.regent.agent.os.Account;
 import dev.regent.agent.os.TestFiles;
 import dev.regent.agent.postgres.layout.Binaries;
+import dev.regent.agent.postgres.layout.Passwords;
 import dev.regent.agent.postgres.layout.PgBouncerAccess;
 import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.agent.postgres.layout.RolePasswords;
@@ -91,7 +92,7 @@ public final class EngineNode implements AutoCloseable {
             place.resolve("run"),
             place.resolve("server.log"),
             container.isPresent() ? Files.getAttribute(place, "unix:uid").toString() : "postgres",
-            new RolePasswords("one", "two", "three"),
+            new Passwords(new RolePasswords("one", "two", "three")),
             ProtectionMode.AVAILABILITY,
             Duration.ofSeconds(10),
             PgBouncerAccess.NONE,

@@ -3,8 +3,10 @@ package dev.regent.agent.postgres;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.engine.Observation;
+import dev.regent.agent.postgres.layout.Authorities;
 import dev.regent.agent.postgres.layout.Binaries;
 import dev.regent.agent.postgres.layout.Layout;
+import dev.regent.agent.postgres.layout.Passwords;
 import dev.regent.agent.postgres.layout.PgBouncerAccess;
 import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.agent.postgres.layout.RolePasswords;
@@ -76,7 +78,7 @@ public final class TestNode implements AutoCloseable {
             root.resolve("run"),
             root.resolve("postgres.log"),
             "postgres",
-            new RolePasswords("super:se\\cret", "repl'icate", "re wind"),
+            new Passwords(new RolePasswords("super:se\\cret", "repl'icate", "re wind")),
             ProtectionMode.AVAILABILITY,
             Duration.ofSeconds(3),
             PgBouncerAccess.NONE,
@@ -114,7 +116,11 @@ public final class TestNode implements AutoCloseable {
         Optional.empty(),
         Optional.of(
             new ServerSecurity(
-                tls, authority, root.resolve("state"), List.of(endpoint.host()), known)),
+                tls,
+                new Authorities(List.of(authority)),
+                root.resolve("state"),
+                List.of(endpoint.host()),
+                known)),
         settings.extraSettings());
   }
 
@@ -133,7 +139,7 @@ public final class TestNode implements AutoCloseable {
             settings.runDirectory(),
             settings.logFile(),
             settings.osUser(),
-            settings.secrets(),
+            settings.passwords(),
             settings.mode(),
             settings.leaseTtl(),
             settings.pgbouncers(),
@@ -157,7 +163,7 @@ public final class TestNode implements AutoCloseable {
         settings.runDirectory(),
         settings.logFile(),
         settings.osUser(),
-        settings.secrets(),
+        settings.passwords(),
         settings.mode(),
         settings.leaseTtl(),
         pgbouncers,

@@ -3,21 +3,34 @@ package dev.regent.agent.setup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.regent.agent.postgres.backup.Repository;
 import dev.regent.agent.postgres.layout.RolePasswords;
+import dev.regent.agent.setup.fitness.Requirements;
+import dev.regent.agent.trust.InvitedMachine;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.NodeRole;
+import dev.regent.config.trust.TrustFile;
+import dev.regent.config.trust.TrustList;
+import dev.regent.config.trust.TrustOverlay;
+import dev.regent.controller.http.security.NodeRequest;
 import dev.regent.controller.tls.Authority;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.KeyDigest;
 import dev.regent.protocol.NodeId;
+import java.io.IOException;
 import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -36,9 +49,12 @@ class InviteTest {
   private static final String FIRST = "127.0.67.1";
 
   @TempDir Path directory;
+  private Requirements wanted;
+  private Optional<NodeId> replaced = Optional.empty();
 
   @BeforeEach
   void formACell() throws Exception {
+    wanted = version(own("a").major());
     ClusterMachine a =
         own("a").describe(NodeRole.DATA, InetAddress.getByName(FIRST), files("a").state());
     ClusterDraft cell =
@@ -85,7 +101,7 @@ class InviteTest {
         CompletableFuture.supplyAsync(
             () -> {
               try {
-                return host.invite(role, token::complete);
+                return host.invite(vacancy(role), token::complete, this::admit);
               } catch (Exception refused) {
                 throw new IllegalStateException(refused.getMessage(), refused);
               }
@@ -107,7 +123,7 @@ class InviteTest {
       return outcome;
     }
     try {
-      assertThat(invited.get(1, TimeUnit.MINUTES)).isEqualTo(new NodeId(name));
+      assertThat(invited.get(1, TimeUnit.MINUTES)).isEqualTo(replaced.orElse(new NodeId(name)));
     } catch (ExecutionException failed) {
       return String.valueOf(failed.getCause());
     }
@@ -115,22 +131,87 @@ class InviteTest {
   }
 
   @Test
-  void afterAnUpgradeAStandbyNeedsTheNewVersion() throws Exception {
-    Path node = files("a").node();
-    Path installed = own("a").programs().orElseThrow();
-    Path removed = directory.resolve("old-binaries");
-    Files.writeString(
-        node, Files.readString(node).replace(installed.toString(), removed.toString()));
-    Files.writeString(
-        directory.resolve("a-data.regent_binaries"),
-        "%d\n%s\n%s\n".formatted(own("a").major(), installed, removed));
-    Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+  void everythingThatIsMissingIsListedAtOnce() throws Exception {
+    wanted =
+        new Requirements(
+            wanted.major(),
+            new TreeSet<>(Set.of("plpgsql", "no_extension")),
+            new TreeSet<>(Set.of("$libdir/plpgsql", "no_library")),
+            List.of(),
+            new TreeSet<>(Set.of("C.UTF-8", "xx_XX.UTF-8")),
+            new TreeMap<>(Map.of("/no/tablespace", 1L)),
+            1L << 60,
+            Optional.of(
+                new Repository("0123456789abcdef", "/no/repository", "orders", new TreeMap<>())
+                    .stored()),
+            Optional.of(7490));
 
-    assertThat(join("c", 4, NodeRole.DATA)).isEqualTo("done");
+    try (ServerSocket _ = new ServerSocket(7491)) {
+      assertThat(join("c", 4, NodeRole.DATA))
+          .contains(
+              "extension no_extension",
+              "library no_library",
+              "locale xx_XX",
+              "/no/tablespace is missing",
+              "the copy needs",
+              "backup repository cannot",
+              "the pooler cannot")
+          .doesNotContain("plpgsql", "C.UTF-8");
+    }
+    assertThat(files("c").node()).doesNotExist();
+    assertThat(load(files("a")).cell().nodes()).hasSize(3);
   }
 
   @Test
-  void aStandbyGetsFilesAndPasswordsAndItsLinesAreInTheSharedFile() throws Exception {
+  void aStandbyNeedsTheVersionThatRunsNow() throws Exception {
+    wanted = version(12);
+
+    assertThat(join("c", 4, NodeRole.DATA)).contains("the cluster runs PostgreSQL 12");
+  }
+
+  @Test
+  void aReplacementTakesTheOldNameAtItsOwnAddress() throws Exception {
+    NodeId b = new NodeId("b");
+    replaced = Optional.of(b);
+
+    assertThat(join("c", 4, NodeRole.DATA)).isEqualTo("done");
+
+    assertThat(load(files("c")).local().self()).isEqualTo(b);
+    assertThat(load(files("c")).cell()).isEqualTo(load(files("a")).cell());
+    assertThat(load(files("a")).cell().node(b).orElseThrow().host()).isEqualTo("127.0.67.4");
+  }
+
+  private static Requirements version(int major) {
+    return new Requirements(
+        major,
+        new TreeSet<>(),
+        new TreeSet<>(),
+        List.of(),
+        new TreeSet<>(),
+        new TreeMap<>(),
+        0,
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  /** Stores the entries as the inviting node's daemon would. */
+  private void admit(InvitedMachine machine) throws IOException {
+    LoadResult.Loaded a = load(files("a"));
+    try {
+      Files.writeString(
+          TrustFile.of(a.local()),
+          TrustList.EMPTY
+              .with(
+                  machine.entries(new TrustOverlay(a.cell(), TrustList.EMPTY, a.local().self())),
+                  Instant.EPOCH)
+              .text());
+    } catch (NodeRequest.Refused refused) {
+      throw new IOException(refused);
+    }
+  }
+
+  @Test
+  void aStandbyGetsFilesAndPasswordsAndIsListed() throws Exception {
     Files.writeString(cellFile("a"), "# Ours.\n" + Files.readString(cellFile("a")));
 
     assertThat(join("c", 4, NodeRole.DATA)).isEqualTo("done");
@@ -191,16 +272,25 @@ class InviteTest {
     assertThat(Files.readString(cellFile("a"))).isEqualTo(before);
   }
 
-  @Test
-  void aFileOfAnotherFormIsLeftAloneAndItsLinesAreSaid() throws Exception {
-    String other =
-        Files.readString(cellFile("a")).replace("data-nodes = [", "data-nodes = ${none} [");
-    Files.writeString(cellFile("a"), "none = []\n" + other);
-    ClusterFile file = ClusterFile.beside(files("a").node());
+  private InvitingMachine.Vacancy vacancy(NodeRole role) {
+    return new InvitingMachine.Vacancy(
+        replaced,
+        replaced.map(Set::of).orElse(Set.of()),
+        replaced.isPresent(),
+        Optional.of(wanted).filter(_ -> role == NodeRole.DATA));
+  }
 
-    assertThatThrownBy(
-            () -> file.with(machine(NodeRole.DATA, "c", "127.0.67.4"), ORDERS, files("a").node()))
-        .isInstanceOf(SetupRefused.class)
-        .hasMessageContaining("Add by hand { name = \"c\", role = data, host = \"127.0.67.4\" }");
+  @Test
+  void aFileOfAnotherFormIsLeftAlone() throws Exception {
+    String other =
+        "regent.node.http-names = []\n"
+            + Files.readString(cellFile("a"))
+                .replace("data-nodes = [", "data-nodes = ${regent.node.http-names} [");
+    Files.writeString(cellFile("a"), other);
+
+    assertThat(join("c", 4, NodeRole.DATA)).isEqualTo("done");
+
+    assertThat(cellFile("a")).hasContent(other);
+    assertThat(load(files("c")).cell().nodes()).hasSize(4);
   }
 }

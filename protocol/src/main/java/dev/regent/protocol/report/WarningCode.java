@@ -61,6 +61,7 @@ public enum WarningCode {
   SUBSCRIPTION_GAP("subscription-gap"),
   UNARCHIVED_WAL("unarchived-wal"),
   UNLINKED("unlinked"),
+  TRUST("trust"),
   UNSIGNED_SETTINGS("unsigned-settings"),
   UPGRADE_COPY("upgrade-copy"),
   VIP("vip"),

@@ -33,7 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 
 /** Three new machines, which are three loopback addresses, and the cluster that they set up. */
-final class NewMachines implements AutoCloseable {
+public final class NewMachines implements AutoCloseable {
   static final NodeId A = new NodeId("a");
   static final NodeId B = new NodeId("b");
   private static final NodeId W = new NodeId("w");
@@ -43,7 +43,7 @@ final class NewMachines implements AutoCloseable {
   /** Its plan supplies only the directories, because regent setup writes the configuration. */
   private final LocalCluster processes;
 
-  NewMachines(Path directory) throws IOException {
+  public NewMachines(Path directory) throws IOException {
     Files.createDirectories(directory);
     processes = new LocalCluster(LocalPlans.threeNodes(directory), _ -> {});
     ClusterFiles.claim(processes.plan().place());
@@ -59,7 +59,7 @@ final class NewMachines implements AutoCloseable {
   }
 
   /** Runs regent setup on all three, and starts their daemons. Returns what the first printed. */
-  String setUp(String... options) throws IOException {
+  public String setUp(String... options) throws IOException {
     Typed first = new Typed();
     List<CompletableFuture<Integer>> runs = new ArrayList<>(List.of(begin(A, first, options)));
     Await.until(
@@ -128,12 +128,12 @@ final class NewMachines implements AutoCloseable {
     }
   }
 
-  CommandRun regent(String command, String... arguments) {
+  public CommandRun regent(String command, String... arguments) {
     return CommandRun.of(configuration(A), command, arguments);
   }
 
   /** Returns the first value of a query, as the superuser. */
-  String value(NodeId node, String query) throws IOException, SQLException {
+  public String value(NodeId node, String query) throws IOException, SQLException {
     try (Sql sql = Sql.open(new Endpoint(address(node), 5432), superuser(), Sql.Patience.LONG)) {
       return sql.value(query);
     }
@@ -148,7 +148,7 @@ final class NewMachines implements AutoCloseable {
     return new Login("regent", password.strip(), ClusterPlan.DATABASE);
   }
 
-  NodeFiles files(NodeId node) {
+  public NodeFiles files(NodeId node) {
     return processes.plan().node(node).files();
   }
 
@@ -164,5 +164,9 @@ final class NewMachines implements AutoCloseable {
   public void close() throws IOException {
     processes.close();
     new ClusterFiles(processes.plan()).clear();
+  }
+
+  public LocalCluster processes() {
+    return processes;
   }
 }

@@ -1,11 +1,16 @@
 package dev.regent.simulation.life;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BinaryOperator;
 
 /** What the clients were told, and therefore which rows the database must have at any moment. */
 final class Commits {
@@ -71,5 +76,21 @@ final class Commits {
             commit.sent().isAfter(moment)
                 || rollbacks.stream().anyMatch(it -> it.hasRemoved(commit, moment)))
         .toList();
+  }
+
+  /** Returns each client's longest time between two acknowledged rows since this moment. */
+  Map<String, Duration> longestGaps(Instant since) {
+    Map<String, Instant> last = new TreeMap<>();
+    Map<String, Duration> gaps = new TreeMap<>();
+    commits.stream()
+        .filter(commit -> commit.acknowledged().isAfter(since))
+        .forEach(commit -> {
+          gaps.merge(
+              commit.client(),
+              Duration.between(last.getOrDefault(commit.client(), since), commit.acknowledged()),
+              BinaryOperator.maxBy(Comparator.naturalOrder()));
+          last.put(commit.client(), commit.acknowledged());
+        });
+    return gaps;
   }
 }

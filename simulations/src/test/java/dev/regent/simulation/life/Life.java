@@ -75,6 +75,13 @@ final class Life implements AutoCloseable {
   }
 
   void check() {
+    checkFailover();
+    cluster.dataNodes().forEach(machines::assertUsesItsVolumes);
+    facts.assertRestoresAListedMoment(random);
+  }
+
+  /** Checks that the loss of the primary is survived and announced, and that no row is missing. */
+  void checkFailover() {
     facts.assertSurvivesTheLossOfThePrimary();
     cluster.awaitRest();
     String promotion = "-timeline-" + cluster.status().required("timeline");
@@ -84,8 +91,6 @@ final class Life implements AutoCloseable {
         () ->
             webhook.accepted.stream().anyMatch(one -> one.path("id").asText().endsWith(promotion)));
     facts.assertEveryNodeIsComplete();
-    cluster.dataNodes().forEach(machines::assertUsesItsVolumes);
-    facts.assertRestoresAListedMoment(random);
   }
 
   <T> T oneOf(List<T> choices) {

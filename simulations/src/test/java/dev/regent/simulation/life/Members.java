@@ -3,13 +3,13 @@ package dev.regent.simulation.life;
 import static dev.regent.simulation.systemd.PackagedCluster.A;
 import static dev.regent.simulation.systemd.PackagedCluster.B;
 import static dev.regent.simulation.systemd.PackagedCluster.C;
-import static dev.regent.simulation.systemd.PackagedCluster.CLUSTER_FILE;
+import static dev.regent.simulation.systemd.PackagedCluster.W;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.protocol.NodeId;
-import dev.regent.simulation.harness.hosts.SystemdHosts;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** Adds, removes and replaces nodes, by the procedures in docs/operations/nodes.md. */
 final class Members {
@@ -32,27 +32,33 @@ final class Members {
     assertThat(life.cluster.dataNodes()).containsExactlyInAnyOrder(A, B);
     life.hosts.await(C, "! pgrep -x postgres");
     life.hosts.cutPower(C);
-    life.cluster.nodes().forEach(node -> life.hosts.run(node, "sed -i '/\"c\"/d' " + CLUSTER_FILE));
   }
 
-  /** Destroys a data node's machine, which may be the primary, and gives its name to a new one. */
   static void replace(Life life) throws IOException {
-    SystemdHosts hosts = life.hosts;
     NodeId node = life.oneOf(List.of(A, B));
-    NodeId survivor = node.equals(A) ? B : A;
-    hosts.replace(node);
-    prepare(life, node);
-    life.clients.awaitWrites();
-    String files = "%s %s /var/lib/regent/secrets".formatted(CLUSTER_FILE, Machines.NODE_FILE);
-    hosts.run(
-        node, "base64 -d | tar -xP", hosts.run(survivor, "tar -cP %s | base64".formatted(files)));
-    hosts.run(node, "sed -i 's/self = .*/self = %s/' %s".formatted(node, Machines.NODE_FILE));
-    String key = hosts.run(node, "regent key 2>/dev/null").strip();
-    String edit = "sed -Ei 's/^ *\"?%s\"? = \".*/%s/' %s".formatted(node, key, CLUSTER_FILE);
-    life.nodes.forEach(each -> hosts.run(each, edit));
-    hosts.run(node, "systemctl start regent");
-    hosts.await(survivor, "regent confirm-voter-gone --node " + node);
+    replaceMachine(life, node);
     moveWal(life, node);
+  }
+
+  /** Destroys a machine with its disks, and invites a new one at the same address. */
+  static void replaceMachine(Life life, NodeId node) throws IOException {
+    String options = Machines.setupOptions(life.cluster.version(life.cluster.primary()));
+    life.hosts.replace(node);
+    if (node.equals(W)) {
+      life.machines.setup().writeHostNames(W);
+      life.machines.setup().install(life.machines.file(), W);
+    } else {
+      prepare(life, node);
+    }
+    life.clients.awaitWrites();
+    assertThat(life.machines.setup().replace(node, node.equals(A) ? B : A, node, options))
+        .contains("and the cluster is redundant");
+  }
+
+  static void rotateSecrets(Life life) throws IOException {
+    Supplier<String> trusted = () -> life.hosts.run(A, "cat /var/lib/regent/orders/authority.crt");
+    String before = trusted.get();
+    life.order("security rotate --grace 0", () -> !trusted.get().contains(before));
   }
 
   /** A new node looks for the versions of earlier backups where packages would install them. */

@@ -38,10 +38,6 @@ final class Upgrades {
   }
 
   private static void conclude(Life life, int version, Instant before) throws IOException {
-    String edit =
-        "sed -i 's|bin-directory = .*|bin-directory = \"%s\"|' %s"
-            .formatted(Machines.binaries(version), Machines.NODE_FILE);
-    life.cluster.dataNodes().forEach(node -> life.hosts.run(node, edit));
     life.cluster.awaitRest();
     Faults.rebootAll(life);
     life.cluster.awaitRest();
@@ -53,7 +49,7 @@ final class Upgrades {
     return Machines.VERSIONS.get(Machines.VERSIONS.indexOf(version) + 1);
   }
 
-  private static String command(int version) {
+  static String command(int version) {
     return "upgrade-postgres --to %d --bin-directory %s"
         .formatted(version, Machines.binaries(version));
   }

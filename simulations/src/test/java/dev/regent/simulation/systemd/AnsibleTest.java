@@ -143,9 +143,22 @@ class AnsibleTest extends PackagedCluster {
     hosts.run(CONTROL, PLAY + "site.yml");
 
     hosts.awaitOutput(B, psql("SELECT application_name FROM pg_stat_replication"), "^c$");
-    String shared = hosts.run(C, "cat " + CLUSTER_FILE);
-    MEMBERS.forEach(node -> assertThat(hosts.run(node, "cat " + CLUSTER_FILE)).isEqualTo(shared));
+    MEMBERS.forEach(node ->
+        assertThat(hosts.run(node, "cat /var/lib/regent/trust-list")).contains(" machine c "));
     load.assertNoRowIsLost();
+  }
+
+  @Test
+  @Order(7)
+  void aMachineThatHasLostEverythingIsReplaced() {
+    hosts.run(
+        C,
+        "systemctl stop regent && rm -r /etc/regent/* /var/lib/regent/* /var/lib/postgresql/regent");
+    hosts.awaitOutput(W, "regent status", "c is silent");
+
+    hosts.run(CONTROL, PLAY + "site.yml -e regent_replace=c");
+
+    hosts.awaitOutput(B, psql("SELECT application_name FROM pg_stat_replication"), "^c$");
   }
 
   private void list(String dataNodes) {

@@ -14,6 +14,7 @@ import dev.regent.simulation.harness.os.Shell;
 import dev.regent.simulation.suite.OrderedSteps;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -82,10 +83,10 @@ public abstract class PackagedCluster extends OrderedSteps {
 
   final void copyClassArchiveOfTheWitness(NodeId node) {
     if (!node.equals(W)) {
-      hosts.run(node, "mkdir /usr/lib/regent");
+      hosts.run(node, "mkdir -p /usr/lib/regent");
       String releases = hosts.file(W, "/usr/lib/regent/releases").toString();
       List<String> copy =
-          List.of("cp", "-a", releases, hosts.file(node, "/usr/lib/regent").toString());
+          List.of("cp", "-an", releases, hosts.file(node, "/usr/lib/regent").toString());
       Shell.run("copying the archive", copy, "", Launcher.COMMAND_LIMIT);
     }
   }
@@ -132,9 +133,6 @@ public abstract class PackagedCluster extends OrderedSteps {
     var invitation = inBackground(A, "regent invite", "");
     String token = token("data", awaitPrinted(A, invitation, "Waiting for"));
     var joining = inBackground(C, "regent setup --join a --yes " + options, token);
-    awaitPrinted(A, invitation, "Copy this file to");
-    String text = hosts.run(A, "cat " + CLUSTER_FILE);
-    List.of(B, W).forEach(node -> hosts.write(node, CLUSTER_FILE, text));
     joining.join();
     return invitation;
   }
@@ -205,7 +203,7 @@ public abstract class PackagedCluster extends OrderedSteps {
    * Runs this machine's curl on the witness's network, because the machines have none. Returns the
    * HTTP status, or curl's error message.
    */
-  final String curl(String arguments) {
+  protected final String curl(String arguments) {
     return curlWithBody("-o /dev/null " + arguments).replaceFirst("\n000$", "").strip();
   }
 
@@ -229,5 +227,20 @@ public abstract class PackagedCluster extends OrderedSteps {
   /** Returns curl's arguments with the client's certificate authority added. */
   final String verified(String arguments) {
     return "--cacert %s %s".formatted(hosts.file(W, AUTHORITY), arguments);
+  }
+
+  /** Puts a machine in the place of a dead node, and returns what the invitation printed. */
+  public final String replace(NodeId node, NodeId inviter, NodeId machine, String options) {
+    long start = System.nanoTime();
+    var invitation = inBackground(inviter, "regent invite --yes --replace " + node, "");
+    String token = token("(?:data|witness)", awaitPrinted(inviter, invitation, "Waiting for"));
+    hosts.run(machine, "regent setup --join %s --yes %s".formatted(inviter, options), token);
+    String printed = invitation.join();
+    System.out.printf(
+        "%s was replaced in %d s:%n%s",
+        node,
+        Duration.ofNanos(System.nanoTime() - start).toSeconds(),
+        printed.replace(token.strip(), "TOKEN"));
+    return printed;
   }
 }

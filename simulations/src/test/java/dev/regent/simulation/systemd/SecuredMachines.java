@@ -37,6 +37,7 @@ abstract class SecuredMachines extends PackagedCluster {
     admitClients();
     trustAuthorityOf(A);
     invite().join();
+    List.of(B, W).forEach(node -> copy(CLUSTER_FILE, A, node));
     hosts.awaitOutput(W, "regent status", "a is the primary, redundant(?s:.*)^ *c .*streaming");
     hosts.cutPower(A);
     writeRow();

@@ -3,6 +3,7 @@ package dev.regent.simulation.systemd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.protocol.NodeId;
+import dev.regent.simulation.harness.hosts.SystemdHosts;
 import dev.regent.simulation.harness.hosts.Topology;
 import dev.regent.simulation.scenario.Step;
 import java.io.IOException;
@@ -21,6 +22,11 @@ class SystemdTest extends ObservedCluster {
   private static final String PROCESSES = "pgrep -af '[p]ostgres|dev[.]regent' || [ $? = 1 ]";
 
   private InstallationPage page;
+
+  @Override
+  SystemdHosts bootHosts(Topology topology, Path directory) throws IOException {
+    return SystemdHosts.bootWithPgBouncer(topology, directory, System.out::println);
+  }
 
   @Override
   protected void start(Path directory) throws IOException {
@@ -72,8 +78,12 @@ class SystemdTest extends ObservedCluster {
         "EDITOR='cat rule >>'; export EDITOR; cat >rule; " + page.next("# regent hba edit"),
         page.next("host app") + "\n");
     createTable();
+    hosts.run(A, page.next("# regent pooler enable"));
     assertThat(query(page.next("host="), "SELECT count(*) FROM writes")).isEqualTo("0");
     assertThat(hosts.run(A, "sudo -u postgres psql -Atc 'SELECT 42'")).contains("42");
+    hosts.run(A, "install -d -o postgres /srv/shared/backups");
+    hosts.run(A, page.next("# regent backup setup"));
+    awaitRedundant();
   }
 
   @Test
@@ -85,6 +95,7 @@ class SystemdTest extends ObservedCluster {
     var observed = observe("switchover", () -> hosts.run(A, switchover)).clean();
     assertThat(primary()).isEqualTo(standby);
     assertThat(hosts.run(A, history)).containsIgnoringCase("switchover");
+    assertThat(hosts.run(A, page.next("# regent ui"))).contains(":7481/ui/#login=");
     observed.withShortGap();
   }
 

@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,7 +40,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class AddressFilter {
   private static final Logger LOG = LoggerFactory.getLogger(AddressFilter.class);
-  private static final Duration INTERVAL = Duration.ofSeconds(10);
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
+  private static final int ROUNDS_PER_LOOKUP = 10;
 
   private static final int LOAD_WORD = 0x20;
   private static final int LOAD_BYTE = 0x30;
@@ -79,9 +82,20 @@ public final class AddressFilter {
     InetAddress[] all(String host) throws UnknownHostException;
   }
 
-  /** Looks the names up now and again, until interrupted. */
+  /** Resolves the names periodically, and as soon as they change, until it is interrupted. */
   Thread watch() {
-    return Periodic.start("member-addresses", INTERVAL, this::resolve);
+    AtomicInteger round = new AtomicInteger();
+    AtomicReference<List<String>> last = new AtomicReference<>(List.of());
+    return Periodic.start(
+        "member-addresses",
+        INTERVAL,
+        () -> {
+          List<String> now = hosts.get();
+          if (!now.equals(last.getAndSet(now))
+              || round.incrementAndGet() % ROUNDS_PER_LOOKUP == 0) {
+            resolve();
+          }
+        });
   }
 
   /** What a name led to once stays: the address may be changing at this moment. */

@@ -69,7 +69,8 @@ record Credentials(Optional<MemberTls> key, Optional<String> token) {
               key.map(own -> own.socketsTo(node.id()))
                   .orElseGet(() ->
                       MemberTls.visiting(
-                          settings.cell().security().orElseThrow().key(node.id()).orElseThrow()))));
+                          settings.cell().security().orElseThrow().validKeys(node.id())
+                              ::contains))));
     }
     return ways;
   }

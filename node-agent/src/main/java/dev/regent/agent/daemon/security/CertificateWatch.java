@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -28,19 +27,19 @@ public final class CertificateWatch {
   private static final Logger LOG = LoggerFactory.getLogger(CertificateWatch.class);
   private static final Duration INTERVAL = Duration.ofSeconds(10);
 
-  private CertificateWatch() {}
+  private final LocalSettings local;
+  private final HttpsCertificates certificates;
+  private boolean isCorrected;
 
-  /** {@code found} takes what is to be mended, after each look. */
-  public static void start(
-      LoadResult.Loaded settings, MemberTls tls, Consumer<Optional<String>> found) throws Refused {
-    LocalSettings local = settings.local();
+  public CertificateWatch(LoadResult.Loaded settings, MemberTls tls) throws Refused {
+    local = settings.local();
     String host = settings.cell().node(local.self()).orElseThrow().host();
     Stream<String> vips =
         settings.cell().databases().stream()
             .flatMap(one -> one.vip().stream())
             .flatMap(vip -> vip.addresses().stream())
             .map(VipSettings::host);
-    var certificates =
+    certificates =
         new HttpsCertificates(
             tls,
             new HttpsCertificates.Sources(
@@ -52,20 +51,35 @@ public final class CertificateWatch {
                     .toList(),
                 local.httpsCertificate().map(Path::of),
                 local.httpNames().stream().filter(name -> !name.equalsIgnoreCase(host)).toList()));
-    AtomicBoolean isFirst = new AtomicBoolean(true);
-    Periodic.start(
-        "certificates",
-        INTERVAL,
-        () -> {
-          found.accept(certificates.refresh(Instant.now()));
-          if (isFirst.getAndSet(false)) {
-            correctDates(local, certificates);
-          }
-        });
+  }
+
+  /** Starts the checks, and passes the result of each to {@code found}. */
+  public void start(Consumer<Optional<String>> found) {
+    Periodic.start("certificates", INTERVAL, () -> check(found));
+  }
+
+  private synchronized void check(Consumer<Optional<String>> found) {
+    found.accept(certificates.refresh(Instant.now()));
+    if (!isCorrected) {
+      isCorrected = true;
+      correctDates();
+    }
+  }
+
+  public synchronized void use(MemberKey key) throws IOException {
+    certificates.use(key, Instant.now());
+  }
+
+  /**
+   * If the certificate cannot be issued now, the next check tries again and reports the problem.
+   */
+  public synchronized void use(Authority authority) {
+    certificates.use(Optional.of(authority));
+    var _ = certificates.refresh(Instant.now());
   }
 
   /** This takes seconds, so it must not delay a daemon that has a lease to renew. */
-  private static void correctDates(LocalSettings local, HttpsCertificates certificates) {
+  private void correctDates() {
     Path secrets = Path.of(local.secrets().directory());
     try {
       if (KeyMaker.correct(NodeKey.file(local))) {

@@ -58,7 +58,7 @@ public final class CredentialReloader implements Supplier<ClusterSettings> {
 
   /** Reads the file now. */
   void look() {
-    switch (ConfigLoader.load(file)) {
+    switch (ConfigLoader.loadWithoutTrustList(file)) {
       case LoadResult.Invalid invalid -> complain(invalid.message());
       case LoadResult.Loaded(var cell, var _, var _) -> {
         if (cell.security().isPresent()) {

@@ -3,6 +3,7 @@ package dev.regent.agent.daemon.security;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.ClusterSettings;
 import dev.regent.config.settings.local.LocalSettings;
+import dev.regent.config.trust.TrustFile;
 import dev.regent.controller.tls.MemberKey;
 import dev.regent.controller.tls.MemberTls;
 import java.io.IOException;
@@ -37,13 +38,16 @@ public final class NodeKey {
   public static Optional<MemberTls> tls(
       LoadResult.Loaded settings, Supplier<ClusterSettings> latest, MemberTls.Refusals refusals)
       throws IOException {
-    return settings.cell().security().isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            MemberTls.of(
-                settings.local().self(),
-                MemberKey.read(file(settings.local())),
-                () -> latest.get().security().orElseThrow(),
-                refusals));
+    if (settings.cell().security().isEmpty()) {
+      return Optional.empty();
+    }
+    LocalSettings local = settings.local();
+    MemberKey key = MemberKey.read(file(local));
+    if (TrustFile.read(TrustFile.of(local)).isRevoked(key.digest())) {
+      throw new IOException(
+          "this machine's key has been revoked, because the machine or its key was replaced; turn it off, or see docs/operations/nodes.md to add it again");
+    }
+    return Optional.of(
+        MemberTls.of(local.self(), key, () -> latest.get().security().orElseThrow(), refusals));
   }
 }

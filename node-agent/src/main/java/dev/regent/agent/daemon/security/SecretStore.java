@@ -1,7 +1,11 @@
 package dev.regent.agent.daemon.security;
 
 import dev.regent.agent.daemon.startup.Refused;
+import dev.regent.agent.postgres.layout.Authorities;
+import dev.regent.agent.postgres.layout.Passwords;
 import dev.regent.agent.postgres.layout.RolePasswords;
+import dev.regent.agent.process.Failure;
+import dev.regent.agent.trust.RotationFile;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.ClusterSecurity;
 import dev.regent.config.settings.local.SecretFiles;
@@ -71,6 +75,29 @@ public final class SecretStore {
       return Optional.of(Authority.read(Path.of(settings.local().secrets().directory())));
     } catch (IOException unusable) {
       throw new Refused(String.valueOf(unusable.getMessage()), unusable);
+    }
+  }
+
+  /** Reads the passwords in force, and those that a rotation has replaced or will bring. */
+  public static Passwords passwords(SecretFiles files) throws Refused {
+    Passwords passwords = new Passwords(read(files));
+    try {
+      passwords.use(passwords.current(), new RotationFile(files).otherPasswords());
+    } catch (IOException unusable) {
+      throw new Refused(Failure.describe(unusable), unusable);
+    }
+    return passwords;
+  }
+
+  /** Reads the {@link #authority}, and the second one of a rotation. */
+  public static Optional<Authorities> authorities(LoadResult.Loaded settings) throws Refused {
+    Optional<Authority> current = authority(settings);
+    try {
+      return current.isEmpty()
+          ? Optional.empty()
+          : Optional.of(new RotationFile(settings.local().secrets()).authorities(current.get()));
+    } catch (IOException unusable) {
+      throw new Refused(Failure.describe(unusable), unusable);
     }
   }
 

@@ -8,6 +8,7 @@ import dev.regent.agent.postgres.sql.Roles;
 import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.sql.Sql;
 import java.util.List;
+import java.util.Optional;
 
 /** Puts Regent's roles right on the primary before the next login needs them. */
 public final class RolesCheck implements PeriodicChecks.Check {
@@ -16,6 +17,8 @@ public final class RolesCheck implements PeriodicChecks.Check {
 
   /** To compare a password with its verifier takes thousands of hashes. */
   private List<List<String>> right = List.of();
+
+  private Optional<Roles> rightFor = Optional.empty();
 
   public RolesCheck(ServerContext server, LoginRepair logins) {
     this.server = server;
@@ -30,7 +33,7 @@ public final class RolesCheck implements PeriodicChecks.Check {
     }
     Roles roles = new Roles(server.settings().secrets());
     List<List<String>> seen = roles.seen(session);
-    if (seen.equals(right)) {
+    if (seen.equals(right) && rightFor.equals(Optional.of(roles))) {
       return;
     }
     List<Sql> repair = roles.repair(seen);
@@ -39,8 +42,14 @@ public final class RolesCheck implements PeriodicChecks.Check {
     }
     if (repair.isEmpty()) {
       right = seen;
-    } else {
+      rightFor = Optional.of(roles);
+    } else if (!isRotating(seen)) {
       logins.reportRepair();
     }
+  }
+
+  private boolean isRotating(List<List<String>> seen) {
+    return Roles.superuserHasOneOf(
+        server.settings().passwords().toTry().stream().skip(1).toList(), seen);
   }
 }

@@ -52,7 +52,7 @@ public record PostgresSettings(
     Path runDirectory,
     Path logFile,
     String osUser,
-    RolePasswords secrets,
+    Passwords passwords,
     ProtectionMode mode,
     Duration leaseTtl,
     PgBouncerAccess pgbouncers,
@@ -94,7 +94,7 @@ public record PostgresSettings(
         run,
         run.resolve("postgresql.log"),
         osUser,
-        secrets,
+        passwords,
         mode,
         leaseTtl,
         pgbouncers,
@@ -121,7 +121,7 @@ public record PostgresSettings(
         run,
         logFile.resolveSibling("copy." + logFile.getFileName()),
         osUser,
-        secrets,
+        passwords,
         mode,
         leaseTtl,
         pgbouncers,
@@ -130,7 +130,7 @@ public record PostgresSettings(
         security.map(own ->
             new ServerSecurity(
                 own.tls(),
-                own.authority(),
+                own.authorities(),
                 own.state(),
                 own.names(),
                 other -> own.isDataNode().test(shifted(other, -offset)))),
@@ -179,5 +179,10 @@ public record PostgresSettings(
   /** In front of a command that a person gives: run where, and as whom, the server does. */
   public List<String> byHand() throws IOException {
     return container.isPresent() ? container.get().exec() : account().detachedPrefix();
+  }
+
+  /** Returns the passwords in force. */
+  public RolePasswords secrets() {
+    return passwords.current();
   }
 }

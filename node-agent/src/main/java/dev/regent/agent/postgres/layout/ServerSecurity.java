@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 public record ServerSecurity(
     PostgresTls tls,
-    Authority authority,
+    Authorities authorities,
     Path state,
     List<String> names,
     Predicate<Endpoint> isDataNode) {
@@ -32,9 +32,9 @@ public record ServerSecurity(
   /** The server's key and certificate in PEM; the last ones if new ones cannot be issued. */
   public String issueCertificate() throws IOException {
     Path kept = Files.createDirectories(state).resolve(CERTIFICATE);
-    GuardFiles.write(rootCertificate(), authority.certificate());
+    GuardFiles.write(rootCertificate(), authorities.certificates());
     try {
-      authority.issueForEver(kept, names);
+      authority().issueForEver(kept, names);
     } catch (IOException failed) {
       if (!Files.exists(kept)) {
         throw failed;
@@ -54,7 +54,7 @@ public record ServerSecurity(
   /** Issues a new certificate if the present one starts before 1970; returns whether it did. */
   public boolean correctCertificate() {
     try {
-      return authority.correctIssued(state.resolve(CERTIFICATE), names);
+      return authority().correctIssued(state.resolve(CERTIFICATE), names);
     } catch (IOException failed) {
       LOG.warn("PostgreSQL keeps its last certificate: {}", failed.getMessage());
       return false;
@@ -64,7 +64,7 @@ public record ServerSecurity(
   /** The key and certificate in PEM with which this node's pooler logs in to PostgreSQL. */
   public String poolerCertificate() throws IOException {
     Path kept = state.resolve("pooler.pem");
-    authority.issueToClient(kept, RolePasswords.POOLER_ROLE);
+    authority().issueToClient(kept, RolePasswords.POOLER_ROLE);
     return Files.readString(kept);
   }
 
@@ -72,5 +72,10 @@ public record ServerSecurity(
   public Optional<String> lastCertificate() throws IOException {
     Path kept = state.resolve(CERTIFICATE);
     return Files.exists(kept) ? Optional.of(Files.readString(kept)) : Optional.empty();
+  }
+
+  /** Returns the authority that signs. */
+  public Authority authority() {
+    return authorities.current();
   }
 }

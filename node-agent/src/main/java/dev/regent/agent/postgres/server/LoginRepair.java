@@ -101,8 +101,7 @@ public final class LoginRepair {
                 "Regent's roles were changed (%s), by ALTER ROLE or a dump of another cluster;"
                         .formatted(String.join(", ", RolePasswords.ROLES))
                     + " their privileges and passwords have been restored;"
-                    + " to change a password change its file on all data nodes and restart the"
-                    + " daemons, that of the primary first"));
+                    + " to change the passwords, run regent security rotate"));
   }
 
   public synchronized void forgetWhatWasMended() {

@@ -53,7 +53,7 @@ public record ServerTls(PostgresSettings settings) {
     }
     ServerSecurity security = settings.security().get();
     files.writeIfDifferent(Path.of(file(OWN)), security.issueCertificate());
-    files.writeIfDifferent(Path.of(file(AUTHORITY)), security.authority().certificate());
+    files.writeIfDifferent(Path.of(file(AUTHORITY)), security.authorities().certificates());
   }
 
   /** Gives another server on this node the same key and certificate. */

@@ -15,6 +15,7 @@ import dev.regent.protocol.report.ProblemCode;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
@@ -39,6 +40,7 @@ public final class Sessions implements AutoCloseable {
           + " -c log_disconnections=off -c pgaudit.log=none -c auto_explain.log_min_duration=-1";
 
   private static final String TRANSACTION_TIMEOUT = "25P04";
+  private static final String INVALID_PASSWORD = "28P01";
   private static final int LOGIN_ATTEMPTS = 5;
 
   private final PostgresSettings settings;
@@ -195,7 +197,6 @@ public final class Sessions implements AutoCloseable {
   private SqlSession open(Endpoint endpoint, String database, Properties properties)
       throws JobFailed {
     properties.setProperty("user", RolePasswords.SUPERUSER_ROLE);
-    properties.setProperty("password", settings.secrets().superuser());
     properties.setProperty("preferQueryMode", "simple");
     properties.setProperty("allowEncodingChanges", "true");
     properties.setProperty("assumeMinServerVersion", "13");
@@ -212,7 +213,21 @@ public final class Sessions implements AutoCloseable {
           "options", properties.getProperty("options") + " " + RegentSettings.KEEPALIVES);
       properties.putAll(new ServerTls(settings).properties());
     }
-    return connect(Quote.jdbcUrl(endpoint, database), properties);
+    return logIn(Quote.jdbcUrl(endpoint, database), properties);
+  }
+
+  private SqlSession logIn(String url, Properties properties) throws JobFailed {
+    Iterator<String> passwords = settings.passwords().toTry().iterator();
+    while (true) {
+      properties.setProperty("password", passwords.next());
+      try {
+        return connect(url, properties);
+      } catch (JobFailed.Sql refused) {
+        if (!passwords.hasNext() || !refused.state().equals(INVALID_PASSWORD)) {
+          throw refused;
+        }
+      }
+    }
   }
 
   /**

@@ -5,11 +5,14 @@ import dev.regent.agent.guard.GuardFiles;
 import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.agent.postgres.layout.ServerSecurity;
 import dev.regent.controller.role.SettingsRules;
+import dev.regent.controller.tls.Authority;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.command.Command;
+import dev.regent.protocol.notify.Notifications;
 import dev.regent.protocol.notify.Webhook;
+import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.SettingsChange;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -18,6 +21,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -86,7 +90,7 @@ public final class SignedSettings {
   public boolean hasSigned(Webhook webhook) {
     return webhook
         .signature()
-        .filter(value -> security.authority().hasSigned(webhook.signedText(database), value))
+        .filter(value -> security.authorities().hasSigned(webhook.signedText(database), value))
         .isPresent();
   }
 
@@ -104,7 +108,7 @@ public final class SignedSettings {
         .signature()
         .filter(one ->
             security
-                .authority()
+                .authorities()
                 .hasSigned(content(one.number(), settings).signedText(), one.value()))
         .isPresent();
   }
@@ -128,12 +132,14 @@ public final class SignedSettings {
   }
 
   private Optional<Content> newest(Optional<ServerSettings> told) throws IOException {
-    Path file =
-        security.state().resolve(FILE + security.authority().key().digest().hex() + ".json");
-    Optional<Content> kept =
-        Files.exists(file)
-            ? Optional.of(mapper.readValue(file.toFile(), Content.class))
-            : Optional.empty();
+    Path file = file(security.authority());
+    Optional<Content> kept = Optional.empty();
+    for (Authority authority : security.authorities().trusted()) {
+      if (Files.exists(file(authority))) {
+        Content found = mapper.readValue(file(authority).toFile(), Content.class);
+        kept = kept.filter(other -> other.number() > found.number()).or(() -> Optional.of(found));
+      }
+    }
     long number =
         told.flatMap(ServerSettings::signature).map(ServerSettings.Signature::number).orElse(0L);
     if (number <= kept.map(Content::number).orElse(0L) || !isSigned(told.orElseThrow())) {
@@ -168,5 +174,34 @@ public final class SignedSettings {
         change,
         new ServerSettings(
             after.since(), after.parameters(), after.accessRules(), Optional.of(signature)));
+  }
+
+  private Path file(Authority authority) {
+    return security.state().resolve(FILE + authority.key().digest().hex() + ".json");
+  }
+
+  /** Returns the commands that replace the old authority's signatures with the current one's. */
+  public List<Command> signAgain(DatabaseState state, String by) throws IOException {
+    Authority current = security.authority();
+    List<Command> commands = new ArrayList<>();
+    for (Webhook webhook : state.webhooks()) {
+      if (hasSigned(webhook)
+          && !current.hasSigned(webhook.signedText(database), webhook.signature().orElseThrow())) {
+        commands.add(new Command.Notify(new Notifications.Add(signed(webhook)), by));
+      }
+    }
+    ServerSettings settings = state.serverSettings().orElse(ServerSettings.NONE);
+    if (settings
+        .signature()
+        .filter(
+            one -> !current.hasSigned(content(one.number(), settings).signedText(), one.value()))
+        .isPresent()) {
+      commands.add(
+          sign(
+              new Command.SetParameters(new TreeMap<>(), List.of(), by),
+              settings,
+              Optional.of(Instant.now())));
+    }
+    return commands;
   }
 }

@@ -168,4 +168,12 @@ public record Roles(RolePasswords secrets) {
         .map(function -> Sql.of("GRANT EXECUTE ON FUNCTION ? TO ?", function, role))
         .toList();
   }
+
+  /** Returns whether the superuser has one of these passwords, according to {@link #seen}. */
+  public static boolean superuserHasOneOf(List<String> passwords, List<List<String>> seen) {
+    return seen.stream()
+        .filter(row -> row.getFirst().equals(RolePasswords.SUPERUSER_ROLE))
+        .anyMatch(
+            row -> passwords.stream().anyMatch(password -> isVerifierOf(password, row.get(3))));
+  }
 }

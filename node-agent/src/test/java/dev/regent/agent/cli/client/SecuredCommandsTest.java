@@ -224,4 +224,19 @@ class SecuredCommandsTest {
     assertThat(node.commands()).isEmpty();
     assertThat(run.code()).as(run.err()).isEqualTo(ExitCodes.NO_ANSWER);
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"create", "list", "revoke"})
+  void aTokenMayStillHaveTheNameOfASubcommand(String name) {
+    assertThat(Cli.run("token", name, "--role", "reader").out()).contains(name + " = \"reader ");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"90", "2020-01-01", "2027-02-30", "soon"})
+  void anUnclearOrPastExpiryIsRefused(String when) {
+    Cli.Run run = Cli.run("token", "create", "ann", "--role=reader", "--expires=" + when);
+
+    assertThat(run.code()).isEqualTo(ExitCodes.USAGE);
+    assertThat(run.err()).contains("such as 90d");
+  }
 }

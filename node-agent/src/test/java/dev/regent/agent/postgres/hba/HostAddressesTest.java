@@ -8,6 +8,7 @@ import dev.regent.agent.postgres.TestNode;
 import dev.regent.agent.postgres.layout.Binaries;
 import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.agent.postgres.layout.OtherDataNodes;
+import dev.regent.agent.postgres.layout.Passwords;
 import dev.regent.agent.postgres.layout.PgBouncerAccess;
 import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.agent.postgres.layout.PostgresSettings.Peer;
@@ -112,7 +113,7 @@ class HostAddressesTest {
         directory,
         directory.resolve("log"),
         "postgres",
-        new RolePasswords("a", "b", "c"),
+        new Passwords(new RolePasswords("a", "b", "c")),
         ProtectionMode.AVAILABILITY,
         Duration.ofSeconds(4),
         PgBouncerAccess.NONE,

@@ -101,7 +101,7 @@ class BootstrapTest {
               place.resolve("run"),
               place.resolve("log"),
               "nobody",
-              settings.secrets(),
+              settings.passwords(),
               settings.mode(),
               settings.leaseTtl(),
               PgBouncerAccess.NONE,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.agent.os.TestFiles;
 import dev.regent.agent.postgres.layout.Binaries;
 import dev.regent.agent.postgres.layout.Layout;
+import dev.regent.agent.postgres.layout.Passwords;
 import dev.regent.agent.postgres.layout.PgBouncerAccess;
 import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.agent.postgres.layout.RolePasswords;
@@ -57,7 +58,7 @@ class ReplacedDirectoriesTest {
         layout.run(),
         root.resolve("postgres.log"),
         "postgres",
-        new RolePasswords("one", "two", "three"),
+        new Passwords(new RolePasswords("one", "two", "three")),
         ProtectionMode.AVAILABILITY,
         Duration.ofSeconds(3),
         PgBouncerAccess.NONE,

@@ -38,7 +38,9 @@ final class SettingsTexts {
         .forEach((name, value) ->
             parts.add("%s = '%s'".formatted(name, ServerSettings.shown(name, value))));
     changed.reset().forEach(name -> parts.add(name + " reset to each node's own value"));
-    StringJoiner text = new StringJoiner(", ", "on all data nodes: ", "");
+    StringJoiner text =
+        new StringJoiner(", ", "on all data nodes: ", "")
+            .setEmptyValue("the settings are unchanged, and have a new signature");
     int shown = 0;
     while (shown < parts.size() && text.length() + parts.get(shown).length() <= MAX_CHARACTERS) {
       text.add(parts.get(shown++));

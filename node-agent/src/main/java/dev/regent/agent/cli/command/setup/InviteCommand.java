@@ -6,8 +6,14 @@ import dev.regent.agent.cli.Terminal;
 import dev.regent.agent.cli.client.ClusterClient;
 import dev.regent.agent.cli.client.DatabaseSelection;
 import dev.regent.agent.cli.client.JsonBuilder;
+import dev.regent.agent.cli.client.JsonObject;
+import dev.regent.agent.cli.client.NodeActions;
+import dev.regent.agent.cli.client.NodeAddresses;
 import dev.regent.agent.cli.client.NodeReply;
+import dev.regent.agent.cli.command.Confirmation;
 import dev.regent.agent.cli.command.DatabaseCommand;
+import dev.regent.agent.cli.command.change.OutcomeReporter;
+import dev.regent.agent.cli.command.change.ReplacementWait;
 import dev.regent.agent.cli.command.node.NodeCommand;
 import dev.regent.agent.cli.syntax.Arguments;
 import dev.regent.agent.cli.syntax.CommonOptions;
@@ -20,6 +26,10 @@ import dev.regent.agent.setup.SetupRefused;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.NodeRole;
+import dev.regent.config.settings.NodeSettings;
+import dev.regent.config.trust.TrustFile;
+import dev.regent.config.trust.TrustList;
+import dev.regent.controller.http.security.NodeAction;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.NodeId;
 import java.io.IOException;
@@ -29,6 +39,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** {@code regent invite}: one more machine joins a running secured cluster. */
 public final class InviteCommand extends DatabaseCommand {
@@ -37,14 +48,26 @@ public final class InviteCommand extends DatabaseCommand {
       Option.flag("--witness", "Add a witness, which votes and runs no PostgreSQL.");
   private static final Option VOTE = Option.flag("--vote", "Make the new standby a voter.");
 
-  public InviteCommand() {
+  private static final Option REPLACE =
+      Option.value(
+          "--replace",
+          "NODE",
+          "Put the new machine in the place of this dead node, at the old address or a new one.");
+  private static final Option YES =
+      Option.flag(
+          "--yes", "With --replace, confirm that the old machine is off and will stay off.");
+
+  private final Confirmation confirmation;
+
+  public InviteCommand(Confirmation confirmation) {
     super(
         new Syntax(
                 "invite",
                 """
                 Add a machine to a running secured cluster as a standby or a witness. Run the
-                command on a data node. It prints the command to run on the new machine, and names
-                the file to copy to the other nodes. With --pooler, it invites an application
+                command on a data node. It prints the command to run on the new machine, which is
+                checked for everything that the cluster uses. If the command is interrupted, run it
+                again. With --pooler, it invites an application
                 machine instead, which gets a local PgBouncer, no vote and no data.
 
                 The command exits with 1 if the machine was not added, and reports which steps
@@ -53,17 +76,26 @@ public final class InviteCommand extends DatabaseCommand {
                 CommonOptions.with(
                     WITNESS,
                     VOTE,
+                    REPLACE,
+                    YES,
                     ApplicationMachines.POOLER,
                     ApplicationMachines.NAME,
                     ApplicationMachines.ROLES))
             .withExamples(
-                "regent invite --witness", "regent invite --pooler --name web1 --roles app"),
-        "Add a new machine to a secured cluster");
+                "regent invite --witness",
+                "regent invite --replace b",
+                "regent invite --pooler --name web1 --roles app"),
+        "Add or replace a machine of a secured cluster");
+    this.confirmation = confirmation;
   }
 
   @Override
   protected String problem(Arguments arguments) {
     boolean isNode = arguments.has(WITNESS.name()) || arguments.has(VOTE.name());
+    if (arguments.has(REPLACE.name())
+        && (isNode || arguments.has(ApplicationMachines.POOLER.name()))) {
+      return "a replacement has the role and the vote of the old machine; omit --witness, --vote and --pooler";
+    }
     if (isNode && arguments.has(ApplicationMachines.POOLER.name())) {
       return "an application machine is no node; omit --witness and --vote";
     }
@@ -87,26 +119,107 @@ public final class InviteCommand extends DatabaseCommand {
       case LoadResult.Invalid invalid ->
           usageError(CommonOptions.invalid(file.get(), invalid), terminal);
       case LoadResult.Loaded settings ->
-          invite(
+          withStatus(
               request,
-              new InvitingMachine(
-                  node, settings, new DatabaseName(database.name()), terminal.out()::println));
+              database,
+              status ->
+                  invite(
+                      request,
+                      new InvitingMachine(
+                          node,
+                          settings,
+                          new DatabaseName(database.name()),
+                          terminal.out()::println),
+                      status.json()));
     };
   }
 
-  private int invite(Request request, InvitingMachine machine) {
+  private int replace(Request request, InvitingMachine machine, Vacancies vacancies)
+      throws SetupRefused, IOException, InterruptedException {
+    NodeSettings old =
+        vacancies.replaceable(request.arguments().value(REPLACE.name()).orElseThrow());
+    Supplier<ReplacementWait> wait =
+        () ->
+            new ReplacementWait(
+                new OutcomeReporter(name(), machine.database().name(), withNewKeys(request)),
+                ClusterClient.BASE + "/" + machine.database(),
+                old.id());
+    Optional<InvitingMachine.Vacancy> vacancy =
+        wait.get().isPending() ? Optional.empty() : Optional.of(vacancies.replacing(old));
+    String question =
+        "If the old %s ever runs again, two primaries are possible. Is it off for good?"
+            .formatted(old.id());
+    if (!request.arguments().has(YES.name())
+        && confirmation
+            .personToAsk(request)
+            .filter(person -> person.confirm(question, request.terminal()))
+            .isEmpty()) {
+      throw new SetupRefused(
+          "nothing was changed; make sure that the old %s is off and will stay off, and confirm that with --yes"
+              .formatted(old.id()));
+    }
+    if (vacancy.isPresent()) {
+      admit(request, machine, vacancy.get());
+    }
+    int code = wait.get().await(vacancies.status());
+    if (code == ExitCodes.OK && old.role() == NodeRole.DATA) {
+      request
+          .terminal()
+          .err()
+          .println(
+              "If others may get hold of the old machine's disks, run regent security rotate.");
+    }
+    return code;
+  }
+
+  private int extend(Request request, InvitingMachine machine, Vacancies vacancies)
+      throws SetupRefused, IOException, InterruptedException {
+    TrustList list = TrustFile.read(TrustFile.of(machine.settings().local()));
+    for (NodeId started : vacancies.unfinished()) {
+      if (list.machine(started).isPresent() && canAdd(request, machine.database(), started)) {
+        request.terminal().out().printf("Continuing the interrupted invitation of %s.%n", started);
+        return add(request, machine.database(), started);
+      }
+    }
+    NodeId name =
+        admit(
+            request,
+            machine,
+            vacancies.additional(
+                request.arguments().has(WITNESS.name()), request.arguments().has(VOTE.name())));
+    return awaitHello(withNewKeys(request), machine.database(), name)
+        ? add(request, machine.database(), name)
+        : failed(
+            "node %s has not connected; check its log, then run regent add-node --node %s",
+            name, request.terminal());
+  }
+
+  private static NodeId admit(
+      Request request, InvitingMachine machine, InvitingMachine.Vacancy vacancy)
+      throws SetupRefused, IOException, InterruptedException {
+    return machine.invite(
+        vacancy,
+        token -> show(machine.address(), token, request.terminal()),
+        invited ->
+            NodeActions.onDataNodes(request.arguments(), request.terminal())
+                .change(NodeAction.ADMIT, invited));
+  }
+
+  private Request withNewKeys(Request request) {
+    return nodes(request.arguments(), request.terminal()) instanceof NodeAddresses.Found.Good good
+        ? new Request(
+            request.arguments(), new ClusterClient(good.http(), good.nodes()), request.terminal())
+        : request;
+  }
+
+  private int invite(Request request, InvitingMachine machine, JsonObject status) {
     Terminal terminal = request.terminal();
-    boolean isWitness = request.arguments().has(WITNESS.name());
     try {
-      NodeId name =
-          machine.invite(
-              isWitness ? NodeRole.WITNESS : NodeRole.DATA,
-              token -> show(machine.address(), token, terminal));
-      return awaitHello(request, machine.database(), name)
-          ? add(request, machine.database(), name)
-          : failed(
-              "node %s has not connected; check its log, then run regent add-node --node %s",
-              name, terminal);
+      Vacancies vacancies = new Vacancies(machine.settings(), machine.database(), status);
+      vacancies.requireInviter();
+      return request.arguments().has(REPLACE.name())
+          ? replace(request, machine, vacancies)
+          : extend(request, machine, vacancies);
     } catch (AccessDeniedException denied) {
       terminal
           .err()
@@ -146,17 +259,21 @@ public final class InviteCommand extends DatabaseCommand {
   /** Waits until the new daemon has started and the coordinator has heard from it. */
   private static boolean awaitHello(Request request, DatabaseName database, NodeId name)
       throws InterruptedException {
-    String path = "%s/%s/add-node".formatted(ClusterClient.BASE, database);
-    String question = new JsonBuilder().text("node", name.name()).flag("dryRun", true).end();
     long end = System.nanoTime() + HELLO.toNanos();
     while (System.nanoTime() < end) {
-      if (request.nodes().command(path, question) instanceof NodeReply.Answered answered
-          && answered.code() == 200) {
+      if (canAdd(request, database, name)) {
         return true;
       }
       Thread.sleep(500);
     }
     return false;
+  }
+
+  private static boolean canAdd(Request request, DatabaseName database, NodeId name) {
+    String path = "%s/%s/add-node".formatted(ClusterClient.BASE, database);
+    String question = new JsonBuilder().text("node", name.name()).flag("dryRun", true).end();
+    return request.nodes().command(path, question) instanceof NodeReply.Answered answered
+        && answered.code() == 200;
   }
 
   private static int add(Request request, DatabaseName database, NodeId name) {

@@ -134,8 +134,7 @@ public final class RecoverCommand extends ParsedCommand {
             The cluster cannot survive another failure until you add two nodes:
               regent invite --vote      for a new standby
               regent invite --witness   for a new witness
-            For an unsecured cluster, or to reuse a name or an address, see
-            docs/operations/disaster-recovery.md.
+            For an unsecured cluster, see docs/operations/disaster-recovery.md.
             """);
   }
 }

@@ -13,6 +13,7 @@ import dev.regent.agent.process.Failure;
 import dev.regent.agent.setup.MachineService;
 import dev.regent.agent.setup.Securing;
 import dev.regent.agent.setup.SetupRefused;
+import dev.regent.agent.trust.RotationFile;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.ClusterSettings;
@@ -53,7 +54,7 @@ public final class SecurityCommand extends ParsedCommand {
                 List.of(JOIN, JoinTokenPrompt.FILE, CREATE, NodeCommand.CONFIG),
                 "enable|authority")
             .withExamples("regent security enable", "regent security authority"),
-        "Secure a running cluster, or print its CA certificate");
+        "Secure a cluster, rotate its secrets or print its CA");
     this.answers = answers;
   }
 
@@ -61,7 +62,7 @@ public final class SecurityCommand extends ParsedCommand {
   protected int run(Arguments arguments, Terminal terminal) {
     String word = String.join(" ", arguments.all(Syntax.OPERANDS));
     if (!word.matches("enable|authority")) {
-      return usageError("expected enable or authority", terminal);
+      return usageError("expected enable, rotate or authority", terminal);
     }
     try {
       Path file =
@@ -98,7 +99,10 @@ public final class SecurityCommand extends ParsedCommand {
     if (arguments.has(CREATE.name()) && !Files.exists(secrets.resolve(Authority.FILE))) {
       Authority.make(Files.createDirectories(secrets)).write(secrets);
     }
-    terminal.out().print(Authority.read(secrets).certificate());
+    terminal
+        .out()
+        .print(
+            new RotationFile(local.secrets()).authorities(Authority.read(secrets)).certificates());
   }
 
   private void enable(Securing securing, Arguments arguments, Terminal terminal)

@@ -1,0 +1,30 @@
+package dev.regent.config.trust;
+
+/**
+ * The stages of a rotation. Nodes that are in neighbouring stages can log in to each other (A4).
+ */
+public enum RotationStage {
+  /** Each node replaces its key. */
+  KEYS,
+  /** The data nodes fetch the new secrets and trust both authorities. */
+  SHARING,
+  /** Regent's roles have the new passwords. This stage lasts until the grace period has ended. */
+  PASSWORDS,
+  /** Certificates and signatures come from the new authority. */
+  CERTIFICATES,
+  /** The old authority is no longer trusted. */
+  DONE;
+
+  public boolean isBefore(RotationStage other) {
+    return compareTo(other) < 0;
+  }
+
+  public RotationStage next() {
+    return switch (this) {
+      case KEYS -> SHARING;
+      case SHARING -> PASSWORDS;
+      case PASSWORDS -> CERTIFICATES;
+      case CERTIFICATES, DONE -> DONE;
+    };
+  }
+}

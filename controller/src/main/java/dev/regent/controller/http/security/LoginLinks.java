@@ -1,0 +1,88 @@
+package dev.regent.controller.http.security;
+
+import dev.regent.config.settings.AccessRole;
+import dev.regent.config.settings.AccessToken;
+import dev.regent.controller.http.request.Caller;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * The single-use codes of {@code regent ui}, and the browser sessions for which they are exchanged
+ * (C5). Both exist only in this node's memory, and end when their issuer's credentials do.
+ */
+public final class LoginLinks {
+  public static final Duration LINK_LIFETIME = Duration.ofMinutes(5);
+  static final Duration SESSION_LIFETIME = Duration.ofHours(8);
+  private static final int MOST = 256;
+  private static final int SECRET_BYTES = 16;
+
+  private final LongSupplier nanos;
+  private final SequencedMap<String, Grant> links = new LinkedHashMap<>();
+  private final SequencedMap<String, Grant> sessions = new LinkedHashMap<>();
+
+  private record Grant(Supplier<Caller> issuer, AccessRole role, long since) {}
+
+  public LoginLinks(LongSupplier nanos) {
+    this.nanos = nanos;
+  }
+
+  /**
+   * Returns a new code.
+   *
+   * @param issuer checks the issuer's credentials again each time that it is asked
+   * @param role the highest role of the session; it never exceeds the issuer's
+   */
+  public synchronized String issue(Supplier<Caller> issuer, AccessRole role) {
+    return add(links, new Grant(issuer, role, nanos.getAsLong()));
+  }
+
+  /** Spends a code, and returns the token of its session. */
+  public synchronized Optional<String> redeem(String code) {
+    return Optional.ofNullable(links.remove(AccessToken.digest(code)))
+        .filter(grant -> isWithin(grant, LINK_LIFETIME))
+        .map(grant -> add(sessions, grant));
+  }
+
+  /** Returns the user of the session whose token has this digest. */
+  public synchronized Optional<Caller> caller(String digest) {
+    return Optional.ofNullable(sessions.get(digest))
+        .filter(grant -> isWithin(grant, SESSION_LIFETIME))
+        .flatMap(grant -> {
+          Caller issuer = grant.issuer().get();
+          return issuer
+              .role()
+              .map(role ->
+                  new Caller(
+                      Optional.of(Collections.min(List.of(role, grant.role()))),
+                      issuer.proof().map("a link from "::concat)));
+        });
+  }
+
+  private boolean isWithin(Grant grant, Duration lifetime) {
+    return nanos.getAsLong() - grant.since() < lifetime.toNanos();
+  }
+
+  private static String add(SequencedMap<String, Grant> grants, Grant grant) {
+    String secret = newSecret();
+    grants.put(AccessToken.digest(secret), grant);
+    if (grants.size() > MOST) {
+      grants.pollFirstEntry();
+    }
+    return secret;
+  }
+
+  /** Returns 128 random bits, in hexadecimal. */
+  public static String newSecret() {
+    byte[] bytes = new byte[SECRET_BYTES];
+    new SecureRandom().nextBytes(bytes);
+    return HexFormat.of().formatHex(bytes);
+  }
+}

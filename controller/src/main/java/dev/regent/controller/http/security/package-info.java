@@ -1,0 +1,7 @@
+/**
+ * The requests that concern a node rather than a database cluster: trust, tokens and diagnostics.
+ */
+@NullMarked
+package dev.regent.controller.http.security;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,88 @@
+package dev.regent.agent.cli.command.change;
+
+import dev.regent.agent.cli.client.ApiRevision;
+import dev.regent.agent.cli.client.JsonBuilder;
+import dev.regent.agent.cli.client.JsonObject;
+import dev.regent.agent.cli.client.NodeReply;
+import dev.regent.protocol.NodeId;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** Gives a new machine the vote of the one that it replaces, and waits until it has caught up. */
+public final class ReplacementWait {
+  private static final Duration LIMIT = Duration.ofHours(24);
+  private static final Duration CONNECT_LIMIT = Duration.ofMinutes(2);
+  private static final Duration RETRY = Duration.ofMillis(500);
+
+  private final OutcomeReporter outcome;
+  private final String path;
+  private final String node;
+  private boolean isConfirmed;
+  private Duration workedAt = Duration.ZERO;
+  private Duration nextAttempt = Duration.ZERO;
+
+  /** {@code path} is that of the database cluster. */
+  public ReplacementWait(OutcomeReporter outcome, String path, NodeId node) {
+    this.outcome = outcome;
+    this.path = path;
+    this.node = node.name();
+  }
+
+  /** Returns whether a new machine of this name is running, and only lacks the confirmation. */
+  public boolean isPending() {
+    return confirm(true);
+  }
+
+  /** Returns the exit code. {@code before} is any earlier status. */
+  public int await(JsonObject before) {
+    return new CompletionWaiter(outcome, path, LIMIT).until(ApiRevision.of(before), this::judge);
+  }
+
+  private boolean confirm(boolean dryRun) {
+    String body =
+        new JsonBuilder()
+            .text("node", node)
+            .text("by", outcome.request().terminal().person())
+            .flag("dryRun", dryRun)
+            .end();
+    return outcome.request().nodes().command(path + "/confirm-voter-gone", body)
+            instanceof NodeReply.Answered answer
+        && answer.code() / 100 == 2;
+  }
+
+  /** A standby without a vote needs the confirmation only if its address has changed. */
+  private CompletionCondition.Progress judge(JsonObject status) {
+    if (status.is("redundant")) {
+      return new CompletionCondition.Progress.Reached(
+          "%s has been replaced, and the cluster is redundant".formatted(node));
+    }
+    if (!isConfirmed && outcome.elapsed().compareTo(nextAttempt) >= 0) {
+      isConfirmed = confirm(false);
+      nextAttempt = outcome.elapsed().plus(RETRY);
+    }
+    String reasons = String.join("; ", status.texts("notRedundantBecause"));
+    List<String> blamed =
+        Pattern.compile("\\b(?:standby|voter|PostgreSQL on) (\\S+)")
+            .matcher(reasons)
+            .results()
+            .map(one -> one.group(1))
+            .toList();
+    if (!blamed.isEmpty() && !blamed.contains(node)) {
+      return new CompletionCondition.Progress.Reached(
+          "%s has been replaced, but the cluster is not redundant: %s".formatted(node, reasons));
+    }
+    boolean isWorking =
+        status.objects("nodes").stream()
+            .anyMatch(one ->
+                one.shown("node").equals(node)
+                    && one.is("reportFresh")
+                    && one.object("problem").isEmpty());
+    workedAt = isWorking ? outcome.elapsed() : workedAt;
+    return outcome.elapsed().minus(workedAt).compareTo(CONNECT_LIMIT) > 0
+        ? new CompletionCondition.Progress.Missed(
+            "%s makes no progress (%s); check regent status and its log, and run this command again"
+                .formatted(node, reasons))
+        : new CompletionCondition.Progress.Going();
+  }
+}

@@ -1,0 +1,145 @@
+package dev.regent.agent.cli.command.setup;
+
+import dev.regent.agent.cli.client.JsonObject;
+import dev.regent.agent.daemon.LocalServer;
+import dev.regent.agent.daemon.startup.Refused;
+import dev.regent.agent.disaster.Survivor;
+import dev.regent.agent.postgres.backup.BackupFailed;
+import dev.regent.agent.postgres.backup.RepositoryStore;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.layout.DataLocation;
+import dev.regent.agent.process.Failure;
+import dev.regent.agent.setup.InvitingMachine;
+import dev.regent.agent.setup.SetupRefused;
+import dev.regent.agent.setup.fitness.Requirements;
+import dev.regent.config.load.LoadResult;
+import dev.regent.config.settings.DataNodeSettings;
+import dev.regent.config.settings.NodeSettings;
+import dev.regent.protocol.DatabaseName;
+import dev.regent.protocol.Endpoint;
+import dev.regent.protocol.NodeId;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Works out the place that an invited machine is to take, and refuses an invitation that could not
+ * succeed.
+ *
+ * @param status the database cluster's status
+ */
+record Vacancies(LoadResult.Loaded settings, DatabaseName database, JsonObject status) {
+
+  void requireInviter() throws SetupRefused {
+    if (settings.cell().security().isEmpty()) {
+      throw new SetupRefused(
+          "this cluster is unsecured, so a new machine needs only its configuration and passwords; see docs/operations/nodes.md, or secure the cluster first (docs/security.md)");
+    }
+    if (settings.local().postgres(database).isEmpty()) {
+      throw new SetupRefused("only a data node can invite a machine; run the command there");
+    }
+    if (!status.is("quorum")) {
+      throw new SetupRefused(
+          "the cluster has no majority; see regent status, and regent help recover if the other machines are lost");
+    }
+  }
+
+  private Optional<JsonObject> entry(String list, NodeId node) {
+    return status.objects(list).stream()
+        .filter(one -> one.shown("node").equals(node.name()))
+        .findFirst();
+  }
+
+  private boolean servesOthers(NodeId node) {
+    return settings.cell().databases().stream()
+        .anyMatch(one -> !one.name().equals(database) && one.nodes().contains(node));
+  }
+
+  /** Returns the nodes that have a key but are no members, as after an interrupted invitation. */
+  Set<NodeId> unfinished() {
+    return settings.cell().nodes().stream()
+        .map(NodeSettings::id)
+        .filter(node -> entry("nodes", node).isEmpty() && !servesOthers(node))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  InvitingMachine.Vacancy additional(boolean isWitness, boolean votes) throws SetupRefused {
+    return new InvitingMachine.Vacancy(
+        Optional.empty(),
+        unfinished(),
+        votes,
+        isWitness ? Optional.empty() : Optional.of(requirements()));
+  }
+
+  NodeSettings replaceable(String name) throws SetupRefused {
+    NodeSettings node =
+        settings.cell().nodes().stream()
+            .filter(one -> one.id().name().equals(name) && entry("nodes", one.id()).isPresent())
+            .findFirst()
+            .orElseThrow(() ->
+                new SetupRefused(
+                    "%s is not a node of %s; see regent status, or add a machine without --replace"
+                        .formatted(name, database)));
+    if (servesOthers(node.id())) {
+      throw new SetupRefused(
+          "%s serves several database clusters, so replace it by hand; see docs/operations/nodes.md"
+              .formatted(name));
+    }
+    return node;
+  }
+
+  InvitingMachine.Vacancy replacing(NodeSettings node) throws SetupRefused {
+    Optional<Endpoint> server =
+        settings
+            .cell()
+            .database(database)
+            .flatMap(one -> one.dataNode(node.id()))
+            .map(DataNodeSettings::endpoint);
+    if (entry("nodes", node.id()).filter(one -> one.is("reportFresh")).isPresent()
+        || Stream.concat(Stream.of(node.httpEndpoint()), server.stream())
+            .parallel()
+            .anyMatch(Survivor::isListening)) {
+      throw new SetupRefused(
+          "%s is still running; turn that machine off first, and wait until regent status shows a primary without it"
+              .formatted(node.id()));
+    }
+    if (status
+        .text("primary")
+        .or(() -> status.text("upstream"))
+        .filter(primary -> !primary.equals(node.id().name()))
+        .isEmpty()) {
+      throw new SetupRefused(
+          "there is no primary besides %s, which may have the only copy of some commits; see regent explain"
+              .formatted(node.id()));
+    }
+    return new InvitingMachine.Vacancy(
+        Optional.of(node.id()),
+        Set.of(node.id()),
+        entry("voters", node.id()).isPresent(),
+        server.isPresent() ? Optional.of(requirements()) : Optional.empty());
+  }
+
+  private Requirements requirements() throws SetupRefused {
+    try {
+      var server =
+          new LocalServer(
+              settings,
+              settings.cell().database(database).orElseThrow(),
+              DataLocation.of(settings.local().postgres(database).orElseThrow()));
+      return Requirements.read(
+          server.engine(),
+          new RepositoryStore(Path.of(settings.local().stateDirectory(), database.name()))
+              .current(),
+          status.object("pooler").flatMap(pooler -> pooler.number("port")).map(Long::intValue));
+    } catch (Refused | JobFailed | BackupFailed | IOException failed) {
+      throw new SetupRefused(
+          "cannot find out what a new data node needs: %s; run the command as root on a data node whose PostgreSQL is running"
+              .formatted(Failure.describe(failed)),
+          failed);
+    }
+  }
+}

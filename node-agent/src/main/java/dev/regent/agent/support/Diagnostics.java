@@ -1,0 +1,159 @@
+package dev.regent.agent.support;
+
+import dev.regent.agent.os.Account;
+import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.postgres.layout.DataLocation;
+import dev.regent.agent.process.Commands;
+import dev.regent.agent.process.Failure;
+import dev.regent.agent.systemd.ServiceUnit;
+import dev.regent.config.load.LoadResult;
+import dev.regent.config.settings.local.LocalPostgres;
+import dev.regent.config.settings.local.LocalSettings;
+import dev.regent.config.settings.local.SecretFiles;
+import dev.regent.config.trust.TrustFile;
+import dev.regent.controller.http.BuildVersion;
+import dev.regent.protocol.text.Secrets;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Collects one node's configuration, findings and recent logs. Secrets are removed before the texts
+ * leave the node.
+ *
+ * @param file the node's configuration file
+ */
+public record Diagnostics(Path file, LoadResult.Loaded settings) {
+  /** All logs together must fit into one response. */
+  private static final int LOG_BYTES = 1536 << 10;
+
+  private static final int FILE_BYTES = 128 << 10;
+  private static final Duration DOCTOR_LIMIT = Duration.ofSeconds(14);
+  private static final Duration JOURNAL_LIMIT = Duration.ofSeconds(3);
+  private static final Pattern SECRET_OPTION =
+      Pattern.compile("(?m)^[\\w-]*(?:pass|passphrase|key|secret|token)=(.{6,})$");
+  private static final PostgresFiles OWN = new PostgresFiles(() -> Account.SELF);
+
+  /** The texts by file name. A text that could not be read holds the reason. */
+  public record Collected(SortedMap<String, String> files) {}
+
+  private interface Source {
+    String read() throws IOException;
+  }
+
+  public Collected collect() throws IOException {
+    List<String> secrets = secrets();
+    SortedMap<String, String> files = new TreeMap<>();
+    for (Map.Entry<String, Source> source : sources().entrySet()) {
+      String text;
+      try {
+        text = source.getValue().read();
+      } catch (IOException failed) {
+        text = "This could not be read: %s%n".formatted(Failure.describe(failed));
+      }
+      for (String secret : secrets) {
+        text = text.replace(secret, Secrets.HIDDEN);
+      }
+      files.put(source.getKey(), Secrets.hide(text));
+    }
+    return new Collected(files);
+  }
+
+  private Map<String, Source> sources() {
+    LocalSettings local = settings.local();
+    int share = LOG_BYTES / (1 + 2 * local.postgres().size());
+    Map<String, Source> sources = new TreeMap<>();
+    sources.put("version.txt", () -> BuildVersion.text() + "\n");
+    sources.put("doctor.txt", this::doctor);
+    sources.put("daemon.log", () -> daemonLog(share));
+    sources.put("node.conf", () -> OWN.readTail(file, FILE_BYTES));
+    Stream.of(
+            file.resolveSibling("cluster.conf"),
+            file.resolveSibling("cell.conf"),
+            TrustFile.of(local))
+        .filter(Files::exists)
+        .forEach(one ->
+            sources.put(String.valueOf(one.getFileName()), () -> OWN.readTail(one, FILE_BYTES)));
+    for (LocalPostgres server : local.postgres()) {
+      String name = server.database().name();
+      Path log = Path.of(local.logDirectory(), name + "-postgresql.log");
+      sources.put(
+          name + "-postgresql.log",
+          () -> new PostgresFiles(() -> DataLocation.account(server), log).readTail(log, share));
+      sources.put(
+          name + "-guard.log",
+          () -> OWN.readTail(Path.of(local.runDirectory(), name, "guard.log"), share));
+    }
+    return sources;
+  }
+
+  /** It runs as a program, because closing a lock file in the daemon would release the lock. */
+  private String doctor() throws IOException {
+    return Commands.output(
+        List.of(
+            "sh",
+            "-c",
+            "timeout %d \"$@\" 2>&1; echo \"Exit code: $?\""
+                .formatted(DOCTOR_LIMIT.toSeconds() - 1),
+            "sh",
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-Xmx64m",
+            "-XX:TieredStopAtLevel=1",
+            "-XX:+UseSerialGC",
+            "--enable-native-access=ALL-UNNAMED",
+            "-cp",
+            System.getProperty("java.class.path"),
+            "dev.regent.agent.cli.Main",
+            "doctor",
+            "--config=" + file),
+        DOCTOR_LIMIT);
+  }
+
+  /** Without systemd, the log can be read only if the daemon writes it to a file. */
+  private static String daemonLog(int bytes) throws IOException {
+    Path output = Path.of("/proc/self/fd/1");
+    if (!Files.isDirectory(Path.of("/run/systemd/system")) && Files.isRegularFile(output)) {
+      return OWN.readTail(output.toRealPath(), bytes);
+    }
+    String unit = ServiceUnit.of(System.getenv()).map(ServiceUnit::name).orElse("regent");
+    String log =
+        Commands.output(
+            List.of("journalctl", "--quiet", "--output=cat", "--lines=3000", "--unit=" + unit),
+            JOURNAL_LIMIT);
+    return log.length() > bytes ? log.substring(log.indexOf('\n', log.length() - bytes) + 1) : log;
+  }
+
+  /** Returns the values that must be removed even where no pattern would recognize them. */
+  private List<String> secrets() throws IOException {
+    SecretFiles files = settings.local().secrets();
+    List<String> secrets = new ArrayList<>();
+    for (String one :
+        List.of(
+            files.agentPasswordFile(),
+            files.replicationPasswordFile(),
+            files.rewindPasswordFile(),
+            files.pgbouncerPasswordFile())) {
+      OWN.read(Path.of(one))
+          .map(String::strip)
+          .filter(text -> !text.isEmpty())
+          .ifPresent(secrets::add);
+    }
+    for (LocalPostgres server : settings.local().postgres()) {
+      String repository =
+          OWN.read(
+                  Path.of(
+                      settings.local().stateDirectory(), server.database().name(), "repository"))
+              .orElse("");
+      SECRET_OPTION.matcher(repository).results().forEach(option -> secrets.add(option.group(1)));
+    }
+    return secrets;
+  }
+}

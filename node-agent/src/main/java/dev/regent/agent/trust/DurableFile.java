@@ -1,0 +1,32 @@
+package dev.regent.agent.trust;
+
+import dev.regent.agent.guard.GuardFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Objects;
+
+/** Replaces a file so that a crash leaves either the old or the new content. */
+final class DurableFile {
+  static final String SECRET = "rw-------";
+  static final String PUBLIC = "rw-r--r--";
+
+  private DurableFile() {}
+
+  /** The new content is never readable with wider permissions than these, whatever the umask. */
+  static void write(Path file, String text, String permissions) throws IOException {
+    Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent());
+    Path draft = Files.createTempFile(directory, ".draft", "");
+    try {
+      Files.setPosixFilePermissions(draft, PosixFilePermissions.fromString(permissions));
+      Files.writeString(draft, text, StandardOpenOption.SYNC);
+      Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+      GuardFiles.syncDirectory(directory);
+    } finally {
+      Files.deleteIfExists(draft);
+    }
+  }
+}

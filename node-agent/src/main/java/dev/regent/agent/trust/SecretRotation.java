@@ -1,0 +1,143 @@
+package dev.regent.agent.trust;
+
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.layout.Authorities;
+import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.postgres.server.ServerSecrets;
+import dev.regent.config.trust.TrustEntry;
+import dev.regent.controller.http.security.NodeAction;
+import dev.regent.controller.http.security.NodeJson;
+import dev.regent.controller.http.security.NodeRequest;
+import dev.regent.controller.tls.Authority;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.text.MessageText;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Brings this data node's passwords and authority to the stage that the trust list names (A4). */
+final class SecretRotation {
+  private static final Logger LOG = LoggerFactory.getLogger(SecretRotation.class);
+
+  private final KeyRotation keys;
+  private final TrustStore store;
+  private final RotationFile file;
+  private final TrustedNode daemon;
+  private Progress applied;
+
+  record Wanted(String secrets) {}
+
+  /** The servers must have been opened with the files' present content. */
+  SecretRotation(KeyRotation keys, RotationFile file, TrustedNode daemon) throws IOException {
+    this.keys = keys;
+    this.store = keys.store();
+    this.file = file;
+    this.daemon = daemon;
+    this.applied = stored();
+  }
+
+  private Progress stored() throws IOException {
+    RotationFile.Content content = file.read();
+    return new Progress(Optional.empty(), content.secrets(), content.stage(), Optional.empty());
+  }
+
+  Progress applied() {
+    return applied;
+  }
+
+  /** Makes new secrets, and returns their identifier. */
+  String generate() throws IOException {
+    String id = UUID.randomUUID().toString();
+    file.begin(
+        id,
+        new SharedSecrets.Change(inUse(), file.generate(store.security().hasAuthority())),
+        inUse().passwords());
+    return id;
+  }
+
+  private SharedSecrets inUse() throws IOException {
+    return file.inUse(store.security().hasAuthority());
+  }
+
+  /** Only a data node that has already replaced its key gets the new secrets. */
+  SharedSecrets.Change share(NodeId caller, Wanted wanted) throws NodeRequest.Refused, IOException {
+    RotationFile.Content content = file.read();
+    if (!store.get().isDataNode(caller)
+        || !keys.isComplete(caller)
+        || wanted.secrets().isEmpty()
+        || !content.secrets().equals(wanted.secrets())) {
+      throw new NodeRequest.Refused(
+          "%s has no such secrets for %s".formatted(store.self(), caller));
+    }
+    return content.change().orElse(new SharedSecrets.Change(inUse(), inUse()));
+  }
+
+  void step(TrustEntry.Rotation rotation) throws IOException, JobFailed {
+    if (applied.hasReached(rotation) || !keys.isComplete(store.self()) || !obtain(rotation)) {
+      return;
+    }
+    if (!stored().hasReached(rotation)) {
+      file.advance(rotation.stage());
+    }
+    apply(inUse());
+    applied = stored();
+    LOG.info("This node has completed the rotation's stage {}", MessageText.name(rotation.stage()));
+  }
+
+  /** Returns the nodes that are known to have the rotation's secrets. */
+  List<NodeId> holders(TrustEntry.Rotation rotation) {
+    return keys.exchange().nodes().stream()
+        .filter(store.get()::isDataNode)
+        .filter(node ->
+            keys.exchange()
+                .up(node)
+                .filter(up -> up.progress().secrets().equals(rotation.secrets()))
+                .isPresent())
+        .toList();
+  }
+
+  private boolean obtain(TrustEntry.Rotation rotation) throws IOException {
+    if (stored().secrets().equals(rotation.secrets())) {
+      return true;
+    }
+    String wanted = NodeJson.write(new Wanted(rotation.secrets()));
+    for (NodeId holder : holders(rotation)) {
+      Optional<NodeClient.Response> answer =
+          new NodeClient(store.get().node(holder).orElseThrow(), keys.tls().socketsTo(holder))
+              .post(NodeAction.SECRETS, _ -> wanted)
+              .filter(one -> one.status() == 200);
+      if (answer.isPresent()) {
+        file.begin(
+            rotation.secrets(),
+            NodeJson.read(answer.get().body(), SharedSecrets.Change.class),
+            inUse().passwords());
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void apply(SharedSecrets secrets) throws IOException, JobFailed {
+    Optional<Authorities> authorities =
+        secrets.authority().isPresent()
+            ? Optional.of(file.authorities(Authority.parse(secrets.authority().get())))
+            : Optional.empty();
+    for (TrustedNode.Server one : daemon.servers()) {
+      ServerContext server = one.engine().orElseThrow().server();
+      server.settings().passwords().use(secrets.passwords(), file.otherPasswords());
+      server
+          .settings()
+          .security()
+          .ifPresent(security -> authorities.ifPresent(security.authorities()::use));
+      new ServerSecrets(server).write();
+      if (one.report().filter(NodeReport::isWritable).isPresent()) {
+        new ServerSecrets(server).alterRoles();
+      }
+    }
+    authorities.map(Authorities::current).ifPresent(daemon::useAuthority);
+  }
+}

@@ -1,0 +1,203 @@
+package dev.regent.agent.trust;
+
+import dev.regent.config.settings.AccessRole;
+import dev.regent.config.settings.NodeRole;
+import dev.regent.config.trust.RotationStage;
+import dev.regent.config.trust.TrustEntry;
+import dev.regent.config.trust.TrustOverlay;
+import dev.regent.controller.http.security.NodeJson;
+import dev.regent.controller.http.security.NodeRequest;
+import dev.regent.protocol.NodeId;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Carries out the requests that read or change the trust list. Each method may block. */
+public final class TrustRequests {
+  private static final Logger LOG = LoggerFactory.getLogger(TrustRequests.class);
+
+  private final KeyRotation keys;
+  private final TrustStore store;
+  private final ListExchange exchange;
+  private final SecretRotation secrets;
+  private final RotationLeader leader;
+  private final TrustedNode daemon;
+
+  /**
+   * An order to rotate the secrets.
+   *
+   * @param finish end the grace period of the running rotation, and never begin another
+   */
+  public record Rotate(Long graceMs, boolean finish) {}
+
+  TrustRequests(
+      KeyRotation keys, SecretRotation secrets, RotationLeader leader, TrustedNode daemon) {
+    this.keys = keys;
+    this.store = keys.store();
+    this.exchange = keys.exchange();
+    this.secrets = secrets;
+    this.leader = leader;
+    this.daemon = daemon;
+  }
+
+  public Record perform(NodeRequest request) throws NodeRequest.Refused, IOException {
+    String body = request.body();
+    return switch (request.action()) {
+      case NODE_KEYS -> SignedList.of(store.list().aboutNodes(), keys.tls().own());
+      case EXCHANGE ->
+          exchange.answer(
+              node(request),
+              request.key().orElseThrow(),
+              NodeJson.read(body, ListExchange.Greeting.class));
+      case SECRETS ->
+          secrets.share(node(request), NodeJson.read(body, SecretRotation.Wanted.class));
+      case SECURITY -> view();
+      case ADMIT -> admit(request, NodeJson.read(body, InvitedMachine.class));
+      case ADD_TOKEN -> {
+        Tokens.Addition wanted = NodeJson.read(body, Tokens.Addition.class);
+        AccessRole role = NodeJson.role(wanted.role());
+        requireCurrentNodes();
+        yield change(
+            request,
+            "added the credential " + wanted.name(),
+            () -> Tokens.add(store, wanted, role));
+      }
+      case REVOKE_TOKEN -> {
+        String name = NodeJson.read(body, Tokens.Name.class).name();
+        yield change(request, "revoked the credential " + name, () -> Tokens.revoke(store, name));
+      }
+      case ROTATE -> {
+        Rotate order = NodeJson.read(body, Rotate.class);
+        requireCurrentNodes();
+        yield change(request, "ordered a rotation of the secrets", () -> rotate(order));
+      }
+      case DIAGNOSTICS, LOGIN_LINK, LOGIN ->
+          throw new NodeRequest.Refused("send this request to the HTTPS port");
+    };
+  }
+
+  private NodeId node(NodeRequest request) throws NodeRequest.Refused {
+    return request
+        .key()
+        .flatMap(store.security()::owner)
+        .orElseThrow(() -> new NodeRequest.Refused("this request needs the key of a node"));
+  }
+
+  /** Also fetches the changes that other data nodes have just made. */
+  private void requireCurrentNodes() throws NodeRequest.Refused {
+    exchange.exchange(_ -> true);
+    for (NodeId node : exchange.nodes()) {
+      if (exchange.peer(node) instanceof ListExchange.Peer.Outdated) {
+        throw new NodeRequest.Refused(
+            "%s runs an older release, so nothing was changed; upgrade Regent there first"
+                .formatted(node));
+      }
+    }
+  }
+
+  private SecurityView change(NodeRequest request, String what, TrustStore.Change change)
+      throws NodeRequest.Refused, IOException {
+    if (TrustService.isExcluded(store, keys.tls())) {
+      throw new NodeRequest.Refused(TrustService.EXCLUDED);
+    }
+    store.change(change);
+    LOG.info("A request with {} {}", request.caller().proof().orElse("no credentials"), what);
+    exchange.exchange(node -> !exchange.hasList(node));
+    return view();
+  }
+
+  private SecurityView admit(NodeRequest request, InvitedMachine machine)
+      throws NodeRequest.Refused, IOException {
+    if (!store.get().isDataNode(node(request))) {
+      throw new NodeRequest.Refused("only root on a data node can admit a machine");
+    }
+    requireCurrentNodes();
+    if (exchange.up(machine.name()).isPresent() && exchange.nodes().contains(machine.name())) {
+      throw new NodeRequest.Refused(
+          "%s is running, so it was not replaced; see regent status".formatted(machine.name()));
+    }
+    return change(
+        request,
+        "admitted the node " + machine.name(),
+        () -> {
+          List<TrustEntry> entries =
+              new ArrayList<>(
+                  machine.entries(
+                      new TrustOverlay(store.configured(), store.list(), store.self())));
+          if (machine.role() == NodeRole.DATA) {
+            entries.add(SignedList.endorse(machine.key(), keys.tls().own()));
+          }
+          return entries;
+        });
+  }
+
+  private List<TrustEntry> rotate(Rotate order) throws NodeRequest.Refused {
+    Instant now = Instant.now();
+    Optional<TrustEntry.Rotation> running =
+        store.list().rotation().filter(one -> one.stage() != RotationStage.DONE);
+    if (leader.hasSecondServer()) {
+      throw new NodeRequest.Refused("an upgrade or a restore is in progress; finish it first");
+    }
+    boolean hasGrace = !order.finish() && order.graceMs() > 0 && store.security().hasAuthority();
+    Instant graceEnds =
+        hasGrace ? now.plusMillis(order.graceMs()).truncatedTo(ChronoUnit.SECONDS) : Instant.EPOCH;
+    if (order.finish() || running.filter(this::canContinue).isPresent()) {
+      return running.filter(one -> graceEnds.isBefore(one.graceEnds())).stream()
+          .<TrustEntry>map(
+              one -> new TrustEntry.Rotation(one.number(), one.stage(), one.secrets(), graceEnds))
+          .toList();
+    }
+    boolean keysOnly =
+        store.get().databases().stream().anyMatch(database -> database.site().isPresent())
+            || daemon.servers().stream().anyMatch(server -> server.engine().isEmpty());
+    return List.of(
+        new TrustEntry.Rotation(
+            store.list().nextNumber(now),
+            keysOnly ? RotationStage.DONE : RotationStage.KEYS,
+            "",
+            graceEnds));
+  }
+
+  /** A machine that was removed or replaced during a rotation may know its secrets. */
+  private boolean canContinue(TrustEntry.Rotation rotation) {
+    boolean hasLostMachine =
+        store.list().lines().values().stream()
+            .anyMatch(line ->
+                line.number() > rotation.number()
+                    && (line.entry() instanceof TrustEntry.Removal(var _, boolean removed)
+                        ? removed
+                        : line.entry() instanceof TrustEntry.Machine machine
+                            && !machine.formerHosts().isEmpty()));
+    return rotation.stage() == RotationStage.KEYS
+        || (!hasLostMachine
+            && (rotation.stage() == RotationStage.SHARING || !secrets.holders(rotation).isEmpty()));
+  }
+
+  private SecurityView view() {
+    Predicate<NodeId> isDown = node -> exchange.peer(node) instanceof ListExchange.Peer.Down;
+    Optional<SecurityView.Rotation> rotation =
+        store
+            .list()
+            .rotation()
+            .map(one ->
+                new SecurityView.Rotation(
+                    one.number(),
+                    one.stage(),
+                    Optional.of(one.graceEnds().toString())
+                        .filter(_ -> RotationLeader.isInGrace(one)),
+                    one.stage() == RotationStage.DONE && one.secrets().isEmpty(),
+                    leader.obstacles(one)));
+    return new SecurityView(
+        names(isDown), names(isDown.or(exchange::hasList).negate()), Tokens.list(store), rotation);
+  }
+
+  private List<String> names(Predicate<NodeId> selected) {
+    return exchange.nodes().stream().filter(selected).map(NodeId::name).toList();
+  }
+}

@@ -1,0 +1,187 @@
+package dev.regent.agent.trust;
+
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.process.Failure;
+import dev.regent.config.settings.local.LocalSettings;
+import dev.regent.config.trust.RotationStage;
+import dev.regent.config.trust.TrustEntry;
+import dev.regent.controller.http.security.NodeRequest;
+import dev.regent.controller.task.Periodic;
+import dev.regent.controller.tls.MemberKey;
+import dev.regent.controller.tls.MemberTls;
+import dev.regent.protocol.KeyDigest;
+import dev.regent.protocol.report.WarningCode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The thread that spreads the trust list and follows it. Every step starts from the list and the
+ * files, so a rotation continues after any crash. No role change waits for this thread.
+ */
+public final class TrustService {
+  static final String EXCLUDED =
+      "this machine has been removed or replaced, and the cluster refuses its key; turn it off, or see docs/operations/nodes.md to add it again";
+
+  private static final Logger LOG = LoggerFactory.getLogger(TrustService.class);
+  private static final Duration AT_REST = Duration.ofSeconds(5);
+  private static final Duration ROTATING = Duration.ofSeconds(1);
+  private static final Duration BETWEEN_STEPS = Duration.ofMillis(100);
+
+  /** A rotation is reported as a problem once it has not advanced for this long. */
+  private static final Duration STUCK = Duration.ofMinutes(1);
+
+  private final TrustStore store;
+  private final TrustedNode daemon;
+  private final ListExchange exchange;
+  private final KeyRotation keys;
+  private final SecretRotation secrets;
+  private final RotationLeader leader;
+  private final Departures departures;
+  private final Semaphore wanted = new Semaphore(0);
+  private volatile long changedAt = System.nanoTime();
+  private long polledAt = System.nanoTime() - AT_REST.toNanos();
+  private Optional<String> warning = Optional.empty();
+
+  public TrustService(TrustStore store, MemberTls tls, LocalSettings local, TrustedNode daemon)
+      throws IOException {
+    Path state = Path.of(local.stateDirectory());
+    this.store = store;
+    this.daemon = daemon;
+    this.exchange = new ListExchange(store, tls, wanted::release);
+    this.keys = new KeyRotation(store, exchange, tls, state.resolve(MemberKey.FILE));
+    this.secrets = new SecretRotation(keys, new RotationFile(local.secrets()), daemon);
+    this.leader = new RotationLeader(keys, secrets, daemon);
+    this.departures = new Departures(store, daemon, state);
+    exchange.announce(secrets.applied());
+  }
+
+  /** Fetches what a starting node has missed, so that it never serves a revoked credential. */
+  public static void catchUp(TrustStore store, MemberTls tls) {
+    new ListExchange(store, tls, () -> {}).exchange(_ -> true);
+  }
+
+  public TrustRequests requests() {
+    return new TrustRequests(keys, secrets, leader, daemon);
+  }
+
+  public MemberCommands memberCommands() {
+    return new MemberCommands(store, departures);
+  }
+
+  public Thread start() {
+    store.onChange(() -> {
+      keys.tls().closeRevoked();
+      changedAt = System.nanoTime();
+      wake();
+    });
+    keys.tls().closeRevoked();
+    return Periodic.start("trust", BETWEEN_STEPS, this::round);
+  }
+
+  /** Asks for a step soon. It never blocks. */
+  public void wake() {
+    wanted.release();
+  }
+
+  static boolean isExcluded(TrustStore store, MemberTls tls) {
+    return store.list().isRemoved(store.self()) || store.list().isRevoked(tls.own().digest());
+  }
+
+  private void round() {
+    Optional<TrustEntry.Rotation> rotation = store.list().rotation();
+    boolean isRotating =
+        rotation
+            .filter(one ->
+                (one.stage() != RotationStage.DONE && !RotationLeader.isInGrace(one))
+                    || !leader.obstacles(one).isEmpty())
+            .isPresent();
+    Duration pause = isRotating && !isStuck() ? ROTATING : AT_REST;
+    boolean isExcluded = isExcluded(store, keys.tls());
+    daemon.setExcluded(isExcluded);
+    if (System.nanoTime() - polledAt >= pause.toNanos()) {
+      // A node that hears nothing may have missed a change of keys, or its own removal.
+      boolean asksAll = isRotating || daemon.isAlone();
+      exchange.exchange(node -> asksAll || !exchange.isInformed(node));
+      polledAt = System.nanoTime();
+    }
+    warn(isExcluded ? Optional.of(EXCLUDED) : step().or(() -> rotation.flatMap(this::notice)));
+    exchange.exchange(node -> exchange.up(node).isPresent() && !exchange.isInformed(node));
+    try {
+      var _ = wanted.tryAcquire(pause.toMillis(), TimeUnit.MILLISECONDS);
+      wanted.drainPermits();
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private boolean isStuck() {
+    return System.nanoTime() - changedAt > STUCK.toNanos();
+  }
+
+  /** Returns the problem, if the step has failed. */
+  private Optional<String> step() {
+    Optional<KeyDigest> offered = Optional.empty();
+    try {
+      if (store.isDataNode()) {
+        departures.step();
+      }
+      offered = keys.stepOwn(daemon);
+      announce(offered, Optional.empty());
+      Optional<TrustEntry.Rotation> rotation = store.list().rotation();
+      if (store.isDataNode() && rotation.isPresent()) {
+        store.change(keys::entries);
+        secrets.step(rotation.get());
+        announce(offered, Optional.empty());
+        leader.step(rotation.get());
+      }
+      return Optional.empty();
+    } catch (IOException | JobFailed | NodeRequest.Refused failed) {
+      Optional<String> problem = Optional.of(Failure.describe(failed));
+      announce(offered, problem);
+      return problem.map("a change of keys or secrets has failed, and is tried again: "::concat);
+    }
+  }
+
+  private void announce(Optional<KeyDigest> offered, Optional<String> problem) {
+    exchange.announce(
+        new Progress(offered, secrets.applied().secrets(), secrets.applied().stage(), problem));
+  }
+
+  private Optional<String> notice(TrustEntry.Rotation rotation) {
+    if (!leader.isLeading()) {
+      return Optional.empty();
+    }
+    List<String> obstacles = leader.obstacles(rotation);
+    if (!obstacles.isEmpty()
+        && isStuck()
+        && rotation.stage() != RotationStage.DONE
+        && !RotationLeader.isInGrace(rotation)) {
+      return Optional.of("the rotation of secrets waits for " + String.join(", ", obstacles));
+    }
+    if (!secrets.applied().hasReached(rotation) && isStuck()) {
+      return Optional.of(
+          "no running data node has the secrets of the last rotation; start the others, or run regent security rotate");
+    }
+    return Optional.of(
+            "the servers change to a new certificate authority at %s; before that, give clients the output of regent security authority"
+                .formatted(rotation.graceEnds()))
+        .filter(_ -> RotationLeader.isInGrace(rotation));
+  }
+
+  private void warn(Optional<String> now) {
+    if (!now.equals(warning)) {
+      LOG.warn("warning={} {}", WarningCode.TRUST.text(), now.orElse("is over"));
+    }
+    if (now.isPresent() || warning.isPresent()) {
+      daemon.warn(now);
+    }
+    warning = now;
+  }
+}
