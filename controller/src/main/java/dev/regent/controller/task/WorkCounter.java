@@ -1,0 +1,32 @@
+package dev.regent.controller.task;
+
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
+
+/**
+ * Counts this process's costly steps. Tests hold counts to budgets, because times are not stable.
+ */
+public enum WorkCounter {
+  TIMER_TICKS,
+  BACKGROUND_STEPS,
+  FILE_VISITS,
+  PROCESS_SCANS,
+  MESSAGES,
+  PROGRAM_STARTS;
+
+  private final LongAdder count = new LongAdder();
+  private volatile LongSupplier source = count::sum;
+
+  public void add() {
+    count.increment();
+  }
+
+  public long total() {
+    return source.getAsLong();
+  }
+
+  /** Takes the total from a class that counts for itself. */
+  public void readFrom(LongSupplier other) {
+    source = other;
+  }
+}
