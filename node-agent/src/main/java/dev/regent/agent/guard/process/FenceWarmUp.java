@@ -32,7 +32,7 @@ final class FenceWarmUp {
               .start();
       settings.account().killAllBut(nobodyElse, victim.pid(), BOUND);
       var _ = ProcessStat.realUid(victim.pid());
-      ServerProbe.at(nobodyElse, settings, new byte[0], 0);
+      new ServerProbe().at(nobodyElse, settings, new byte[0], 0);
     } catch (IOException noSleep) {
       log.say("cannot start a process to rehearse fencing on: " + Failure.describe(noSleep));
     }

@@ -24,6 +24,7 @@ final class GuardEffectRunner {
   private final Worker killsAtOnce = Worker.urgent("kill-at-once");
   private final Worker killsInOrder = new Worker("kill-in-order");
   private final Worker looks = new Worker("scan");
+  private final ServerProbe probe = new ServerProbe();
   private final Worker disk = new Worker("disk");
   private final Worker starts = new Worker("postgres");
   private final Promoter promoter;
@@ -74,8 +75,7 @@ final class GuardEffectRunner {
 
   void scan(GuardEffect.Scan effect) {
     looks.begin(() ->
-        loop.post(
-            ServerProbe.at(data(), files.settings(), starter.controlAtStart(), effect.epoch())));
+        loop.post(probe.at(data(), files.settings(), starter.controlAtStart(), effect.epoch())));
   }
 
   void changeVip(GuardEffect.VipChange change) {

@@ -45,7 +45,8 @@ final class RecoveryMark {
   /** Whether a server that started when the file was {@code atStart} has left recovery. */
   boolean hasLeftRecovery(byte[] atStart) {
     Optional<byte[]> first = read();
-    Optional<byte[]> second = read();
+    Optional<byte[]> second =
+        first.filter(bytes -> state(bytes) == IN_PRODUCTION).flatMap(_ -> read());
     // Two equal readings: none was torn by a write in between.
     return first.isPresent()
         && second.isPresent()

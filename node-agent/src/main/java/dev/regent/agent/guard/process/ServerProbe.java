@@ -6,28 +6,56 @@ import dev.regent.agent.guard.core.GuardInput;
 import dev.regent.agent.os.PostgresFiles;
 import dev.regent.agent.process.ProcessStat;
 import dev.regent.agent.process.Processes;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A look at the data directory: who works there, and whether our server is still in recovery. */
+/**
+ * Finds out which processes work in the data directory, and whether the server is still in
+ * recovery.
+ *
+ * <p>A scan of all processes costs more with every session. Another postmaster would have to
+ * replace {@code postmaster.pid}, so most scans are left out while that file names the known,
+ * living one. Fencing does not use this class, and always scans.
+ */
 final class ServerProbe {
-  private ServerProbe() {}
+  private static final int PROBES_PER_SCAN = 10;
+
+  private List<ProcessStat> roots = List.of();
+  private long scannedEpoch;
+  private int probesSinceScan;
 
   /**
-   * Looks.
+   * Probes the directory.
    *
-   * @param controlAtStart the control file when our server was started
+   * @param controlAtStart the control file's content when the guard started its server
    */
-  static GuardInput.Scanned at(
-      Path data, GuardSettings settings, byte[] controlAtStart, long epoch) {
+  GuardInput.Scanned at(Path data, GuardSettings settings, byte[] controlAtStart, long epoch) {
     PostgresFiles files = settings.postgresFiles();
     ServerKind kind = settings.kind();
     boolean signal = !files.notExists(data.resolve(kind.recoveryFile()));
     boolean left = new RecoveryMark(files, data, kind).hasLeftRecovery(controlAtStart);
-    List<Long> roots =
-        Processes.roots(settings.account().processesIn(data)).stream()
-            .map(ProcessStat::pid)
-            .toList();
-    return new GuardInput.Scanned(epoch, roots, signal && !left);
+    if (epoch != scannedEpoch
+        || ++probesSinceScan >= PROBES_PER_SCAN
+        || !isUnchanged(files, data)) {
+      roots = Processes.roots(settings.account().processesIn(data));
+      scannedEpoch = epoch;
+      probesSinceScan = 0;
+    }
+    return new GuardInput.Scanned(
+        epoch, roots.stream().map(ProcessStat::pid).toList(), signal && !left);
+  }
+
+  private boolean isUnchanged(PostgresFiles files, Path data) {
+    try {
+      return roots.size() == 1
+          && Processes.isAlive(roots.getFirst().pid(), roots.getFirst().startTicks())
+          && files
+              .read(data.resolve("postmaster.pid"))
+              .orElse("")
+              .startsWith(roots.getFirst().pid() + "\n");
+    } catch (IOException unreadable) {
+      return false;
+    }
   }
 }

@@ -1,11 +1,15 @@
 package dev.regent.agent.postgres.server;
 
 import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.process.DataProcesses;
 import dev.regent.agent.process.Libc;
+import dev.regent.agent.process.Processes;
 import dev.regent.protocol.report.ProblemCode;
 import dev.regent.protocol.text.DurationFormat;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,6 +17,7 @@ import org.slf4j.LoggerFactory;
 public final class FastShutdown {
   private static final Logger LOG = LoggerFactory.getLogger(FastShutdown.class);
   private static final Duration STEP = Duration.ofMillis(5);
+  private static final int STEPS_PER_SCAN = 10;
   private static final Duration RESTART_LIMIT = Duration.ofMinutes(1);
   private static final Duration PATIENCE = Duration.ofSeconds(5);
 
@@ -25,8 +30,21 @@ public final class FastShutdown {
    */
   public static boolean stop(ServerContext server, Duration bound) throws JobFailed, IOException {
     server.sessions().dropWorking();
+    Optional<DataProcesses.Identity> postmaster = server.processes().postmaster();
     server.processes().signalPostmaster(Libc.SIGINT);
-    return server.waits().until(() -> isOver(server), STEP, bound);
+    // A scan of all processes competes with the shutdown, so it is rare while the postmaster lives.
+    AtomicInteger steps = new AtomicInteger();
+    return server
+        .waits()
+        .until(
+            () ->
+                (steps.incrementAndGet() % STEPS_PER_SCAN == 0
+                        || postmaster
+                            .filter(one -> Processes.isAlive(one.pid(), one.startTicks()))
+                            .isEmpty())
+                    && isOver(server),
+            STEP,
+            bound);
   }
 
   /**
