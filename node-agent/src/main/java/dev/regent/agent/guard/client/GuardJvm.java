@@ -31,6 +31,8 @@ final class GuardJvm {
           "-XX:+ExitOnOutOfMemoryError",
           "-XX:-UsePerfData",
           "-Xshare:auto",
+          "-XX:+UnlockDiagnosticVMOptions",
+          "-XX:ArchiveRelocationMode=0",
           "--enable-native-access=ALL-UNNAMED");
   private static final long DETACH_SECONDS = 10;
 

@@ -22,7 +22,14 @@ public record DaemonCommand(String classPath, Optional<String> archive) implemen
    * most of a daemon's first minute goes into compiling code that it never needs to be fast.
    */
   private static final List<String> SMALL =
-      List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xss512k", "-Xmx64m", "-Xmn8m");
+      List.of(
+          "-XX:+UseSerialGC",
+          "-XX:TieredStopAtLevel=1",
+          "-Xss512k",
+          "-Xmx64m",
+          "-Xmn8m",
+          "-XX:+UnlockDiagnosticVMOptions",
+          "-XX:ArchiveRelocationMode=0");
 
   private static final String MAIN = "dev.regent.agent.cli.Main";
 
