@@ -1,6 +1,7 @@
 package dev.regent.agent.daemon.security;
 
 import dev.regent.config.load.ConfigLoader;
+import dev.regent.config.load.HoconFile;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.ClusterSettings;
 import dev.regent.controller.task.Periodic;
@@ -27,6 +28,7 @@ public final class CredentialReloader implements Supplier<ClusterSettings> {
 
   private final Path file;
   private volatile ClusterSettings known;
+  private Optional<HoconFile.Content> loaded = Optional.empty();
   private String complaint = "";
 
   /** Starts with the settings {@code started}, which were read from {@code file}. */
@@ -58,6 +60,11 @@ public final class CredentialReloader implements Supplier<ClusterSettings> {
 
   /** Reads the file now. */
   void look() {
+    Optional<HoconFile.Content> content = Optional.of(HoconFile.read(file));
+    if (complaint.isEmpty() && content.equals(loaded)) {
+      return;
+    }
+    loaded = content;
     switch (ConfigLoader.loadWithoutTrustList(file)) {
       case LoadResult.Invalid invalid -> complain(invalid.message());
       case LoadResult.Loaded(var cell, var _, var _) -> {

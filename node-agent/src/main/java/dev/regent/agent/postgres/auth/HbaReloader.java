@@ -1,16 +1,20 @@
 package dev.regent.agent.postgres.auth;
 
+import dev.regent.agent.os.FileWatch;
 import dev.regent.agent.postgres.hba.HbaFile;
 import dev.regent.agent.postgres.hba.HbaRules;
 import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.agent.postgres.server.PeriodicChecks;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.protocol.report.WarningCode;
 import java.io.IOException;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Looks after the users' access rules: a change of pg_hba.conf in the data directory, or of a file
@@ -20,7 +24,13 @@ import java.util.Optional;
  */
 public final class HbaReloader implements PeriodicChecks.Check {
 
+  /** Included files are not watched, so the rules are read again after this many rounds. */
+  private static final int QUIET_ROUNDS = 3;
+
   private final ServerContext server;
+  private final FileWatch watch;
+  private Set<String> lastAddresses = Set.of();
+  private int quietRounds;
 
   /** What the last round found; a file that is being written may be half there. */
   private Optional<HbaRules> seen = Optional.empty();
@@ -31,11 +41,27 @@ public final class HbaReloader implements PeriodicChecks.Check {
 
   public HbaReloader(ServerContext server) {
     this.server = server;
+    this.watch = new FileWatch(server.files(), InstantSource.system());
   }
 
   @Override
   public void run(SqlSession session) throws JobFailed, IOException {
     HbaFile access = server.config().access();
+    Layout layout = server.layout();
+    Set<String> addresses = server.addresses().all();
+    if (watch.mayHaveChanged(
+            layout.sharedRules(),
+            layout.userRules(),
+            layout.keptUserRules(),
+            layout.hba(),
+            layout.poolerMarker())
+        || !addresses.equals(lastAddresses)) {
+      quietRounds = 0;
+    }
+    if (quietRounds > 0) {
+      quietRounds--;
+      return;
+    }
     HbaRules now = access.written();
     boolean settled = seen.filter(now::saysTheSameAs).isPresent();
     seen = Optional.of(now);
@@ -47,6 +73,8 @@ public final class HbaReloader implements PeriodicChecks.Check {
       session.run("SELECT pg_reload_conf()");
     }
     loaded = true;
+    lastAddresses = addresses;
+    quietRounds = settled ? QUIET_ROUNDS : 0;
   }
 
   /** They were good, and rules of the whole database took their place for a while. */

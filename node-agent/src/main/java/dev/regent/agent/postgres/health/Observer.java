@@ -7,7 +7,6 @@ import dev.regent.agent.postgres.process.DataProcesses;
 import dev.regent.agent.postgres.process.ProcessExitWatch;
 import dev.regent.agent.postgres.recovery.DelayedReplay;
 import dev.regent.agent.postgres.server.ControlFile;
-import dev.regent.agent.postgres.server.DataDirectory;
 import dev.regent.agent.postgres.server.LoginRepair;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.slots.Slots;
@@ -15,7 +14,6 @@ import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.postgres.wal.FlushPosition;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.NodeId;
-import dev.regent.protocol.Revision;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.report.PostgresStatus;
@@ -40,7 +38,7 @@ public final class Observer {
   private static final Duration QUICK = Duration.ofMillis(300);
 
   private final ServerContext server;
-  private final DataDirectory directory;
+  private final DirectoryFacts directory;
   private final Slots slots;
   private final ArchiveMonitor archiving;
   private final StatusQuery query;
@@ -64,7 +62,7 @@ public final class Observer {
 
   public Observer(ServerContext server, LoginRepair logins, Runnable changed) {
     this.server = server;
-    this.directory = DataDirectory.of(server);
+    this.directory = new DirectoryFacts(server);
     this.slots = new Slots(server);
     this.archiving = new ArchiveMonitor(server);
     this.query = new StatusQuery(server.peers());
@@ -93,11 +91,13 @@ public final class Observer {
     if (different) {
       changed.run();
     }
+    DirectoryFacts.Markers markers = directory.markers();
     return new Observation(
         view,
-        cut(),
-        directory.isIntact(),
-        view.status().answers() && server.config().isOpen(),
+        // A receiver that is about to connect has not been stopped, whatever the marker says (S2).
+        markers.cut().filter(_ -> !connecting),
+        markers.isIntact(),
+        view.status().answers() && markers.isOpen(),
         awaitsDisk,
         server.warnings().now(),
         recovery(view),
@@ -174,7 +174,7 @@ public final class Observer {
     info.runIfDue(session);
     return new PostgresView(
         status(look),
-        ControlFile.systemIdOf(server.files(), server.layout().data()),
+        directory.systemId(),
         flushed,
         look.inRecovery() ? look.replayed() : flushed.lsn(),
         exhausted || !look.inRecovery(),
@@ -244,17 +244,6 @@ public final class Observer {
         false,
         List.of(),
         Optional.empty());
-  }
-
-  /** S2: whatever the marker says, where a receiver is about to connect nothing is cut. */
-  private Optional<Revision> cut() {
-    try {
-      return connecting ? Optional.empty() : directory.cut();
-    } catch (IOException unreadable) {
-      LOG.warn(
-          "Could not read the marker of the stopped WAL receiver: {}", unreadable.getMessage());
-      return Optional.empty();
-    }
   }
 
   /** What {@code onChange} is about: status, timeline, who sends and who receives. */

@@ -1,0 +1,77 @@
+package dev.regent.agent.postgres.health;
+
+import dev.regent.agent.os.FileWatch;
+import dev.regent.agent.postgres.layout.Layout;
+import dev.regent.agent.postgres.server.ControlFile;
+import dev.regent.agent.postgres.server.DataDirectory;
+import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.protocol.Revision;
+import dev.regent.protocol.SystemId;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What a health check needs from the server's files. They are read only when they have changed. */
+final class DirectoryFacts {
+  private static final Logger LOG = LoggerFactory.getLogger(DirectoryFacts.class);
+
+  private final ServerContext server;
+  private final DataDirectory directory;
+  private final FileWatch contentWatch;
+  private final FileWatch markerWatch;
+  private boolean isAbsent;
+  private Optional<SystemId> systemId = Optional.empty();
+  private Markers markers = new Markers(Optional.empty(), false, false);
+
+  /**
+   * The marker of the stopped WAL receiver (S2), the directory's state, and that of pg_hba.conf.
+   */
+  record Markers(Optional<Revision> cut, boolean isIntact, boolean isOpen) {}
+
+  DirectoryFacts(ServerContext server) {
+    this.server = server;
+    this.directory = DataDirectory.of(server);
+    this.contentWatch = new FileWatch(server.files(), InstantSource.system());
+    this.markerWatch = new FileWatch(server.files(), InstantSource.system());
+  }
+
+  /** Also brings the {@link #systemId} up to date. */
+  boolean isAbsent() throws IOException {
+    Path data = server.layout().data();
+    if (contentWatch.mayHaveChanged(data, data.resolve("global/pg_control"))
+        || systemId.isEmpty()) {
+      systemId = Optional.empty();
+      isAbsent = directory.isAbsent();
+      systemId = ControlFile.systemIdOf(server.files(), data);
+    }
+    return isAbsent;
+  }
+
+  Optional<SystemId> systemId() {
+    return systemId;
+  }
+
+  /** Only the markers of a server in ordinary service are ever reused. */
+  Markers markers() {
+    Layout layout = server.layout();
+    if (markerWatch.mayHaveChanged(layout.cutMarker(), layout.notIntactMarker(), layout.hba())
+        || !markers.equals(new Markers(Optional.empty(), true, true))) {
+      markers = new Markers(cut(), directory.isIntact(), server.config().isOpen());
+    }
+    return markers;
+  }
+
+  private Optional<Revision> cut() {
+    try {
+      return directory.cut();
+    } catch (IOException unreadable) {
+      LOG.warn(
+          "Could not read the marker of the stopped WAL receiver: {}", unreadable.getMessage());
+      markerWatch.forget();
+      return Optional.empty();
+    }
+  }
+}
