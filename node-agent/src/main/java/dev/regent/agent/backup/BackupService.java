@@ -4,6 +4,7 @@ import dev.regent.agent.postgres.backup.Catalog;
 import dev.regent.agent.postgres.backup.PgBackRest;
 import dev.regent.agent.postgres.backup.RepositoryStore;
 import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.controller.actor.voter.VoterView;
 import dev.regent.controller.http.backup.BackupAccess;
 import dev.regent.controller.http.backup.BackupListView;
 import dev.regent.controller.http.backup.RepositoryCheck;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 
 /**
  * The backups of one data node. It compares the ledger with what this node does, twice a second.
@@ -45,6 +47,7 @@ public final class BackupService implements BackupAccess, AutoCloseable {
   private final Semaphore checking = new Semaphore(1);
   private volatile Optional<Thread> thread = Optional.empty();
   private volatile Optional<DatabaseState> state = Optional.empty();
+  private volatile Supplier<Optional<DatabaseState>> ledger = Optional::empty;
   private volatile Optional<BackupRun> run = Optional.empty();
   private volatile Optional<String> unusable = Optional.empty();
   private Optional<Tenure> tenure = Optional.empty();
@@ -60,9 +63,18 @@ public final class BackupService implements BackupAccess, AutoCloseable {
     keeper.resume();
   }
 
-  public void start(ClusterLink cluster) {
+  public void start(ClusterLink cluster, VoterView voter) {
+    ledger = () -> voter.state().flatMap(known -> known.replica().state());
     String name = "backups-" + server.settings().database();
-    thread = Optional.of(Periodic.start(name, PACE, () -> step(cluster)));
+    thread =
+        Optional.of(
+            Periodic.start(
+                name,
+                PACE,
+                () -> {
+                  voter.await(known -> known.backups().isPresent());
+                  step(cluster);
+                }));
   }
 
   /** Empty until a repository is in force on this node. */
@@ -231,7 +243,7 @@ public final class BackupService implements BackupAccess, AutoCloseable {
 
   @Override
   public CompletionStage<RepositoryCheck.Outcome> check(RepositoryCheck request) {
-    Optional<DatabaseState> now = state;
+    Optional<DatabaseState> now = state.or(ledger);
     if (now.isEmpty() || !checking.tryAcquire()) {
       return CompletableFuture.completedFuture(
           new RepositoryCheck.Failed(

@@ -201,12 +201,12 @@ final class DataNode implements AutoCloseable {
     postgres()
         .flatMap(it -> database.site().map(new SiteWatch(database, cell, it, wiring)::start))
         .ifPresent(housekeeping::addAll);
-    backups.ifPresent(service -> service.start(link));
+    backups.ifPresent(service -> service.start(link, cell.view(database.name())));
     health.ifPresent(service -> housekeeping.addAll(service.start(link.forHealth(wiring))));
     var upgradeLink = new UpgradeService.Link(link::committed, link.report(), link::ask);
     upgrades =
         postgres().map(it -> new UpgradeService(it, upgradeLink, InstalledServers.LOCAL::of));
-    upgrades.ifPresent(service -> housekeeping.add(service.start()));
+    upgrades.ifPresent(service -> housekeeping.add(service.start(cell.view(database.name()))));
     postgres()
         .flatMap(it -> backups.map(service -> new RestoreService(it.server(), cell, service::tool)))
         .ifPresent(service -> housekeeping.add(service.start()));

@@ -151,6 +151,9 @@ public final class PoolerService implements AutoCloseable {
   }
 
   private void reconcile() {
+    if (!enabled) {
+      link.voter().await(state -> state.pooler().isPresent());
+    }
     Optional<DatabaseState> state = link.voter().state().flatMap(voter -> voter.replica().state());
     if (state.isEmpty() || stopped) {
       return;

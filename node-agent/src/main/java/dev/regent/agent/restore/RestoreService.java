@@ -80,6 +80,7 @@ public final class RestoreService {
         .daemon()
         .name("restore-watch")
         .start(() -> {
+          cell.view(live.settings().database()).await(state -> state.restores().isPresent());
           Periodic.repeat(
               INTERVAL,
               () -> {

@@ -10,6 +10,7 @@ import dev.regent.agent.postgres.upgrade.UpgradeSurvey;
 import dev.regent.agent.postgres.upgrade.online.ReplicationChecks;
 import dev.regent.agent.process.Failure;
 import dev.regent.config.settings.parameters.RemovedSettings;
+import dev.regent.controller.actor.voter.VoterView;
 import dev.regent.controller.http.upgrade.UpgradeAccess;
 import dev.regent.controller.http.upgrade.UpgradeCheck;
 import dev.regent.controller.http.upgrade.UpgradeCheck.Answer;
@@ -52,6 +53,7 @@ public final class UpgradeService implements UpgradeAccess {
 
   private final PostgresEngine engine;
   private final ServerContext server;
+  private volatile boolean wasAsked;
   private final Link link;
   private final IntFunction<Optional<Path>> installed;
   private Optional<UpgradeCheck> request = Optional.empty();
@@ -86,12 +88,23 @@ public final class UpgradeService implements UpgradeAccess {
   }
 
   /** Follows the ledger until the returned thread is interrupted. */
-  public Thread start() {
-    return Periodic.start("upgrade-" + server.settings().database(), INTERVAL, this::follow);
+  public Thread start(VoterView voter) {
+    return Periodic.start(
+        "upgrade-" + server.settings().database(),
+        INTERVAL,
+        () -> {
+          follow();
+          if (lastFailure.isEmpty()
+              && !engine.upgrade().isStaged()
+              && !engine.onlineUpgrade().isStaged()) {
+            voter.await(state -> wasAsked || state.upgrade().isPresent());
+          }
+        });
   }
 
   @Override
   public synchronized CompletionStage<Answer> check(UpgradeCheck asked) {
+    wasAsked = true;
     if (!request.equals(Optional.of(asked))) {
       if (!work.isDone()) {
         return CompletableFuture.completedFuture(

@@ -2,11 +2,14 @@ package dev.regent.controller.actor.voter;
 
 import dev.regent.controller.actor.metrics.VoterMetrics;
 import dev.regent.controller.voter.VoterState;
+import dev.regent.protocol.state.DatabaseState;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * What a node's voter is at this moment, for readers of any thread; the actor is not asked.
@@ -74,5 +77,23 @@ public final class VoterView {
   public interface Subscription extends AutoCloseable {
     @Override
     void close();
+  }
+
+  /** Blocks, without polling, until the voter has a state that meets the condition. */
+  public void await(Predicate<DatabaseState> condition) {
+    CountDownLatch met = new CountDownLatch(1);
+    Consumer<Snapshot> check =
+        snapshot -> {
+          if (snapshot instanceof Snapshot.Up(var voter)
+              && voter.replica().state().filter(condition).isPresent()) {
+            met.countDown();
+          }
+        };
+    try (Subscription _ = subscribe(check)) {
+      check.accept(snapshot());
+      met.await();
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+    }
   }
 }
