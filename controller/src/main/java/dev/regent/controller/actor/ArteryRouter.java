@@ -8,6 +8,7 @@ import dev.regent.config.settings.ClusterSettings;
 import dev.regent.controller.actor.transport.EnvelopeSender;
 import dev.regent.controller.actor.transport.NodeInbox;
 import dev.regent.controller.actor.transport.Router;
+import dev.regent.controller.task.WorkCounter;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.message.Bundle;
@@ -52,6 +53,7 @@ final class ArteryRouter implements Router {
   public void send(Envelope envelope) {
     Optional<Endpoint> address = addresses.of(envelope.to());
     if (address.isPresent()) {
+      WorkCounter.MESSAGES.add();
       senders.computeIfAbsent(address.get(), this::sender).send(envelope);
     } else if (unknown.add(envelope.to())) {
       LOG.warn("Messages to node {} are not sent, because its address is unknown", envelope.to());

@@ -42,6 +42,7 @@ public final class Periodic {
     while (!Thread.currentThread().isInterrupted()) {
       Duration pause = retry;
       try {
+        WorkCounter.BACKGROUND_STEPS.add();
         pause = task.get();
         lastFailure = "";
       } catch (RuntimeException | Error failure) {

@@ -9,6 +9,7 @@ import dev.regent.agent.daemon.startup.NodeDirectories;
 import dev.regent.agent.daemon.startup.Refused;
 import dev.regent.agent.guard.GuardFiles;
 import dev.regent.agent.hook.DatabaseHooks;
+import dev.regent.agent.os.Account;
 import dev.regent.agent.postgres.layout.DataLocation;
 import dev.regent.agent.process.Supervisor;
 import dev.regent.agent.shutdown.NodeShutdown;
@@ -27,6 +28,7 @@ import dev.regent.controller.http.HttpOptions;
 import dev.regent.controller.http.HttpServer;
 import dev.regent.controller.journal.Journal;
 import dev.regent.controller.journal.JournalRefused;
+import dev.regent.controller.task.WorkCounter;
 import dev.regent.controller.tls.MemberTls;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.report.WarningCode;
@@ -87,6 +89,7 @@ public final class Daemon implements AutoCloseable {
 
   private Daemon(Path file, LoadResult.Loaded settings) throws Refused {
     this.settings = settings;
+    WorkCounter.FILE_VISITS.readFrom(Account::visits);
     awaitVolumes();
     this.lock = DirectoryLock.inside(Path.of(settings.local().stateDirectory()));
     createDirectories();

@@ -143,4 +143,9 @@ public record Account(int uid, int gid, List<Integer> groups) {
   private boolean owns(long pid) {
     return isSelf() || ProcessStat.realUid(pid).equals(Optional.of(uid));
   }
+
+  /** Returns how often this process has done something with the IDs of another account. */
+  public static long visits() {
+    return AccountThreads.VISITS.sum();
+  }
 }

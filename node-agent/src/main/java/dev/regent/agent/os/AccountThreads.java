@@ -8,6 +8,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Runs work on threads that have another user's IDs, so that the kernel checks every access as it
@@ -19,6 +20,9 @@ import java.util.concurrent.Executors;
  */
 final class AccountThreads {
   private static final Map<Account, Executor> POOLS = new ConcurrentHashMap<>();
+
+  /** The guard uses this class too, and has no other counters on its class path. */
+  static final LongAdder VISITS = new LongAdder();
 
   private AccountThreads() {}
 
@@ -33,6 +37,7 @@ final class AccountThreads {
       if (account.isSelf()) {
         return work.run();
       }
+      VISITS.increment();
       Executor pool = POOLS.computeIfAbsent(account, _ -> newPool());
       return CompletableFuture.supplyAsync(() -> runAs(account, work), pool).join();
     } catch (UncheckedIOException failed) {

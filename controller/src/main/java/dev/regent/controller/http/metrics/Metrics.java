@@ -6,10 +6,12 @@ import dev.regent.controller.http.patroni.LocalNode;
 import dev.regent.controller.http.view.StatusView;
 import dev.regent.controller.http.view.StatusView.NodeView;
 import dev.regent.controller.http.view.StatusViews;
+import dev.regent.controller.task.WorkCounter;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresView;
+import dev.regent.protocol.text.MessageText;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -161,6 +163,7 @@ public final class Metrics {
             .map(node -> new Sample(node, StatusViews.of(node.voter(), node.now())))
             .toList();
     Metrics metrics = new Metrics();
+    metrics.writeWork();
     metrics.text.head("regent_info", "The Regent version of this node.");
     metrics.text.sample("regent_info", Exposition.label("version", version), Optional.of(1));
     metrics.text.head(
@@ -242,6 +245,16 @@ public final class Metrics {
         String labels = "%s,member=\"%s\"".formatted(sample.labels(), node.node());
         text.sample(gauge.name(), labels, gauge.value().apply(node));
       }
+    }
+  }
+
+  private void writeWork() {
+    text.head("regent_work_total", "counter", "Costly steps that this daemon has taken, by kind.");
+    for (WorkCounter kind : WorkCounter.values()) {
+      text.sample(
+          "regent_work_total",
+          Exposition.label("kind", MessageText.name(kind)),
+          Optional.of(kind.total()));
     }
   }
 }

@@ -5,6 +5,7 @@ import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.agent.process.ProcessStat;
 import dev.regent.agent.process.ProcessUsage;
 import dev.regent.agent.process.Processes;
+import dev.regent.controller.task.WorkCounter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -86,6 +87,7 @@ public record DataProcesses(Layout layout) {
 
   /** All processes of the data directory that could still do something. */
   public List<Long> left() {
+    WorkCounter.PROCESS_SCANS.add();
     return account().processesIn(layout.data()).stream().map(ProcessStat::pid).toList();
   }
 

@@ -11,6 +11,7 @@ import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.agent.postgres.layout.Versions;
 import dev.regent.agent.process.Libc;
 import dev.regent.agent.process.Processes;
+import dev.regent.controller.task.WorkCounter;
 import dev.regent.protocol.report.ProblemCode;
 import dev.regent.protocol.text.DurationFormat;
 import dev.regent.protocol.text.Secrets;
@@ -75,11 +76,13 @@ public final class ToolRunner {
       throws JobFailed, IOException {
     Path output = output(tool);
     Process process = start(command, output);
-    files.write(layout.helperPid(), process.pid() + " " + startTime(process.pid()) + "\n");
+    // No process survives a power loss, so the note need not either.
+    files.replaceIfDifferent(
+        layout.helperPid(), process.pid() + " " + startTime(process.pid()) + "\n");
     try {
       return finish(tool, process, input, limit);
     } finally {
-      files.delete(layout.helperPid());
+      files.deleteUnsynced(layout.helperPid());
     }
   }
 
@@ -156,6 +159,7 @@ public final class ToolRunner {
   }
 
   private Process start(List<String> command, Path output) throws IOException {
+    WorkCounter.PROGRAM_STARTS.add();
     files.deleteUnsynced(output);
     try (OpenFile file = files.openForOutput(output)) {
       return builder(command).redirectOutput(file.asOutput()).start();

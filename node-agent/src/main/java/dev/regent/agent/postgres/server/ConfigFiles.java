@@ -137,7 +137,7 @@ public final class ConfigFiles {
   }
 
   public void writeDynamic(Dynamic dynamic) throws IOException {
-    needsReload |= files.writeIfDifferent(layout.dynamic(), dynamic.text());
+    needsReload |= files.replaceIfDifferent(layout.dynamic(), dynamic.text());
   }
 
   public void writeHba(boolean open) throws IOException {
