@@ -31,6 +31,16 @@ record Keytool(Path directory) implements AutoCloseable {
   /** The store wants one. It guards nothing: the directory does. */
   private static final String PASSWORD = "for a moment";
 
+  /** The password protects nothing, and stretching it would take half of keytool's time. */
+  private static final List<String> ITERATION_COUNTS =
+      Stream.of("keyPbe", "certPbe", "mac")
+          .map("keystore.pkcs12.%sIterationCount"::formatted)
+          .toList();
+
+  static {
+    ITERATION_COUNTS.forEach(name -> System.setProperty(name, "1"));
+  }
+
   static Keytool beside(Path file) throws IOException {
     return new Keytool(
         Files.createTempDirectory(
@@ -109,6 +119,7 @@ record Keytool(Path directory) implements AutoCloseable {
         List.of(
             program,
             "-J-XX:TieredStopAtLevel=1",
+            "-J-XX:+UseSerialGC",
             "-J-Duser.timezone=UTC",
             "-storetype",
             "PKCS12",
@@ -116,8 +127,9 @@ record Keytool(Path directory) implements AutoCloseable {
             PASSWORD,
             "-keystore",
             store().toString());
+    List<String> counts = ITERATION_COUNTS.stream().map("-J-D%s=1"::formatted).toList();
     Process keytool =
-        new ProcessBuilder(Stream.of(usual, arguments, more).flatMap(List::stream).toList())
+        new ProcessBuilder(Stream.of(usual, counts, arguments, more).flatMap(List::stream).toList())
             .directory(directory.toFile())
             .redirectErrorStream(true)
             .start();
