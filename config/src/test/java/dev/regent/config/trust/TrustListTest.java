@@ -40,7 +40,7 @@ class TrustListTest {
                 sometimes.stream().toList()),
             new TrustEntry.Rotation(
                 random.nextInt(2),
-                RotationStage.values()[random.nextInt(5)],
+                List.of(RotationStage.values()).get(random.nextInt(5)),
                 sometimes.orElse(""),
                 Instant.EPOCH),
             new TrustEntry.Unknown(List.of("future", "x", key.hex())));

@@ -48,6 +48,9 @@ final class NodeActionRoutes {
           Reply.methodNotAllowed(action.path(), List.of("POST")));
     }
     Caller caller = door.caller(request);
+    if (door instanceof HttpAuthenticator.Plain) {
+      return CompletableFuture.completedFuture(door.refusal(caller, AccessRole.READER));
+    }
     Optional<KeyDigest> key =
         request.getHeader(TlsSessionInfo.class).flatMap(info -> MemberTls.shown(info.getSession()));
     Semaphore room = working.computeIfAbsent(caller.role(), _ -> new Semaphore(MOST_AT_ONCE));

@@ -187,6 +187,11 @@ final class NodeAccess implements DatabaseAccess {
                       new CommandResult.Refused(CommandResult.Kind.UNFIT, obstacle.get()))
                   : system.ask(database, command, timeout));
     }
+    return askSigned(database, command, timeout);
+  }
+
+  private CompletionStage<CommandResult> askSigned(
+      DatabaseName database, Command command, Duration timeout) {
     if (cell.security().filter(ClusterSecurity::hasAuthority).isEmpty()) {
       return system.ask(database, command, timeout);
     }

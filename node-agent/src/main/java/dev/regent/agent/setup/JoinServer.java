@@ -73,7 +73,8 @@ final class JoinServer implements AutoCloseable {
       return gathering;
     } catch (IOException taken) {
       throw new SetupRefused(
-          "the others cannot join at port %d: %s; if another invitation is open, finish or stop it first (see ss -ltnp)"
+          ("the others cannot join at port %d: %s; if another invitation is open, finish "
+                  + "or stop it first (see ss -ltnp)")
               .formatted(address.getPort(), taken.getMessage()),
           taken);
     }

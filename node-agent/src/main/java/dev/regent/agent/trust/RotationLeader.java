@@ -146,7 +146,8 @@ final class RotationLeader {
         for (Command command : signer.get().signAgain(state.get(), "regent security rotate")) {
           if (isPrimary(server) && !server.isAccepted(command)) {
             throw new IOException(
-                "the cluster has not accepted the new signature of its settings or webhooks yet; see regent status");
+                "the cluster has not accepted the new signature of its settings or "
+                    + "webhooks yet; see regent status");
           }
           isDone = false;
         }

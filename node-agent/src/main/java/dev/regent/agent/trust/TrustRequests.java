@@ -75,7 +75,7 @@ public final class TrustRequests {
       case ROTATE -> {
         Rotate order = NodeJson.read(body, Rotate.class);
         requireCurrentNodes();
-        yield change(request, "ordered a rotation of the secrets", () -> rotate(order));
+        yield change(request, "has begun or continued a rotation", () -> rotate(order));
       }
       case DIAGNOSTICS, LOGIN_LINK, LOGIN ->
           throw new NodeRequest.Refused("send this request to the HTTPS port");

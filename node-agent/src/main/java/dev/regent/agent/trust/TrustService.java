@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class TrustService {
   static final String EXCLUDED =
-      "this machine has been removed or replaced, and the cluster refuses its key; turn it off, or see docs/operations/nodes.md to add it again";
+      "this machine has been removed or replaced, and the cluster refuses its key; turn "
+          + "it off, or see docs/operations/nodes.md to add it again";
 
   private static final Logger LOG = LoggerFactory.getLogger(TrustService.class);
   private static final Duration AT_REST = Duration.ofSeconds(5);
@@ -167,10 +168,12 @@ public final class TrustService {
     }
     if (!secrets.applied().hasReached(rotation) && isStuck()) {
       return Optional.of(
-          "no running data node has the secrets of the last rotation; start the others, or run regent security rotate");
+          "no running data node has the secrets of the last rotation; start the others, "
+              + "or run regent security rotate");
     }
     return Optional.of(
-            "the servers change to a new certificate authority at %s; before that, give clients the output of regent security authority"
+            ("the servers change to a new certificate authority at %s; before that, give "
+                    + "clients the output of regent security authority")
                 .formatted(rotation.graceEnds()))
         .filter(_ -> RotationLeader.isInGrace(rotation));
   }

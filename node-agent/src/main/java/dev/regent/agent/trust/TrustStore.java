@@ -98,7 +98,8 @@ public final class TrustStore implements Supplier<ClusterSettings> {
       ClusterSettings result = new TrustOverlay(configured.get(), next, self).settings();
       if (result.node(self).isEmpty()) {
         throw new IOException(
-            "the cluster configuration no longer lists %s, so the previous keys and tokens remain in force"
+            ("the cluster configuration no longer lists %s, so the previous keys and "
+                    + "tokens remain in force")
                 .formatted(self));
       }
       return result;

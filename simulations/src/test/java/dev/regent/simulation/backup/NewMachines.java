@@ -133,19 +133,24 @@ public final class NewMachines implements AutoCloseable {
   }
 
   /** Returns the first value of a query, as the superuser. */
-  public String value(NodeId node, String query) throws IOException, SQLException {
-    try (Sql sql = Sql.open(new Endpoint(address(node), 5432), superuser(), Sql.Patience.LONG)) {
+  String value(NodeId node, String query) throws IOException, SQLException {
+    return value(node, ClusterPlan.DATABASE, query);
+  }
+
+  public String value(NodeId node, String database, String query) throws IOException, SQLException {
+    try (Sql sql =
+        Sql.open(new Endpoint(address(node), 5432), superuser(database), Sql.Patience.LONG)) {
       return sql.value(query);
     }
   }
 
   RealisticDatabase realistic(NodeId node) throws IOException {
-    return RealisticDatabase.at(address(node), 5432, superuser());
+    return RealisticDatabase.at(address(node), 5432, superuser(ClusterPlan.DATABASE));
   }
 
-  private Login superuser() throws IOException {
+  private Login superuser(String database) throws IOException {
     String password = Files.readString(files(A).state().resolve("secrets/regent.password"));
-    return new Login("regent", password.strip(), ClusterPlan.DATABASE);
+    return new Login("regent", password.strip(), database);
   }
 
   public NodeFiles files(NodeId node) {

@@ -140,7 +140,8 @@ class RenewalTest extends PackagedCluster {
     return life.hosts
         .attempt(
             A,
-            "psql -XAtqw 'host=b user=%s replication=%s passfile=pass dbname=postgres' -c 'SHOW ssl'"
+            ("psql -XAtqw 'host=b user=%s replication=%s passfile=pass dbname=postgres' -c"
+                    + " 'SHOW ssl'")
                 .formatted(role, role.equals("regent_repl")))
         .output()
         .strip();

@@ -17,7 +17,7 @@ final class Upgrades {
     Instant before = life.markMoment();
     int next = after(life.cluster.version(life.primary));
     life.order(command(next), () -> allRun(life, next));
-    conclude(life, next, before);
+    conclude(life, before);
   }
 
   /** Clients write to each version in turn, so rows are replicated in both directions. */
@@ -34,10 +34,10 @@ final class Upgrades {
       life.facts.assertEveryNodeIsComplete();
     }
     life.cluster.regent("upgrade-postgres --finish");
-    conclude(life, next, before);
+    conclude(life, before);
   }
 
-  private static void conclude(Life life, int version, Instant before) throws IOException {
+  private static void conclude(Life life, Instant before) throws IOException {
     life.cluster.awaitRest();
     Faults.rebootAll(life);
     life.cluster.awaitRest();

@@ -72,7 +72,7 @@ class RotationFaultsTest extends OrderedSteps {
         role.equals("witness") ? W : role.equals("primary") ? primary : primary.equals(A) ? B : A;
     List<String> before = secrets();
     long last = rotation(victim).map(TrustEntry.Rotation::number).orElse(0L);
-    cluster.value(primary, "SELECT lo_create(%d)".formatted(++rows));
+    cluster.value(primary, "postgres", "SELECT lo_create(%d)".formatted(++rows));
     var order =
         CompletableFuture.supplyAsync(
             () -> cluster.regent("security", "rotate", "--grace=0", "--timeout=0"),
@@ -98,7 +98,9 @@ class RotationFaultsTest extends OrderedSteps {
         "the rotation ends",
         () -> cluster.regent("security", "rotate", "--finish", "--timeout=30s"),
         run -> run.code() == 0 && !run.out().contains("does not answer"));
-    assertThat(cluster.value(awaitRedundant(), "SELECT count(*) FROM pg_largeobject_metadata"))
+    assertThat(
+            cluster.value(
+                awaitRedundant(), "postgres", "SELECT count(*) FROM pg_largeobject_metadata"))
         .isEqualTo("" + rows);
     assertThat(shared(A)).isEqualTo(shared(B));
     assertThat(cluster.regent("status", "--json").out()).doesNotContain("unsigned-settings");
@@ -123,11 +125,7 @@ class RotationFaultsTest extends OrderedSteps {
   private NodeId awaitStatus(String headline) {
     Pattern pattern = Pattern.compile("demo: " + headline);
     CommandRun status =
-        Await.result(
-            LIMIT,
-            headline,
-            () -> cluster.regent("status"),
-            run -> pattern.matcher(run.out()).find());
+        Await.result(LIMIT, headline, this::status, run -> pattern.matcher(run.out()).find());
     return new NodeId(pattern.matcher(status.out()).results().toList().getFirst().group(1));
   }
 
@@ -158,5 +156,11 @@ class RotationFaultsTest extends OrderedSteps {
     } catch (IOException unreadable) {
       throw new UncheckedIOException(unreadable);
     }
+  }
+
+  /** Each call costs three TLS handshakes, which would starve a starting daemon. */
+  private CommandRun status() {
+    Await.pass(Duration.ofSeconds(1));
+    return cluster.regent("status");
   }
 }

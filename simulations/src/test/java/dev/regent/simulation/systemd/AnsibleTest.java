@@ -153,7 +153,8 @@ class AnsibleTest extends PackagedCluster {
   void aMachineThatHasLostEverythingIsReplaced() {
     hosts.run(
         C,
-        "systemctl stop regent && rm -r /etc/regent/* /var/lib/regent/* /var/lib/postgresql/regent");
+        "systemctl stop regent && rm -r /etc/regent/* /var/lib/regent/* "
+            + "/var/lib/postgresql/regent");
     hosts.awaitOutput(W, "regent status", "c is silent");
 
     hosts.run(CONTROL, PLAY + "site.yml -e regent_replace=c");

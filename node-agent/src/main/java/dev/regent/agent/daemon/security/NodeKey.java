@@ -45,7 +45,8 @@ public final class NodeKey {
     MemberKey key = MemberKey.read(file(local));
     if (TrustFile.read(TrustFile.of(local)).isRevoked(key.digest())) {
       throw new IOException(
-          "this machine's key has been revoked, because the machine or its key was replaced; turn it off, or see docs/operations/nodes.md to add it again");
+          "this machine's key has been revoked, because the machine or its key was "
+              + "replaced; turn it off, or see docs/operations/nodes.md to add it again");
     }
     return Optional.of(
         MemberTls.of(local.self(), key, () -> latest.get().security().orElseThrow(), refusals));

@@ -33,7 +33,7 @@ import java.util.TreeMap;
  *     every start, so a reboot may empty it
  * @param logFile the server's log
  * @param osUser who runs PostgreSQL when the daemon is root; ignored otherwise
- * @param secrets passwords of Regent's roles
+ * @param passwords those of Regent's roles
  * @param mode the protection mode
  * @param leaseTtl bounds of replication and TCP timeouts derive from it
  * @param pgbouncers before this server

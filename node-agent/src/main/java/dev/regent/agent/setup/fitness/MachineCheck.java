@@ -37,7 +37,8 @@ public record MachineCheck(Requirements wanted, PostgresSettings server) {
       found.addAll(modules());
     } else {
       found.add(
-          "the cluster runs PostgreSQL %d, and this machine has %d; install that version, with the extensions %s"
+          ("the cluster runs PostgreSQL %d, and this machine has %d; install that version,"
+                  + " with the extensions %s")
               .formatted(wanted.major(), major, String.join(", ", wanted.extensions())));
     }
     found.addAll(locales());

@@ -84,7 +84,8 @@ public record Requirements(
           libraries(main),
           column(
               main,
-              "SELECT unnest(string_to_array(setting, ':')) FROM pg_settings WHERE name IN ('dynamic_library_path', 'extension_control_path')"),
+              "SELECT unnest(string_to_array(setting, ':')) FROM pg_settings WHERE name "
+                  + "IN ('dynamic_library_path', 'extension_control_path')"),
           locales,
           sizes,
           dataBytes,

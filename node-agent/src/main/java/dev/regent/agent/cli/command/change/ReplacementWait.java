@@ -68,7 +68,9 @@ public final class ReplacementWait {
             .results()
             .map(one -> one.group(1))
             .toList();
-    if (!blamed.isEmpty() && !blamed.contains(node)) {
+    boolean isInMaintenance =
+        blamed.size() == 1 && reasons.contains(" %s is in maintenance".formatted(node));
+    if (isInMaintenance || (!blamed.isEmpty() && !blamed.contains(node))) {
       return new CompletionCondition.Progress.Reached(
           "%s has been replaced, but the cluster is not redundant: %s".formatted(node, reasons));
     }

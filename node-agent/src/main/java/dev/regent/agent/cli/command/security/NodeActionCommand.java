@@ -53,7 +53,8 @@ abstract class NodeActionCommand extends ParsedCommand {
                 .printf("%s does not answer, and gets the change when it can be reached.%n", node));
     if (!view.behind().isEmpty()) {
       throw new IOException(
-          "the change is stored, but not in force on %s; check the log and the release of Regent there"
+          ("the change is stored, but not in force on %s; check the log and the release of"
+                  + " Regent there")
               .formatted(String.join(", ", view.behind())));
     }
     return ExitCodes.OK;

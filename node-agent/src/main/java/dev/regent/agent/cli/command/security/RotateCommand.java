@@ -28,7 +28,8 @@ public final class RotateCommand extends NodeActionCommand {
       Option.value(
           "--grace",
           "DURATION",
-          "Keep the old authority's server certificates for this long. The default is 7d. Use 0 if no client verifies them.");
+          "Keep the old authority's server certificates for this long. The default is 7d."
+              + " Use 0 if no client verifies them.");
   private static final Option FINISH =
       Option.flag("--finish", "End the grace period of the running rotation now.");
   private static final Option TIMEOUT =
@@ -51,11 +52,11 @@ public final class RotateCommand extends NodeActionCommand {
         new Syntax(
                 "security rotate",
                 """
-                Replace the node keys, the passwords of Regent's roles and the certificate authority.
-                Run the command on a node. Automatic failover stays on, and a node that is down catches
-                up when it returns. Servers change to the new authority after a grace period, in which
-                regent security authority prints both certificates for your clients. If a rotation is
-                running already, the command follows that one.
+                Replace the node keys, the passwords of Regent's roles and the certificate
+                authority. Run the command on a node. Automatic failover stays on, and a node that
+                is down catches up when it returns. Servers change to the new authority after a
+                grace period, in which regent security authority prints both certificates for your
+                clients. If a rotation is running already, the command follows that one.
                 """,
                 List.of(GRACE, FINISH, TIMEOUT, CommonOptions.CONFIG))
             .withExamples("regent security rotate", "regent security rotate --grace 0"),
@@ -70,6 +71,14 @@ public final class RotateCommand extends NodeActionCommand {
             duration(arguments, GRACE, "7d").toMillis(), arguments.has(FINISH.name()));
     SecurityView view =
         NodeActions.onDataNodes(arguments, terminal).change(NodeAction.ROTATE, order);
+    follow(view, timeout, arguments, terminal);
+    return ExitCodes.OK;
+  }
+
+  private static void follow(
+      SecurityView first, Duration timeout, Arguments arguments, Terminal terminal)
+      throws IOException {
+    SecurityView view = first;
     SecurityView.Rotation rotation =
         view.rotation()
             .orElseThrow(() ->
@@ -106,7 +115,6 @@ public final class RotateCommand extends NodeActionCommand {
       }
     }
     report(rotation, view.unreachable(), terminal.out());
-    return ExitCodes.OK;
   }
 
   private static Duration duration(Arguments arguments, Option option, String usual)
@@ -136,10 +144,14 @@ public final class RotateCommand extends NodeActionCommand {
       SecurityView.Rotation rotation, List<String> unreachable, PrintStream out) {
     if (rotation.keysOnly()) {
       out.println(
-          "The node keys are replaced. With a second site or openGauss, you have to replace the\npasswords and the authority yourself; see docs/security.md.");
+          "The node keys are replaced. With a second site or openGauss, you have to "
+              + "replace the\npasswords and the authority yourself; see docs/security.md.");
     } else if (rotation.graceEnds().isPresent()) {
       out.printf(
-          "The node keys and the passwords are replaced. Servers change to the new authority at%n%s, or when you run regent security rotate --finish. Before that,%ngive clients the output of regent security authority, which has both certificates.%n",
+          "The node keys and the passwords are replaced. Servers change to the new "
+              + "authority at%n%s, or when you run regent security rotate --finish. Before "
+              + "that,%ngive clients the output of regent security authority, which has both "
+              + "certificates.%n",
           rotation.graceEnds().get());
     } else {
       out.println(
@@ -147,7 +159,8 @@ public final class RotateCommand extends NodeActionCommand {
     }
     unreachable.forEach(node ->
         out.printf(
-            "However, %s does not answer, and its old key may stay valid until it returns. If the%nmachine is lost, replace or remove it, and rotate again.%n",
+            "However, %s does not answer, and its old key may stay valid until it "
+                + "returns. If the%nmachine is lost, replace or remove it, and rotate again.%n",
             node));
     out.print(REMAINING);
   }

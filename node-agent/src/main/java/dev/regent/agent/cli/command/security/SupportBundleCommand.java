@@ -30,10 +30,11 @@ public final class SupportBundleCommand extends NodeActionCommand {
         new Syntax(
                 "support-bundle",
                 """
-                Collect the status, history, configuration, the findings of regent doctor and the recent
-                logs of all reachable nodes into one ZIP archive. It also has the logs merged by time.
-                Known secrets are removed, but PostgreSQL's log can quote your data. The command needs no
-                majority. To include the witnesses, run it as root on a data node.
+                Collect the status, history, configuration, the findings of regent doctor and the
+                recent logs of all reachable nodes into one ZIP archive. It also has the logs
+                merged by time. Known secrets are removed, but PostgreSQL's log can quote your
+                data. The command needs no majority. To include the witnesses, run it as root on a
+                data node.
                 """,
                 options(OUTPUT))
             .withExamples("regent support-bundle"),

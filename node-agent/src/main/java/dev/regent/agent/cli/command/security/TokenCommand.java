@@ -27,7 +27,8 @@ public final class TokenCommand extends NodeActionCommand {
       Option.value(
           "--role",
           "ROLE",
-          "Grant this role: reader can view the status, operator can also run commands that cannot lose data, and admin can do everything. Required.");
+          "Grant this role: reader can view the status, operator can also run commands "
+              + "that cannot lose data, and admin can do everything. Required.");
   static final Option CERTIFICATE =
       Option.value(
           "--certificate", "FILE", "Use this client certificate instead of creating a token.");
@@ -74,7 +75,8 @@ public final class TokenCommand extends NodeActionCommand {
         terminal
             .err()
             .printf(
-                "Give this token to %s, to save as ~/.config/regent/token. It is shown only once:%n",
+                "Give this token to %s, to save as ~/.config/regent/token. It is shown "
+                    + "only once:%n",
                 name);
         terminal.out().println(secret.get());
       }

@@ -33,7 +33,8 @@ public final class TokenCommands {
       Option.value(
           "--expires",
           "WHEN",
-          "End the token's validity after a duration such as 90d, or at a date or time such as 2027-06-30.");
+          "End the token's validity after a duration such as 90d, or at a date or time "
+              + "such as 2027-06-30.");
 
   private TokenCommands() {}
 
@@ -56,8 +57,8 @@ public final class TokenCommands {
           new Syntax(
                   "token create",
                   """
-                  Create an API token, or accept a client certificate, on all nodes of a secured cluster.
-                  The command prints the token once. Regent stores only its hash.
+                  Create an API token, or accept a client certificate, on all nodes of a secured
+                  cluster. The command prints the token once. Regent stores only its hash.
                   """,
                   options(TokenCommand.ROLE, EXPIRES, TokenCommand.CERTIFICATE),
                   "NAME")
@@ -110,7 +111,8 @@ public final class TokenCommands {
         .map(time -> time.truncatedTo(ChronoUnit.SECONDS))
         .orElseThrow(() ->
             new Prompt.Missing(
-                "--expires must be a duration such as 90d, or a future date such as 2027-06-30, got: "
+                "--expires must be a duration such as 90d, or a future date such as "
+                    + "2027-06-30, got: "
                     + text));
   }
 
@@ -121,7 +123,8 @@ public final class TokenCommands {
       super(
           new Syntax(
                   "token list",
-                  "List the API tokens and client certificates, including those in the configuration.\n",
+                  "List the API tokens and client certificates, including those in the "
+                      + "configuration.\n",
                   options(CommonOptions.JSON))
               .withExamples("regent token list"),
           "");
@@ -159,8 +162,9 @@ public final class TokenCommands {
           new Syntax(
                   "token revoke",
                   """
-                  Revoke an API token or a client certificate on all nodes, even if a configuration file
-                  lists it. Its event streams and browser sessions end. A revocation cannot be undone.
+                  Revoke an API token or a client certificate on all nodes, even if a
+                  configuration file lists it. Its event streams and browser sessions end. A
+                  revocation cannot be undone.
                   """,
                   options(),
                   "NAME")

@@ -24,15 +24,16 @@ public final class UiCommand extends NodeActionCommand {
       Option.value(
           "--role",
           "ROLE",
-          "Limit the browser to reader, operator (the default) or admin. It never gets more rights than you have.");
+          "Limit the browser to reader, operator (the default) or admin. It never gets "
+              + "more rights than you have.");
 
   public UiCommand() {
     super(
         new Syntax(
                 "ui",
                 """
-                Print a link that opens the live page. In a secured cluster, the link signs one browser
-                tab in for 8 hours. It works once, within 5 minutes.
+                Print a link that opens the live page. In a secured cluster, the link signs one
+                browser tab in for 8 hours. It works once, within 5 minutes.
                 """,
                 options(ROLE))
             .withExamples("regent ui"),
@@ -63,7 +64,8 @@ public final class UiCommand extends NodeActionCommand {
       terminal
           .err()
           .printf(
-              "This link works once, within %d minutes. The browser warns about the certificate%nunless it trusts the output of regent security authority.%n",
+              "This link works once, within %d minutes. The browser warns about the "
+                  + "certificate%nunless it trusts the output of regent security authority.%n",
               LoginLinks.LINK_LIFETIME.toMinutes());
     }
     terminal.out().println(link);

@@ -94,7 +94,8 @@ public final class InviteCommand extends DatabaseCommand {
     boolean isNode = arguments.has(WITNESS.name()) || arguments.has(VOTE.name());
     if (arguments.has(REPLACE.name())
         && (isNode || arguments.has(ApplicationMachines.POOLER.name()))) {
-      return "a replacement has the role and the vote of the old machine; omit --witness, --vote and --pooler";
+      return "a replacement has the role and the vote of the old machine; omit --witness,"
+          + " --vote and --pooler";
     }
     if (isNode && arguments.has(ApplicationMachines.POOLER.name())) {
       return "an application machine is no node; omit --witness and --vote";
@@ -155,7 +156,8 @@ public final class InviteCommand extends DatabaseCommand {
             .filter(person -> person.confirm(question, request.terminal()))
             .isEmpty()) {
       throw new SetupRefused(
-          "nothing was changed; make sure that the old %s is off and will stay off, and confirm that with --yes"
+          ("nothing was changed; make sure that the old %s is off and will stay off, and "
+                  + "confirm that with --yes")
               .formatted(old.id()));
     }
     if (vacancy.isPresent()) {

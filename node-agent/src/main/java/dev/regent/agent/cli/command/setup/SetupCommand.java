@@ -318,7 +318,8 @@ public final class SetupCommand extends ParsedCommand {
     }
     return FirstPrimary.await(
         files.node(),
-        " Check the cluster with regent status, and admit clients with regent hba edit.\nTo open the live page, run regent ui.",
+        " Check the cluster with regent status, and admit clients with regent hba "
+            + "edit.\nTo open the live page, run regent ui.",
         terminal);
   }
 

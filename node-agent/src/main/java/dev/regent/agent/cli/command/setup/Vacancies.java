@@ -37,14 +37,17 @@ record Vacancies(LoadResult.Loaded settings, DatabaseName database, JsonObject s
   void requireInviter() throws SetupRefused {
     if (settings.cell().security().isEmpty()) {
       throw new SetupRefused(
-          "this cluster is unsecured, so a new machine needs only its configuration and passwords; see docs/operations/nodes.md, or secure the cluster first (docs/security.md)");
+          "this cluster is unsecured, so a new machine needs only its configuration and "
+              + "passwords; see docs/operations/nodes.md, or secure the cluster first "
+              + "(docs/security.md)");
     }
     if (settings.local().postgres(database).isEmpty()) {
       throw new SetupRefused("only a data node can invite a machine; run the command there");
     }
     if (!status.is("quorum")) {
       throw new SetupRefused(
-          "the cluster has no majority; see regent status, and regent help recover if the other machines are lost");
+          "the cluster has no majority; see regent status, and regent help recover if the"
+              + " other machines are lost");
     }
   }
 
@@ -104,7 +107,8 @@ record Vacancies(LoadResult.Loaded settings, DatabaseName database, JsonObject s
             .parallel()
             .anyMatch(Survivor::isListening)) {
       throw new SetupRefused(
-          "%s is still running; turn that machine off first, and wait until regent status shows a primary without it"
+          ("%s is still running; turn that machine off first, and wait until regent status"
+                  + " shows a primary without it")
               .formatted(node.id()));
     }
     if (status
@@ -113,7 +117,8 @@ record Vacancies(LoadResult.Loaded settings, DatabaseName database, JsonObject s
         .filter(primary -> !primary.equals(node.id().name()))
         .isEmpty()) {
       throw new SetupRefused(
-          "there is no primary besides %s, which may have the only copy of some commits; see regent explain"
+          ("there is no primary besides %s, which may have the only copy of some commits; "
+                  + "see regent explain")
               .formatted(node.id()));
     }
     return new InvitingMachine.Vacancy(
@@ -137,7 +142,8 @@ record Vacancies(LoadResult.Loaded settings, DatabaseName database, JsonObject s
           status.object("pooler").flatMap(pooler -> pooler.number("port")).map(Long::intValue));
     } catch (Refused | JobFailed | BackupFailed | IOException failed) {
       throw new SetupRefused(
-          "cannot find out what a new data node needs: %s; run the command as root on a data node whose PostgreSQL is running"
+          ("cannot find out what a new data node needs: %s; run the command as root on a "
+                  + "data node whose PostgreSQL is running")
               .formatted(Failure.describe(failed)),
           failed);
     }
