@@ -3,15 +3,20 @@ package dev.regent.controller.voter;
 import dev.regent.controller.ledger.Acceptor;
 import dev.regent.controller.ledger.Genesis;
 import dev.regent.controller.ledger.Replica;
+import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Voter;
+import dev.regent.protocol.command.Command;
+import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.journal.JournalEvent;
 import dev.regent.protocol.message.Message;
 import dev.regent.protocol.state.DatabaseState;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 
 /**
  * Forms a new ledger, and announces a voter that has a new journal (L6).
@@ -202,5 +207,44 @@ final class Formation {
       store.persist().forEach(turn::persist);
       turn.note(Effect.Level.INFO, "formed formation=" + genesis.state().formation());
     }
+  }
+
+  /**
+   * Returns the event that records a replaced voter's new address (M20). That voter keeps sending
+   * hellos until a leader reaches it, so a change of leader loses nothing.
+   */
+  static Optional<LedgerEvent> relocation(Turn turn, DatabaseState state) {
+    return relocation(
+        turn,
+        (node, hello) ->
+            state.voters().names(new Voter(node, hello.incarnation(), hello.machine())));
+  }
+
+  /** A standby without a vote has nothing but its address for an operator to confirm. */
+  static Optional<LedgerEvent> relocation(Turn turn, DatabaseState state, Command command) {
+    return command instanceof Command.ConfirmVoterGone confirm
+            && state.voters().of(confirm.node()).isEmpty()
+        ? relocation(turn, (node, _) -> node.equals(confirm.node()))
+        : Optional.empty();
+  }
+
+  private static Optional<LedgerEvent> relocation(
+      Turn turn, BiPredicate<NodeId, Message.Hello> isConfirmed) {
+    Duration recent = turn.setup().election().electionTimeout().multipliedBy(3);
+    List<Member> members = turn.setup().members();
+    for (Member member : members) {
+      var heard = turn.observations().hellos().get(member.node());
+      if (heard != null
+          && heard.isWithin(recent, turn.now())
+          && isConfirmed.test(member.node(), heard.what())) {
+        Member moved = heard.what().member().map(member::at).orElse(member);
+        if (!moved.cluster().equals(member.cluster())) {
+          return Optional.of(
+              new LedgerEvent.MembersRecorded(
+                  members.stream().map(one -> one.equals(member) ? moved : one).toList()));
+        }
+      }
+    }
+    return Optional.empty();
   }
 }

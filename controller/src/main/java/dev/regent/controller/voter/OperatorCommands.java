@@ -150,8 +150,7 @@ final class OperatorCommands {
         yield true;
       }
       case CommandRules.Verdict.RecordFirst _ -> {
-        Proposals.propose(
-            turn, new LedgerEvent.MembersRecorded(Relocation.members(turn, ask.command())));
+        Proposals.propose(turn, new LedgerEvent.MembersRecorded(turn.setup().members()));
         yield true;
       }
     };
@@ -174,8 +173,9 @@ final class OperatorCommands {
     return refusal.isPresent()
         ? refusal.get()
         : ScheduleControl.past(turn, command)
-            .orElseGet(
-                () -> Relocation.decide(turn, view, plain, CommandRules.decide(view, command)));
+            .or(() ->
+                Formation.relocation(turn, view.state(), plain).map(CommandRules.Verdict.Do::new))
+            .orElseGet(() -> CommandRules.decide(view, command));
   }
 
   /** Refuses a change that needs {@code format} while a node may be unable to read it. */

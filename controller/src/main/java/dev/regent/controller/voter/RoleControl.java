@@ -34,6 +34,11 @@ final class RoleControl {
       Proposals.propose(turn, new LedgerEvent.MembersRecorded(turn.setup().members()));
       return;
     }
+    Optional<LedgerEvent> relocation = Formation.relocation(turn, leading.committed().state());
+    if (relocation.isPresent()) {
+      Proposals.propose(turn, relocation.get());
+      return;
+    }
     RoleView view = view(turn, leading);
     if (OperatorCommands.next(turn, view)) {
       return;

@@ -36,6 +36,17 @@ public final class ReplacementWait {
 
   /** Returns the exit code. {@code before} is any earlier status. */
   public int await(JsonObject before) {
+    // Until the ledger lists the members, each daemon uses the addresses that it started with. A
+    // reload is the most harmless command that makes the ledger list them.
+    before
+        .text("primary")
+        .ifPresent(primary ->
+            outcome
+                .request()
+                .nodes()
+                .command(
+                    path + "/reload",
+                    new JsonBuilder().text("node", primary).text("by", "regent invite").end()));
     return new CompletionWaiter(outcome, path, LIMIT).until(ApiRevision.of(before), this::judge);
   }
 
