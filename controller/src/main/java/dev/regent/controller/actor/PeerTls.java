@@ -58,11 +58,11 @@ final class PeerTls implements SSLEngineProvider {
   @Override
   public SSLEngine createClientSSLEngine(String host, int port) {
     Endpoint called = new Endpoint(host, port);
-    return tls.calling(
-        listed(called)
-            .or(() -> addresses.at(called))
-            .orElseThrow(
-                () -> new IllegalStateException("no node of this cluster is at " + called)));
+    // Akka keeps calling a removed node for a while, and an exception here would stop its stream.
+    return listed(called)
+        .or(() -> addresses.at(called))
+        .map(tls::calling)
+        .orElseGet(tls::callingNobody);
   }
 
   private Optional<NodeId> listed(Endpoint called) {

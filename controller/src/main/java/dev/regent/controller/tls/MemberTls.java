@@ -199,6 +199,13 @@ public final class MemberTls {
     return versioned(engine);
   }
 
+  /** Returns a client engine whose handshake fails, for an address at which there is no node. */
+  public SSLEngine callingNobody() {
+    SSLEngine engine = context(own(), List::of, "An unknown peer").createSSLEngine();
+    engine.setUseClientMode(true);
+    return versioned(engine);
+  }
+
   /** Returns sockets that accept any server. The user must check its key with {@link #caller}. */
   public SSLSocketFactory unverifiedSockets() {
     return context(new KeyManager[] {new NodeKeyManager(own())}, new KnownKeys(_ -> true, _ -> {}))
@@ -211,9 +218,6 @@ public final class MemberTls {
   }
 
   private SSLContext context(NodeId node) {
-    if (security.get().key(node).isEmpty()) {
-      throw new IllegalArgumentException("regent.cluster.security.keys has no key of " + node);
-    }
     Identity own = identity;
     return own.calling()
         .computeIfAbsent(
