@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Examines the machine that a node is to run on. It changes nothing, and a node that runs goes on.
@@ -34,12 +35,16 @@ public final class Doctor {
   /** All findings, in the order in which they are best mended. */
   public List<Diagnosis> examine() {
     List<Diagnosis> findings = new ArrayList<>(examineMachine());
+    var keys =
+        CompletableFuture.supplyAsync(() -> KeyChecks.all(settings), Thread::startVirtualThread);
+    var asked =
+        CompletableFuture.supplyAsync(() -> OtherNodes.ask(settings), Thread::startVirtualThread);
     PgBouncerChecks.release(PgBouncerProgram.version()).ifPresent(findings::add);
     HostSecurityChecks.selinux(root).ifPresent(findings::add);
     HostSecurityChecks.firewalld(PortChecks.needed(settings)).ifPresent(findings::add);
     findings.addAll(PortChecks.others(settings));
-    findings.addAll(KeyChecks.all(settings));
-    OtherNodes others = OtherNodes.ask(settings);
+    findings.addAll(keys.join());
+    OtherNodes others = asked.join();
     MachineChecks.id(root).flatMap(others::clones).ifPresent(findings::add);
     for (LocalPostgres postgres : settings.local().postgres()) {
       settings

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Gatherers;
 import javax.net.ssl.SSLSocket;
 
 /** In a secured cell: whether this machine and the others know each other's keys. */
@@ -48,8 +49,7 @@ final class KeyChecks {
                           .formatted(authority.key().digest()))));
       settings.cell().nodes().stream()
           .filter(node -> !node.equals(self))
-          .parallel()
-          .map(node -> ask(tls.get(), self, node))
+          .gather(Gatherers.mapConcurrent(PortChecks.AT_ONCE, node -> ask(tls.get(), self, node)))
           .flatMap(Optional::stream)
           .forEachOrdered(findings::add);
       return List.copyOf(findings);

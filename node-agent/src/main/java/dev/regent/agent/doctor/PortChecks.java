@@ -20,10 +20,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /** Whether this node can listen where it has to, and reach the others. */
 final class PortChecks {
+  /** A dead machine costs a timeout for each of its ports, so they are all tried together. */
+  static final int AT_ONCE = 64;
+
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
   /** Java binds this address for both IP versions. */
@@ -120,8 +124,7 @@ final class PortChecks {
             .filter(node -> !node.id().equals(settings.local().self()))
             .flatMap(node -> ports(settings, node));
     return Stream.concat(daemons, otherServers(settings))
-        .parallel()
-        .map(at -> reach(from, at))
+        .gather(Gatherers.mapConcurrent(AT_ONCE, at -> reach(from, at)))
         .toList();
   }
 

@@ -36,8 +36,8 @@ public record Diagnostics(Path file, LoadResult.Loaded settings) {
   private static final int LOG_BYTES = 1536 << 10;
 
   private static final int FILE_BYTES = 128 << 10;
-  private static final Duration DOCTOR_LIMIT = Duration.ofSeconds(14);
-  private static final Duration JOURNAL_LIMIT = Duration.ofSeconds(3);
+  private static final Duration DOCTOR_LIMIT = Duration.ofSeconds(17);
+  private static final Duration JOURNAL_LIMIT = Duration.ofSeconds(2);
   private static final Pattern SECRET_OPTION =
       Pattern.compile("(?m)^[\\w-]*(?:pass|passphrase|key|secret|token)=(.{6,})$");
   private static final PostgresFiles OWN = new PostgresFiles(() -> Account.SELF);

@@ -38,7 +38,12 @@ public final class MergedLog {
   public static String of(SortedMap<String, String> logs, Function<String, Instant> parser) {
     List<Line> lines = new ArrayList<>();
     logs.forEach((source, log) -> {
-      Instant at = Instant.EPOCH;
+      Instant at =
+          TIME.matcher(log)
+              .results()
+              .findFirst()
+              .flatMap(first -> parse(first.group(), parser))
+              .orElse(Instant.EPOCH);
       for (String line : log.lines().toList()) {
         Matcher time = TIME.matcher(line);
         Optional<Instant> own = time.lookingAt() ? parse(time.group(), parser) : Optional.empty();
