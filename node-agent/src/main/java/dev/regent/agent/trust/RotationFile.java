@@ -1,5 +1,8 @@
 package dev.regent.agent.trust;
 
+import dev.regent.agent.os.Account;
+import dev.regent.agent.os.PathControl;
+import dev.regent.agent.os.Volumes;
 import dev.regent.agent.postgres.layout.Authorities;
 import dev.regent.agent.postgres.layout.RolePasswords;
 import dev.regent.config.settings.local.SecretFiles;
@@ -158,5 +161,22 @@ public record RotationFile(SecretFiles files) {
 
   private void write(Content content) throws IOException {
     DurableFile.write(file(), NodeJson.write(content), DurableFile.SECRET);
+  }
+
+  /** Root must not write where PostgreSQL's user could put a link. */
+  void requireClosedTo(Account account) throws IOException {
+    for (String path :
+        List.of(
+            files.directory(),
+            files.agentPasswordFile(),
+            files.replicationPasswordFile(),
+            files.rewindPasswordFile())) {
+      if (!account.isSelf()
+          && PathControl.of(Volumes.existing(Path.of(path))).changeableBy(account).isPresent()) {
+        throw new IOException(
+            "PostgreSQL's user can change %s; move it to a place that only root can change"
+                .formatted(path));
+      }
+    }
   }
 }

@@ -51,6 +51,7 @@ final class SecretRotation {
 
   /** Makes new secrets, and returns their identifier. */
   String generate() throws IOException {
+    requireSafeFiles();
     String id = UUID.randomUUID().toString();
     file.begin(
         id,
@@ -100,7 +101,14 @@ final class SecretRotation {
         .toList();
   }
 
+  private void requireSafeFiles() throws IOException {
+    for (TrustedNode.Server one : daemon.servers()) {
+      file.requireClosedTo(one.engine().orElseThrow().server().settings().account());
+    }
+  }
+
   private boolean obtain(TrustEntry.Rotation rotation) throws IOException {
+    requireSafeFiles();
     if (stored().secrets().equals(rotation.secrets())) {
       return true;
     }

@@ -34,6 +34,12 @@ class PrivilegeArchitectureTest {
       Set.of(
           // Regent's own state and run directories:
           "MachineKey",
+          "Departures",
+          "Diagnostics",
+          "DurableFile",
+          "KeyRotation",
+          "RotationFile",
+          "TrustStore",
           "Adopter",
           "CertificateWatch",
           "NodeDirectories",
@@ -132,6 +138,7 @@ class PrivilegeArchitectureTest {
             "Container",
             "ContainerReplacement",
             "DebianCluster",
+            "Diagnostics",
             "FenceWarmUp",
             "GuardJvm",
             "HostSecurityChecks",

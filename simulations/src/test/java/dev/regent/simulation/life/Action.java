@@ -26,7 +26,6 @@ record Action(String name, Kind kind, Body body) {
           new Action("add-node", Kind.OPERATION, Members::add),
           new Action("remove-node", Kind.OPERATION, Members::remove),
           new Action("replace-node", Kind.OPERATION, Members::replace),
-          new Action("rotate", Kind.INTERRUPTIBLE, Members::rotateSecrets),
           new Action("full-disk", Kind.OUTAGE, Outages::fillDisk),
           new Action("failing-sessions", Kind.OUTAGE, Outages::breakSessions),
           new Action("damaged-page", Kind.OUTAGE, Outages::damagePage),

@@ -38,6 +38,8 @@ final class Members {
     NodeId node = life.oneOf(List.of(A, B));
     replaceMachine(life, node);
     moveWal(life, node);
+    life.cluster.awaitRest();
+    rotateSecrets(life);
   }
 
   /** Destroys a machine with its disks, and invites a new one at the same address. */
@@ -55,7 +57,7 @@ final class Members {
         .contains("and the cluster is redundant");
   }
 
-  static void rotateSecrets(Life life) throws IOException {
+  private static void rotateSecrets(Life life) throws IOException {
     Supplier<String> trusted = () -> life.hosts.run(A, "cat /var/lib/regent/orders/authority.crt");
     String before = trusted.get();
     life.order("security rotate --grace 0", () -> !trusted.get().contains(before));

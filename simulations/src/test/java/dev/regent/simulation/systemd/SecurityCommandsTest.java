@@ -108,7 +108,7 @@ class SecurityCommandsTest extends PackagedCluster {
     awaitRedundant(W);
     assertThat(key(B)).isNotEqualTo(oldKey);
     hosts.awaitOutput(B, psql("SHOW work_mem"), "5MB");
-    hosts.await(A, "regent switchover --to b");
+    hosts.await(A, "regent switchover --target b");
     awaitRedundant(W);
   }
 
@@ -135,7 +135,7 @@ class SecurityCommandsTest extends PackagedCluster {
     assertThat(replace(B, A, C, "")).contains("and the cluster is redundant");
 
     hosts.awaitOutput(C, psql("SELECT max(id) FROM rows"), "^" + row + "$");
-    hosts.await(A, "regent switchover --to b");
+    hosts.await(A, "regent switchover --target b");
     assertThat(awaitRedundant(W)).contains(hosts.address(C) + ":5432");
   }
 

@@ -50,6 +50,9 @@ public final class RolesCheck implements PeriodicChecks.Check {
 
   private boolean isRotating(List<List<String>> seen) {
     return Roles.superuserHasOneOf(
-        server.settings().passwords().toTry().stream().skip(1).toList(), seen);
+        server.settings().passwords().toTry().stream()
+            .filter(password -> !password.equals(server.settings().secrets().superuser()))
+            .toList(),
+        seen);
   }
 }

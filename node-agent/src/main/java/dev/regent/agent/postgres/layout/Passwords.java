@@ -29,7 +29,11 @@ public final class Passwords {
    *     so it can be behind or ahead of its own daemon.
    */
   public void use(RolePasswords next, List<String> others) {
-    superuser = Stream.concat(Stream.of(next.superuser()), others.stream()).distinct().toList();
+    List<String> all =
+        Stream.concat(Stream.of(next.superuser()), others.stream()).distinct().toList();
+    // The standby may replay the change between two attempts, so the first is also the last.
+    superuser =
+        all.size() == 1 ? all : Stream.concat(all.stream(), Stream.of(all.getFirst())).toList();
     current = next;
   }
 }
