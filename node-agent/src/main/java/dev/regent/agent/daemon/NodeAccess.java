@@ -4,6 +4,7 @@ import dev.regent.agent.clock.BootClock;
 import dev.regent.agent.hook.DatabaseHooks;
 import dev.regent.agent.notify.Notifier;
 import dev.regent.agent.postgres.settings.SignedSettings;
+import dev.regent.agent.sizing.Resources;
 import dev.regent.agent.support.Diagnostics;
 import dev.regent.agent.trust.MemberCommands;
 import dev.regent.agent.trust.TrustService;
@@ -11,6 +12,7 @@ import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.ClusterSecurity;
 import dev.regent.config.settings.ClusterSettings;
 import dev.regent.config.settings.DatabaseSettings;
+import dev.regent.config.settings.local.LocalPostgres;
 import dev.regent.controller.actor.ClusterSystem;
 import dev.regent.controller.actor.metrics.Milestones;
 import dev.regent.controller.actor.metrics.VoterMetrics;
@@ -59,6 +61,7 @@ final class NodeAccess implements DatabaseAccess {
   private final ClusterSystem system;
   private final List<DataNode> dataNodes;
   private final BootClock clock;
+  private final List<LocalPostgres> servers;
   private volatile Optional<TrustService> trust = Optional.empty();
   private volatile Optional<Diagnostics> diagnostics = Optional.empty();
   private final Map<DatabaseName, Notifier> notifiers = new ConcurrentHashMap<>();
@@ -71,6 +74,7 @@ final class NodeAccess implements DatabaseAccess {
     this.system = system;
     this.dataNodes = dataNodes;
     this.clock = clock;
+    this.servers = settings.local().postgres();
   }
 
   @Override
@@ -308,6 +312,9 @@ final class NodeAccess implements DatabaseAccess {
 
   @Override
   public Record perform(NodeRequest request) throws NodeRequest.Refused, IOException {
+    if (request.action() == NodeAction.RESOURCES) {
+      return Resources.of(servers);
+    }
     return request.action() == NodeAction.DIAGNOSTICS
         ? diagnostics.orElseThrow().collect()
         : trust

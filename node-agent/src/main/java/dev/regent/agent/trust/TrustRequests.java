@@ -77,7 +77,7 @@ public final class TrustRequests {
         requireCurrentNodes();
         yield change(request, "has begun or continued a rotation", () -> rotate(order));
       }
-      case DIAGNOSTICS, LOGIN_LINK, LOGIN ->
+      case DIAGNOSTICS, RESOURCES, LOGIN_LINK, LOGIN ->
           throw new NodeRequest.Refused("send this request to the HTTPS port");
     };
   }

@@ -2,8 +2,6 @@ package dev.regent.agent.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.agent.cli.command.CommandGroup;
-import dev.regent.agent.cli.command.ParsedCommand;
 import dev.regent.agent.cli.syntax.Arguments;
 import dev.regent.agent.cli.syntax.Syntax;
 import java.io.IOException;
@@ -152,11 +150,10 @@ class ReleasedCommandsTest {
 
   private static Syntax syntax(String name) {
     SubCommand command = SubCommands.all().find(name.split(" ", -1)[0]).orElseThrow();
-    if (command instanceof CommandGroup group) {
-      command =
-          group.parts().stream().filter(part -> part.name().equals(name)).findAny().orElseThrow();
-    }
-    return ((ParsedCommand) command).syntax();
+    return command.forms().stream()
+        .filter(form -> !name.contains(" ") || form.command().equals(name))
+        .findAny()
+        .orElseThrow();
   }
 
   private static Arguments good(Syntax syntax, String... words) {

@@ -66,6 +66,8 @@ class SystemdTest extends ObservedCluster {
     setUp(create, join, join);
     awaitRedundant();
     assertThat(hosts.await(A, page.next("# regent status"))).startsWith(page.next("orders: "));
+    assertThat(hosts.run(B, "regent settings suggest"))
+        .containsPattern("(?m)^work_mem +(\\d+MB) +\\1 ");
   }
 
   @Test

@@ -18,6 +18,7 @@ public enum NodeAction {
   REVOKE_TOKEN(Optional.of(AccessRole.ADMIN)),
   ROTATE(Optional.of(AccessRole.ADMIN)),
   DIAGNOSTICS(Optional.of(AccessRole.ADMIN)),
+  RESOURCES(Optional.of(AccessRole.READER)),
   LOGIN_LINK(Optional.of(AccessRole.READER)),
   LOGIN(Optional.empty());
 

@@ -102,7 +102,8 @@ public final class SettingsCommands {
             new ChangeSettings(
                 RESET, SettingsPart.PARAMETERS, (words, _) -> SettingsText.reset(words)),
             new EditSettings(EDIT),
-            new SettingsDifferences()));
+            new SettingsDifferences(),
+            new SuggestSettings()));
   }
 
   public static SubCommand accessRules(Confirmation consent) {

@@ -6,6 +6,7 @@ import dev.regent.agent.cli.command.ParsedCommand;
 import dev.regent.agent.cli.command.Prompt;
 import dev.regent.agent.cli.command.change.PoolerCommand;
 import dev.regent.agent.cli.command.node.NodeCommand;
+import dev.regent.agent.cli.command.settings.SuggestSettings;
 import dev.regent.agent.cli.syntax.Arguments;
 import dev.regent.agent.cli.syntax.CommonOptions;
 import dev.regent.agent.cli.syntax.Option;
@@ -27,6 +28,8 @@ import dev.regent.config.settings.check.ValueFormats;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Invariants;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.nio.file.AccessDeniedException;
@@ -131,6 +134,9 @@ public final class SetupCommand extends ParsedCommand {
       if (!arguments.has(JOIN.name())) {
         boolean hasPooler = first(own, files, arguments, terminal);
         int code = start(service, files, terminal);
+        if (code == ExitCodes.OK && !arguments.has(FromBackup.FLAG.name())) {
+          applySuggestions(service, files, terminal);
+        }
         return code == ExitCodes.OK && !hasPooler
             ? offerPooler(service, files, arguments, terminal)
             : code;
@@ -332,5 +338,25 @@ public final class SetupCommand extends ParsedCommand {
         .out()
         .println("For switchovers that applications do not notice, run regent pooler enable.");
     return ExitCodes.OK;
+  }
+
+  /** The cluster works without these settings, so a failure does not fail the setup. */
+  private static void applySuggestions(
+      MachineService service, SetupFiles files, Terminal terminal) {
+    boolean isApplied =
+        service.hasSystemd()
+            && new SuggestSettings()
+                    .run(
+                        List.of("--apply", "--config=" + files.node()),
+                        terminal.printingTo(new PrintStream(OutputStream.nullOutputStream())))
+                == ExitCodes.OK;
+    terminal
+        .out()
+        .println(
+            isApplied
+                ? "PostgreSQL's settings fit these machines; regent settings suggest "
+                    + "gives the reasons."
+                : "To fit PostgreSQL's settings to these machines, run regent settings "
+                    + "suggest --apply.");
   }
 }

@@ -1,0 +1,142 @@
+package dev.regent.agent.cli.command.settings;
+
+import dev.regent.agent.cli.ExitCodes;
+import dev.regent.agent.cli.client.ClusterClient;
+import dev.regent.agent.cli.client.DataNodes;
+import dev.regent.agent.cli.client.DatabaseSelection;
+import dev.regent.agent.cli.client.JsonObject;
+import dev.regent.agent.cli.client.NodeActions;
+import dev.regent.agent.cli.command.DatabaseCommand;
+import dev.regent.agent.cli.syntax.CommonOptions;
+import dev.regent.agent.cli.syntax.Option;
+import dev.regent.agent.cli.syntax.Syntax;
+import dev.regent.agent.cli.terminal.Table;
+import dev.regent.agent.sizing.Resources;
+import dev.regent.agent.sizing.Suggestion;
+import dev.regent.controller.http.security.NodeAction;
+import dev.regent.controller.http.security.NodeJson;
+import dev.regent.protocol.text.ByteFormat;
+import java.io.IOException;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** {@code regent settings suggest}: proposes settings for the smallest data node. */
+public final class SuggestSettings extends DatabaseCommand {
+  private static final int DEFAULT_CONNECTIONS = 100;
+  private static final Option APPLY =
+      Option.flag(
+          "--apply", "Set those that need no restart and that the cluster has no value for.");
+
+  private record Listing(Resources smallest, List<Suggestion> suggestions) {}
+
+  public SuggestSettings() {
+    super(
+        new Syntax(
+                "settings suggest",
+                """
+                Propose memory, WAL, checkpoint, autovacuum and parallelism settings that fit the
+                smallest data node, each with its reason. They assume machines that run nothing
+                else.
+                """,
+                CommonOptions.with(APPLY))
+            .withExamples("regent settings suggest"),
+        "");
+  }
+
+  @Override
+  protected int run(Request request, DatabaseSelection.Made.One database) {
+    return withStatus(
+        request,
+        database,
+        status -> {
+          try {
+            return suggest(request, database, smallest(request.nodes(), status.json()));
+          } catch (IOException failed) {
+            request.terminal().err().printf("regent %s: %s%n", name(), failed.getMessage());
+            return ExitCodes.FAILED;
+          }
+        });
+  }
+
+  private static Resources smallest(ClusterClient nodes, JsonObject status) throws IOException {
+    List<ClusterClient.Read> answers = nodes.withoutWitnesses().readAll(ClusterClient.BASE);
+    List<Resources> all = new ArrayList<>();
+    for (JsonObject node : DataNodes.of(status).all()) {
+      URI address =
+          answers.stream()
+              .filter(read -> read.json().text("answeredBy").equals(node.text("node")))
+              .findFirst()
+              .orElseThrow(() ->
+                  new IOException(
+                      "%s does not answer, and may be the smallest node; start it, and try again"
+                          .formatted(node.shown("node"))))
+              .node();
+      all.add(
+          NodeJson.read(
+              new NodeActions(nodes.only(address)).send(NodeAction.RESOURCES, "{}").body(),
+              Resources.class));
+    }
+    return all.stream()
+        .reduce(Resources::min)
+        .orElseThrow(() -> new IOException("the cluster has not been formed yet"));
+  }
+
+  private static int suggest(Request request, DatabaseSelection.Made.One database, Resources node)
+      throws IOException {
+    ClusterClient dataNodes = request.nodes().withoutWitnesses();
+    JsonObject set =
+        dataNodes
+            .read(database.path() + SettingsPart.PARAMETERS.path())
+            .flatMap(read -> read.json().object("parameters"))
+            .orElseThrow(() ->
+                new IOException(
+                    "cannot read the settings: " + String.join("; ", dataNodes.failures())));
+    List<Suggestion> all =
+        Suggestion.allFor(
+            node,
+            set.text("max_connections")
+                .filter(text -> text.matches("[1-9]\\d{0,5}"))
+                .map(Integer::valueOf)
+                .orElse(DEFAULT_CONNECTIONS));
+    List<String> missing =
+        all.stream()
+            .filter(one -> !one.needsRestart() && set.text(one.name()).isEmpty())
+            .map(one -> one.name() + "=" + one.value())
+            .toList();
+    if (request.arguments().has(APPLY.name()) && !missing.isEmpty()) {
+      Stream<String> target =
+          CommonOptions.REACHING.stream()
+              .flatMap(option ->
+                  request.arguments().all(option.name()).stream()
+                      .map(value -> option.name() + "=" + value));
+      return SettingsCommands.parameters()
+          .run(
+              Stream.of(
+                      Stream.of("set"),
+                      missing.stream(),
+                      target,
+                      Stream.of("--json").filter(_ -> request.json()))
+                  .flatMap(words -> words)
+                  .toList(),
+              request.terminal());
+    }
+    if (request.json()) {
+      request.terminal().printJson(NodeJson.write(new Listing(node, all)));
+    } else {
+      request
+          .terminal()
+          .out()
+          .printf(
+              "Every data node has at least %s of memory, %d cores and a WAL volume of %s.%n%n",
+              ByteFormat.of(node.memoryBytes()),
+              node.cores(),
+              ByteFormat.of(node.walVolumeBytes()));
+      Table table = Table.withHeader("SETTING", "CLUSTER", "SUGGESTED", "REASON");
+      all.forEach(one -> table.row(one.name(), set.shown(one.name()), one.value(), one.reason()));
+      request.terminal().print(table.lines());
+    }
+    return ExitCodes.OK;
+  }
+}

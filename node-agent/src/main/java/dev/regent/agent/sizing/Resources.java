@@ -1,0 +1,37 @@
+package dev.regent.agent.sizing;
+
+import dev.regent.agent.os.Volumes;
+import dev.regent.agent.process.Memory;
+import dev.regent.config.settings.local.LocalPostgres;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * What a data node has for each of its servers.
+ *
+ * @param walVolumeBytes the size of the volume that holds {@code pg_wal}
+ */
+public record Resources(long memoryBytes, int cores, long walVolumeBytes) {
+  /** Measures this machine, and divides its memory and its smallest volume among its servers. */
+  public static Resources of(List<LocalPostgres> servers) throws IOException {
+    long volume =
+        servers.stream()
+            .mapToLong(
+                server -> Volumes.of(Path.of(server.dataDirectory(), "pg_wal")).getTotalSpace())
+            .min()
+            .orElseThrow(() -> new IOException("a witness runs no PostgreSQL"));
+    return new Resources(
+        Memory.read().totalBytes() / servers.size(),
+        Runtime.getRuntime().availableProcessors(),
+        volume / servers.size());
+  }
+
+  /** Any data node may become the primary, so the settings must fit the least of each resource. */
+  public Resources min(Resources other) {
+    return new Resources(
+        Math.min(memoryBytes, other.memoryBytes),
+        Math.min(cores, other.cores),
+        Math.min(walVolumeBytes, other.walVolumeBytes));
+  }
+}
