@@ -139,7 +139,7 @@ class InviteTest {
             new TreeSet<>(Set.of("$libdir/plpgsql", "no_library")),
             List.of(),
             new TreeSet<>(Set.of("C.UTF-8", "xx_XX.UTF-8")),
-            new TreeMap<>(Map.of("/no/tablespace", 1L)),
+            new TreeMap<>(Map.of("/no/tablespace.regent_1", 1L)),
             1L << 60,
             Optional.of(
                 new Repository("0123456789abcdef", "/no/repository", "orders", new TreeMap<>())

@@ -6,6 +6,7 @@ import dev.regent.agent.postgres.backup.BackupFailed;
 import dev.regent.agent.postgres.backup.PgBackRest;
 import dev.regent.agent.postgres.backup.Repository;
 import dev.regent.agent.postgres.layout.PostgresSettings;
+import dev.regent.agent.postgres.layout.RelocatedDirectories;
 import dev.regent.agent.process.Commands;
 import dev.regent.protocol.text.ByteFormat;
 import java.io.IOException;
@@ -107,12 +108,13 @@ public record MachineCheck(Requirements wanted, PostgresSettings server) {
     List<String> found = new ArrayList<>();
     Map<Path, Long> sizes = new LinkedHashMap<>(Map.of(server.dataDirectory(), wanted.dataBytes()));
     for (Map.Entry<String, Long> tablespace : wanted.tablespaces().entrySet()) {
-      Path place = Path.of(tablespace.getKey());
+      // The copy goes beside the original location, whatever suffix it has on the other node.
+      Path place = RelocatedDirectories.origin(server.files(), Path.of(tablespace.getKey()));
       sizes.put(place, tablespace.getValue());
       if (!run(
               "sh",
               "-c",
-              "if [ -d \"$1\" ] && [ -O \"$1\" ]; then echo yes; fi",
+              "if [ -O \"$1\" ] || [ -w \"${1%/*}/\" ]; then echo yes; fi",
               "sh",
               place.toString())
           .startsWith("yes")) {

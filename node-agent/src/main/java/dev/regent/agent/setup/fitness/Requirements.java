@@ -3,6 +3,7 @@ package dev.regent.agent.setup.fitness;
 import com.google.errorprone.annotations.CompileTimeConstant;
 import dev.regent.agent.postgres.backup.Repository;
 import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.agent.postgres.server.Sessions;
 import dev.regent.agent.postgres.sql.SqlSession;
@@ -74,9 +75,7 @@ public record Requirements(
       main.rows("SELECT pg_tablespace_location(oid), pg_tablespace_size(oid) FROM pg_tablespace")
           .forEach(row ->
               sizes.merge(
-                  row.get(0).startsWith("/") ? row.get(0) : "",
-                  Long.valueOf(row.get(1)),
-                  Long::sum));
+                  hasOwnPlace(row.get(0)) ? row.get(0) : "", Long.valueOf(row.get(1)), Long::sum));
       long dataBytes = Objects.requireNonNull(sizes.remove(""));
       return new Requirements(
           Integer.parseInt(main.value("SHOW server_version_num")) / 10_000,
@@ -92,6 +91,11 @@ public record Requirements(
           repository.map(Repository::stored),
           poolerPort);
     }
+  }
+
+  /** A copy puts every other tablespace beside its data directory. */
+  private static boolean hasOwnPlace(String location) {
+    return location.startsWith("/") && !location.contains(".regent_" + Layout.TABLESPACES);
   }
 
   /** Each node's daemon installs Regent's own library. */
