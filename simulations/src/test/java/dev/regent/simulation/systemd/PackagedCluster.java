@@ -243,4 +243,11 @@ public abstract class PackagedCluster extends OrderedSteps {
         printed.replace(token.strip(), "TOKEN"));
     return printed;
   }
+
+  /**
+   * The harness mounts them read-only in the cache directory, which removing the package deletes.
+   */
+  final void unmountBorrowedVersions(NodeId node) {
+    hosts.run(node, "! mountpoint -q %s || umount %<s".formatted("/var/cache/regent/postgresql"));
+  }
 }

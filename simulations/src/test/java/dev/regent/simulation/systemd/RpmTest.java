@@ -220,6 +220,7 @@ class RpmTest extends PackagedCluster {
   @Test
   @Order(9)
   void removingLeavesPostgresqlRunningButStopsAWitness() {
+    List.of(A, W).forEach(this::unmountBorrowedVersions);
     assertThat(hosts.run(A, RPM + "--erase regent")).contains("PostgreSQL runs here");
     assertThat(hosts.run(A, "systemctl is-active regent")).startsWith("active");
     writeRow();

@@ -208,6 +208,7 @@ class SystemdTest extends ObservedCluster {
   void purgingAndStoppingLeavesNoProcess() {
     NodeId standby = standby();
     assertThat(hosts.run(standby, PROCESSES)).contains("GuardMain");
+    unmountBorrowedVersions(standby);
     hosts.run(standby, "dpkg --purge regent && systemctl stop regent");
     assertThat(hosts.run(standby, PROCESSES)).isEmpty();
   }
