@@ -9,6 +9,7 @@ import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.agent.postgres.server.ControlFile;
 import dev.regent.agent.postgres.server.DataDirectory;
+import dev.regent.agent.process.Ports;
 import dev.regent.config.settings.local.LocalSettings;
 import dev.regent.controller.journal.StoredReplica;
 import dev.regent.controller.ledger.Replica;
@@ -23,11 +24,8 @@ import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.restore.Restore;
 import dev.regent.protocol.state.DatabaseState;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -40,7 +38,6 @@ import java.util.Optional;
  * the journal. It can be repeated after an interruption.
  */
 public final class Survivor {
-  private static final Duration CONNECT_LIMIT = Duration.ofSeconds(1);
 
   private final LocalServer server;
   private final StoredReplica stored;
@@ -141,20 +138,11 @@ public final class Survivor {
   }
 
   private static void requireSilent(NodeId node, String service, Endpoint at) throws Refused {
-    if (isListening(at)) {
+    if (Ports.isListening(at)) {
       throw new Refused(
           ("%s on node %s still accepts connections at %s; check regent status, and shut that"
                   + " machine down if the cluster really has no majority")
               .formatted(service, node, at));
-    }
-  }
-
-  public static boolean isListening(Endpoint at) {
-    try (Socket socket = new Socket()) {
-      socket.connect(new InetSocketAddress(at.host(), at.port()), (int) CONNECT_LIMIT.toMillis());
-      return true;
-    } catch (IOException _) {
-      return false;
     }
   }
 

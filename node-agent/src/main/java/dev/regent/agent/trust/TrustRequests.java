@@ -1,7 +1,9 @@
 package dev.regent.agent.trust;
 
+import dev.regent.agent.process.Ports;
 import dev.regent.config.settings.AccessRole;
 import dev.regent.config.settings.NodeRole;
+import dev.regent.config.settings.NodeSettings;
 import dev.regent.config.trust.RotationStage;
 import dev.regent.config.trust.TrustEntry;
 import dev.regent.config.trust.TrustOverlay;
@@ -75,6 +77,9 @@ public final class TrustRequests {
       case ROTATE -> {
         Rotate order = NodeJson.read(body, Rotate.class);
         requireCurrentNodes();
+        if (!order.finish()) {
+          requireOpenPorts();
+        }
         yield change(request, "has begun or continued a rotation", () -> rotate(order));
       }
       case DIAGNOSTICS, RESOURCES, LOGIN_LINK, LOGIN ->
@@ -97,6 +102,20 @@ public final class TrustRequests {
         throw new NodeRequest.Refused(
             "%s runs an older release, so nothing was changed; upgrade Regent there first"
                 .formatted(node));
+      }
+    }
+  }
+
+  /** A running node that a firewall keeps from learning the new keys would be locked out. */
+  private void requireOpenPorts() throws NodeRequest.Refused {
+    for (NodeSettings node : store.get().nodes()) {
+      if (exchange.up(node.id()).isEmpty()
+          && Ports.isListening(node.httpEndpoint())
+          && !Ports.isListening(node.httpsEndpoint())) {
+        throw new NodeRequest.Refused(
+            ("%s is running, but %s cannot be reached; start its daemon or open that port,"
+                    + " and try again")
+                .formatted(node.id(), node.httpsEndpoint()));
       }
     }
   }

@@ -3,12 +3,12 @@ package dev.regent.agent.cli.command.setup;
 import dev.regent.agent.cli.client.JsonObject;
 import dev.regent.agent.daemon.LocalServer;
 import dev.regent.agent.daemon.startup.Refused;
-import dev.regent.agent.disaster.Survivor;
 import dev.regent.agent.postgres.backup.BackupFailed;
 import dev.regent.agent.postgres.backup.RepositoryStore;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.DataLocation;
 import dev.regent.agent.process.Failure;
+import dev.regent.agent.process.Ports;
 import dev.regent.agent.setup.InvitingMachine;
 import dev.regent.agent.setup.SetupRefused;
 import dev.regent.agent.setup.fitness.Requirements;
@@ -105,7 +105,7 @@ record Vacancies(LoadResult.Loaded settings, DatabaseName database, JsonObject s
     if (entry("nodes", node.id()).filter(one -> one.is("reportFresh")).isPresent()
         || Stream.concat(Stream.of(node.httpEndpoint()), server.stream())
             .parallel()
-            .anyMatch(Survivor::isListening)) {
+            .anyMatch(Ports::isListening)) {
       throw new SetupRefused(
           ("%s is still running; turn that machine off first, and wait until regent status"
                   + " shows a primary without it")
