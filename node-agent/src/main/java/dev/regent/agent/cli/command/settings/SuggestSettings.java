@@ -20,7 +20,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** {@code regent settings suggest}: proposes settings for the smallest data node. */
 public final class SuggestSettings extends DatabaseCommand {
@@ -106,22 +105,14 @@ public final class SuggestSettings extends DatabaseCommand {
             .map(one -> one.name() + "=" + one.value())
             .toList();
     if (request.arguments().has(APPLY.name()) && !missing.isEmpty()) {
-      Stream<String> target =
-          CommonOptions.REACHING.stream()
-              .flatMap(option ->
-                  request.arguments().all(option.name()).stream()
-                      .map(value -> option.name() + "=" + value));
-      return SettingsCommands.parameters()
-          .run(
-              Stream.of(
-                      Stream.of("set"),
-                      missing.stream(),
-                      target,
-                      Stream.of("--json").filter(_ -> request.json()))
-                  .flatMap(words -> words)
-                  .toList(),
-              request.terminal());
+      return apply(request, missing);
     }
+    print(request, node, all, set);
+    return ExitCodes.OK;
+  }
+
+  private static void print(Request request, Resources node, List<Suggestion> all, JsonObject set)
+      throws IOException {
     if (request.json()) {
       request.terminal().printJson(NodeJson.write(new Listing(node, all)));
     } else {
@@ -137,6 +128,20 @@ public final class SuggestSettings extends DatabaseCommand {
       all.forEach(one -> table.row(one.name(), set.shown(one.name()), one.value(), one.reason()));
       request.terminal().print(table.lines());
     }
-    return ExitCodes.OK;
+  }
+
+  private static int apply(Request request, List<String> assignments) {
+    List<String> words = new ArrayList<>(List.of("set"));
+    words.addAll(assignments);
+    for (Option option : CommonOptions.REACHING) {
+      request
+          .arguments()
+          .all(option.name())
+          .forEach(value -> words.add(option.name() + "=" + value));
+    }
+    if (request.json()) {
+      words.add(CommonOptions.JSON.name());
+    }
+    return SettingsCommands.parameters().run(words, request.terminal());
   }
 }
