@@ -1,5 +1,6 @@
 package dev.regent.agent.trust;
 
+import dev.regent.agent.guard.DurableFile;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.trust.TrustEntry;
 import dev.regent.controller.http.security.NodeRequest;

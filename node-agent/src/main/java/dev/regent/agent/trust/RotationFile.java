@@ -1,5 +1,6 @@
 package dev.regent.agent.trust;
 
+import dev.regent.agent.guard.DurableFile;
 import dev.regent.agent.os.Account;
 import dev.regent.agent.os.PathControl;
 import dev.regent.agent.os.Volumes;

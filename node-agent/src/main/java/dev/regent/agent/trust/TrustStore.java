@@ -1,5 +1,6 @@
 package dev.regent.agent.trust;
 
+import dev.regent.agent.guard.DurableFile;
 import dev.regent.agent.process.Failure;
 import dev.regent.config.settings.ClusterSecurity;
 import dev.regent.config.settings.ClusterSettings;

@@ -1,13 +1,11 @@
 package dev.regent.agent.postgres.backup;
 
-import dev.regent.agent.guard.GuardFiles;
+import dev.regent.agent.guard.DurableFile;
 import dev.regent.agent.process.Failure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 
 /**
@@ -73,13 +71,8 @@ public final class RepositoryStore {
   }
 
   private synchronized void write(Path file, Repository repository) throws BackupFailed {
-    Path directory = file.resolveSibling(".").normalize();
     try {
-      // A temporary file is created with mode 0600.
-      Path draft = Files.createTempFile(directory, "draft", "");
-      Files.writeString(draft, repository.stored(), StandardOpenOption.SYNC);
-      Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
-      GuardFiles.syncDirectory(directory);
+      DurableFile.write(file, repository.stored(), DurableFile.SECRET);
     } catch (IOException failed) {
       throw new BackupFailed(Failure.describe(failed), failed);
     }

@@ -1,7 +1,7 @@
 package dev.regent.agent.postgres.settings;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.regent.agent.guard.GuardFiles;
+import dev.regent.agent.guard.DurableFile;
 import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.agent.postgres.layout.ServerSecurity;
 import dev.regent.controller.role.SettingsRules;
@@ -15,11 +15,11 @@ import dev.regent.protocol.notify.Webhook;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.SettingsChange;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -146,10 +146,8 @@ public final class SignedSettings {
       return kept;
     }
     Content next = content(number, told.orElseThrow());
-    Path draft = Files.createTempFile(security.state(), "draft", "");
-    Files.write(draft, mapper.writeValueAsBytes(next), StandardOpenOption.SYNC);
-    Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
-    GuardFiles.syncDirectory(security.state());
+    String json = new String(mapper.writeValueAsBytes(next), StandardCharsets.UTF_8);
+    DurableFile.write(file, json, DurableFile.SECRET);
     return Optional.of(next);
   }
 

@@ -1,6 +1,5 @@
-package dev.regent.agent.trust;
+package dev.regent.agent.guard;
 
-import dev.regent.agent.guard.GuardFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,15 +8,17 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Objects;
 
-/** Replaces a file so that a crash leaves either the old or the new content. */
-final class DurableFile {
-  static final String SECRET = "rw-------";
-  static final String PUBLIC = "rw-r--r--";
+/**
+ * Replaces one of the daemon's own files so that a crash leaves either the old or the new content.
+ */
+public final class DurableFile {
+  public static final String SECRET = "rw-------";
+  public static final String PUBLIC = "rw-r--r--";
 
   private DurableFile() {}
 
   /** The new content is never readable with wider permissions than these, whatever the umask. */
-  static void write(Path file, String text, String permissions) throws IOException {
+  public static void write(Path file, String text, String permissions) throws IOException {
     Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent());
     Path draft = Files.createTempFile(directory, ".draft", "");
     try {
