@@ -3,9 +3,7 @@ package dev.regent.controller.task;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 
-/**
- * Counts this process's costly steps. Tests hold counts to budgets, because times are not stable.
- */
+/** Counts this process's costly steps for the metric {@code regent_work_total}. */
 public enum WorkCounter {
   TIMER_TICKS,
   BACKGROUND_STEPS,

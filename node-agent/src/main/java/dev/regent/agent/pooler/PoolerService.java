@@ -236,7 +236,7 @@ public final class PoolerService implements AutoCloseable {
             plan.poolSize(), server.peers().now().size() + 1 + machines.size(), logins.usage());
     server.warnings().set(WarningCode.POOLER_CONNECTIONS, budget.warning());
     Optional<Authority> authority = Optional.of(security.authority());
-    if (clientCertificate.isEmpty() || !authority.equals(clientIssuer)) {
+    if (!authority.equals(clientIssuer)) {
       clientCertificate = Optional.of(security.poolerCertificate());
       clientIssuer = authority;
     }
@@ -250,7 +250,7 @@ public final class PoolerService implements AutoCloseable {
             security
                 .lastCertificate()
                 .orElseThrow(() -> new IOException("PostgreSQL has no certificate yet")),
-            clientCertificate.get()));
+            clientCertificate.orElseThrow()));
   }
 
   /** A daemon that has just started knows less than the notice of the one before it. */

@@ -35,7 +35,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -141,14 +140,14 @@ public record InvitingMachine(
   }
 
   /** Adds the secrets to the shared file. A witness gets none. */
-  private Function<String, Offer> offer(NodeRole role) throws SetupRefused {
+  private Offer offer(NodeRole role, String sharedFile) throws SetupRefused {
     if (role == NodeRole.WITNESS) {
-      return cell -> new Offer(database, cell, Optional.empty(), Optional.empty(), true);
+      return new Offer(database, sharedFile, Optional.empty(), Optional.empty(), true);
     }
     try {
       RolePasswords passwords = SecretStore.read(settings.local().secrets());
       Optional<Authority> authority = SecretStore.authority(settings);
-      return cell -> new Offer(database, cell, Optional.of(passwords), authority, true);
+      return new Offer(database, sharedFile, Optional.of(passwords), authority, true);
     } catch (Refused missing) {
       throw new SetupRefused(
           "only a data node can invite another one, since it has the passwords of the database: "
@@ -190,7 +189,7 @@ public record InvitingMachine(
     // The lowest possible number lets the daemon's own entries take the place of these.
     TrustList next =
         list.with(invited.entries(new TrustOverlay(files, list, self().id())), Instant.EPOCH);
-    Offer offer = offer(vacancy.role()).apply(SharedFileName.beside(node).toOffered(shared.text()));
+    Offer offer = offer(vacancy.role(), SharedFileName.beside(node).toOffered(shared.text()));
     guest.send(new Terms(invited.name(), next.text(), vacancy.requirements()));
     String problem = guest.prepare(offer);
     if (!problem.equals(JoinConnection.READY)) {

@@ -53,10 +53,11 @@ final class SecretRotation {
   String generate() throws IOException {
     requireSafeFiles();
     String id = UUID.randomUUID().toString();
+    SharedSecrets former = inUse();
     file.begin(
         id,
-        new SharedSecrets.Change(inUse(), file.generate(store.security().hasAuthority())),
-        inUse().passwords());
+        new SharedSecrets.Change(former, file.generate(store.security().hasAuthority())),
+        former.passwords());
     return id;
   }
 
@@ -74,7 +75,8 @@ final class SecretRotation {
       throw new NodeRequest.Refused(
           "%s has no such secrets for %s".formatted(store.self(), caller));
     }
-    return content.change().orElse(new SharedSecrets.Change(inUse(), inUse()));
+    SharedSecrets current = inUse();
+    return content.change().orElse(new SharedSecrets.Change(current, current));
   }
 
   void step(TrustEntry.Rotation rotation) throws IOException, JobFailed {
