@@ -34,7 +34,7 @@ public record ServerSecurity(
     Path kept = Files.createDirectories(state).resolve(CERTIFICATE);
     GuardFiles.write(rootCertificate(), authorities.certificates());
     try {
-      authority().issueForEver(kept, names);
+      requireCurrentCertificate();
     } catch (IOException failed) {
       if (!Files.exists(kept)) {
         throw failed;
@@ -42,6 +42,11 @@ public record ServerSecurity(
       LOG.warn("PostgreSQL keeps its last certificate: {}", failed.getMessage());
     }
     return Files.readString(kept);
+  }
+
+  /** Issues the server's certificate unless the signing authority has done so already. */
+  public void requireCurrentCertificate() throws IOException {
+    authority().issueForEver(state.resolve(CERTIFICATE), names);
   }
 
   /**

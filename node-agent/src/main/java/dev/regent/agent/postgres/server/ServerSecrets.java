@@ -11,6 +11,10 @@ public record ServerSecrets(ServerContext server) {
   /** Rewrites the server's password file and certificates, and has it load them. */
   public void write() throws IOException {
     server.config().writePassfile();
+    // A start may use the last certificate, but a rotation is about to distrust its authority.
+    if (server.settings().security().isPresent()) {
+      server.settings().security().get().requireCurrentCertificate();
+    }
     new ServerTls(server.settings()).writeFiles(server.files());
     server.reloadUnanswered();
   }

@@ -9,6 +9,7 @@ import dev.regent.agent.os.PostgresFiles;
 import dev.regent.agent.postgres.TestCluster;
 import dev.regent.agent.postgres.TestNode;
 import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.server.ServerSecrets;
 import dev.regent.agent.postgres.server.ServerTls;
 import dev.regent.agent.postgres.server.Sessions;
 import dev.regent.agent.postgres.settings.SignedSettings;
@@ -16,6 +17,7 @@ import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.postgres.standby.StandbyTest;
 import dev.regent.config.settings.PostgresTls;
 import dev.regent.controller.tls.Authority;
+import dev.regent.controller.tls.MemberKey;
 import dev.regent.controller.tls.Pem;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
@@ -26,6 +28,7 @@ import dev.regent.protocol.message.Remedy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyPairGenerator;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -119,6 +122,30 @@ class ServerSecurityTest {
               new Job.CopyAnew(
                   a.next(), new Job.Follow(known, Remedy.NONE, true), Optional.of(stranger))),
           "unknown-server");
+    }
+  }
+
+  @Test
+  void aRotationFailsIfTheNewCertificateCannotBeIssued() throws Exception {
+    try (TestCluster cluster = new TestCluster("a")) {
+      TestNode a = primary(cluster);
+      ServerSecurity security = a.latest.security().orElseThrow();
+      String before = security.issueCertificate();
+      var wrongKind = KeyPairGenerator.getInstance("Ed25519").generateKeyPair().getPrivate();
+      var unusable = new Authority(new MemberKey(wrongKind, foreign.key().certificate()));
+      var secrets = new ServerSecrets(a.engine.server());
+
+      security.authorities().use(new Authorities(List.of(unusable, ours)));
+      assertThatThrownBy(secrets::write).hasMessageContaining("keytool");
+      assertThat(security.issueCertificate()).as("a server can still start").isEqualTo(before);
+
+      security.authorities().use(new Authorities(List.of(foreign, ours)));
+      secrets.write();
+      assertThat(
+              MemberKey.read(a.latest.runDirectory().resolve("server.pem"))
+                  .certificate()
+                  .getIssuerX500Principal())
+          .isEqualTo(foreign.key().certificate().getSubjectX500Principal());
     }
   }
 
