@@ -59,8 +59,11 @@ public final class Format {
   /** Webhooks, and the record of what was sent. */
   public static final int NOTIFICATIONS = 14;
 
+  /** A witness that keeps WAL. */
+  public static final int WITNESS_WAL = 15;
+
   /** The newest that this release reads. */
-  public static final int NEWEST = NOTIFICATIONS;
+  public static final int NEWEST = WITNESS_WAL;
 
   private Format() {}
 }

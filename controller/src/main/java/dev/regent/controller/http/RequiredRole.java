@@ -92,6 +92,7 @@ final class RequiredRole {
           Command.SetMode _,
           Command.SetProfile _,
           Command.SetPooler _,
+          Command.SetWitnessWal _,
           Command.Notify _,
           Command.AddNode _,
           Command.RemoveNode _,

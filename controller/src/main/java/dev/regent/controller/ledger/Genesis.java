@@ -56,6 +56,7 @@ public final class Genesis {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     return new Entry(
         REVISION,

@@ -3,6 +3,7 @@ package dev.regent.controller.role;
 import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.controller.role.view.Backlog;
 import dev.regent.controller.role.view.RoleView;
+import dev.regent.controller.role.witness.WitnessView;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProtectionMode;
@@ -93,6 +94,9 @@ final class Candidates {
       return false;
     }
     List<NodeReport> fit = fit(view, holder);
+    if (WitnessView.of(view).filter(WitnessView::canAnswer).isPresent()) {
+      return !fit.isEmpty() && fit.size() + 1 >= sync.answersNeeded();
+    }
     return asynchronous
         ? fit.stream().anyMatch(report -> isNearEnough(view, report))
         : fit.size() >= sync.answersNeeded();

@@ -70,6 +70,7 @@ public final class CommandRules {
       case Command.SetMode order -> ModeRules.decide(view, order);
       case Command.SetProfile order -> ProfileRules.decide(view, order);
       case Command.SetPooler order -> PoolerRules.decide(view, order);
+      case Command.SetWitnessWal order -> WitnessRules.decide(view, order);
       case Command.Notify order -> WebhookRules.decide(view, order);
       case Command.OfMembers order -> MemberRules.decide(view, order);
       case Command.RunTask order -> TaskRules.decide(view, order);

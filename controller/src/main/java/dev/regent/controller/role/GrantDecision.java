@@ -2,6 +2,7 @@ package dev.regent.controller.role;
 
 import dev.regent.controller.role.view.LeaderMemory;
 import dev.regent.controller.role.view.RoleView;
+import dev.regent.controller.role.witness.WitnessView;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.SyncSet;
@@ -74,7 +75,9 @@ final class GrantDecision {
         .filter(node -> waited.compareTo(patience(view, revoked, node)) < 0)
         .flatMap(node -> view.fresh(node).stream())
         .filter(Candidates::isFit)
-        .anyMatch(report -> answers.stream().noneMatch(a -> a.session().equals(report.session())));
+        .anyMatch(report ->
+            answers.stream().noneMatch(a -> a.session().equals(report.session()))
+                || WitnessView.isFetching(view.state(), report));
   }
 
   /**
@@ -95,6 +98,10 @@ final class GrantDecision {
       RoleView view, Phase.Revoked revoked, List<NodeReport> answers) {
     List<NodeReport> candidates = candidates(view, revoked, answers);
     Optional<NodeReport> best = preferred(view, revoked, answers);
+    if (best.isEmpty()
+        && answers.stream().anyMatch(report -> WitnessView.isFetching(view.state(), report))) {
+      return new RoleDecision.Hold(Reason.WAITING_FOR_WITNESS_WAL);
+    }
     if (best.isEmpty()) {
       boolean lagging = view.state().mode() == ProtectionMode.PERFORMANCE && !answers.isEmpty();
       return new RoleDecision.Hold(lagging ? Reason.CANDIDATES_LAG : Reason.WAITING_FOR_CANDIDATES);
@@ -138,6 +145,7 @@ final class GrantDecision {
         answers.stream().filter(report -> sync.contains(report.session().node())).toList();
     boolean enough = !sync.isAlone() && members.size() >= sync.answersNeeded();
     List<NodeReport> candidates = new ArrayList<>(enough ? members : List.of());
+    candidates.addAll(WitnessView.candidates(view.state(), answers, members));
     answers.stream()
         .filter(report -> Candidates.isLastPromoted(view, report))
         .filter(report -> !candidates.contains(report))

@@ -2,6 +2,7 @@ package dev.regent.controller.role;
 
 import dev.regent.controller.role.view.Backlog;
 import dev.regent.controller.role.view.RoleView;
+import dev.regent.controller.role.witness.WitnessView;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.SyncSet;
@@ -11,6 +12,7 @@ import dev.regent.protocol.event.RevokeReason;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.state.Phase;
+import dev.regent.protocol.upgrade.Upgrade;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -121,13 +123,23 @@ final class PromotionDecision {
       // No standby has the restored history yet (B5).
       return SyncSet.ALONE;
     }
+    if (view.state().countedWitness().isPresent() && !continuesHistory(view, primary)) {
+      // The witness may lack commits that only the new primary has (N8, N11).
+      return SyncSet.ALONE;
+    }
     SyncSet next = view.state().sync().without(List.of(primary));
     long there =
         next.members().stream()
             .flatMap(node -> view.fresh(node).stream())
             .filter(Candidates::isFit)
             .count();
+    there += WitnessView.of(view).filter(WitnessView::canAnswer).isPresent() ? 1 : 0;
     boolean mayGoAlone = view.state().mode() != ProtectionMode.PROTECTION;
     return mayGoAlone && there < next.confirmations() ? SyncSet.ALONE : next;
+  }
+
+  private static boolean continuesHistory(RoleView view, NodeId primary) {
+    return view.state().isLastPromoted(primary)
+        && view.state().upgradeIn(Upgrade.Stage.SWITCHING).isEmpty();
   }
 }

@@ -25,6 +25,8 @@ public enum Reason {
   WAITING_FOR_CANDIDATES,
   /** In performance mode, every candidate exceeds the permitted lag. */
   CANDIDATES_LAG,
+  /** No standby has replayed the witness's WAL yet (N5). */
+  WAITING_FOR_WITNESS_WAL,
   /** The restored copy has not yet started in place of its node's data directory (B3). */
   WAITING_FOR_RESTORED_COPY,
   /** A data node has not done its part of an upgrade of PostgreSQL (U2 to U5). */

@@ -55,7 +55,12 @@ public final class ScheduleRules {
     return switch (command) {
       case Command.Switchover _, Command.Pause _, Command.Resume _ -> true;
       case Command.SetMode _, Command.SetProfile _, Command.OfMembers _, Command.RunTask _ -> true;
-      case Command.OfRestore _, Command.OfUpgrade _, Command.SetPooler _, Command.Notify _ -> false;
+      case Command.OfRestore _,
+          Command.OfUpgrade _,
+          Command.SetPooler _,
+          Command.SetWitnessWal _,
+          Command.Notify _ ->
+          false;
       case Command.OfBackups order ->
           order instanceof Command.StartBackup || order instanceof Command.StartRestoreTest;
       case Command.Failover _, Command.ConfirmFenced _, Command.ConfirmVoterGone _ -> false;

@@ -1,6 +1,7 @@
 package dev.regent.controller.role;
 
 import dev.regent.controller.role.view.RoleView;
+import dev.regent.controller.role.witness.WitnessView;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.state.Phase;
@@ -27,7 +28,15 @@ public final class Survivors {
             .filter(report -> Candidates.isOurs(report, view.state()))
             .toList();
     return GrantDecision.candidates(view, revoked, running).isEmpty()
+            && running.stream().noneMatch(report -> isFetching(view, report))
         ? running.stream().map(report -> report.session().node()).toList()
         : List.of();
+  }
+
+  /**
+   * An operator must not be advised to accept a loss that the witness's WAL is about to prevent.
+   */
+  private static boolean isFetching(RoleView view, NodeReport report) {
+    return WitnessView.isFetching(view.state(), report) && report.problem().isEmpty();
   }
 }

@@ -2,6 +2,7 @@ package dev.regent.controller.role;
 
 import dev.regent.controller.role.view.RoleView;
 import dev.regent.controller.role.view.StandbyHealth;
+import dev.regent.controller.role.witness.WitnessView;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProtectionMode;
@@ -15,10 +16,13 @@ import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;
 import dev.regent.protocol.state.SyncPlan;
+import dev.regent.protocol.witness.RelayReport;
+import dev.regent.protocol.witness.StoreMark;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Decides the synchronous standbys of a serving primary (S1).
@@ -42,9 +46,12 @@ final class SyncDecision {
     if (!view.state().wantedMode().isSynchronous()) {
       return abandon(view.state(), report.get(), primary.timeline());
     }
-    return relax(view)
+    return WitnessView.of(view)
+        .flatMap(witness -> countWitness(view, witness))
+        .or(() -> relax(view))
         .or(() -> completeOrCancel(view, report.get(), primary.timeline()))
         .or(() -> tighten(view, primary))
+        .or(() -> WitnessView.of(view).flatMap(witness -> raiseWithWitness(view, witness)))
         .orElseGet(SyncDecision::steady);
   }
 
@@ -63,6 +70,52 @@ final class SyncDecision {
             new RoleDecision.Propose(
                 new LedgerEvent.ModeRelaxed(new WalPosition(timeline, sync.x()))))
         .orElseGet(SyncDecision::steady);
+  }
+
+  /**
+   * Lets the witness confirm commits as soon as no standby does (N2), which cancels a plan. This
+   * also records a store that has replaced the counted one (N6).
+   */
+  private static Optional<RoleDecision> countWitness(RoleView view, WitnessView witness) {
+    DatabaseState state = view.state();
+    boolean isNeeded =
+        !state.syncRule().standbys().contains(witness.node())
+            && (witness.standbysAre(RelayReport.Standbys.SILENT) || !hasStandby(view));
+    if (state.sync().confirmations() != 1
+        || !(witness.hasNewStore() || (isNeeded && witness.canConfirm()))) {
+      return Optional.empty();
+    }
+    List<NodeId> members =
+        Stream.concat(state.sync().members().stream(), Stream.of(witness.node()))
+            .distinct()
+            .toList();
+    var counted =
+        new LedgerEvent.SyncSetChanged(
+            new SyncSet(members, 1), SyncReason.WITNESS, witness.store());
+    return Optional.of(new RoleDecision.Propose(counted));
+  }
+
+  /** A primary that is alone, as after a failover, gains the witness by a raise under S1 (N8). */
+  private static Optional<RoleDecision> raiseWithWitness(RoleView view, WitnessView witness) {
+    SyncSet target = new SyncSet(List.of(witness.node()), 1);
+    return view.state().sync().isAlone() && witness.canConfirm()
+        ? Optional.of(new RoleDecision.Propose(new LedgerEvent.SyncPlanned(target.rule(), target)))
+        : Optional.empty();
+  }
+
+  private static boolean hasStandby(RoleView view) {
+    return view.state().sync().members().stream()
+        .anyMatch(node -> !view.state().keepsWal(node) && !isLost(view, node));
+  }
+
+  /** The witness leaves S like a lost member once the standbys confirm steadily again (N2). */
+  private static boolean isRelieved(RoleView view, NodeId node) {
+    return WitnessView.of(view)
+        .filter(witness -> witness.node().equals(node))
+        .filter(witness ->
+            !witness.isWanted()
+                || (witness.standbysAre(RelayReport.Standbys.STEADY) && hasStandby(view)))
+        .isPresent();
   }
 
   private static RoleDecision steady() {
@@ -109,7 +162,7 @@ final class SyncDecision {
    * time as a silent primary (R1), so writes stall for no longer than a failover would take.
    */
   private static boolean isLost(RoleView view, NodeId node) {
-    if (isAboutToStop(view, node)) {
+    if (isAboutToStop(view, node) || isRelieved(view, node)) {
       return true;
     }
     if (isConnectingAfterUpgrade(view, node)) {
@@ -168,7 +221,16 @@ final class SyncDecision {
             .filter(sync -> sync.rule().equals(plan.rule()))
             .filter(sync -> isPast(view, plan, new Mark(timeline, sync.x())))
             .isPresent();
-    return confirmed ? changed(plan.target(), SyncReason.JOINED) : steady();
+    return confirmed ? completed(view, plan.target()) : steady();
+  }
+
+  private static RoleDecision completed(RoleView view, SyncSet target) {
+    Optional<StoreMark> store =
+        WitnessView.of(view)
+            .filter(witness -> target.contains(witness.node()))
+            .flatMap(WitnessView::store);
+    SyncReason reason = store.isPresent() ? SyncReason.WITNESS : SyncReason.JOINED;
+    return new RoleDecision.Propose(new LedgerEvent.SyncSetChanged(target, reason, store));
   }
 
   /** The position that the members must reach: x on the primary's timeline. */
@@ -180,13 +242,21 @@ final class SyncDecision {
     for (NodeId node : plan.target().members()) {
       boolean joins = !view.state().sync().contains(node);
       boolean reached = view.fresh(node).filter(r -> hasReached(r, mark, joins)).isPresent();
-      if (reached) {
+      if (reached || hasStored(view, node, mark)) {
         past.add(node);
       } else if (joins) {
         return false;
       }
     }
     return past.size() >= plan.target().confirmations();
+  }
+
+  private static boolean hasStored(RoleView view, NodeId node, Mark mark) {
+    return WitnessView.of(view)
+        .filter(witness -> witness.node().equals(node))
+        .flatMap(WitnessView::store)
+        .filter(store -> store.flushed().lsn().isAtLeast(mark.x()))
+        .isPresent();
   }
 
   private static boolean hasReached(NodeReport report, Mark mark, boolean replayed) {

@@ -58,6 +58,9 @@ final class RequiredFormat {
   }
 
   private static int of(Instruction instruction) {
+    if (instruction.witness().isPresent()) {
+      return Format.WITNESS_WAL;
+    }
     if (instruction.upgrade().isPresent() || instruction.profile().isPresent()) {
       return Math.max(
           instruction.upgrade().map(Upgrade::format).orElse(Format.FIRST),
@@ -80,8 +83,11 @@ final class RequiredFormat {
   }
 
   private static int of(Entry entry) {
+    if (entry.event() instanceof LedgerEvent.WitnessWalChanged) {
+      return Format.WITNESS_WAL;
+    }
     if (entry.event() instanceof LedgerEvent.NotifyChanged) {
-      return Format.NOTIFICATIONS;
+      return Math.max(Format.NOTIFICATIONS, entry.state().format());
     }
     if (entry.event() instanceof LedgerEvent.PoolerChanged) {
       return Math.max(Format.POOLER, entry.state().format());

@@ -4,6 +4,7 @@ import dev.regent.config.settings.ClusterSecurity;
 import dev.regent.protocol.KeyDigest;
 import dev.regent.protocol.NodeId;
 import java.io.IOException;
+import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.util.Collections;
 import java.util.List;
@@ -22,6 +23,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLServerSocketFactory;
 import javax.net.ssl.SSLSession;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 
@@ -33,6 +35,12 @@ import javax.net.ssl.TrustManager;
  */
 public final class MemberTls {
   private static final String VERSION = "TLSv1.3";
+
+  /**
+   * The daemon runs without the optimizing compiler, which the JDK needs to use AES instructions.
+   */
+  private static final List<String> CIPHERS =
+      List.of("TLS_CHACHA20_POLY1305_SHA256", "TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384");
 
   private final Refusals refusals;
   private final NodeId self;
@@ -159,6 +167,17 @@ public final class MemberTls {
     return versioned(engine);
   }
 
+  /** Secures a connection that this node has accepted. The caller must present a node's key. */
+  public SSLSocket calledOn(Socket plain) throws IOException {
+    SSLSocket socket =
+        (SSLSocket) identity.called().getSocketFactory().createSocket(plain, null, true);
+    socket.setEnabledProtocols(new String[] {VERSION});
+    socket.setEnabledCipherSuites(CIPHERS.toArray(String[]::new));
+    socket.setNeedClientAuth(true);
+    socket.startHandshake();
+    return socket;
+  }
+
   /** Returns a server engine for HTTPS. If the client presents no key, {@link #caller} is empty. */
   public SSLEngine calledByAnybody() {
     SSLEngine engine = https.createSSLEngine();
@@ -226,6 +245,7 @@ public final class MemberTls {
 
   private static SSLEngine versioned(SSLEngine engine) {
     engine.setEnabledProtocols(new String[] {VERSION});
+    engine.setEnabledCipherSuites(CIPHERS.toArray(String[]::new));
     return engine;
   }
 

@@ -16,9 +16,8 @@ final class EventLog {
   private static String details(LedgerEvent event) {
     return switch (event) {
       case LedgerEvent.PrimaryGranted granted -> details(granted);
-      case LedgerEvent.Promoted promoted ->
-          " token=%s timeline=%s lsn=%s"
-              .formatted(promoted.token(), promoted.timeline(), promoted.endOfRecovery());
+      case LedgerEvent.Promoted(var token, var timeline, var lsn, var _) ->
+          " token=%s timeline=%s lsn=%s".formatted(token, timeline, lsn);
       case LedgerEvent.PrimaryRevoked revoked ->
           " token=%s reason=%s".formatted(revoked.token(), MessageText.name(revoked.reason()));
       case LedgerEvent.PrimaryFenced(var token, var by) -> " token=%s by=%s".formatted(token, by);
@@ -26,7 +25,7 @@ final class EventLog {
           " target=%s by=%s".formatted(started.target(), started.by());
       case LedgerEvent.SwitchoverAborted(var reason, var _) -> ": " + reason;
       case UpgradeEvent change -> why(change);
-      case LedgerEvent.SyncSetChanged(var sync, var reason) ->
+      case LedgerEvent.SyncSetChanged(var sync, var reason, var _) ->
           " standbys=%s required=%d reason=%s"
               .formatted(sync.members(), sync.confirmations(), MessageText.name(reason));
       case LedgerEvent.Genesis _,
@@ -47,6 +46,7 @@ final class EventLog {
           LedgerEvent.OfBackups _,
           LedgerEvent.ProfileChanged _,
           LedgerEvent.PoolerChanged _,
+          LedgerEvent.WitnessWalChanged _,
           LedgerEvent.NotifyChanged _,
           LedgerEvent.OfRestore _,
           LedgerEvent.HookRan _ ->

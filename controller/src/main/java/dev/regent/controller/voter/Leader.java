@@ -5,6 +5,7 @@ import dev.regent.controller.ledger.Leadership;
 import dev.regent.controller.role.Instructions;
 import dev.regent.controller.role.view.LeaderMemory;
 import dev.regent.controller.role.view.Observations;
+import dev.regent.controller.role.witness.WitnessOrders;
 import dev.regent.protocol.Format;
 import dev.regent.protocol.Milestone;
 import dev.regent.protocol.MonotonicTime;
@@ -125,6 +126,7 @@ final class Leader {
           LedgerEvent.OfBackups _,
           LedgerEvent.ProfileChanged _,
           LedgerEvent.PoolerChanged _,
+          LedgerEvent.WitnessWalChanged _,
           LedgerEvent.NotifyChanged _,
           LedgerEvent.OfRestore _,
           UpgradeEvent _,
@@ -198,7 +200,8 @@ final class Leader {
             Instructions.task(entry.state(), session.node()),
             entry.state().serverSettings(),
             entry.state().profile(),
-            entry.state().upgrade().filter(one -> one.isRunning() || one.mayHaveSwitched())));
+            entry.state().upgrade().filter(one -> one.isRunning() || one.mayHaveSwitched()),
+            WitnessOrders.of(entry.state(), session.node())));
   }
 
   /**

@@ -18,7 +18,9 @@ import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.message.Message;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresStatus;
+import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -170,15 +172,19 @@ final class RoleControl {
       return;
     }
     LeaderMemory leaderMemory = turn.leaderMemory().judging(look);
-    for (var data : turn.setup().database().dataNodes()) {
-      if (!data.node().equals(report.session().node())) {
-        StandbyHealth health =
-            leaderMemory.health(data.node()).orElseGet(() -> StandbyHealth.unknown(turn.now()));
-        MonotonicTime since = leaderMemory.phaseSince();
-        leaderMemory =
-            leaderMemory.with(
-                data.node(), health.seen(report.postgres(), data.node(), since, turn.now()));
-      }
+    List<NodeId> standbys = new ArrayList<>();
+    turn.setup().database().dataNodes().forEach(data -> standbys.add(data.node()));
+    turn.replica()
+        .state()
+        .flatMap(DatabaseState::witnessWal)
+        .ifPresent(witness -> standbys.add(witness.node()));
+    standbys.remove(report.session().node());
+    for (NodeId node : standbys) {
+      StandbyHealth health =
+          leaderMemory.health(node).orElseGet(() -> StandbyHealth.unknown(turn.now()));
+      MonotonicTime since = leaderMemory.phaseSince();
+      leaderMemory =
+          leaderMemory.with(node, health.seen(report.postgres(), node, since, turn.now()));
     }
     turn.become(leaderMemory);
   }

@@ -182,6 +182,7 @@ record Reports(
         Optional.empty(),
         Optional.empty(),
         Optional.of(true),
+        Optional.empty(),
         Optional.empty());
   }
 }

@@ -113,6 +113,7 @@ final class Samples {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -180,6 +181,7 @@ final class Samples {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     return voter(A, following(Optional.of(W), 100), then, observations);
   }
@@ -199,6 +201,7 @@ final class Samples {
             now.lastPromoted(),
             now.highestTimeline(),
             now.ttl(),
+            Optional.empty(),
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),

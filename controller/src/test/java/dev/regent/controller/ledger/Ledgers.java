@@ -51,6 +51,7 @@ final class Ledgers {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty()),
         Given.WALL,
         Optional.empty(),

@@ -142,6 +142,7 @@ public final class Given {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -158,6 +159,7 @@ public final class Given {
         base.lastPromoted(),
         base.highestTimeline(),
         ttl,
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),

@@ -13,6 +13,7 @@ import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.message.CommandResult;
 import dev.regent.protocol.pooler.PoolerPlan;
 import dev.regent.protocol.restore.RestoreProgress;
+import dev.regent.protocol.witness.WitnessPlan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -154,6 +155,9 @@ class OverlapTest extends OperationSteps {
     all.put("set-profile", new Command.SetProfile(ProfileName.RELAXED, BY));
     all.put(
         "pooler", new Command.SetPooler(Optional.of(new PoolerPlan(6432, Optional.empty())), BY));
+    all.put(
+        "witness-wal",
+        new Command.SetWitnessWal(Optional.of(new WitnessPlan(Given.W, 7483, 1L << 30)), BY));
     all.put("settings", setting("work_mem", "8MB"));
     all.put("settings set wal_level=replica", setting("WAL_level", "replica"));
     all.put("hba", new Command.SetAccessRules(Optional.of("local all all peer"), BY));

@@ -12,6 +12,7 @@ import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.report.PostgresView;
 import dev.regent.protocol.report.WarningCode;
+import dev.regent.protocol.witness.StoreId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -249,9 +250,8 @@ public final class ReportBuilder {
             replayed.equals(Lsn.ZERO) ? flushed.lsn() : replayed,
             consistent,
             List.copyOf(senders),
-            receives
-                ? Optional.of(new PostgresView.Receiver(Given.A, flushed.timeline(), true))
-                : Optional.empty()),
+            Optional.of(new PostgresView.Receiver(Given.A, flushed.timeline(), true))
+                .filter(_ -> receives)),
         intact,
         true,
         lease,
@@ -273,11 +273,17 @@ public final class ReportBuilder {
         Optional.empty(),
         Optional.empty(),
         Optional.of(true),
+        Optional.empty(),
         Optional.empty());
   }
 
   public ReportBuilder failingWith(String code) {
     problem = Optional.of(new NodeReport.Problem(Given.REVISION, code, "no", true));
+    return this;
+  }
+
+  ReportBuilder fetched(StoreId store) {
+    cut = cut.map(one -> new NodeReport.Cut(one.revision(), one.request(), Optional.of(store)));
     return this;
   }
 }

@@ -79,6 +79,7 @@ class RoleMatrixTest {
     reached.add(reasonOfAForeignDatabase());
     reached.add(reasonOfAStandbyAlone());
     reached.add(B1RestoreTest.reasonWhileSwitching());
+    reached.add(N4WitnessTest.reasonWhileFetching());
     reached.add(U1UpgradeTest.reasonWhileStopping());
     assertThat(reached).isEqualTo(EnumSet.allOf(Reason.class));
   }

@@ -29,6 +29,7 @@ import dev.regent.protocol.state.Phase;
 import dev.regent.protocol.state.Promotion;
 import dev.regent.protocol.state.SyncPlan;
 import dev.regent.protocol.state.VoterSet;
+import dev.regent.protocol.witness.WitnessWal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +48,7 @@ final class ViewBuilder {
 
   private Optional<SiteState> site = Optional.empty();
   private Optional<SiteSettings> siteInFile = Optional.empty();
+  private Optional<WitnessWal> witness = Optional.empty();
   private Phase phase;
   private NodeId self = Given.W;
   private ProtectionMode mode = ProtectionMode.AVAILABILITY;
@@ -97,6 +99,11 @@ final class ViewBuilder {
 
   ViewBuilder siteInFile(int number) {
     siteInFile = Optional.of(new SiteSettings(number, List.of()));
+    return this;
+  }
+
+  ViewBuilder witness(WitnessWal next) {
+    witness = Optional.of(next);
     return this;
   }
 
@@ -322,7 +329,8 @@ final class ViewBuilder {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        witness);
   }
 
   RoleView build() {

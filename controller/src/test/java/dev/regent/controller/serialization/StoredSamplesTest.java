@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.regent.controller.ledger.Ballot;
 import dev.regent.controller.role.Given;
+import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.Format;
+import dev.regent.protocol.Member;
+import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProfileName;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.backup.BackupPlan;
@@ -23,6 +27,7 @@ import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.ProfileOrder;
 import dev.regent.protocol.state.StateChange;
 import dev.regent.protocol.upgrade.UpgradePlan;
+import dev.regent.protocol.witness.WitnessPlan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -158,6 +163,33 @@ class StoredSamplesTest {
   }
 
   @Test
+  void aJournalOfEachOlderFormatCanEnableAndDisableWalOnTheWitness() throws IOException {
+    var address = new Endpoint("w", 7400);
+    var witness =
+        new Member(
+            new NodeId("keeper"),
+            address,
+            address,
+            Optional.empty(),
+            true,
+            false,
+            Optional.empty(),
+            Optional.empty());
+    var enable =
+        new LedgerEvent.WitnessWalChanged(
+            Optional.of(new WitnessPlan(witness.node(), 7483, 1L << 30)), "ann");
+    var disable = new LedgerEvent.WitnessWalChanged(Optional.empty(), "ann");
+    for (Entry entry : entriesToMigrate(Format.WITNESS_WAL, _ -> true)) {
+      ObjectNode fields = MAPPER.valueToTree(entry.state());
+      fields.set("members", MAPPER.valueToTree(List.of(witness)));
+      DatabaseState before = MAPPER.treeToValue(fields, DatabaseState.class);
+      DatabaseState enabled = StateChange.apply(before, entry.revision(), enable);
+      assertThat(enabled.format()).isEqualTo(Format.WITNESS_WAL);
+      assertThat(StateChange.apply(enabled, entry.revision(), disable)).isEqualTo(before);
+    }
+  }
+
+  @Test
   void aJournalOfEachOlderFormatCanTakeTheProfileLan() throws IOException {
     for (Entry entry :
         entriesToMigrate(Format.LAN_PROFILE, state -> state.notifications().isEmpty())) {
@@ -179,6 +211,7 @@ class StoredSamplesTest {
     for (Path sample : stored()) {
       if (WireFormat.decode(Files.readAllBytes(sample), manifest(sample))
               instanceof JournalEvent.EntryAccepted(Entry entry)
+          && entry.state().witnessWal().isEmpty()
           && eligible.test(entry.state())) {
         entries.add(entry);
         manifests.add(manifest(sample));
@@ -219,6 +252,7 @@ class StoredSamplesTest {
         old.profile(),
         Optional.empty(),
         old.pooler(),
+        Optional.empty(),
         Optional.empty(),
         Optional.empty());
   }

@@ -258,6 +258,7 @@ class L1AskingTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty()));
     for (Message message : messages) {
       assertThat(message.isForAgent()).isTrue();

@@ -342,6 +342,7 @@ class R2RoundTest {
         Optional.empty(),
         Optional.empty(),
         Optional.of(true),
+        Optional.empty(),
         Optional.empty());
   }
 

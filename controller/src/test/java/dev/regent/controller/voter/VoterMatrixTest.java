@@ -249,6 +249,7 @@ class VoterMatrixTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty()),
         new Message.ReportRequest(Given.ON_A, revision, 1),
         new Message.Report(report),

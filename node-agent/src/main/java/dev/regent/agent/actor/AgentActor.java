@@ -12,6 +12,7 @@ import dev.regent.agent.holder.AgentState;
 import dev.regent.agent.holder.AgentStep;
 import dev.regent.agent.silence.SilenceWatch;
 import dev.regent.protocol.MonotonicTime;
+import dev.regent.protocol.message.Instruction;
 import java.time.Duration;
 
 /**
@@ -62,6 +63,7 @@ public final class AgentActor {
   private Behavior<AgentCommand> start() {
     var self = context.getSelf();
     ports.engine().onChange(() -> self.tell(new AgentCommand.LookNow()));
+    ports.engine().relay(state.order().flatMap(Instruction::witness));
     startProbing();
     schedule();
     return Behaviors.receive(AgentCommand.class)

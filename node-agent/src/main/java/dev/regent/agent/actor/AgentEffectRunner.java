@@ -80,6 +80,7 @@ final class AgentEffectRunner {
         instruction.members().ifPresent(_ -> ports.engine().setDataNodes(dataNodes(state)));
         instruction.serverSettings().ifPresent(ports.engine()::use);
         ports.engine().delay(ApplyDelay.of(instruction, ports.setup().self()));
+        ports.engine().relay(instruction.witness());
         keep(instruction);
       }
       case AgentEffect.Pause(var paused) -> warnIfRefused(ports.guard().pause(paused));

@@ -14,6 +14,7 @@ import dev.regent.agent.cli.command.change.RestoreCommand;
 import dev.regent.agent.cli.command.change.StartCommand;
 import dev.regent.agent.cli.command.change.StopCommand;
 import dev.regent.agent.cli.command.change.UpgradePostgresCommand;
+import dev.regent.agent.cli.command.change.WitnessWalCommand;
 import dev.regent.agent.cli.command.health.CheckCommand;
 import dev.regent.agent.cli.command.health.NotifyCommands;
 import dev.regent.agent.cli.command.health.RepairCommand;
@@ -106,6 +107,7 @@ public final class SubCommands {
             change(ChangeCommands.SET_PROFILE),
             LeaseAdviceCommand.group(),
             pooler(),
+            WitnessWalCommand.group(),
             change(ChangeCommands.SET_NODE)));
   }
 

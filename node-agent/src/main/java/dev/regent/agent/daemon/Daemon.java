@@ -296,6 +296,7 @@ public final class Daemon implements AutoCloseable {
     for (DatabaseSettings database : settings.cell().databases()) {
       DatabaseHooks hooks = DatabaseHooks.start(local, database.name(), cell, clock::now);
       access.startNotifier(database.name(), hooks);
+      access.startWitnessWal(database.name(), Path.of(local.stateDirectory()), tls);
       var wiring =
           new DataNode.AgentWiring(local.self(), local.stateDirectory(), hooks, clock, this::lost);
       for (DataNode node : dataNodes) {

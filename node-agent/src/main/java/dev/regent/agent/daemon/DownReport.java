@@ -119,6 +119,7 @@ final class DownReport implements GuardLauncher.Replacement {
         Optional.empty(),
         Optional.empty(),
         Optional.of(true),
+        Optional.empty(),
         Optional.empty());
   }
 }

@@ -8,6 +8,7 @@ import dev.regent.agent.sizing.Resources;
 import dev.regent.agent.support.Diagnostics;
 import dev.regent.agent.trust.MemberCommands;
 import dev.regent.agent.trust.TrustService;
+import dev.regent.agent.witness.store.StoreService;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.ClusterSecurity;
 import dev.regent.config.settings.ClusterSettings;
@@ -26,6 +27,7 @@ import dev.regent.controller.http.upgrade.UpgradeAccess;
 import dev.regent.controller.journal.History;
 import dev.regent.controller.role.PoolerRules;
 import dev.regent.controller.role.view.Observations;
+import dev.regent.controller.tls.MemberTls;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.MonotonicTime;
@@ -41,6 +43,7 @@ import dev.regent.protocol.report.ServerInfo;
 import dev.regent.protocol.report.WarningCode;
 import dev.regent.protocol.state.DatabaseState;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -323,5 +326,25 @@ final class NodeAccess implements DatabaseAccess {
                     "this cluster is unsecured; run regent security enable first"))
             .requests()
             .perform(request);
+  }
+
+  /**
+   * Prepares this node's part in keeping WAL on a witness, which begins when the ledger says so.
+   */
+  void startWitnessWal(DatabaseName database, Path state, Optional<MemberTls> tls) {
+    if (dataNode(database).isPresent()) {
+      dataNode(database)
+          .flatMap(DataNode::postgres)
+          .ifPresent(engine -> tls.ifPresent(engine.witness()::secure));
+    } else {
+      StoreService.start(
+          new StoreService.Node(
+              cell.node(self).orElseThrow(),
+              database,
+              state.resolve(database.name(), "witness-wal"),
+              tls),
+          system.view(database),
+          problem -> system.tell(database, WarningCode.WITNESS_WAL, problem));
+    }
   }
 }

@@ -73,7 +73,7 @@ final class SiteWatch {
         .daemon()
         .name("site-" + database.name())
         .start(() -> {
-          try (SiteChannel line = engine.siteLine()) {
+          try (SiteChannel line = new SiteChannel(engine.server().sessions())) {
             Periodic.repeat(SLOWLY, () -> step.apply(line));
           }
         });

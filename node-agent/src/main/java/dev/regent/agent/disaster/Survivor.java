@@ -160,6 +160,10 @@ public final class Survivor {
     if (state.isLastPromoted(node)) {
       return "It was the primary, so it has every transaction up to then.";
     }
+    if (state.witnessWal().isPresent()) {
+      return "The witness may have confirmed commits in its place, so it may lack "
+          + "transactions from before then.";
+    }
     SyncSet sync = state.sync();
     return state.isSynchronous() && sync.contains(node) && sync.answersNeeded() == 1
         ? "It was a synchronous standby, so it has every transaction acknowledged up to then."

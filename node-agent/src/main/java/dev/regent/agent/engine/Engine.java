@@ -2,8 +2,10 @@ package dev.regent.agent.engine;
 
 import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.protocol.ServerSettings;
+import dev.regent.protocol.witness.WitnessOrder;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * One managed PostgreSQL server. Blocking; called on virtual threads.
@@ -43,6 +45,9 @@ public interface Engine extends AutoCloseable {
    * starts, too, until this says otherwise.
    */
   void delay(Duration delay);
+
+  /** Starts, changes or ends the stream of WAL to the witness. It does not wait. */
+  void relay(Optional<WitnessOrder> order);
 
   /**
    * What the server would refuse of these settings, one sentence each; none when it would take

@@ -11,6 +11,8 @@ import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.message.Remedy;
 import dev.regent.protocol.upgrade.Upgrade;
+import dev.regent.protocol.witness.StoreMark;
+import dev.regent.protocol.witness.WitnessOrder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +39,16 @@ public sealed interface Job {
    * token is followed; on disk before this returns, and it survives restarts.
    */
   record Cut(Revision revision) implements Job {}
+
+  /**
+   * Seals the witness's store against every token older than {@code revision} (N3), and then
+   * replays the WAL that only the store has (N5). The server may be restarted for that.
+   */
+  record FetchWal(Revision revision, WitnessOrder witness, boolean wasGranted) implements Job {
+    public StoreMark store() {
+      return witness.counted().orElseThrow();
+    }
+  }
 
   /**
    * Becomes, or goes on as, a standby of the given primary: starts, clones when the directory is

@@ -3,6 +3,7 @@ package dev.regent.agent.engine;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresView;
+import dev.regent.protocol.witness.RelayReport;
 import java.util.List;
 import java.util.Optional;
 
@@ -21,6 +22,7 @@ import java.util.Optional;
  *     is another than at the look before. Empty when it has nothing left to do, or none runs
  * @param appliesFirst a delayed standby asks for more WAL only when it has applied what is here
  * @param copying how a copy gets on that a job is making
+ * @param relay the state of this primary's stream to the witness
  */
 public record Observation(
     PostgresView postgres,
@@ -31,7 +33,8 @@ public record Observation(
     List<NodeReport.Warning> warnings,
     Optional<Long> recovery,
     boolean appliesFirst,
-    Optional<NodeReport.Copying> copying) {
+    Optional<NodeReport.Copying> copying,
+    Optional<RelayReport> relay) {
 
   public Observation {
     warnings = List.copyOf(warnings);
@@ -52,6 +55,7 @@ public record Observation(
         List.of(),
         Optional.empty(),
         false,
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -66,7 +70,8 @@ public record Observation(
         warnings,
         Optional.of(done),
         appliesFirst,
-        copying);
+        copying,
+        relay);
   }
 
   /** The same look, understood otherwise. */
@@ -80,6 +85,21 @@ public record Observation(
         warnings,
         recovery,
         appliesFirst,
-        copying);
+        copying,
+        relay);
+  }
+
+  public Observation relaying(Optional<RelayReport> report) {
+    return new Observation(
+        postgres,
+        cut,
+        directoryIntact,
+        acceptsClients,
+        awaitsDisk,
+        warnings,
+        recovery,
+        appliesFirst,
+        copying,
+        report);
   }
 }

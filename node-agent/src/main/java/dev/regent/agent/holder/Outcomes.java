@@ -12,6 +12,9 @@ import dev.regent.protocol.message.Message;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.report.PostgresView;
+import dev.regent.protocol.witness.RelayReport;
+import dev.regent.protocol.witness.StoreId;
+import dev.regent.protocol.witness.StoreMark;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -63,7 +66,9 @@ final class Outcomes {
       boolean open,
       boolean intact,
       Optional<PostgresView.Receiver> receiver,
-      List<Sending> senders) {}
+      List<Sending> senders,
+      Optional<StoreId> store,
+      Optional<RelayReport.Standbys> standbys) {}
 
   private record Sending(NodeId to, String state) {}
 
@@ -77,7 +82,9 @@ final class Outcomes {
         postgres.receiver(),
         postgres.walSenders().stream()
             .map(sender -> new Sending(sender.node(), sender.state()))
-            .toList());
+            .toList(),
+        observation.relay().flatMap(RelayReport::store).map(StoreMark::id),
+        observation.relay().map(RelayReport::standbys));
   }
 
   /**
@@ -141,6 +148,14 @@ final class Outcomes {
     }
     if (job instanceof Job.Follow follow) {
       turn.become(turn.facts().following(Optional.of(follow)));
+    }
+    if (job instanceof Job.FetchWal fetch) {
+      turn.facts()
+          .cut()
+          .filter(cut -> cut.revision().equals(fetch.revision()))
+          .map(cut ->
+              new NodeReport.Cut(cut.revision(), cut.request(), Optional.of(fetch.store().id())))
+          .ifPresent(cut -> turn.become(turn.facts().with(cut)));
     }
     if (job instanceof Job.Ordered task) {
       turn.didTask(task.ordered());

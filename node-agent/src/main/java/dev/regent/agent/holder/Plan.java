@@ -286,7 +286,25 @@ final class Plan {
       return Optional.of(new Job.RestoreStep(restore.get().ordered(), restore.get().kind()));
     }
     boolean mayCut = turn.status() == PostgresStatus.STANDBY && !turn.work().promoting();
-    return mayCut && !isCut(turn) ? Optional.of(new Job.Cut(turn.obeyed())) : inRecovery(turn);
+    if (mayCut && isCut(turn)) {
+      return fetch(turn);
+    }
+    return mayCut ? Optional.of(new Job.Cut(turn.obeyed())) : inRecovery(turn);
+  }
+
+  /** The node answers first, so that an operator can still promote it if the store is lost. */
+  private static Optional<Job> fetch(AgentTurn turn) {
+    boolean isDue =
+        turn.facts()
+            .cut()
+            .filter(cut -> cut.revision().equals(turn.obeyed()) && cut.fetched().isEmpty())
+            .isPresent();
+    return turn.order()
+        .flatMap(Instruction::witness)
+        .filter(witness -> isDue && witness.counted().isPresent())
+        .map(witness ->
+            new Job.FetchWal(
+                turn.obeyed(), witness, turn.desired().orElseThrow() instanceof Desired.Yield));
   }
 
   /**

@@ -5,6 +5,7 @@ import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.Round;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.message.Desired;
+import dev.regent.protocol.message.Instruction;
 import dev.regent.protocol.message.Message;
 import dev.regent.protocol.report.PostgresStatus;
 import java.util.Optional;
@@ -106,6 +107,7 @@ final class Planner {
       case Job.Checkpoint checkpoint -> desired.filter(Desired.Serve.class::isInstance).isPresent();
       case Job.CopyAnew copy -> isStillWanted(turn, copy.follow());
       case Job.UpgradeStep step -> UpgradeSteps.isStillWanted(turn, step);
+      case Job.FetchWal _ -> turn.order().flatMap(Instruction::witness).isPresent();
       case Job.Bootstrap bootstrap -> true;
       case Job.Restart restart -> true;
       case Job.RestoreStep step -> true;

@@ -69,7 +69,8 @@ final class Reporter {
         Optional.empty(),
         Optional.empty(),
         Optional.of(true),
-        Optional.empty());
+        Optional.empty(),
+        observation.relay());
   }
 
   /** Returns whether the last probe still shows the server as it was before a restart or reload. */

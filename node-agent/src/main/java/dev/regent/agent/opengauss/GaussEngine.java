@@ -16,6 +16,7 @@ import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.report.ProblemCode;
 import dev.regent.protocol.report.WarningCode;
 import dev.regent.protocol.text.DurationFormat;
+import dev.regent.protocol.witness.WitnessOrder;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,6 +29,7 @@ import java.util.function.LongSupplier;
 public final class GaussEngine implements ManagedEngine {
   private static final Duration STOP_LIMIT = Duration.ofMinutes(1);
 
+  private static final String NO_WITNESS_WAL = "a witness cannot keep the WAL of openGauss";
   private final Warnings warnings = new Warnings();
   private final JobRunner jobs = new JobRunner();
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
@@ -88,6 +90,7 @@ public final class GaussEngine implements ManagedEngine {
       case Job.Cut(var revision) -> done(() -> recovery.cut(revision));
       case Job.Follow follow -> done(() -> following.follow(follow, false));
       case Job.CopyAnew copy -> done(() -> following.follow(copy.follow(), true));
+      case Job.FetchWal _ -> throw JobFailed.stop(ProblemCode.WITNESS_FETCH, NO_WITNESS_WAL);
       case Job.Replay() -> done(recovery::exhaust);
       case Job.Promote promote -> {
         recorded.promoted();
@@ -136,6 +139,11 @@ public final class GaussEngine implements ManagedEngine {
   /** There are none: {@link #problemsOf} refuses all. */
   @Override
   public void use(ServerSettings settings) {}
+
+  @Override
+  public void relay(Optional<WitnessOrder> order) {
+    warnings().set(WarningCode.WITNESS_WAL, order.map(_ -> NO_WITNESS_WAL));
+  }
 
   @Override
   public List<String> problemsOf(ServerSettings settings) {

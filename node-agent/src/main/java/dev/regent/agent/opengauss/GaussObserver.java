@@ -130,6 +130,7 @@ final class GaussObserver implements AutoCloseable {
         warnings.now(),
         Optional.empty(),
         false,
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -52,12 +52,14 @@ import dev.regent.agent.postgres.standby.Cascading;
 import dev.regent.agent.postgres.standby.Rejoin;
 import dev.regent.agent.postgres.upgrade.MajorUpgrade;
 import dev.regent.agent.postgres.upgrade.online.OnlineUpgrade;
+import dev.regent.agent.postgres.witness.WitnessLink;
 import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.report.ServerInfo;
 import dev.regent.protocol.report.WarningCode;
+import dev.regent.protocol.witness.WitnessOrder;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -91,6 +93,7 @@ public final class PostgresEngine implements ManagedEngine {
   private final SubscriptionGaps subscriptions;
   private final MajorUpgrade upgrade;
   private final OnlineUpgrade online;
+  private final WitnessLink witness;
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private final JobRunner jobs = new JobRunner();
 
@@ -110,6 +113,7 @@ public final class PostgresEngine implements ManagedEngine {
     this.subscriptions = new SubscriptionGaps(server);
     this.upgrade = new MajorUpgrade(server);
     this.online = new OnlineUpgrade(server);
+    this.witness = new WitnessLink(server, this::changed);
     this.sync = new SyncControl(server);
     LoginRepair logins = new LoginRepair(server);
     this.observer = new Observer(server, logins, this::changed);
@@ -170,7 +174,7 @@ public final class PostgresEngine implements ManagedEngine {
     if (status.answers() && !clientsWait) {
       checks.runIfDue();
     }
-    return look;
+    return look.relaying(witness.report());
   }
 
   @Override
@@ -210,11 +214,6 @@ public final class PostgresEngine implements ManagedEngine {
     return online;
   }
 
-  /** A new one, for its caller to close. */
-  public SiteChannel siteLine() {
-    return new SiteChannel(server.sessions());
-  }
-
   /** Those before this server, who have to be told when it serves. */
   public PgBouncers pgbouncers() {
     return pgbouncers;
@@ -235,6 +234,15 @@ public final class PostgresEngine implements ManagedEngine {
   @Override
   public void delay(Duration wanted) {
     delay.order(wanted);
+  }
+
+  @Override
+  public void relay(Optional<WitnessOrder> order) {
+    witness.obey(order);
+  }
+
+  public WitnessLink witness() {
+    return witness;
   }
 
   @Override
@@ -272,6 +280,7 @@ public final class PostgresEngine implements ManagedEngine {
 
   @Override
   public void close() {
+    relay(Optional.empty());
     observer.close();
     checks.close();
     backlog.close();
@@ -288,6 +297,7 @@ public final class PostgresEngine implements ManagedEngine {
       case Job.Start() -> done(this::start);
       case Job.Cut(var revision) ->
           done(() -> new WalReceiverStop(server, directory).cut(revision));
+      case Job.FetchWal fetch -> done(() -> witness.fetch(fetch, starter()));
       case Job.Follow follow -> follow(follow);
       case Job.Replay() -> done(new Replay(server)::alone);
       case Job.Promote promote -> {

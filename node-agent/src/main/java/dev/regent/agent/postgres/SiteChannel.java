@@ -38,7 +38,7 @@ public final class SiteChannel implements AutoCloseable {
   private final Sessions sessions;
   private final HeldSession held;
 
-  SiteChannel(Sessions sessions) {
+  public SiteChannel(Sessions sessions) {
     this.sessions = sessions;
     this.held = new HeldSession(sessions);
   }

@@ -5,6 +5,7 @@ import dev.regent.agent.postgres.settings.SignedSettings;
 import dev.regent.config.trust.RotationStage;
 import dev.regent.config.trust.TrustEntry;
 import dev.regent.controller.http.security.NodeRequest;
+import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.state.Activity;
@@ -77,9 +78,16 @@ final class RotationLeader {
     return found;
   }
 
-  /** A standby that replays the new passwords before its daemon has them could not be promoted. */
+  /**
+   * A standby that replays the new passwords before its daemon has them could not be promoted.
+   * While the witness counts, an absent standby may replay them from there.
+   */
   private static boolean reliesOn(TrustedNode.Server server, NodeId node) {
-    return server.committed().stream().allMatch(state -> state.countsOn(node))
+    return server.committed().stream()
+            .allMatch(state ->
+                state.countsOn(node)
+                    || (state.countedWitness().isPresent()
+                        && state.member(node).flatMap(Member::copy).isPresent()))
         || server.report().stream()
             .flatMap(report -> report.postgres().walSenders().stream())
             .anyMatch(sender -> sender.node().equals(node));

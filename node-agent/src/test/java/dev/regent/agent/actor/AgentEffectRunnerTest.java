@@ -111,6 +111,7 @@ class AgentEffectRunnerTest {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -6,8 +6,10 @@ import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.engine.Observation;
 import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.protocol.ServerSettings;
+import dev.regent.protocol.witness.WitnessOrder;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -29,6 +31,9 @@ record ScriptedEngine(Supplier<Observation> looks, Function<Job, JobResult> jobs
 
   @Override
   public void use(ServerSettings settings) {}
+
+  @Override
+  public void relay(Optional<WitnessOrder> order) {}
 
   @Override
   public void delay(Duration delay) {}

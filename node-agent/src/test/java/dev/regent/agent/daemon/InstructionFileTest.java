@@ -109,6 +109,7 @@ class InstructionFileTest {
         Optional.empty(),
         settings,
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 }

@@ -13,6 +13,7 @@ import dev.regent.config.settings.NodeSettings;
 import dev.regent.controller.actor.ClusterSystem;
 import dev.regent.protocol.pooler.PoolerPlan;
 import dev.regent.protocol.pooler.PoolerPort;
+import dev.regent.protocol.witness.WitnessPlan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,6 +84,7 @@ class PortsTableTest {
     | Commands and status over TLS in a secured cluster; joining during `regent setup` |
     | %d/tcp | None | Joining machines \
     | Open only while `regent invite` or `regent security enable` is waiting |
+    | %d/tcp | `witness-wal enable --port` | Data nodes | Open only on a witness that keeps WAL |
     """
         .formatted(
             node.clusterEndpoint().port(),
@@ -90,7 +92,8 @@ class PortsTableTest {
             ClusterSystem.membershipEndpoint(settings.cell(), node).port(),
             node.httpEndpoint().port(),
             node.httpsEndpoint().port(),
-            InvitingMachine.PORT);
+            InvitingMachine.PORT,
+            WitnessPlan.DEFAULT_PORT);
   }
 
   private String serverRows() {

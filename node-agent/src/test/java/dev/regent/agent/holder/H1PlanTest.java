@@ -290,6 +290,7 @@ class H1PlanTest {
             List.of(),
             Optional.empty(),
             true,
+            Optional.empty(),
             Optional.empty());
     assertThat(settled().looks(applying).started()).isEmpty();
   }

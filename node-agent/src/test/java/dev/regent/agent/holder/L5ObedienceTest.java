@@ -114,6 +114,7 @@ class L5ObedienceTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty()));
     assertThat(node.state.order()).isEmpty();
     assertThat(node.effects).isEmpty();

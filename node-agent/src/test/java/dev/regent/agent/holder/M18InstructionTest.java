@@ -50,6 +50,7 @@ class M18InstructionTest {
         Optional.of(
             new ServerSettings(new Revision(term, since), new TreeMap<>(), Optional.of(rules))),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 }

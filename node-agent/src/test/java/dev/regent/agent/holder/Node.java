@@ -212,6 +212,7 @@ final class Node {
             Optional.empty(),
             Optional.empty(),
             profile,
+            Optional.empty(),
             Optional.empty()));
   }
 

@@ -118,6 +118,7 @@ class R5StalledDiskTest {
             List.of(),
             Optional.empty(),
             false,
+            Optional.empty(),
             Optional.empty()));
   }
 }

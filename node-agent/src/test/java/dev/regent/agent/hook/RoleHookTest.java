@@ -85,6 +85,7 @@ class RoleHookTest {
         Optional.empty(),
         Optional.empty(),
         Optional.of(true),
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -35,6 +35,10 @@ class PrivilegeArchitectureTest {
           // Regent's own state and run directories:
           "MachineKey",
           "Departures",
+          "FrameFile",
+          "FrameLog",
+          "StoreService",
+          "WalStore",
           "Diagnostics",
           "DurableFile",
           "KeyRotation",

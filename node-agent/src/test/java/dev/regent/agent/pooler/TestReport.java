@@ -95,6 +95,7 @@ public final class TestReport {
         Optional.empty(),
         Optional.of(pooler),
         Optional.of(true),
+        Optional.empty(),
         Optional.empty());
   }
 }

@@ -26,6 +26,7 @@ import dev.regent.protocol.restore.TablespaceMap;
 import dev.regent.protocol.site.SiteReport;
 import dev.regent.protocol.text.Limit;
 import dev.regent.protocol.upgrade.UpgradePlan;
+import dev.regent.protocol.witness.WitnessPlan;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -45,6 +46,7 @@ import java.util.SortedMap;
   @JsonSubTypes.Type(value = Command.SetMode.class, name = "set-mode"),
   @JsonSubTypes.Type(value = Command.SetProfile.class, name = "set-profile"),
   @JsonSubTypes.Type(value = Command.SetPooler.class, name = "set-pooler"),
+  @JsonSubTypes.Type(value = Command.SetWitnessWal.class, name = "set-witness-wal"),
   @JsonSubTypes.Type(value = Command.Notify.class, name = "notify"),
   @JsonSubTypes.Type(value = Command.AddNode.class, name = "add-node"),
   @JsonSubTypes.Type(value = Command.RemoveNode.class, name = "remove-node"),
@@ -100,6 +102,7 @@ public sealed interface Command {
       case AddNode _, RemoveNode _, SetVote _ -> Format.MEMBERS;
       case SetProfile order -> order.profile().format();
       case Notify _ -> Format.NOTIFICATIONS;
+      case SetWitnessWal _ -> Format.WITNESS_WAL;
       case SetPooler _ -> Format.POOLER;
       case OfOnlineUpgrade _ -> Format.ONLINE_UPGRADES;
       case OfUpgrade _ -> Format.UPGRADES;
@@ -137,6 +140,9 @@ public sealed interface Command {
 
   /** Enables the managed pooler, or disables it if there is no plan. */
   record SetPooler(Optional<PoolerPlan> plan, String by) implements Command {}
+
+  /** Tells a witness to keep WAL, or to stop if there is no plan. */
+  record SetWitnessWal(Optional<WitnessPlan> plan, String by) implements Command {}
 
   /** Changes the webhooks, or records what was sent to them. */
   record Notify(Notifications.Change change, String by) implements Command {}

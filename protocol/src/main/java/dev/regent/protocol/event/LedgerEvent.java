@@ -35,6 +35,8 @@ import dev.regent.protocol.restore.RestoreTests;
 import dev.regent.protocol.restore.TablespaceMap;
 import dev.regent.protocol.site.SiteState;
 import dev.regent.protocol.text.Limit;
+import dev.regent.protocol.witness.StoreMark;
+import dev.regent.protocol.witness.WitnessPlan;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -64,6 +66,7 @@ import java.util.SortedMap;
   @JsonSubTypes.Type(value = LedgerEvent.ModeRelaxed.class, name = "mode-relaxed"),
   @JsonSubTypes.Type(value = LedgerEvent.ProfileChanged.class, name = "profile-changed"),
   @JsonSubTypes.Type(value = LedgerEvent.PoolerChanged.class, name = "pooler-changed"),
+  @JsonSubTypes.Type(value = LedgerEvent.WitnessWalChanged.class, name = "witness-wal-changed"),
   @JsonSubTypes.Type(value = LedgerEvent.NotifyChanged.class, name = "notify-changed"),
   @JsonSubTypes.Type(value = LedgerEvent.MembersRecorded.class, name = "members-recorded"),
   @JsonSubTypes.Type(value = LedgerEvent.NodeAdded.class, name = "node-added"),
@@ -166,8 +169,13 @@ public sealed interface LedgerEvent {
   /** PostgreSQL is to tighten first; the ledger follows (S1). */
   record SyncPlanned(SyncRule rule, SyncSet target) implements LedgerEvent {}
 
-  /** The promise (S, k) changes (S1). */
-  record SyncSetChanged(SyncSet sync, SyncReason reason) implements LedgerEvent {}
+  /** The promise (S, k) changes (S1). If S has the witness, the event may name its store (N6). */
+  record SyncSetChanged(SyncSet sync, SyncReason reason, Optional<StoreMark> store)
+      implements LedgerEvent {
+    public SyncSetChanged(SyncSet sync, SyncReason reason) {
+      this(sync, reason, Optional.empty());
+    }
+  }
 
   /** A voter lost its journal and votes again with a new one (L6, L7). */
   record VoterReplaced(Voter successor) implements LedgerEvent {}
@@ -380,6 +388,9 @@ public sealed interface LedgerEvent {
 
   /** An operator enabled the managed pooler, or disabled it if there is no plan. */
   record PoolerChanged(Optional<PoolerPlan> plan, String by) implements LedgerEvent {}
+
+  /** An operator told a witness to keep WAL, or to stop if there is no plan. */
+  record WitnessWalChanged(Optional<WitnessPlan> plan, String by) implements LedgerEvent {}
 
   /** The webhooks have changed, or messages were delivered to them. */
   record NotifyChanged(Notifications.Change change, String by) implements LedgerEvent {}

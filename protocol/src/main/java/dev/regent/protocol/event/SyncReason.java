@@ -11,5 +11,7 @@ public enum SyncReason {
   /** A person removes a member from the database (M9). */
   REMOVED,
   /** A person sets a member aside for a while, or for good (S1). */
-  SET_ASIDE
+  SET_ASIDE,
+  /** The witness confirms commits in place of a standby (N2). */
+  WITNESS
 }

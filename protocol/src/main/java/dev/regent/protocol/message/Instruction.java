@@ -9,6 +9,7 @@ import dev.regent.protocol.Term;
 import dev.regent.protocol.state.ProfileOrder;
 import dev.regent.protocol.state.VoterSet;
 import dev.regent.protocol.upgrade.Upgrade;
+import dev.regent.protocol.witness.WitnessOrder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +29,7 @@ import java.util.Optional;
  * @param profile the profile that overrides the timings of the node's file (V8)
  * @param upgrade the latest upgrade of PostgreSQL, unless it ended without having changed the
  *     version
+ * @param witness present if the node is to send WAL to the witness, or to fetch it from there
  */
 public record Instruction(
     Session receiver,
@@ -40,7 +42,8 @@ public record Instruction(
     Optional<NodeTask> task,
     Optional<ServerSettings> serverSettings,
     Optional<ProfileOrder> profile,
-    Optional<Upgrade> upgrade)
+    Optional<Upgrade> upgrade,
+    Optional<WitnessOrder> witness)
     implements Message {
   /** The form for an agent that already has these settings (M18). */
   public Instruction abridged() {
@@ -73,6 +76,7 @@ public record Instruction(
         task,
         Optional.of(form),
         profile,
-        upgrade);
+        upgrade,
+        witness);
   }
 }

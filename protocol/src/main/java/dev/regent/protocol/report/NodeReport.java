@@ -12,6 +12,8 @@ import dev.regent.protocol.health.NodeHealth;
 import dev.regent.protocol.pooler.PoolerReport;
 import dev.regent.protocol.text.Limit;
 import dev.regent.protocol.text.MessageText;
+import dev.regent.protocol.witness.RelayReport;
+import dev.regent.protocol.witness.StoreId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -45,6 +47,7 @@ import java.util.Optional;
  * @param checksCommitLibrary empty from a release that neither loads the commit library nor warns
  *     of its absence (S6)
  * @param health empty from release 0.3.0 or older, and for openGauss
+ * @param relay empty unless this node sends its WAL to the witness
  */
 public record NodeReport(
     Session session,
@@ -73,10 +76,19 @@ public record NodeReport(
     Optional<SilenceSummary> silences,
     Optional<PoolerReport> pooler,
     Optional<Boolean> checksCommitLibrary,
-    Optional<NodeHealth> health) {
+    Optional<NodeHealth> health,
+    Optional<RelayReport> relay) {
 
-  /** The receiver is cut for good under {@code revision}; {@code request} is the one answered. */
-  public record Cut(Revision revision, long request) {}
+  /**
+   * The answer to a report request: the WAL receiver stays disconnected under {@code revision}.
+   *
+   * @param fetched the witness's store, once this node has sealed it and has all of its WAL (N5)
+   */
+  public record Cut(Revision revision, long request, Optional<StoreId> fetched) {
+    public Cut(Revision revision, long request) {
+      this(revision, request, Optional.empty());
+    }
+  }
 
   /** PostgreSQL left recovery under this token. */
   public record Promoted(Token token, TimelineId timeline, Lsn endOfRecovery) {}
@@ -221,7 +233,8 @@ public record NodeReport(
         Optional.of(summary),
         poolerNow,
         checksCommitLibrary,
-        healthNow);
+        healthNow,
+        relay);
   }
 
   /** Whether the node has announced that it is shutting down. */

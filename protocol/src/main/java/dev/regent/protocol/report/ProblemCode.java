@@ -90,6 +90,7 @@ public enum ProblemCode {
   WAL_GONE("wal-gone"),
   WAL_MISSING("wal-missing"),
   WALSENDERS_STUCK("walsenders-stuck"),
+  WITNESS_FETCH("witness-fetch"),
   WRONG_SYSTEM_ID("wrong-system-id"),
   WRONG_TIMELINE("wrong-timeline"),
   WRONG_VERSION("wrong-version");

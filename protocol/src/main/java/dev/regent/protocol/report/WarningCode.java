@@ -68,6 +68,7 @@ public enum WarningCode {
   VOLUME_FULL("volume-full"),
   VOTER_WENT_BACK("voter-went-back"),
   WRAPAROUND_VACUUM("wraparound-vacuum"),
+  WITNESS_WAL("witness-wal"),
   WRAPAROUND("wraparound"),
   WRITES_STOPPED("writes-stopped");
 

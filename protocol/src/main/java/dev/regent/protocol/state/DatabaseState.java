@@ -20,6 +20,7 @@ import dev.regent.protocol.restore.Restore;
 import dev.regent.protocol.restore.Restores;
 import dev.regent.protocol.site.SiteState;
 import dev.regent.protocol.upgrade.Upgrade;
+import dev.regent.protocol.witness.WitnessWal;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -53,6 +54,7 @@ import java.util.function.Consumer;
  * @param restores absent until a restore is ordered
  * @param pooler absent unless the managed pooler is enabled
  * @param upgrade absent until an upgrade of PostgreSQL is started
+ * @param witnessWal absent unless a witness keeps WAL
  */
 public record DatabaseState(
     FormationId formation,
@@ -75,7 +77,8 @@ public record DatabaseState(
     Optional<Restores> restores,
     Optional<PoolerPlan> pooler,
     Optional<Upgrade> upgrade,
-    Optional<Notifications> notifications) {
+    Optional<Notifications> notifications,
+    Optional<WitnessWal> witnessWal) {
 
   /** The rule that the primary's PostgreSQL is to run at this revision. */
   public SyncRule syncRule() {
@@ -159,6 +162,15 @@ public record DatabaseState(
     return sync.contains(node)
         || syncRule().standbys().contains(node)
         || plan.filter(planned -> planned.target().contains(node)).isPresent();
+  }
+
+  public boolean keepsWal(NodeId witness) {
+    return witnessWal.filter(one -> one.node().equals(witness)).isPresent();
+  }
+
+  /** Returns the witness if it is in S, so that acknowledged commits may depend on its WAL. */
+  public Optional<WitnessWal> countedWitness() {
+    return witnessWal.filter(one -> sync.contains(one.node()));
   }
 
   /** Commands for later, the next first. */
@@ -275,6 +287,10 @@ public record DatabaseState(
     return changed(draft -> draft.pooler = next);
   }
 
+  DatabaseState withWitnessWal(Optional<WitnessWal> next) {
+    return changed(draft -> draft.witnessWal = next);
+  }
+
   DatabaseState neverPromoted() {
     return changed(draft -> draft.lastPromoted = Optional.empty());
   }
@@ -312,6 +328,7 @@ public record DatabaseState(
     private Optional<PoolerPlan> pooler;
     private Optional<Upgrade> upgrade;
     private Optional<Notifications> notifications;
+    private Optional<WitnessWal> witnessWal;
 
     Draft(DatabaseState state) {
       formation = state.formation;
@@ -335,6 +352,7 @@ public record DatabaseState(
       pooler = state.pooler;
       upgrade = state.upgrade;
       notifications = state.notifications;
+      witnessWal = state.witnessWal;
     }
 
     DatabaseState state() {
@@ -359,7 +377,8 @@ public record DatabaseState(
           restores,
           pooler,
           upgrade,
-          notifications);
+          notifications,
+          witnessWal);
     }
   }
 }

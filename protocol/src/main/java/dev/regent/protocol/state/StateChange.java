@@ -23,6 +23,10 @@ public final class StateChange {
    *     wrong, and nobody may accept it
    */
   public static DatabaseState apply(DatabaseState state, Revision revision, LedgerEvent event) {
+    return WitnessChange.tidied(after(state, revision, event));
+  }
+
+  private static DatabaseState after(DatabaseState state, Revision revision, LedgerEvent event) {
     return switch (event) {
       case LedgerEvent.Genesis genesis -> throw new IllegalStateException("genesis has no before");
       case LedgerEvent.LeaderElected elected -> state;
@@ -49,6 +53,7 @@ public final class StateChange {
       case LedgerEvent.ProfileChanged changed -> ProfileOrder.changed(state, revision, changed);
       case LedgerEvent.NotifyChanged changed -> state.with(changed.change(), revision);
       case LedgerEvent.PoolerChanged changed -> state.withPooler(changed.plan());
+      case LedgerEvent.WitnessWalChanged changed -> WitnessChange.ordered(state, changed);
       case LedgerEvent.OfMembers change -> members(state, revision, change);
       case LedgerEvent.SiteChanged changed -> SiteChange.changed(state, changed);
       case LedgerEvent.OfSchedule change -> ScheduleChange.changed(state, revision, change);
@@ -248,7 +253,8 @@ public final class StateChange {
     Invariants.require(
         changed.sync().isAlone() || changed.sync().admits(state.syncRule()),
         "the rule in force keeps the new promise: k + |P - S| <= j (S1)");
-    return ModeChange.confirmed(state.with(changed.sync(), Optional.empty()));
+    DatabaseState next = ModeChange.confirmed(state.with(changed.sync(), Optional.empty()));
+    return changed.store().map(store -> WitnessChange.naming(next, store)).orElse(next);
   }
 
   private static void requireStandbys(DatabaseState state, SyncSet sync) {

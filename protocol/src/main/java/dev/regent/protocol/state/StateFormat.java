@@ -7,6 +7,9 @@ import java.util.List;
 /** Finds the lowest {@link Format} in which a state can be stored (M17). */
 record StateFormat(DatabaseState state) {
   int format() {
+    if (state.witnessWal().isPresent()) {
+      return Format.WITNESS_WAL;
+    }
     if (state.notifications().isPresent()) {
       return Format.NOTIFICATIONS;
     }

@@ -6,25 +6,30 @@ import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.engine.Observation;
 import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.protocol.ServerSettings;
+import dev.regent.protocol.witness.WitnessOrder;
 import dev.regent.simulation.world.base.Sim;
 import dev.regent.simulation.world.postgres.EngineModel;
 import dev.regent.simulation.world.postgres.JobRun;
 import dev.regent.simulation.world.postgres.Postgres;
 import dev.regent.simulation.world.postgres.ServerObservations;
+import dev.regent.simulation.world.postgres.SimRelay;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** The model of an engine behind the daemon's blocking port. Called on strands alone. */
 final class BlockingEngine implements Engine {
   private final DaemonProcess process;
   private final Strands strands;
   private final BlockingGuard guard;
+  private final SimRelay relay;
   private final EngineModel model;
   private final ServerObservations looks;
 
   BlockingEngine(DaemonProcess process, Strands strands, Postgres postgres, BlockingGuard guard) {
     this.process = process;
     this.strands = strands;
+    this.relay = postgres.relay();
     this.guard = guard;
     this.looks = new ServerObservations(postgres);
     this.model = new EngineModel(process.sim(), postgres, guard::ask);
@@ -65,6 +70,12 @@ final class BlockingEngine implements Engine {
   @Override
   public void onChange(Runnable changed) {
     guard.onPostgresGone(changed);
+    relay.runIn(process.life(), changed);
+  }
+
+  @Override
+  public void relay(Optional<WitnessOrder> order) {
+    relay.obey(order);
   }
 
   @Override

@@ -100,7 +100,12 @@ public final class SynchronousCommitCheck implements Inspector {
     }
     forgetReplacedRows();
     List<BitSet> missing =
-        sync.members().stream().map(node -> world.server(node).unflushed(acknowledged)).toList();
+        sync.members().stream()
+            .map(node ->
+                entry.state().keepsWal(node)
+                    ? world.node(node).store().unflushed(acknowledged)
+                    : world.server(node).unflushed(acknowledged))
+            .toList();
     int spare = missing.size() - sync.confirmations();
     missing.stream()
         .flatMapToInt(BitSet::stream)
@@ -191,7 +196,10 @@ public final class SynchronousCommitCheck implements Inspector {
     Lsn end = state.lastPromoted().orElseThrow().endOfRecovery();
     long confirmed =
         state.sync().members().stream()
-            .filter(node -> world.server(node).flushed().lsn().compareTo(end) >= 0)
+            .filter(node ->
+                state.keepsWal(node)
+                    ? world.node(node).store().hasFlushed(end)
+                    : world.server(node).flushed().lsn().compareTo(end) >= 0)
             .count();
     if (confirmed < state.sync().confirmations()) {
       throw new Violation("R6: %s opens, confirmed by %d".formatted(server.node(), confirmed));

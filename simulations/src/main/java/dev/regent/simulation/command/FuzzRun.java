@@ -5,6 +5,7 @@ import dev.regent.agent.cli.Terminal;
 import dev.regent.simulation.play.Shrinking;
 import dev.regent.simulation.scenario.Scenario;
 import dev.regent.simulation.scenario.ScenarioWriter;
+import dev.regent.simulation.script.FaultKind;
 import dev.regent.simulation.script.Trial;
 import dev.regent.simulation.script.Variants;
 import dev.regent.simulation.world.base.Nanos;
@@ -34,6 +35,7 @@ final class FuzzRun {
   private final long first;
   private final long count;
   private final boolean members;
+  private final boolean witnessWal;
   private final long seconds;
   private final int jobs;
   private final Path directory;
@@ -48,6 +50,7 @@ final class FuzzRun {
     this.first = words.number("--from", 1);
     this.count = words.number("--seeds", 1_000);
     this.members = words.has("--members");
+    this.witnessWal = words.has("--witness-wal");
     this.seconds = words.number("--seconds", 120);
     this.jobs =
         (int) Math.max(1, words.number("--jobs", Runtime.getRuntime().availableProcessors()));
@@ -101,6 +104,7 @@ final class FuzzRun {
   private LongStream seeds() {
     return LongStream.iterate(first, seed -> seed + 1)
         .filter(seed -> !members || !Variants.of(seed).spares().isEmpty())
+        .filter(seed -> !witnessWal || !Variants.of(seed).witnesses().isEmpty())
         .limit(count);
   }
 
@@ -108,7 +112,12 @@ final class FuzzRun {
   private record Done(long seed, Trial.Outcome outcome) {}
 
   private Callable<Done> trial(long seed) {
-    return () -> new Done(seed, Trial.ofSeed(seed, seconds * Nanos.SECOND));
+    return () ->
+        new Done(
+            seed,
+            witnessWal
+                ? Trial.with(FaultKind.WITNESS_WAL, seed, seconds * Nanos.SECOND)
+                : Trial.ofSeed(seed, seconds * Nanos.SECOND));
   }
 
   private void take(Future<Done> future) throws InterruptedException {

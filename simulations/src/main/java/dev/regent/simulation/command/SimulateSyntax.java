@@ -58,6 +58,8 @@ public final class SimulateSyntax {
                   Option.value("--seeds", "N", "Run this many seeds. The default is 1000."),
                   Option.value("--from", "SEED", "Start with this seed. The default is 1."),
                   seconds(120),
+                  Option.flag(
+                      "--witness-wal", "Let the witness keep WAL, in the seeds that have one."),
                   Option.flag("--members", "Add and remove nodes and voters all the time."),
                   Option.value(
                       "--jobs", "N", "Run this many seeds at once. The default is one per CPU."),

@@ -19,6 +19,7 @@ public final class MutantList {
           "keeper",
           "roles",
           "sync",
+          "witness",
           "members",
           "postgres",
           "restore",

@@ -102,7 +102,7 @@ public final class Chaos {
     if (!world.settings().spares().isEmpty()) {
       keepOrdering(FaultKind.MEMBERS, 9 * Nanos.SECOND);
     }
-    Stream.of(FaultKind.RESTORE, FaultKind.UPGRADE, FaultKind.ONLINE_UPGRADE)
+    Stream.of(FaultKind.RESTORE, FaultKind.UPGRADE, FaultKind.ONLINE_UPGRADE, FaultKind.WITNESS_WAL)
         .filter(kinds::contains)
         .forEach(kind -> keepOrdering(kind, 4 * Nanos.SECOND));
   }
@@ -147,9 +147,12 @@ public final class Chaos {
 
   private void strike(FaultKind fault) {
     Node node = random.oneOf(world.nodes());
-    if (node.isFrozen()) {
-      return;
+    if (!node.isFrozen()) {
+      strike(fault, node);
     }
+  }
+
+  private void strike(FaultKind fault, Node node) {
     world.sim().trace().news("chaos", fault.name(), node.id());
     switch (fault) {
       case ISOLATE -> others(node).forEach(other -> cutBoth(node.id(), other));
@@ -181,6 +184,7 @@ public final class Chaos {
       case SET_PROFILE -> act(StepVerb.SET_PROFILE, random.oneOf(PROFILES));
       case MEMBERS -> act(random.oneOf(ORDERS), node.id().name());
       case RESTORE -> restore();
+      case WITNESS_WAL -> WitnessSteps.strike(world, random, this::act);
       case UPGRADE -> act(random.percent(10) ? StepVerb.ABORT_UPGRADE : StepVerb.UPGRADE);
       case ONLINE_UPGRADE -> act(UpgradeSteps.nextOnlineStep(world, random.percent(15)));
     }

@@ -240,6 +240,9 @@ public final class Director {
     actions.put(StepVerb.ACCEPT_RESTORE, _ -> ask(new Command.AcceptRestore(Optional.empty(), BY)));
     actions.put(StepVerb.DISCARD_RESTORE, _ -> ask(new Command.DiscardRestore(BY)));
     actions.put(StepVerb.UPGRADE, _ -> UpgradeSteps.start(world));
+    actions.put(StepVerb.KEEP_WAL, scene -> ask(WitnessSteps.enable(scene.node(0))));
+    actions.put(StepVerb.STOP_KEEPING_WAL, _ -> ask(WitnessSteps.disable()));
+    actions.put(StepVerb.LOSE_WAL_STORE, scene -> scene.machine().store().lose());
     actions.put(StepVerb.ABORT_UPGRADE, _ -> UpgradeSteps.abort(world));
     actions.put(StepVerb.UPGRADE_ONLINE, _ -> UpgradeSteps.startOnline(world));
     actions.put(StepVerb.SWITCH_VERSIONS, _ -> UpgradeSteps.switchVersions(world));

@@ -61,5 +61,7 @@ public enum FaultKind {
   /** An operator starts or aborts an upgrade of PostgreSQL. */
   UPGRADE,
   /** An operator starts an online upgrade, switches between its versions, or ends it. */
-  ONLINE_UPGRADE
+  ONLINE_UPGRADE,
+  /** The witness is told to keep WAL, and sometimes loses its store. */
+  WITNESS_WAL
 }

@@ -61,6 +61,7 @@ public final class World {
     Stream.concat(settings.voters().stream(), settings.spares().stream())
         .forEach(id -> nodes.put(id, build(id)));
     this.allNodes = List.copyOf(nodes.values());
+    servers.values().forEach(server -> server.relay().reach(id -> node(id).store()));
     this.allServers = List.copyOf(servers.values());
   }
 

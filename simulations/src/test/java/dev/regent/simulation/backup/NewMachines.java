@@ -15,6 +15,7 @@ import dev.regent.simulation.harness.cluster.ClusterPlan;
 import dev.regent.simulation.harness.cluster.DaemonCommand;
 import dev.regent.simulation.harness.cluster.LocalCluster;
 import dev.regent.simulation.harness.cluster.NodeFiles;
+import dev.regent.simulation.harness.control.Signals;
 import dev.regent.simulation.harness.os.Await;
 import dev.regent.simulation.harness.postgres.Login;
 import dev.regent.simulation.harness.postgres.Sql;
@@ -112,7 +113,7 @@ public final class NewMachines implements AutoCloseable {
   }
 
   /** Waits until a standby is synchronous and all three nodes vote. */
-  void awaitRedundant() {
+  public void awaitRedundant() {
     var _ =
         Await.holds(BackedUpCluster.LIMIT, () -> regent("status").out().contains(", redundant"));
     assertThat(regent("status").out())
@@ -144,6 +145,15 @@ public final class NewMachines implements AutoCloseable {
     }
   }
 
+  public Sql connect(NodeId node) throws IOException, SQLException {
+    return Sql.open(new Endpoint(address(node), 5432), superuser("postgres"), Sql.Patience.LONG);
+  }
+
+  /** Kills the node's daemon, its guard and its server, and keeps them down. */
+  public void crash(NodeId node) {
+    Signals.killNode(processes, node);
+  }
+
   RealisticDatabase realistic(NodeId node) throws IOException {
     return RealisticDatabase.at(address(node), 5432, superuser(ClusterPlan.DATABASE));
   }
@@ -161,7 +171,7 @@ public final class NewMachines implements AutoCloseable {
     return files(node).directory().resolve("node.conf");
   }
 
-  private static String address(NodeId node) {
+  public static String address(NodeId node) {
     return "127.0.68." + (NODES.indexOf(node) + 1);
   }
 

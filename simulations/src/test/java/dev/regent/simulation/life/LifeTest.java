@@ -78,6 +78,9 @@ class LifeTest extends PackagedCluster {
       Machines machines = new Machines(this, booted, file, UUID.randomUUID().toString());
       machines.install();
       machines.configure();
+      if (seed % 2 == 1) {
+        booted.run(A, "regent witness-wal enable");
+      }
       try (Life life = new Life(machines)) {
         for (Step step : steps) {
           System.out.printf("%s seed %d, step %d: %s%n", Instant.now(), seed, ++begun, step);

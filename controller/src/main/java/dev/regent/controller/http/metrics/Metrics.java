@@ -180,6 +180,7 @@ public final class Metrics {
     MembershipMetrics.write(metrics.text, statuses);
     LeaseMetrics.write(metrics.text, statuses);
     HealthMetrics.write(metrics.text, statuses);
+    new WitnessMetrics(metrics.text, statuses).write();
     PoolerMetrics.write(metrics.text, statuses);
     ChangeMetrics.write(
         metrics.text, samples.stream().map(sample -> changes(sample, memory, measures)).toList());

@@ -4,6 +4,7 @@ import dev.regent.protocol.NodeTags;
 import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.pooler.PoolerPlan;
+import dev.regent.protocol.witness.WitnessPlan;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -34,6 +35,8 @@ public final class CommandBody {
     SET_PROFILE("set-profile"),
     ENABLE_POOLER("enable-pooler"),
     DISABLE_POOLER("disable-pooler"),
+    ENABLE_WITNESS_WAL("enable-witness-wal"),
+    DISABLE_WITNESS_WAL("disable-witness-wal"),
     ADD_NODE("add-node"),
     REMOVE_NODE("remove-node"),
     GIVE_VOTE("give-vote"),
@@ -117,6 +120,8 @@ public final class CommandBody {
       case SET_PROFILE -> new Command.SetProfile(fields.profile("profile"), fields.by());
       case ENABLE_POOLER -> enablePooler(fields);
       case DISABLE_POOLER -> new Command.SetPooler(Optional.empty(), fields.by());
+      case ENABLE_WITNESS_WAL -> enableWitnessWal(fields);
+      case DISABLE_WITNESS_WAL -> new Command.SetWitnessWal(Optional.empty(), fields.by());
       case ADD_NODE -> new Command.AddNode(fields.node("node"), fields.flag("vote"), fields.by());
       case REMOVE_NODE -> new Command.RemoveNode(fields.node("node"), fields.by());
       case GIVE_VOTE -> new Command.SetVote(fields.node("node"), true, fields.by());
@@ -151,6 +156,18 @@ public final class CommandBody {
     int port = fields.number("port").orElse(PoolerPlan.DEFAULT_PORT);
     return new Command.SetPooler(
         Optional.of(new PoolerPlan(port, fields.number("poolSize"))), fields.by());
+  }
+
+  private static Command enableWitnessWal(BodyFields fields) {
+    var plan =
+        new WitnessPlan(
+            fields.node("node"),
+            fields.number("port").orElse(WitnessPlan.DEFAULT_PORT),
+            fields
+                .number("maxMegabytes")
+                .map(megabytes -> (long) megabytes << 20)
+                .orElse(WitnessPlan.DEFAULT_BYTES));
+    return new Command.SetWitnessWal(Optional.of(plan), fields.by());
   }
 
   private static Command reinit(BodyFields fields) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.regent.controller.http.backup.BackupsView;
 import dev.regent.controller.http.health.AlertView;
 import dev.regent.controller.http.health.HealthView;
+import dev.regent.controller.http.health.WitnessWalView;
 import java.util.List;
 import java.util.Optional;
 
@@ -69,7 +70,10 @@ public record StatusView(
 
   /** What notifications and monitoring systems read. */
   public record Monitoring(
-      List<HealthView> health, List<AlertView> alerts, List<WebhookView> webhooks) {}
+      List<HealthView> health,
+      List<AlertView> alerts,
+      List<WebhookView> webhooks,
+      Optional<WitnessWalView> witnessWal) {}
 
   /** A webhook without its address. */
   public record WebhookView(String name, String format) {}

@@ -4,6 +4,7 @@ import dev.regent.config.settings.VipSettings;
 import dev.regent.controller.http.backup.BackupsView;
 import dev.regent.controller.http.health.AlertView;
 import dev.regent.controller.http.health.HealthView;
+import dev.regent.controller.http.health.WitnessWalView;
 import dev.regent.controller.http.view.StatusView.NodeView;
 import dev.regent.controller.http.view.StatusView.PlannedSync;
 import dev.regent.controller.http.view.StatusView.SyncView;
@@ -34,6 +35,7 @@ public final class StatusViews {
   private final PhaseView phase;
   private final List<NodeView> nodes;
   private final List<String> missing;
+  private final Optional<WitnessWalView> witness;
   private final List<AlertView> problems;
 
   private StatusViews(VoterState voter, MonotonicTime now) {
@@ -44,7 +46,15 @@ public final class StatusViews {
     this.phase = phase(state);
     this.nodes = NodeViews.of(voter, now);
     this.problems = problems(voter, nodes, now);
-    this.missing = Redundancy.missing(voter, quorum, nodes, VoterHealthReport.of(voter, now));
+    this.witness = WitnessWalView.of(voter, now);
+    this.missing =
+        Stream.concat(
+                Redundancy.missing(voter, quorum, nodes, VoterHealthReport.of(voter, now)).stream(),
+                witness
+                    .filter(_ -> phase.name().equals("primary"))
+                    .flatMap(WitnessWalView::obstacle)
+                    .stream())
+            .toList();
   }
 
   /** The status as {@code voter} knows it at {@code now}. */
@@ -123,7 +133,8 @@ public final class StatusViews {
         alerts(),
         state.map(DatabaseState::webhooks).orElse(List.of()).stream()
             .map(one -> new StatusView.WebhookView(one.name(), Words.of(one.kind())))
-            .toList());
+            .toList(),
+        witness);
   }
 
   private StatusView.Work work() {

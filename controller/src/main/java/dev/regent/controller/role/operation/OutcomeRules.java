@@ -63,6 +63,7 @@ final class OutcomeRules {
       case LedgerEvent.ParametersChanged _, LedgerEvent.AccessRulesChanged _ -> DONE;
       case LedgerEvent.SettingsSigned _, LedgerEvent.ProfileChanged _ -> DONE;
       case LedgerEvent.PoolerChanged _,
+          LedgerEvent.WitnessWalChanged _,
           LedgerEvent.NotifyChanged _,
           LedgerEvent.Paused _,
           LedgerEvent.SyncPlanned _ ->

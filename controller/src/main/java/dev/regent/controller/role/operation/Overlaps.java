@@ -82,7 +82,8 @@ record Overlaps(
   static Overlaps of(RoleView view, Command command) {
     return switch (command) {
       case Command.Switchover _ -> view.isPrimaryStopping() ? SERVING : NO_COPIES;
-      case Command.SetMode _, Command.SetProfile _, Command.SetPooler _ -> SERVING;
+      case Command.SetMode _, Command.SetProfile _, Command.SetPooler _, Command.SetWitnessWal _ ->
+          SERVING;
       case Command.SetAccessRules _, Command.StartRestoreTest _ -> SERVING;
       case Command.SetParameters set -> mayLowerWalLevel(set) ? NO_COPIES : SERVING;
       case Command.Signed signed -> of(view, signed.change());

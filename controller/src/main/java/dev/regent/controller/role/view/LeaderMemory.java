@@ -82,7 +82,7 @@ public record LeaderMemory(
           case LedgerEvent.VoterReplaced replaced -> false;
           case LedgerEvent.LeaderElected elected -> false;
           case LedgerEvent.ModeOrdered _, LedgerEvent.ModeRelaxed _ -> false;
-          case LedgerEvent.ProfileChanged changed -> false;
+          case LedgerEvent.ProfileChanged _, LedgerEvent.WitnessWalChanged _ -> false;
           case LedgerEvent.PoolerChanged _, LedgerEvent.NotifyChanged _ -> false;
           case LedgerEvent.OfMembers change -> false;
           case LedgerEvent.OfSettings change -> false;

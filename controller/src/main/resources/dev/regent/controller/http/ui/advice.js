@@ -6,7 +6,13 @@ const SILENT_MS = 3400;
 const OLD_MS = 1500;
 
 /** Where a commit is stored by the time the client is told that it succeeded. */
-export function durability({ mode, primary, sync }) {
+export function durability(status) {
+  const witness = status.witnessWal;
+  if (!witness) return promised(status);
+  return `${witness.counted ? '' : `${promised(status)} `}WAL on the witness: ${witness.text}.`;
+}
+
+function promised({ mode, primary, sync }) {
   if (mode === 'performance' || sync.orderedMode === 'performance' || sync.confirmations === 0) {
     return 'Replication is asynchronous, so a failover can lose the most recent commits.';
   }
@@ -17,7 +23,8 @@ export function durability({ mode, primary, sync }) {
 }
 
 /** Protection mode never lets the primary commit alone. */
-export const blocksWithoutOneStandby = ({ mode, sync }) => mode === 'protection' && sync.members.length <= 1;
+export const blocksWithoutOneStandby = ({ mode, sync, witnessWal }) =>
+  mode === 'protection' && sync.members.length <= 1 && !witnessWal?.receiving;
 
 /** The profile in force, and how many failovers each profile would have caused. */
 export function leaseAdvice({ lease }) {

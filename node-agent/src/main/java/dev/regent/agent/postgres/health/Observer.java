@@ -102,7 +102,8 @@ public final class Observer {
         server.warnings().now(),
         recovery(view),
         appliesFirst,
-        server.copying().now());
+        server.copying().now(),
+        Optional.empty());
   }
 
   /** The process that recovers is looked for only where there may be one with something to do. */

@@ -35,6 +35,7 @@ final class StatusQuery {
 
   private final OtherDataNodes peers;
   private List<Peer> known = List.of();
+  private List<NodeId> receivers = List.of();
   private Sql whileReplaying;
   private Sql settled;
 
@@ -45,6 +46,7 @@ final class StatusQuery {
 
   private void write(List<Peer> now) {
     known = now;
+    receivers = peers.receivers();
     settled = sql(Sql.of("true"));
     whileReplaying =
         sql(Sql.of("(CASE WHEN r.rec THEN (" + Starter.EXHAUSTED + ") ELSE true END)"));
@@ -75,7 +77,7 @@ final class StatusQuery {
   }
 
   Look ask(SqlSession session, boolean exhausted) throws JobFailed {
-    if (!known.equals(peers.now())) {
+    if (!known.equals(peers.now()) || !receivers.equals(peers.receivers())) {
       write(peers.now());
     }
     List<String> row = session.preparedRow(exhausted ? settled : whileReplaying);
@@ -93,14 +95,15 @@ final class StatusQuery {
 
   private Sql sql(Sql exhausted) {
     Sql senders =
-        known.isEmpty()
+        receivers.isEmpty()
             ? Sql.of("''")
             : Sql.of(
                 "CASE WHEN r.rec THEN '' ELSE coalesce((SELECT string_agg("
-                    + "application_name||' '||state||' '||flush_lsn||' '||replay_lsn, ',')"
+                    + "application_name||' '||state||' '||flush_lsn||' '"
+                    + "||coalesce(replay_lsn, '0/0'), ',')"
                     + " FROM pg_stat_replication"
                     + " WHERE application_name = ANY (?)),'') END",
-                Sql.array(known.stream().map(Peer::node).toList()));
+                Sql.array(receivers));
     return Sql.of(
         "SELECT r.rec,"
             + " CASE WHEN r.rec THEN pg_last_wal_receive_lsn() ELSE pg_current_wal_flush_lsn() END,"

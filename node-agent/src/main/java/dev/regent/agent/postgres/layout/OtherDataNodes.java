@@ -5,11 +5,13 @@ import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.protocol.NodeId;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The other data nodes, which come and go while the server runs (M8). Thread-safe. */
 public final class OtherDataNodes {
   private final NodeId self;
   private volatile Known known;
+  private volatile Optional<NodeId> witness = Optional.empty();
   private volatile Optional<NodeId> primary = Optional.empty();
 
   /**
@@ -56,5 +58,15 @@ public final class OtherDataNodes {
     boolean differ = !peers.equals(now());
     known = new Known(peers, true);
     return differ;
+  }
+
+  /** Notes the witness under whose name this node's relay connects. */
+  public void relayTo(Optional<NodeId> node) {
+    witness = node;
+  }
+
+  /** Returns the names whose WAL senders the agent reports. */
+  public List<NodeId> receivers() {
+    return Stream.concat(now().stream().map(Peer::node), witness.stream()).toList();
   }
 }

@@ -92,10 +92,12 @@ public final class SyncControl {
    * PostgreSQL has no quorum for this, so it waits for all of them.
    */
   private List<NodeId> awaitedByConsumers(SyncRule rule) {
-    if (rule.isBlocking()) {
-      return server.peers().now().stream().map(Peer::node).toList();
-    }
-    return rule.required() == 0 ? List.of() : rule.standbys();
+    // A witness has no replication slot.
+    return server.peers().now().stream()
+        .map(Peer::node)
+        .filter(
+            node -> rule.isBlocking() || (rule.required() > 0 && rule.standbys().contains(node)))
+        .toList();
   }
 
   /** Whether every commit acknowledged under {@code old} is one under {@code rule} too. */

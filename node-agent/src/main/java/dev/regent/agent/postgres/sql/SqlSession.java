@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.CompileTimeConstant;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.server.Sessions;
 import dev.regent.agent.sql.Sql;
+import dev.regent.protocol.WalPosition;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -14,6 +15,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.postgresql.PGConnection;
+import org.postgresql.copy.CopyDual;
 
 /**
  * One connection with a deadline on every answer. Values are text, and SQL null is "". Statements
@@ -144,6 +147,17 @@ public final class SqlSession implements AutoCloseable {
       return value(template, values);
     } finally {
       restoreDeadline();
+    }
+  }
+
+  /** Turns a replication connection into a stream of WAL. */
+  public CopyDual startReplication(WalPosition from) throws JobFailed {
+    String command =
+        "START_REPLICATION PHYSICAL %s TIMELINE %d".formatted(from.lsn(), from.timeline().number());
+    try {
+      return connection.unwrap(PGConnection.class).getCopyAPI().copyDual(command);
+    } catch (SQLException failed) {
+      throw failure(command, failed);
     }
   }
 

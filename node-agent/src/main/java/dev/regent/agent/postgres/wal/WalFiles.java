@@ -3,6 +3,7 @@ package dev.regent.agent.postgres.wal;
 import dev.regent.agent.os.PostgresFiles;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.WalPosition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -109,5 +110,21 @@ public record WalFiles(Path directory, long segmentBytes) {
       return position;
     }
     return position + (position % segmentBytes == 0 ? LONG_PAGE_HEADER : SHORT_PAGE_HEADER);
+  }
+
+  /**
+   * Returns whether the page with this position has been written, as opposed to left by recycling.
+   */
+  public boolean hasPageAt(PostgresFiles files, WalPosition position) throws IOException {
+    long page = position.lsn().value() & -PAGE;
+    Path segment = directory.resolve(segmentName(position.timeline(), position.lsn()));
+    if (!files.exists(segment)) {
+      return false;
+    }
+    ByteBuffer header =
+        files
+            .readAt(segment, page % segmentBytes, SHORT_PAGE_HEADER)
+            .order(ByteOrder.nativeOrder());
+    return header.limit() == SHORT_PAGE_HEADER && header.getLong(Long.BYTES) == page;
   }
 }

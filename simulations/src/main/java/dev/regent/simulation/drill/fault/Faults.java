@@ -30,6 +30,7 @@ public final class Faults {
                 new ReplayHeld.ReplayPaused(),
                 Simple.witnessKilled(),
                 Simple.standbyKilled(),
+                new StandbyThenPrimary(),
                 new LeaderKilled(),
                 new OldPrimaryByHand()));
     all.addAll(AllRestarted.inEachOrder());

@@ -156,6 +156,11 @@ public final class LabSteps {
     hurt(StepVerb.RESUME_REPLAY, HostOperation.GO_ON_WITH_REPLAY);
     cannot(NO_PACE, StepVerb.REPLAY_AT);
     cannot(
+        "the lab's witness keeps no WAL",
+        StepVerb.KEEP_WAL,
+        StepVerb.STOP_KEEPING_WAL,
+        StepVerb.LOSE_WAL_STORE);
+    cannot(
         "the lab's clusters have no backups",
         StepVerb.RESTORE_ON,
         StepVerb.ACCEPT_RESTORE,

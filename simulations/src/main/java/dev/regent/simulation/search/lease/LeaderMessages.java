@@ -75,6 +75,7 @@ final class LeaderMessages {
             Optional.empty(),
             Optional.empty(),
             entry.state().profile(),
+            Optional.empty(),
             Optional.empty());
     return isBystander(session.node(), told.entry())
         ? NOTHING

@@ -205,7 +205,7 @@ final class NodeTurn {
           new JobResult.SyncInForce(apply.revision(), apply.rule(), Lsn.ZERO);
       case Job.Bootstrap _, Job.Cut _, Job.Follow _, Job.Open _, Job.Close _ ->
           new JobResult.Done();
-      case Job.Replay _, Job.Checkpoint _, Job.StopForSwitchover _, Job.Ordered _ ->
+      case Job.Replay _, Job.FetchWal _, Job.Checkpoint _, Job.StopForSwitchover _, Job.Ordered _ ->
           new JobResult.Done();
     };
   }

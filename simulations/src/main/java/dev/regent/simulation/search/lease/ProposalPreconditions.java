@@ -58,6 +58,7 @@ enum ProposalPreconditions {
           LedgerEvent.OfBackups _,
           LedgerEvent.ProfileChanged _,
           LedgerEvent.PoolerChanged _,
+          LedgerEvent.WitnessWalChanged _,
           LedgerEvent.NotifyChanged _,
           LedgerEvent.OfRestore _,
           UpgradeEvent _,

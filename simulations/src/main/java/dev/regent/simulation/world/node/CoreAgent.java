@@ -83,6 +83,8 @@ final class CoreAgent implements AgentHost {
 
   @Override
   public void begin() {
+    around.postgres().relay().runIn(life, this::look);
+    around.postgres().relay().obey(state.order().flatMap(Instruction::witness));
     lookEachBeat();
     schedule();
   }
@@ -243,6 +245,7 @@ final class CoreAgent implements AgentHost {
         new GuardCommand.Obey(instruction.revision()),
         answer -> {
           guard.keep(instruction);
+          around.postgres().relay().obey(instruction.witness());
           sim.probe().obeyed(state.session(), instruction.revision());
         });
   }

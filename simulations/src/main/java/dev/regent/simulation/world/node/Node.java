@@ -15,6 +15,7 @@ import dev.regent.simulation.world.base.Life;
 import dev.regent.simulation.world.base.NodeClock;
 import dev.regent.simulation.world.base.Sim;
 import dev.regent.simulation.world.postgres.Postgres;
+import dev.regent.simulation.world.postgres.SimStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,7 @@ public final class Node {
   private final Segment segment;
   private final NetworkCard card;
   private final SimKeeper keeper;
+  private final SimStore store = new SimStore(() -> disk().recovered().state());
   private boolean powered;
   private boolean frozen;
   private Optional<VoterHost> voter = Optional.empty();
@@ -61,6 +63,10 @@ public final class Node {
   public record Identity(
       Sim sim, NodeClock clock, VoterSetup setup, Fidelity fidelity, Segment segment) {}
 
+  public SimStore store() {
+    return store;
+  }
+
   public NodeId id() {
     return setup.self();
   }
@@ -83,6 +89,7 @@ public final class Node {
     Parts parts = new Parts(sim, clock, disk, life, keeper);
     if (postgres.isEmpty()) {
       keeper.runIn(life);
+      store.runIn(life);
     }
     VoterHost host = fidelity.voter(parts, setup, network);
     voter = Optional.of(host);
@@ -225,6 +232,7 @@ public final class Node {
   public void replaceMachine(String machine) {
     powerOff();
     disk.loseJournal();
+    store.lose();
     postgres.ifPresent(Postgres::loseDisk);
     setup =
         new VoterSetup(

@@ -2,12 +2,13 @@ package dev.regent.simulation.world.postgres;
 
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.SyncRule;
+import dev.regent.protocol.report.PostgresView;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 
 /**
  * Which commits wait for standbys, and which are done: {@code synchronous_standby_names}.
@@ -77,10 +78,11 @@ final class Commits {
     return rules.stream().anyMatch(rule -> rule.required() == 0);
   }
 
-  void release(Collection<Stream> streams) {
+  void release(Supplier<List<PostgresView.WalSender>> senders) {
     if (waiting.isEmpty()) {
       return;
     }
+    List<PostgresView.WalSender> streams = senders.get();
     Iterator<Waiting> each = waiting.iterator();
     List<Waiting> done = new ArrayList<>();
     while (each.hasNext()) {
@@ -94,7 +96,7 @@ final class Commits {
     done.forEach(commit -> commit.acknowledged().accept(commit.row()));
   }
 
-  private boolean isMet(Lsn end, Collection<Stream> streams) {
+  private boolean isMet(Lsn end, List<PostgresView.WalSender> streams) {
     for (SyncRule rule : rules) {
       if (confirmations(rule, end, streams) >= rule.required()) {
         return true;
@@ -104,11 +106,11 @@ final class Commits {
   }
 
   /** A standby has one stream here at most. */
-  private static int confirmations(SyncRule rule, Lsn end, Collection<Stream> streams) {
+  private static int confirmations(SyncRule rule, Lsn end, List<PostgresView.WalSender> streams) {
     int confirmed = 0;
-    for (Stream stream : streams) {
-      boolean counts = stream.confirmed().isAtLeast(end);
-      confirmed += counts && rule.standbys().contains(stream.standby()) ? 1 : 0;
+    for (PostgresView.WalSender stream : streams) {
+      boolean counts = stream.flushed().isAtLeast(end);
+      confirmed += counts && rule.standbys().contains(stream.node()) ? 1 : 0;
     }
     return confirmed;
   }

@@ -59,6 +59,7 @@ public final class EngineModel {
       case Job.Start() -> startAlone(run, run::done);
       case Job.Cut(var revision) -> cut(run, revision);
       case Job.Follow it -> follow.run(it, run);
+      case Job.FetchWal fetch -> postgres.relay().fetch(fetch, run, this);
       case Job.Replay() -> replay(run);
       case Job.Promote promote -> promote(promote, run);
       case Job.ApplySync apply -> apply(apply, run);

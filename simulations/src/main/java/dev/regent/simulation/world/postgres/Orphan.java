@@ -15,4 +15,21 @@ record Orphan(Life life, SimPostmaster server) {
     }
     return server.commits().isAsynchronous();
   }
+
+  /** Keeps committing until the given time, or until a commit waits. */
+  void work(Postgres home, long until) {
+    Sim sim = home.sim();
+    sim.agenda()
+        .after(
+            sim.delay(5, 50),
+            life,
+            () -> {
+              if (sim.now() > until) {
+                life.end();
+                home.orphanEnded();
+              } else if (commit(sim, home.node())) {
+                work(home, until);
+              }
+            });
+  }
 }

@@ -29,6 +29,7 @@ public final class Postgres {
   private final Volume volume;
   private final ServerLoad strain = new ServerLoad(this);
   private final SimRestore restore = new SimRestore(this);
+  private final SimRelay relay = new SimRelay(this);
   private final SimUpgrade upgrade = new SimUpgrade(this);
   private final Function<NodeId, Optional<Postgres>> peers;
   private LongConsumer exited = pid -> {};
@@ -51,6 +52,10 @@ public final class Postgres {
   /** Calls with the process id of every postmaster that ends. */
   public void onExit(LongConsumer listener) {
     exited = listener;
+  }
+
+  public SimRelay relay() {
+    return relay;
   }
 
   public NodeId node() {
@@ -206,27 +211,9 @@ public final class Postgres {
       if (busy) {
         Orphan busyOne = new Orphan(found.life().fork(node + " orphan"), found);
         orphan = Optional.of(busyOne);
-        work(busyOne, sim.now() + sim.random().between(Nanos.SECOND, 60 * Nanos.SECOND));
+        busyOne.work(this, sim.now() + sim.random().between(Nanos.SECOND, 60 * Nanos.SECOND));
       }
     });
-  }
-
-  private void work(Orphan worker, long until) {
-    sim.agenda()
-        .after(
-            sim.delay(5, 50),
-            worker.life(),
-            () -> {
-              if (sim.now() > until) {
-                worker.life().end();
-                orphan = Optional.empty();
-                directory.ifPresent(found -> found.wal.loseUnflushed());
-                return;
-              }
-              if (worker.commit(sim, node)) {
-                work(worker, until);
-              }
-            });
   }
 
   /** Stops in order; the last record was written already. */
@@ -395,5 +382,10 @@ public final class Postgres {
   /** The last record that no crash takes away. */
   public WalPosition flushed() {
     return directory.map(found -> found.wal.flushedEnd()).orElse(WalPosition.NONE);
+  }
+
+  void orphanEnded() {
+    orphan = Optional.empty();
+    directory.ifPresent(found -> found.wal.loseUnflushed());
   }
 }

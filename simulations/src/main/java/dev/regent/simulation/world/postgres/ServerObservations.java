@@ -40,7 +40,8 @@ public final class ServerObservations {
         directory.get().warnings,
         Optional.of(view.replayed().value()).filter(done -> view.unreplayed() > 0),
         false,
-        Optional.empty());
+        Optional.empty(),
+        postgres.relay().report());
   }
 
   private boolean awaitsDisk() {

@@ -9,6 +9,7 @@ import dev.regent.protocol.report.PostgresView;
 import dev.regent.simulation.world.base.Life;
 import dev.regent.simulation.world.base.Nanos;
 import dev.regent.simulation.world.base.Sim;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -157,7 +158,7 @@ final class SimPostmaster {
   }
 
   void confirmed() {
-    commits.release(senders.values());
+    commits.release(this::walSenders);
   }
 
   /** A transaction of one row; told when it is committed, if ever. */
@@ -170,7 +171,7 @@ final class SimPostmaster {
 
   private void flushed(Lsn end, int row, IntConsumer acknowledged) {
     wal().flush(end);
-    senders.values().forEach(Stream::pump);
+    pump();
     commits.await(end, row, acknowledged);
     confirmed();
   }
@@ -182,7 +183,7 @@ final class SimPostmaster {
     Lsn part = new Lsn(begin.value() + sim.random().between(1, bytes - 1));
     onDisk(() -> {
       wal().flush(part);
-      senders.values().forEach(Stream::pump);
+      pump();
     });
   }
 
@@ -253,7 +254,7 @@ final class SimPostmaster {
     Lsn end = wal().append(wal().timeline(), Wal.NO_ROW, 64);
     onDisk(() -> {
       wal().flush(end);
-      senders.values().forEach(Stream::pump);
+      pump();
     });
   }
 
@@ -366,6 +367,14 @@ final class SimPostmaster {
   }
 
   List<PostgresView.WalSender> walSenders() {
-    return senders.values().stream().map(Stream::sender).toList();
+    List<PostgresView.WalSender> all = new ArrayList<>();
+    senders.values().forEach(stream -> all.add(stream.sender()));
+    home.relay().sender().ifPresent(all::add);
+    return List.copyOf(all);
+  }
+
+  private void pump() {
+    senders.values().forEach(Stream::pump);
+    home.relay().pump();
   }
 }

@@ -1,5 +1,6 @@
 package dev.regent.simulation.world.postgres;
 
+import dev.regent.agent.witness.core.Lineage;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.WalPosition;
@@ -7,6 +8,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * A write-ahead log: records with their timelines, how many of them are flushed, and where the
@@ -225,5 +227,24 @@ public final class Wal {
   @Override
   public String toString() {
     return flushedEnd() + " forks " + forks;
+  }
+
+  /** Returns a copy with the flushed records that end at or before the position. */
+  Wal upTo(Lsn lsn) {
+    Wal copy = new Wal();
+    records.subList(0, flushed).stream()
+        .takeWhile(entry -> lsn.isAtLeast(entry.end()))
+        .forEach(copy::add);
+    copy.flush(copy.insertEnd());
+    return copy;
+  }
+
+  Lineage lineage() {
+    return new Lineage(
+        timeline(),
+        IntStream.range(1, forks.size())
+            .mapToObj(
+                next -> new WalPosition(forks.get(next - 1).timeline(), forks.get(next).lsn()))
+            .toList());
   }
 }

@@ -21,6 +21,7 @@ import dev.regent.protocol.notify.Webhook;
 import dev.regent.protocol.pooler.PoolerPort;
 import dev.regent.protocol.site.SiteState;
 import dev.regent.protocol.state.Phase;
+import dev.regent.protocol.text.ByteFormat;
 import dev.regent.protocol.text.DurationFormat;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -51,6 +52,7 @@ final class EventTexts {
       case LedgerEvent.ModeOrdered ordered -> of(ordered);
       case LedgerEvent.ProfileChanged changed -> of(changed);
       case LedgerEvent.PoolerChanged changed -> of(changed);
+      case LedgerEvent.WitnessWalChanged changed -> of(changed);
       case LedgerEvent.NotifyChanged changed -> of(changed);
       case LedgerEvent.ModeRelaxed relaxed -> of(relaxed);
       case LedgerEvent.OfMembers change -> MemberTexts.of(change);
@@ -234,6 +236,18 @@ final class EventTexts {
                 "the pooler is enabled on ports %d to %d"
                     .formatted(plan.port(), plan.port(PoolerPort.READ)))
             .orElse("the pooler is disabled"));
+  }
+
+  private static EventText of(LedgerEvent.WitnessWalChanged changed) {
+    return EventText.general(
+        "witness-wal-changed",
+        "asked by " + changed.by(),
+        changed
+            .plan()
+            .map(plan ->
+                "the witness %s keeps up to %s of WAL"
+                    .formatted(plan.node(), ByteFormat.of(plan.maxBytes())))
+            .orElse("the witness stops keeping WAL"));
   }
 
   private static EventText of(LedgerEvent.NotifyChanged changed) {

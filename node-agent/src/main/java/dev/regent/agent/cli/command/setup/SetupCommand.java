@@ -5,6 +5,7 @@ import dev.regent.agent.cli.Terminal;
 import dev.regent.agent.cli.command.ParsedCommand;
 import dev.regent.agent.cli.command.Prompt;
 import dev.regent.agent.cli.command.change.PoolerCommand;
+import dev.regent.agent.cli.command.change.WitnessWalCommand;
 import dev.regent.agent.cli.command.node.NodeCommand;
 import dev.regent.agent.cli.command.settings.SuggestSettings;
 import dev.regent.agent.cli.syntax.Arguments;
@@ -60,6 +61,9 @@ public final class SetupCommand extends ParsedCommand {
               + " 10.0.0.100/24. Use none if clients list both data nodes.");
   private static final Option POOLER =
       Option.flag("--pooler", "Also run regent pooler enable. Used on the first machine only.");
+  private static final Option WITNESS_WAL =
+      Option.flag(
+          "--witness-wal", "Also run regent witness-wal enable. Used on the first machine only.");
   private static final Option NAME =
       Option.value("--name", "NODE", "Give this node a name. The default is the host name.");
   private static final Option HOST =
@@ -103,6 +107,7 @@ public final class SetupCommand extends ParsedCommand {
                     DATABASE,
                     VIP_OPTION,
                     POOLER,
+                    WITNESS_WAL,
                     JOIN,
                     JoinTokenPrompt.FILE,
                     NAME,
@@ -134,12 +139,15 @@ public final class SetupCommand extends ParsedCommand {
       if (!arguments.has(JOIN.name())) {
         boolean hasPooler = first(own, files, arguments, terminal);
         int code = start(service, files, terminal);
-        if (code == ExitCodes.OK && !arguments.has(FromBackup.FLAG.name())) {
+        if (code != ExitCodes.OK) {
+          return code;
+        }
+        if (!arguments.has(FromBackup.FLAG.name())) {
           applySuggestions(service, files, terminal);
         }
-        return code == ExitCodes.OK && !hasPooler
-            ? offerPooler(service, files, arguments, terminal)
-            : code;
+        return Math.max(
+            hasPooler ? code : offerPooler(service, files, arguments, terminal),
+            offerWitnessWal(service, files, arguments, terminal));
       }
       return join(own, files, arguments, terminal) ? start(service, files, terminal) : ExitCodes.OK;
     } catch (Prompt.Missing missing) {
@@ -337,6 +345,19 @@ public final class SetupCommand extends ParsedCommand {
     terminal
         .out()
         .println("For switchovers that applications do not notice, run regent pooler enable.");
+    return ExitCodes.OK;
+  }
+
+  private static int offerWitnessWal(
+      MachineService service, SetupFiles files, Arguments arguments, Terminal terminal) {
+    if (arguments.has(WITNESS_WAL.name()) && service.hasSystemd()) {
+      return WitnessWalCommand.enable().run(List.of("--config=" + files.node()), terminal);
+    }
+    terminal
+        .out()
+        .println(
+            "To keep commits on two machines while the standby is away, run regent "
+                + "witness-wal enable.");
     return ExitCodes.OK;
   }
 

@@ -80,6 +80,7 @@ public final class StatusText {
     Table table = Table.withoutHeader();
     table.row("  replication mode", status.shown("mode"));
     table.row("  synchronous standbys", sync());
+    status.object("witnessWal").ifPresent(one -> table.row("  witness WAL", one.shown("text")));
     profile(status).ifPresent(text -> table.row("  profile", text));
     table.row("  timeline", status.shown("timeline"));
     table.row(

@@ -1,0 +1,123 @@
+package dev.regent.controller.http.health;
+
+import dev.regent.controller.role.view.Backlog;
+import dev.regent.controller.voter.VoterState;
+import dev.regent.protocol.MonotonicTime;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.text.ByteFormat;
+import dev.regent.protocol.witness.RelayReport;
+import dev.regent.protocol.witness.StoreMark;
+import dev.regent.protocol.witness.WitnessWal;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/**
+ * A witness that keeps WAL, as status shows it.
+ *
+ * @param receiving whether it has caught up with the primary
+ * @param counted whether it is in the synchronous set
+ * @param timeLeftMs how long the room lasts without a standby, at the recent rate of WAL
+ * @param text where new commits are stored, for people
+ */
+public record WitnessWalView(
+    String node,
+    int port,
+    long maxBytes,
+    boolean enabled,
+    boolean receiving,
+    boolean counted,
+    Optional<Long> usedBytes,
+    Optional<Long> roomBytes,
+    Optional<Long> timeLeftMs,
+    Optional<Long> roundTripMicros,
+    Optional<Long> flushMicros,
+    String text) {
+
+  public static Optional<WitnessWalView> of(VoterState voter, MonotonicTime now) {
+    return voter
+        .replica()
+        .state()
+        .flatMap(state ->
+            state
+                .witnessWal()
+                .map(witness ->
+                    of(
+                        state,
+                        witness,
+                        voter.freshReports(now).stream()
+                            .filter(report -> state.isLastPromoted(report.session().node()))
+                            .findFirst()
+                            .flatMap(NodeReport::relay))));
+  }
+
+  private static WitnessWalView of(
+      DatabaseState state, WitnessWal witness, Optional<RelayReport> relay) {
+    boolean counted = state.countedWitness().isPresent();
+    boolean receiving =
+        relay
+            .flatMap(RelayReport::store)
+            .filter(store ->
+                !counted || witness.store().map(StoreMark::id).equals(Optional.of(store.id())))
+            .isPresent();
+    Optional<RelayReport.Usage> usage = relay.flatMap(RelayReport::usage);
+    Optional<Duration> left =
+        usage
+            .filter(one -> receiving && one.bytesPerSecond() > 0)
+            .map(one -> Duration.ofSeconds(one.roomBytes() / one.bytesPerSecond()));
+    return new WitnessWalView(
+        witness.node().name(),
+        witness.plan().port(),
+        witness.plan().maxBytes(),
+        witness.enabled(),
+        receiving,
+        counted,
+        usage.map(RelayReport.Usage::bytes),
+        usage.map(RelayReport.Usage::roomBytes),
+        left.map(Duration::toMillis),
+        usage.flatMap(RelayReport.Usage::roundTrip).map(TimeUnit.MICROSECONDS::convert),
+        usage.flatMap(RelayReport.Usage::flushTime).map(TimeUnit.MICROSECONDS::convert),
+        place(state, witness.node(), receiving)
+            + usage.filter(_ -> receiving).map(one -> room(one, left)).orElse(""));
+  }
+
+  private static String place(DatabaseState state, NodeId witness, boolean receiving) {
+    String primary = state.lastPromoted().map(last -> last.node().name()).orElse("the primary");
+    if (state.sync().contains(witness)) {
+      return receiving
+          ? "new commits are on %s and on %s"
+              .formatted(
+                  primary,
+                  state.sync().members().stream()
+                      .map(NodeId::name)
+                      .collect(Collectors.joining(" or ")))
+          : "%s is not receiving WAL, so the second copy of recent commits is unconfirmed"
+              .formatted(witness);
+    }
+    String own =
+        receiving
+            ? "%s is ready to stand in for a standby".formatted(witness)
+            : "%s is not receiving WAL".formatted(witness);
+    return state.syncRule().required() == 0
+        ? "new commits are on %s only; %s".formatted(primary, own)
+        : own;
+  }
+
+  private static String room(RelayReport.Usage usage, Optional<Duration> left) {
+    return "; the witness holds %s and has room for %s"
+            .formatted(ByteFormat.of(usage.bytes()), ByteFormat.of(usage.roomBytes()))
+        + left.filter(time -> time.toDays() < 7)
+            .map(time -> " (about %s without a standby)".formatted(Backlog.spoken(time)))
+            .orElse("");
+  }
+
+  /** Returns why a failover could not rely on the witness, although it would have to. */
+  public Optional<String> obstacle() {
+    return Optional.of(
+            "a failover needs the WAL of the witness %s, which is not receiving it".formatted(node))
+        .filter(_ -> counted && !receiving);
+  }
+}

@@ -1,0 +1,73 @@
+package dev.regent.controller.role.witness;
+
+import dev.regent.protocol.Member;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.state.Phase;
+import dev.regent.protocol.upgrade.Upgrade;
+import dev.regent.protocol.witness.WitnessOrder;
+import dev.regent.protocol.witness.WitnessWal;
+import java.util.List;
+import java.util.Optional;
+
+/** Derives from the committed state what a data node does with the witness's WAL. */
+public final class WitnessOrders {
+  private WitnessOrders() {}
+
+  public static Optional<WitnessOrder> of(DatabaseState state, NodeId node) {
+    return state
+        .witnessWal()
+        .filter(_ -> relays(state, node) || fetches(state, node))
+        .map(witness -> order(state, witness, node));
+  }
+
+  /**
+   * Only a committed promotion is relayed (N7). The relay continues through a pause, because
+   * PostgreSQL's synchronous rule does.
+   */
+  private static boolean relays(DatabaseState state, NodeId node) {
+    boolean serves =
+        switch (state.phase()) {
+          case Phase.Primary _, Phase.SwitchingOver _, Phase.Paused _, Phase.Resuming _ -> true;
+          case Phase.Granted _,
+              Phase.Revoked _,
+              Phase.Vacant _,
+              Phase.Bootstrapping _,
+              Phase.Standby _ ->
+              false;
+        };
+    return serves
+        && state.isLastPromoted(node)
+        && (state.mode().isSynchronous() || state.wantedMode().isSynchronous());
+  }
+
+  /** Returns whether the node needs the witness's WAL to become a candidate (N5). */
+  static boolean fetches(DatabaseState state, NodeId node) {
+    return state.countedWitness().isPresent()
+        && state.phase() instanceof Phase.Revoked revoked
+        && !revoked.acceptDataLoss()
+        && !state.isSwitchingToRestore()
+        && state.upgradeIn(Upgrade.Stage.SWITCHING).isEmpty()
+        && !state.isLastPromoted(node)
+        && (state.sync().contains(node) || (state.tags(node).mayLead() && !state.isLeaving(node)));
+  }
+
+  private static WitnessOrder order(DatabaseState state, WitnessWal witness, NodeId node) {
+    List<NodeId> synchronous =
+        state.sync().members().stream().filter(member -> !state.keepsWal(member)).toList();
+    List<NodeId> successors =
+        state.members().orElseThrow().stream()
+            .filter(member -> member.copy().isPresent() && !member.leaving())
+            .map(Member::node)
+            .filter(other -> !other.equals(node))
+            .filter(other -> state.tags(other).mayLead() || state.tags(other).maintenance())
+            .toList();
+    return new WitnessOrder(
+        witness.plan(),
+        state.member(witness.node()).orElseThrow().cluster().host(),
+        state.countedWitness().flatMap(WitnessWal::store),
+        state.lastPromoted().filter(_ -> relays(state, node)),
+        synchronous,
+        synchronous.isEmpty() ? successors : synchronous);
+  }
+}

@@ -1,0 +1,103 @@
+package dev.regent.controller.role.witness;
+
+import dev.regent.controller.role.view.RoleView;
+import dev.regent.controller.role.view.StandbyHealth;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.witness.RelayReport;
+import dev.regent.protocol.witness.StoreMark;
+import dev.regent.protocol.witness.WitnessWal;
+import java.util.List;
+import java.util.Optional;
+
+/** What the leader knows about a witness that keeps WAL. */
+public record WitnessView(RoleView view, WitnessWal witness) {
+
+  public static Optional<WitnessView> of(RoleView view) {
+    return view.state().witnessWal().map(witness -> new WitnessView(view, witness));
+  }
+
+  public NodeId node() {
+    return witness.node();
+  }
+
+  /** Returns whether the witness may enter S or stay in it. */
+  public boolean isWanted() {
+    return witness.enabled() && view.wantedConfirmations() == 1 && view.state().mayConfirm(node());
+  }
+
+  /** Returns the store if it has caught up with the serving primary. */
+  public Optional<StoreMark> store() {
+    return relay()
+        .flatMap(RelayReport::store)
+        .filter(store -> store.flushed().timeline().equals(view.serving().timeline()));
+  }
+
+  public boolean canConfirm() {
+    return isWanted()
+        && store().isPresent()
+        && view.leaderMemory().health(node()).filter(StandbyHealth::isConfirming).isPresent();
+  }
+
+  /** Returns whether the relay has filled another store than the one that S names (N6). */
+  public boolean hasNewStore() {
+    return view.state().sync().contains(node())
+        && store()
+            .filter(store -> !witness.store().map(StoreMark::id).equals(Optional.of(store.id())))
+            .isPresent();
+  }
+
+  public boolean standbysAre(RelayReport.Standbys state) {
+    return relay().filter(report -> report.standbys() == state).isPresent();
+  }
+
+  /**
+   * Returns whether the witness is in S and appears able to answer. This affects no safety rule.
+   */
+  public boolean canAnswer() {
+    return view.state().sync().contains(node())
+        && (view.self().equals(node())
+            || view.observations()
+                .slot(node())
+                .filter(heard -> heard.isWithin(view.election().electionTimeout(), view.now()))
+                .isPresent());
+  }
+
+  /** Returns whether the report's node has yet to fetch the witness's WAL. */
+  public static boolean isFetching(DatabaseState state, NodeReport report) {
+    return WitnessOrders.fetches(state, report.session().node()) && !hasFetched(state, report);
+  }
+
+  /** Returns whether the report's node has sealed the store that S names, and has its WAL (N5). */
+  private static boolean hasFetched(DatabaseState state, NodeReport report) {
+    return state
+        .countedWitness()
+        .flatMap(WitnessWal::store)
+        .filter(
+            store -> report.cut().flatMap(NodeReport.Cut::fetched).equals(Optional.of(store.id())))
+        .isPresent();
+  }
+
+  /**
+   * Returns the candidates while S has the witness (N4). The witness answers through the nodes that
+   * have fetched its WAL, and such a node must not be behind any member that has answered.
+   */
+  public static List<NodeReport> candidates(
+      DatabaseState state, List<NodeReport> answers, List<NodeReport> members) {
+    if (members.size() + 1 < state.sync().answersNeeded()) {
+      return List.of();
+    }
+    return answers.stream()
+        .filter(report -> hasFetched(state, report))
+        .filter(report ->
+            members.stream()
+                .allMatch(
+                    member -> report.postgres().rank().compareTo(member.postgres().rank()) >= 0))
+        .toList();
+  }
+
+  private Optional<RelayReport> relay() {
+    return view.fresh(view.serving().holder()).flatMap(NodeReport::relay);
+  }
+}

@@ -1,0 +1,88 @@
+package dev.regent.controller.role;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.event.RevokeReason;
+import dev.regent.protocol.state.Phase;
+import dev.regent.protocol.witness.StoreId;
+import dev.regent.protocol.witness.StoreMark;
+import dev.regent.protocol.witness.WitnessPlan;
+import dev.regent.protocol.witness.WitnessWal;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+
+@DisplayName("N4: while S has the witness, only a node that has fetched its WAL is a candidate")
+class N4WitnessTest {
+  private static final StoreId STORE = new StoreId(7);
+  private static final RoleDecision WAIT = new RoleDecision.Hold(Reason.WAITING_FOR_WITNESS_WAL);
+
+  static Reason reasonWhileFetching() {
+    return ((RoleDecision.Hold) revoked(Given.B, Given.W).report(answer(Given.B, 400)).decide())
+        .reason();
+  }
+
+  @Test
+  void theWalOfAnotherStoreDoesNotCount() {
+    assertThat(revoked(Given.W).report(answer(Given.B, 500).fetched(new StoreId(8))).decide())
+        .isEqualTo(WAIT);
+    assertThat(granted(revoked(Given.W).report(answer(Given.B, 500).fetched(STORE))))
+        .contains(Given.B);
+  }
+
+  @Test
+  void everyDataNodeInTheSetMustAnswerAndNoneMayBeAhead() {
+    ViewBuilder view =
+        revoked(Given.B, Given.C, Given.W).report(answer(Given.B, 500).fetched(STORE));
+    assertThat(granted(view)).isEmpty();
+    assertThat(view.report(answer(Given.C, 600)).decide()).isEqualTo(WAIT);
+
+    assertThat(
+            granted(
+                revoked(Given.B, Given.C, Given.W)
+                    .report(answer(Given.B, 500).fetched(STORE))
+                    .report(answer(Given.C, 400))))
+        .contains(Given.B);
+  }
+
+  @Test
+  void anOperatorHearsOfAPossibleLossOnlyAfterTheFetchHasFailed() {
+    assertThat(Survivors.mayLackWrites(revoked(Given.W).report(answer(Given.B, 400)).build()))
+        .isEmpty();
+    assertThat(
+            Survivors.mayLackWrites(
+                revoked(Given.W).report(answer(Given.B, 400).failingWith("witness-fetch")).build()))
+        .containsExactly(Given.B);
+  }
+
+  private static Optional<NodeId> granted(ViewBuilder view) {
+    return view.decide() instanceof RoleDecision.Propose(LedgerEvent.PrimaryGranted grant)
+        ? Optional.of(grant.holder().node())
+        : Optional.empty();
+  }
+
+  private static ReportBuilder answer(NodeId node, long lsn) {
+    return ReportBuilder.standby(node)
+        .cut(Given.REVISION, ViewBuilder.ROUND)
+        .at(Given.at(Given.TL2, lsn));
+  }
+
+  private static ViewBuilder revoked(NodeId... members) {
+    var store = new StoreMark(STORE, Given.at(Given.TL2, 400));
+    return ViewBuilder.in(
+            new Phase.Revoked(
+                Given.T1,
+                Given.session(Given.A),
+                RevokeReason.SILENT,
+                Optional.empty(),
+                false,
+                false))
+        .dataNodes(Given.A, Given.B, Given.C)
+        .sync(Given.sync(1, members))
+        .witness(new WitnessWal(new WitnessPlan(Given.W, 7483, 1L << 30), true, Optional.of(store)))
+        .asked(Duration.ofSeconds(2));
+  }
+}

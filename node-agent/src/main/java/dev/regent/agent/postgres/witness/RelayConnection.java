@@ -1,0 +1,174 @@
+package dev.regent.agent.postgres.witness;
+
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.layout.PostgresSettings;
+import dev.regent.agent.postgres.layout.RolePasswords;
+import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.postgres.sql.SqlSession;
+import dev.regent.agent.postgres.wal.FlushPosition;
+import dev.regent.agent.postgres.wal.WalFiles;
+import dev.regent.agent.sql.Sql;
+import dev.regent.agent.witness.core.Extent;
+import dev.regent.agent.witness.core.Lineage;
+import dev.regent.agent.witness.core.StoreRules;
+import dev.regent.agent.witness.store.Contents;
+import dev.regent.agent.witness.store.Frame;
+import dev.regent.agent.witness.store.Receipt;
+import dev.regent.agent.witness.store.StoreClient;
+import dev.regent.protocol.Lsn;
+import dev.regent.protocol.WalPosition;
+import dev.regent.protocol.text.ByteFormat;
+import dev.regent.protocol.witness.StoreId;
+import dev.regent.protocol.witness.StoreMark;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Optional;
+
+/** One connection of the relay: it finds where the store continues, and then feeds it. */
+final class RelayConnection {
+  private static final long BATCH_BYTES = 4L << 20;
+  private static final long OVERTAKEN_BYTES = 64L << 20;
+  private static final long LEAST_ROOM_BYTES = 1L << 20;
+  private final ServerContext server;
+  private final Relay relay;
+  private final StoreClient store;
+  private final HistoryFile history;
+  private final Lineage lineage;
+  private final long segmentBytes;
+  private final Lsn oldestNeeded;
+  private final Lsn caughtUpAt;
+  private final RolePasswords passwords;
+  private boolean hasFormerKey;
+
+  private record Target(StoreId id, WalCipher cipher, WalPosition from) {}
+
+  RelayConnection(ServerContext server, Relay relay, StoreClient store)
+      throws JobFailed, IOException {
+    this.server = server;
+    this.relay = relay;
+    this.store = store;
+    this.passwords = server.settings().secrets();
+    try (SqlSession session = server.sessions().fresh()) {
+      List<String> row =
+          session.row(
+              "SELECT pg_walfile_name(pg_current_wal_lsn()), pg_current_wal_flush_lsn(),"
+                  + " least(pg_current_wal_flush_lsn(), (SELECT restart_lsn FROM "
+                  + "pg_replication_slots"
+                  + " WHERE slot_name = ANY (?) ORDER BY 1 LIMIT 1))",
+              Sql.array(relay.order().keptFor().stream().map(PostgresSettings::slotOf).toList()));
+      this.history = HistoryFile.read(server.layout(), WalFiles.timelineOf(row.get(0)));
+      this.caughtUpAt = Lsn.parse(row.get(1));
+      this.oldestNeeded = Lsn.parse(row.get(2));
+      this.segmentBytes = FlushPosition.segmentBytes(session);
+    }
+    this.lineage = history.lineage();
+    if (!history.timeline().equals(relay.promotion().timeline())) {
+      throw new IOException(
+          "PostgreSQL is not on the ledger's timeline " + relay.promotion().timeline());
+    }
+  }
+
+  /** Returns when the store should be replaced. Otherwise it ends only by a failure. */
+  void run(StoreKeys keys) throws JobFailed, IOException {
+    Optional<Contents> found = store.open(relay.promotion().token());
+    Optional<Target> resumed = found.isPresent() ? resume(found.get(), keys) : Optional.empty();
+    Target target = resumed.isPresent() ? resumed.get() : begin(keys);
+    Receipt receipt = flush(0);
+    if (receipt.roomBytes() < LEAST_ROOM_BYTES) {
+      throw new IOException(
+          "its store is full at %s; bring the standby back, free space on the witness, or raise"
+                  .formatted(ByteFormat.of(receipt.bytes()))
+              + " the limit with regent witness-wal enable --max-size");
+    }
+    WalPosition next = target.from();
+    while (!needsNewStore(next)) {
+      try (WalStream stream =
+          WalStream.open(server.sessions(), relay.order().plan().node(), next)) {
+        next = lineage.at(sendTimeline(stream, target, next));
+      }
+    }
+  }
+
+  private Optional<Target> resume(Contents found, StoreKeys keys) throws IOException {
+    StoreId id = found.extent().id();
+    Optional<WalPosition> from =
+        StoreRules.resumeAt(found.extent(), relay.order(), lineage, segmentStart(relay.needed()));
+    Optional<WalCipher> cipher = from.isPresent() ? keys.find(found) : Optional.empty();
+    hasFormerKey = keys.current(id).history(found).isEmpty();
+    if (cipher.isEmpty() || needsNewKey()) {
+      return Optional.empty();
+    }
+    store.begin(new Contents(found.extent(), cipher.get().encrypt(history)));
+    return Optional.of(new Target(id, cipher.get(), from.orElseThrow()));
+  }
+
+  /** A standby's replication slot shows what it has flushed, and keeps the WAL after that (N9). */
+  private Target begin(StoreKeys keys) throws IOException {
+    StoreId id = new StoreId(new SecureRandom().nextLong());
+    Target target = new Target(id, keys.current(id), lineage.at(segmentStart(oldestNeeded)));
+    hasFormerKey = false;
+    store.begin(
+        new Contents(
+            new Extent(id, relay.promotion().token(), target.from().lsn(), target.from()),
+            target.cipher().encrypt(history)));
+    return target;
+  }
+
+  /** After a burst that was too fast for the relay, it skips the WAL that the standbys have. */
+  private boolean needsNewStore(WalPosition flushed) {
+    return needsNewKey()
+        || (relay.order().counted().isEmpty()
+            && segmentStart(relay.needed()).bytesSince(flushed.lsn()) > OVERTAKEN_BYTES);
+  }
+
+  /** A store on which commits depend keeps its key. */
+  private boolean needsNewKey() {
+    return relay.order().counted().isEmpty()
+        && (hasFormerKey || !passwords.equals(server.settings().secrets()));
+  }
+
+  private Lsn sendTimeline(WalStream stream, Target target, WalPosition from)
+      throws JobFailed, IOException {
+    WalPosition flushed = from;
+    while (lineage.at(flushed.lsn()).equals(flushed) && !needsNewStore(flushed)) {
+      stream.confirm(flushed.lsn());
+      if (flushed.lsn().isAtLeast(caughtUpAt)) {
+        relay.stored(new StoreMark(target.id(), flushed));
+      }
+      WalPosition sent = sendBatch(stream, target.cipher(), flushed);
+      flush(sent.lsn().bytesSince(flushed.lsn()));
+      flushed = sent;
+    }
+    return lineage.clip(flushed).orElseThrow().lsn();
+  }
+
+  private WalPosition sendBatch(WalStream stream, WalCipher cipher, WalPosition from)
+      throws JobFailed, IOException {
+    WalPosition sent = from;
+    WalStream.Piece piece;
+    do {
+      piece = stream.next(sent.lsn());
+      ByteBuffer wal = piece.wal();
+      for (int at = wal.position(); at < wal.limit(); at += Frame.MOST_WAL_BYTES) {
+        Frame frame =
+            cipher.encrypt(sent, wal.slice(at, Math.min(Frame.MOST_WAL_BYTES, wal.limit() - at)));
+        store.append(frame);
+        sent = frame.end();
+      }
+    } while (piece.hasMore() && sent.lsn().bytesSince(from.lsn()) < BATCH_BYTES);
+    return sent;
+  }
+
+  private Receipt flush(long bytes) throws IOException {
+    long start = server.waits().now();
+    Receipt receipt = store.flush(segmentStart(relay.needed()));
+    relay.meter().flushed(receipt, bytes, start, server.waits().now());
+    return receipt;
+  }
+
+  private Lsn segmentStart(Lsn lsn) {
+    return new Lsn(lsn.value() & -segmentBytes);
+  }
+}

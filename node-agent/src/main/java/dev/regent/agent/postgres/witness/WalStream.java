@@ -1,0 +1,103 @@
+package dev.regent.agent.postgres.witness;
+
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.server.Sessions;
+import dev.regent.agent.postgres.sql.SqlSession;
+import dev.regent.protocol.Lsn;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.WalPosition;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import org.postgresql.copy.CopyDual;
+
+/**
+ * A physical replication connection to the local server, under the witness's name.
+ *
+ * <p>The driver's own stream cannot choose a timeline, and may confirm WAL by itself.
+ */
+final class WalStream implements AutoCloseable {
+  /**
+   * An idle WAL sender asks for a reply after half of this, which paces the checks of the witness.
+   */
+  private static final Duration TIMEOUT = Duration.ofSeconds(4);
+
+  private static final int STATUS_BYTES = 34;
+  private static final Instant EPOCH = Instant.parse("2000-01-01T00:00:00Z");
+  private final SqlSession session;
+  private final CopyDual copy;
+
+  /**
+   * One message of the WAL sender.
+   *
+   * @param wal empty in a keepalive
+   * @param hasMore whether the next message is on its way
+   */
+  record Piece(ByteBuffer wal, boolean hasMore) {}
+
+  private WalStream(SqlSession session, CopyDual copy) {
+    this.session = session;
+    this.copy = copy;
+  }
+
+  static WalStream open(Sessions sessions, NodeId name, WalPosition from) throws JobFailed {
+    SqlSession session = sessions.remote(sessions.own());
+    try {
+      session.run("SET application_name = ?; SET wal_sender_timeout = ?", name, TIMEOUT.toMillis());
+      return new WalStream(
+          session, session.answerWithin(TIMEOUT.multipliedBy(2)).startReplication(from));
+    } catch (JobFailed failed) {
+      session.close();
+      throw failed;
+    }
+  }
+
+  /** Waits for the next message. Its WAL must begin at {@code expected}. */
+  Piece next(Lsn expected) throws JobFailed, IOException {
+    try {
+      ByteBuffer message =
+          ByteBuffer.wrap(
+              Optional.ofNullable(copy.readFromCopy())
+                  .orElseThrow(() -> new IOException("PostgreSQL ended the stream of WAL")));
+      if (message.get() != 'w') {
+        return new Piece(ByteBuffer.allocate(0), false);
+      }
+      Lsn start = new Lsn(message.getLong());
+      Lsn available = new Lsn(message.getLong());
+      message.position(message.position() + Long.BYTES);
+      if (!start.equals(expected)) {
+        throw new IOException(
+            "PostgreSQL sent WAL from %s instead of %s".formatted(start, expected));
+      }
+      return new Piece(message, available.bytesSince(start) > message.remaining());
+    } catch (SQLException failed) {
+      throw SqlSession.failure("read WAL", failed);
+    }
+  }
+
+  /** Reports the position as written and flushed, and never as replayed (N1). */
+  void confirm(Lsn flushed) throws JobFailed {
+    ByteBuffer status =
+        ByteBuffer.allocate(STATUS_BYTES)
+            .put((byte) 'r')
+            .putLong(flushed.value())
+            .putLong(flushed.value())
+            .putLong(0)
+            .putLong(EPOCH.until(Instant.now(), ChronoUnit.MICROS));
+    try {
+      copy.writeToCopy(status.array(), 0, STATUS_BYTES);
+      copy.flushCopy();
+    } catch (SQLException failed) {
+      throw SqlSession.failure("confirm WAL", failed);
+    }
+  }
+
+  @Override
+  public void close() {
+    session.close();
+  }
+}

@@ -1,0 +1,74 @@
+package dev.regent.agent.postgres.witness;
+
+import dev.regent.agent.engine.Job;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.recovery.Starter;
+import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.process.Failure;
+import dev.regent.agent.witness.store.StoreClient;
+import dev.regent.controller.tls.MemberTls;
+import dev.regent.protocol.report.ProblemCode;
+import dev.regent.protocol.witness.RelayReport;
+import dev.regent.protocol.witness.WitnessOrder;
+import java.io.IOException;
+import java.util.Optional;
+
+/** A data node's dealings with a witness that keeps WAL. Without an order, it does nothing. */
+public final class WitnessLink {
+  private final ServerContext server;
+  private final Runnable changed;
+  private final StoreKeys keys;
+  private volatile Optional<MemberTls> tls = Optional.empty();
+  private volatile Optional<Relay> relay = Optional.empty();
+
+  public WitnessLink(ServerContext server, Runnable changed) {
+    this.server = server;
+    this.changed = changed;
+    this.keys = new StoreKeys(server);
+  }
+
+  /** In a secured cluster, this must precede the first order. */
+  public void secure(MemberTls own) {
+    tls = Optional.of(own);
+  }
+
+  public synchronized void obey(Optional<WitnessOrder> order) {
+    Optional<WitnessOrder> relaying = order.filter(one -> one.relay().isPresent());
+    server.peers().relayTo(relaying.map(one -> one.plan().node()));
+    if (relay.isEmpty() || relaying.isEmpty() || !relay.get().follow(relaying.get())) {
+      relay.ifPresent(Relay::close);
+      relay = relaying.map(one -> Relay.start(server, this, one));
+    }
+  }
+
+  public Optional<RelayReport> report() {
+    return relay.map(Relay::report);
+  }
+
+  /** Every failure is retried, because the witness may come back or be repaired. */
+  public void fetch(Job.FetchWal job, Starter starter) throws JobFailed {
+    try (StoreClient store = connect(job.witness())) {
+      new WalFetch(server, store, starter).run(job, keys);
+    } catch (IOException failed) {
+      throw JobFailed.retry(
+          ProblemCode.WITNESS_FETCH,
+          "cannot get the newest commits from the witness %s: %s"
+              .formatted(job.witness().plan().node(), Failure.describe(failed)));
+    }
+  }
+
+  StoreClient connect(WitnessOrder order) throws IOException {
+    return StoreClient.connect(
+        order.endpoint(),
+        server.settings().database(),
+        tls.map(own -> own.socketsTo(order.plan().node())));
+  }
+
+  StoreKeys keys() {
+    return keys;
+  }
+
+  void changed() {
+    changed.run();
+  }
+}

@@ -1,0 +1,122 @@
+package dev.regent.agent.witness.store;
+
+import dev.regent.agent.process.Failure;
+import dev.regent.protocol.DatabaseName;
+import dev.regent.protocol.Endpoint;
+import dev.regent.protocol.Lsn;
+import dev.regent.protocol.Revision;
+import dev.regent.protocol.Token;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.Closeable;
+import java.io.DataInput;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.Optional;
+import javax.net.ssl.SSLSocketFactory;
+
+/** A data node's connection to the witness's store. */
+public final class StoreClient implements Closeable {
+  private static final int CONNECT_MILLIS = 2_000;
+  private static final int ANSWER_MILLIS = 10_000;
+  private final Socket plain;
+  private final DataInputStream in;
+  private final DataOutputStream out;
+
+  private StoreClient(Socket plain, Socket used) throws IOException {
+    this.plain = plain;
+    this.in = new DataInputStream(new BufferedInputStream(used.getInputStream()));
+    this.out = new DataOutputStream(new BufferedOutputStream(used.getOutputStream()));
+  }
+
+  public static StoreClient connect(
+      Endpoint endpoint, DatabaseName database, Optional<SSLSocketFactory> tls) throws IOException {
+    Socket plain = new Socket();
+    try {
+      plain.setTcpNoDelay(true);
+      plain.setSoTimeout(ANSWER_MILLIS);
+      plain.connect(new InetSocketAddress(endpoint.host(), endpoint.port()), CONNECT_MILLIS);
+      StoreClient client =
+          new StoreClient(
+              plain,
+              tls.isPresent()
+                  ? tls.get().createSocket(plain, endpoint.host(), endpoint.port(), true)
+                  : plain);
+      client.out.writeInt(StoreWire.GREETING);
+      client.out.writeUTF(database.name());
+      return client;
+    } catch (IOException failed) {
+      plain.close();
+      throw new IOException(
+          "cannot connect to %s (%s); check its daemon and the firewall"
+              .formatted(endpoint, Failure.describe(failed)),
+          failed);
+    }
+  }
+
+  /** Becomes the store's only writer, and returns its contents if it has usable ones. */
+  public Optional<Contents> open(Token token) throws IOException {
+    out.write(StoreWire.Request.OPEN.letter());
+    StoreWire.writeRevision(out, token.revision());
+    return reply().readBoolean() ? Optional.of(Contents.read(in)) : Optional.empty();
+  }
+
+  /** Continues the store that has this identity, or replaces it with an empty one. */
+  public void begin(Contents contents) throws IOException {
+    out.write(StoreWire.Request.BEGIN.letter());
+    contents.write(out);
+    reply();
+  }
+
+  public void append(Frame frame) throws IOException {
+    out.write(StoreWire.Request.APPEND.letter());
+    frame.write(out);
+  }
+
+  /** Returns when all frames are on the witness's disk. It may delete WAL before {@code needed}. */
+  public Receipt flush(Lsn needed) throws IOException {
+    out.write(StoreWire.Request.FLUSH.letter());
+    out.writeLong(needed.value());
+    return new Receipt(reply().readLong(), in.readLong(), Duration.ofNanos(in.readLong()));
+  }
+
+  public Contents seal(Revision revision) throws IOException {
+    out.write(StoreWire.Request.SEAL.letter());
+    StoreWire.writeRevision(out, revision);
+    return Contents.read(reply());
+  }
+
+  /** Asks for the frames that {@link #next} returns. They may begin before {@code from}. */
+  public void read(Lsn from) throws IOException {
+    out.write(StoreWire.Request.READ.letter());
+    out.writeLong(from.value());
+  }
+
+  public Optional<Frame> next() throws IOException {
+    return reply().readBoolean() ? Optional.of(Frame.read(in)) : Optional.empty();
+  }
+
+  private DataInput reply() throws IOException {
+    out.flush();
+    try {
+      String error = in.readUTF();
+      if (!error.isEmpty()) {
+        throw new IOException(error);
+      }
+      return in;
+    } catch (EOFException closed) {
+      throw new IOException("it closed the connection", closed);
+    }
+  }
+
+  /** Any thread may call this to end a call that is blocked. */
+  @Override
+  public void close() throws IOException {
+    plain.close();
+  }
+}

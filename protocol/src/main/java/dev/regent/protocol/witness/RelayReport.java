@@ -1,0 +1,35 @@
+package dev.regent.protocol.witness;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * What a primary reports about its stream to the witness.
+ *
+ * @param store present once the store has all WAL that existed when the relay connected
+ */
+public record RelayReport(Optional<StoreMark> store, Standbys standbys, Optional<Usage> usage) {
+
+  /** How the data nodes in S confirm commits (N2). */
+  public enum Standbys {
+    /** WAL is waiting, and none of them has confirmed any lately. */
+    SILENT,
+    /** They have not been confirming for long, or S has no data node. */
+    RECOVERING,
+    /** They have been confirming for long enough to do without the witness. */
+    STEADY
+  }
+
+  /**
+   * Figures for operators, on which no decision depends.
+   *
+   * @param roomBytes how much more fits within the size limit and the witness's free space
+   * @param bytesPerSecond the rate of WAL in the last minutes
+   */
+  public record Usage(
+      long bytes,
+      long roomBytes,
+      long bytesPerSecond,
+      Optional<Duration> roundTrip,
+      Optional<Duration> flushTime) {}
+}

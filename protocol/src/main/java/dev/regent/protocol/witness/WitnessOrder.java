@@ -1,0 +1,28 @@
+package dev.regent.protocol.witness;
+
+import dev.regent.protocol.Endpoint;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.state.Promotion;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The part of an Instruction that concerns the witness's WAL.
+ *
+ * @param counted the store on which acknowledged commits depend, while the witness is in S
+ * @param relay the promotion whose WAL the node sends. Without it, the node fetches the counted
+ *     store's WAL once it has answered a report request (N5).
+ * @param synchronous the data nodes in S
+ * @param keptFor the standbys whose missing WAL the store keeps (N9)
+ */
+public record WitnessOrder(
+    WitnessPlan plan,
+    String host,
+    Optional<StoreMark> counted,
+    Optional<Promotion> relay,
+    List<NodeId> synchronous,
+    List<NodeId> keptFor) {
+  public Endpoint endpoint() {
+    return new Endpoint(host, plan.port());
+  }
+}

@@ -1,0 +1,98 @@
+package dev.regent.simulation.drill.fault;
+
+import dev.regent.controller.voter.Effect;
+import dev.regent.simulation.drill.Fault;
+import dev.regent.simulation.harness.cluster.ManagedCluster;
+import dev.regent.simulation.harness.control.ClusterStatus;
+import dev.regent.simulation.harness.control.CommandAnswer;
+import dev.regent.simulation.harness.control.Scene;
+import dev.regent.simulation.harness.control.Signals;
+import dev.regent.simulation.harness.os.Await;
+import dev.regent.simulation.harness.os.DrillFailed;
+import dev.regent.simulation.harness.postgres.Sql;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The standby is killed while the witness keeps WAL, and then the primary. The standby returns
+ * alone, and must take over with the commits that it missed.
+ */
+final class StandbyThenPrimary implements Fault {
+  private static final Duration LIMIT = Duration.ofMinutes(1);
+  private static final Duration WRITING = Duration.ofSeconds(2);
+
+  @Override
+  public String name() {
+    return "standby-then-primary";
+  }
+
+  @Override
+  public Effect effect() {
+    return Effect.DOWN;
+  }
+
+  @Override
+  public Ready prepare(Scene scene) {
+    ask(scene, "enable-witness-wal", Map.of("node", scene.witness().name()));
+    awaitWitness(scene, "state = 'streaming' AND backend_start < now() - interval '2 s'");
+    return new Ready() {
+      @Override
+      public void inject() {
+        Signals.killNode(scene.cell(), scene.standby().node());
+        awaitWitness(scene, "sync_state = 'quorum'");
+        Await.pass(WRITING);
+        Signals.killNode(scene.cell(), scene.primary().node());
+      }
+
+      @Override
+      public void heal() {
+        scene.cell().control(scene.standby().node()).release();
+        try {
+          Await.until(
+              LIMIT,
+              "the standby has taken over",
+              () ->
+                  scene
+                      .cell()
+                      .status()
+                      .filter(status -> status.phase().equals("primary"))
+                      .flatMap(ClusterStatus::primary)
+                      .equals(Optional.of(scene.standby().node())));
+        } finally {
+          scene.cell().control(scene.primary().node()).release();
+        }
+        ask(scene, "disable-witness-wal", Map.of());
+      }
+    };
+  }
+
+  private static void ask(Scene scene, String command, Map<String, Object> fields) {
+    if (!(scene.cell() instanceof ManagedCluster cluster)) {
+      throw new DrillFailed("only Regent's witness can keep WAL");
+    }
+    Await.result(
+        LIMIT,
+        command,
+        () -> cluster.ask(scene.witness(), command, fields),
+        CommandAnswer::isAccepted);
+  }
+
+  private static void awaitWitness(Scene scene, String condition) {
+    try (Sql primary = scene.superuser(scene.primary())) {
+      Await.until(
+          LIMIT,
+          "the witness has " + condition,
+          () -> {
+            try {
+              return primary.isTrue(
+                  "SELECT count(*) > 0 FROM pg_stat_replication WHERE replay_lsn IS NULL AND "
+                      + condition);
+            } catch (SQLException failed) {
+              throw new DrillFailed("the primary does not answer: " + failed.getMessage());
+            }
+          });
+    }
+  }
+}

@@ -1,0 +1,41 @@
+package dev.regent.simulation.mutants.scene.witness;
+
+import static dev.regent.simulation.mutants.scene.SceneKit.A;
+import static dev.regent.simulation.mutants.scene.SceneKit.B;
+import static dev.regent.simulation.mutants.scene.SceneKit.millis;
+import static dev.regent.simulation.mutants.scene.SceneKit.seconds;
+
+import dev.regent.protocol.ProtectionMode;
+import dev.regent.simulation.mutants.Directed;
+import dev.regent.simulation.mutants.scene.SceneKit;
+import dev.regent.simulation.script.Cluster;
+import java.util.List;
+
+/**
+ * N5, N8: a is lost, and then its successor b. Node a takes over only if it has no WAL past the
+ * fork.
+ */
+public final class BothPrimariesLost implements Directed {
+  @Override
+  public void play() {
+    for (boolean diverges : List.of(false, true)) {
+      Cluster cluster = WitnessKit.keeping(6, ProtectionMode.AVAILABILITY);
+      if (diverges) {
+        cluster.isolate(A).runFor(millis(300));
+      } else {
+        SceneKit.step(
+            cluster,
+            seconds(5),
+            () -> cluster.world().server(A).flushed().equals(cluster.world().server(B).flushed()));
+      }
+      cluster.powerOff(A).expectPrimary(B, seconds(20)).runFor(seconds(4));
+      cluster.powerOff(B).heal().powerOn(A);
+      if (diverges) {
+        WitnessKit.requireNoGrant(cluster);
+      } else {
+        cluster.expectPrimary(A, seconds(30));
+      }
+      cluster.powerOn(B).settle();
+    }
+  }
+}

@@ -1,0 +1,21 @@
+package dev.regent.simulation.mutants.scene.witness;
+
+import static dev.regent.simulation.mutants.scene.SceneKit.A;
+import static dev.regent.simulation.mutants.scene.SceneKit.B;
+import static dev.regent.simulation.mutants.scene.SceneKit.W;
+import static dev.regent.simulation.mutants.scene.SceneKit.seconds;
+
+import dev.regent.protocol.ProtectionMode;
+import dev.regent.simulation.mutants.Directed;
+import dev.regent.simulation.script.Cluster;
+
+/** N6: the primary fills a new store after the counted one was lost, and S then names that one. */
+public final class ReplacedStore implements Directed {
+  @Override
+  public void play() {
+    Cluster cluster = WitnessKit.standingIn(WitnessKit.keeping(5, ProtectionMode.PROTECTION));
+    cluster.node(W).store().lose();
+    cluster.runFor(seconds(2)).expectService(seconds(2));
+    cluster.powerOff(A).powerOn(B).expectPrimary(B, seconds(30)).requireNothingLost();
+  }
+}

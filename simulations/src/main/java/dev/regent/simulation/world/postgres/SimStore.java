@@ -1,0 +1,125 @@
+package dev.regent.simulation.world.postgres;
+
+import dev.regent.agent.witness.core.Extent;
+import dev.regent.agent.witness.core.Lineage;
+import dev.regent.agent.witness.core.Seal;
+import dev.regent.agent.witness.core.StoreRules;
+import dev.regent.protocol.Lsn;
+import dev.regent.protocol.Revision;
+import dev.regent.protocol.Token;
+import dev.regent.protocol.WalPosition;
+import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.witness.WitnessPlan;
+import dev.regent.protocol.witness.WitnessWal;
+import dev.regent.simulation.world.base.Life;
+import java.util.BitSet;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
+
+/**
+ * The witness's WAL store. It keeps the records before its start too, but gives them to no standby.
+ */
+public final class SimStore {
+  private final Supplier<Optional<DatabaseState>> ledger;
+  private Life daemon = new Life("no daemon");
+  private Seal seal = Seal.NONE;
+  private Optional<Held> held = Optional.empty();
+  private long writer;
+  private boolean wasHarmed;
+
+  record Held(Extent extent, Lineage lineage, Wal wal) {}
+
+  public SimStore(Supplier<Optional<DatabaseState>> ledger) {
+    this.ledger = ledger;
+  }
+
+  public void runIn(Life next) {
+    daemon = next;
+    writer++;
+  }
+
+  /** Loses the files, and the seal with them. */
+  public void lose() {
+    held = Optional.empty();
+    seal = Seal.NONE;
+    wasHarmed = true;
+  }
+
+  /** Returns an action that rolls the store back to its present state. */
+  public Runnable snapshot() {
+    Optional<Held> then = held.map(now -> new Held(now.extent(), now.lineage(), now.wal().copy()));
+    return () -> {
+      held = then;
+      wasHarmed = true;
+      writer++;
+    };
+  }
+
+  /** Returns those of the rows that the store lacks through no fault of its disk. */
+  public BitSet unflushed(BitSet rows) {
+    BitSet missing = wasHarmed ? new BitSet() : (BitSet) rows.clone();
+    held.ifPresent(now -> missing.andNot(now.wal().flushedRows()));
+    return missing;
+  }
+
+  public boolean hasFlushed(Lsn lsn) {
+    return wasHarmed || extent().filter(now -> now.end().lsn().isAtLeast(lsn)).isPresent();
+  }
+
+  public Optional<Extent> extent() {
+    return held.map(Held::extent);
+  }
+
+  public boolean isSealedAgainst(Token token) {
+    return !seal.admits(token);
+  }
+
+  Life daemon() {
+    return daemon;
+  }
+
+  /** Returns the number of the new writer, unless the token is refused. */
+  public OptionalLong open(Token token) {
+    if (!seal.admits(token)
+        || ledger.get().filter(state -> StoreRules.mayWrite(state, token)).isEmpty()) {
+      return OptionalLong.empty();
+    }
+    seal = seal.raisedTo(token.revision());
+    return OptionalLong.of(++writer);
+  }
+
+  void resume(Token token, Lineage lineage, Lsn from) {
+    held = held.map(now -> new Held(now.extent().writtenBy(token), lineage, now.wal().upTo(from)));
+  }
+
+  void begin(Held empty) {
+    held = Optional.of(empty);
+  }
+
+  /** Appends and flushes the chunk, and returns whether the store took it. */
+  boolean append(long number, WalPosition from, Wal.Chunk chunk, Lsn needed) {
+    Optional<WitnessPlan> plan =
+        ledger.get().flatMap(DatabaseState::witnessWal).map(WitnessWal::plan);
+    if (number != writer || held.isEmpty() || plan.isEmpty()) {
+      return false;
+    }
+    Extent extent = held.get().extent();
+    if (extent.end().lsn().isAtLeast(needed)) {
+      extent = extent.from(Lsn.max(extent.start(), needed));
+    }
+    if (!seal.admits(extent.writer())
+        || !extent.isContinuedBy(from)
+        || chunk.end().lsn().bytesSince(extent.start()) > plan.get().maxBytes()) {
+      return false;
+    }
+    held.get().wal().receive(chunk);
+    held = Optional.of(new Held(extent.to(chunk.end()), held.get().lineage(), held.get().wal()));
+    return true;
+  }
+
+  Optional<Held> seal(Revision revision) {
+    seal = seal.raisedTo(revision);
+    return held.map(now -> new Held(now.extent(), now.lineage(), now.wal().copy()));
+  }
+}
