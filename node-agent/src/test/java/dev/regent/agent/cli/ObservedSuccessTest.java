@@ -24,6 +24,8 @@ class ObservedSuccessTest {
         "restart --node b",
         "reinit --node b",
         "give-vote --node b",
+        "add-node --node b --vote",
+        "add-node --node w",
         "take-vote --node b",
         "set-node --node b --maintenance yes",
         "set-mode --confirmations 1"

@@ -133,9 +133,10 @@ enum CompletionCondition {
             node.shown("role").equals("witness")
                 ? votes
                 : node.is("reportFresh") && node.is("streaming") && (votes || this != VOTER))
-        .<Progress>map(node ->
-            new Progress.Reached(
-                "%s has joined the cluster as a %s".formatted(name, node.shown("role"))))
+        .map(node -> "%s has joined the cluster as a %s".formatted(name, node.shown("role")))
+        // A new voter is listed before its vote counts, and only the operation shows the
+        // difference.
+        .<Progress>map(text -> votes ? new Progress.Unconfirmed(text) : new Progress.Reached(text))
         .orElseGet(Progress.Going::new);
   }
 

@@ -95,7 +95,7 @@ class ChangeCommandTest {
     assertThat(Cli.run(add.split(" ")).out()).contains("b has joined the cluster");
     assertThat(Cli.run((add + " --vote").split(" ")).err()).contains("not finished within");
 
-    node.withOrders(ON_A_AGAIN);
+    node.withOrders(ON_A_AGAIN).withOperation("3.18", "done");
     assertThat(Cli.run((add + " --vote").split(" ")).out()).contains("b has joined the cluster");
   }
 
