@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -28,10 +29,19 @@ final class Departures {
   private final Path file;
   private Optional<List<String>> known = Optional.empty();
 
-  Departures(TrustStore store, TrustedNode daemon, Path state) {
+  Departures(TrustStore store, TrustedNode daemon, Path state) throws IOException {
     this.store = store;
     this.daemon = daemon;
-    this.file = state.resolve("members");
+    this.file = fileIn(state);
+  }
+
+  /** The name has a dot, because a database cluster named "members" has its directory here too. */
+  static Path fileIn(Path state) throws IOException {
+    Path file = state.resolve("members.list");
+    Path former = state.resolve("members");
+    return Files.isRegularFile(former)
+        ? Files.move(former, file, StandardCopyOption.ATOMIC_MOVE)
+        : file;
   }
 
   /** Returns the nodes of all database clusters, or nothing while a ledger is changing. */
