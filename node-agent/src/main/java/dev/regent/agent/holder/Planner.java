@@ -8,6 +8,7 @@ import dev.regent.protocol.message.Desired;
 import dev.regent.protocol.message.Instruction;
 import dev.regent.protocol.message.Message;
 import dev.regent.protocol.report.PostgresStatus;
+import dev.regent.protocol.witness.WitnessOrder;
 import java.util.Optional;
 
 /**
@@ -107,7 +108,8 @@ final class Planner {
       case Job.Checkpoint checkpoint -> desired.filter(Desired.Serve.class::isInstance).isPresent();
       case Job.CopyAnew copy -> isStillWanted(turn, copy.follow());
       case Job.UpgradeStep step -> UpgradeSteps.isStillWanted(turn, step);
-      case Job.FetchWal _ -> turn.order().flatMap(Instruction::witness).isPresent();
+      case Job.FetchWal _ ->
+          turn.order().flatMap(Instruction::witness).flatMap(WitnessOrder::counted).isPresent();
       case Job.Bootstrap bootstrap -> true;
       case Job.Restart restart -> true;
       case Job.RestoreStep step -> true;

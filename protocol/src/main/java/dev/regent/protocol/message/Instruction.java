@@ -29,7 +29,7 @@ import java.util.Optional;
  * @param profile the profile that overrides the timings of the node's file (V8)
  * @param upgrade the latest upgrade of PostgreSQL, unless it ended without having changed the
  *     version
- * @param witness present if the node is to send WAL to the witness, or to fetch it from there
+ * @param witness present while a witness keeps WAL
  */
 public record Instruction(
     Session receiver,

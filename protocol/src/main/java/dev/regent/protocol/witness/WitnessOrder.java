@@ -9,7 +9,7 @@ import java.util.Optional;
 /**
  * The part of an Instruction that concerns the witness's WAL.
  *
- * @param counted the store on which acknowledged commits depend, while the witness is in S
+ * @param counted the store on which acknowledged commits depend, if this node feeds or needs it
  * @param relay the promotion whose WAL the node sends. Without it, the node fetches the counted
  *     store's WAL once it has answered a report request (N5).
  * @param synchronous the data nodes in S

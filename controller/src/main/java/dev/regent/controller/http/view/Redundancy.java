@@ -126,6 +126,9 @@ final class Redundancy {
               .formatted(
                   node.node(), node.follows().map(it -> it + " or " + primary).orElse(primary)));
     }
+    if (state.countedWitness().isPresent() && warns(node, WarningCode.WITNESS_WAL)) {
+      return Optional.of("standby %s cannot reach the witness's WAL".formatted(node.node()));
+    }
     boolean isAwaited = state.mode().isSynchronous() && !node.syncMember() && tags.mayConfirm();
     return unableToTakeOver(node)
         .or(() ->

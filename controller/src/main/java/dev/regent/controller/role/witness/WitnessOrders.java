@@ -17,7 +17,7 @@ public final class WitnessOrders {
   public static Optional<WitnessOrder> of(DatabaseState state, NodeId node) {
     return state
         .witnessWal()
-        .filter(_ -> relays(state, node) || fetches(state, node))
+        .filter(_ -> state.member(node).isPresent())
         .map(witness -> order(state, witness, node));
   }
 
@@ -65,7 +65,10 @@ public final class WitnessOrders {
     return new WitnessOrder(
         witness.plan(),
         state.member(witness.node()).orElseThrow().cluster().host(),
-        state.countedWitness().flatMap(WitnessWal::store),
+        state
+            .countedWitness()
+            .flatMap(WitnessWal::store)
+            .filter(_ -> relays(state, node) || fetches(state, node)),
         state.lastPromoted().filter(_ -> relays(state, node)),
         synchronous,
         synchronous.isEmpty() ? successors : synchronous);

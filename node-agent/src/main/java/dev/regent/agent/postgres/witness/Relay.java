@@ -147,7 +147,7 @@ final class Relay implements AutoCloseable {
         return RETRY;
       }
       warn(Optional.of(SqlSession.briefly(failed)));
-      return SLOW;
+      return server.waits().passed(workedAt, STUCK) ? PATIENCE : SLOW;
     } finally {
       connection = Optional.empty();
       stored = Optional.empty();

@@ -20,6 +20,7 @@ public final class WitnessLink {
   private final StoreKeys keys;
   private volatile Optional<MemberTls> tls = Optional.empty();
   private volatile Optional<Relay> relay = Optional.empty();
+  private Optional<StoreProbe> probe = Optional.empty();
 
   public WitnessLink(ServerContext server, Runnable changed) {
     this.server = server;
@@ -35,6 +36,11 @@ public final class WitnessLink {
   public synchronized void obey(Optional<WitnessOrder> order) {
     Optional<WitnessOrder> relaying = order.filter(one -> one.relay().isPresent());
     server.peers().relayTo(relaying.map(one -> one.plan().node()));
+    Optional<WitnessOrder> probing = order.filter(_ -> relaying.isEmpty());
+    if (!probing.map(WitnessOrder::endpoint).equals(probe.map(StoreProbe::endpoint))) {
+      probe.ifPresent(StoreProbe::close);
+      probe = probing.map(one -> StoreProbe.start(server.warnings(), this, one));
+    }
     if (relay.isEmpty() || relaying.isEmpty() || !relay.get().follow(relaying.get())) {
       relay.ifPresent(Relay::close);
       relay = relaying.map(one -> Relay.start(server, this, one));

@@ -59,6 +59,11 @@ public final class StoreClient implements Closeable {
     }
   }
 
+  public void ping() throws IOException {
+    out.write(StoreWire.Request.PING.letter());
+    reply();
+  }
+
   /** Becomes the store's only writer, and returns its contents if it has usable ones. */
   public Optional<Contents> open(Token token) throws IOException {
     out.write(StoreWire.Request.OPEN.letter());

@@ -52,6 +52,7 @@ final class StoreSession {
 
   private void answer(StoreWire.Request request) throws IOException {
     switch (request) {
+      case PING -> succeed();
       case OPEN -> open(new Token(StoreWire.readRevision(in)));
       case BEGIN -> {
         store.begin(writer(), Contents.read(in));

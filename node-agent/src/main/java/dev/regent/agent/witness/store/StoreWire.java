@@ -20,6 +20,7 @@ final class StoreWire {
 
   /** The requests, which are sent as their first letters. */
   enum Request {
+    PING,
     OPEN,
     BEGIN,
     /** It has no reply. The next flush reports its failure. */

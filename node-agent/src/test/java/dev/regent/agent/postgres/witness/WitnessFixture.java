@@ -58,6 +58,10 @@ final class WitnessFixture implements StoreServer.Access, AutoCloseable {
         endpoint, new WalStore(directory, new FormationId("f"), () -> maxBytes), this);
   }
 
+  void stopStore() throws IOException {
+    server.close();
+  }
+
   void restartStore() throws IOException {
     server.close();
     server = start();
@@ -119,7 +123,7 @@ final class WitnessFixture implements StoreServer.Access, AutoCloseable {
     }
   }
 
-  private WitnessOrder order(Optional<Promotion> relay) {
+  WitnessOrder order(Optional<Promotion> relay) {
     return new WitnessOrder(
         new WitnessPlan(W, endpoint.port(), maxBytes),
         endpoint.host(),

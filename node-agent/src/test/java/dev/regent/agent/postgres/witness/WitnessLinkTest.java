@@ -6,6 +6,7 @@ import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.postgres.TestNode;
 import dev.regent.protocol.message.Remedy;
+import dev.regent.protocol.report.WarningCode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -13,8 +14,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.BooleanSupplier;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -153,6 +156,20 @@ class WitnessLinkTest {
 
     given.awaitWarning("remote_apply");
     assertThat(given.stored()).isEmpty();
+  }
+
+  @Test
+  void aStandbyWarnsWhileItCannotReachTheStore() throws IOException {
+    BooleanSupplier warns =
+        () ->
+            given.b.engine.warnings().now().stream()
+                .anyMatch(one -> one.is(WarningCode.WITNESS_WAL));
+    given.stopStore();
+    given.b.engine.relay(Optional.of(given.order(Optional.empty())));
+    TestNode.await(warns, "the warning");
+
+    given.restartStore();
+    TestNode.await(() -> !warns.getAsBoolean(), "the end of the warning");
   }
 
   private CompletableFuture<Void> inBackground(int megabytes) {
