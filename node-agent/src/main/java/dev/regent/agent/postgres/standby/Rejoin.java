@@ -280,6 +280,9 @@ public record Rejoin(
       server.config().writeDynamic(server.config().following(Optional.of(job.upstream())));
       server.reloadUnanswered();
     }
+    if (!directory.isIntact()) {
+      upstream.writeRecord();
+    }
     starter.start(Optional.of(job.upstream()));
     new StreamingCheck(server, job.through()).await(upstream);
     directory.markIntact();

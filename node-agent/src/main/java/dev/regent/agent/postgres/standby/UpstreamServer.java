@@ -58,6 +58,15 @@ record UpstreamServer(Upstream upstream, SqlSession session) implements AutoClos
     return TimelineHistory.read(session, upstream.timeline());
   }
 
+  /**
+   * Writes one WAL record. A rewound server is consistent only at the insert position that
+   * pg_rewind read here. At the start of a page, that lies beyond all WAL until another record is
+   * written.
+   */
+  void writeRecord() throws JobFailed {
+    session.run("SELECT pg_logical_emit_message(true, 'regent', '')");
+  }
+
   Lsn flushed() throws JobFailed {
     return Lsn.parse(session.value("SELECT pg_current_wal_flush_lsn()"));
   }

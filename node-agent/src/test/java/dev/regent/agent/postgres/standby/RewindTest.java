@@ -21,10 +21,12 @@ import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 @Tag("process")
 class RewindTest {
@@ -51,6 +53,33 @@ class RewindTest {
       assertThat(RejoinTest.rows(a)).isEqualTo("1,3");
       assertThat(a.observe().directoryIntact()).isTrue();
       assertThat(a.root.resolve("data.regent_kept")).doesNotExist();
+    }
+  }
+
+  @Test
+  @Timeout(value = 2, unit = TimeUnit.MINUTES)
+  void aRewoundNodeBecomesConsistentAlthoughThePrimaryIsIdleAtTheStartOfASegment()
+      throws Exception {
+    try (TestCluster cluster = new TestCluster("a", "b")) {
+      TestNode a = cluster.get(0);
+      TestNode b = cluster.get(1);
+      RejoinTest.diverge(a, b);
+      // These two would write one more record sooner or later.
+      for (String type : List.of("background writer", "autovacuum launcher")) {
+        Libc.kill(
+            Long.parseLong(
+                b.query(
+                    "SELECT pid FROM pg_stat_activity WHERE backend_type = '%s'".formatted(type))),
+            SIGSTOP);
+      }
+      try (Connection admin = b.admin()) {
+        admin.createStatement().execute("VACUUM FREEZE");
+        admin.createStatement().execute("CHECKPOINT; SELECT pg_switch_wal()");
+      }
+
+      a.follow(b, Remedy.REWIND);
+
+      assertThat(RejoinTest.rows(a)).isEqualTo("1,3");
     }
   }
 
