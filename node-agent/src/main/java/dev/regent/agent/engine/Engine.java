@@ -2,7 +2,7 @@ package dev.regent.agent.engine;
 
 import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.protocol.ServerSettings;
-import dev.regent.protocol.witness.WitnessOrder;
+import dev.regent.protocol.message.WitnessOrder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -7,8 +7,8 @@ import dev.regent.protocol.Token;
 import dev.regent.protocol.message.Desired;
 import dev.regent.protocol.message.Instruction;
 import dev.regent.protocol.message.Message;
+import dev.regent.protocol.message.WitnessOrder;
 import dev.regent.protocol.report.PostgresStatus;
-import dev.regent.protocol.witness.WitnessOrder;
 import java.util.Optional;
 
 /**

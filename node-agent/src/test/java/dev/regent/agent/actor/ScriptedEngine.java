@@ -6,7 +6,7 @@ import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.engine.Observation;
 import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.protocol.ServerSettings;
-import dev.regent.protocol.witness.WitnessOrder;
+import dev.regent.protocol.message.WitnessOrder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -9,7 +9,6 @@ import dev.regent.protocol.Term;
 import dev.regent.protocol.state.ProfileOrder;
 import dev.regent.protocol.state.VoterSet;
 import dev.regent.protocol.upgrade.Upgrade;
-import dev.regent.protocol.witness.WitnessOrder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -6,7 +6,7 @@ import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.engine.Observation;
 import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.protocol.ServerSettings;
-import dev.regent.protocol.witness.WitnessOrder;
+import dev.regent.protocol.message.WitnessOrder;
 import dev.regent.simulation.world.base.Sim;
 import dev.regent.simulation.world.postgres.EngineModel;
 import dev.regent.simulation.world.postgres.JobRun;

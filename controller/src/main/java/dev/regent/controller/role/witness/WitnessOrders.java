@@ -2,10 +2,10 @@ package dev.regent.controller.role.witness;
 
 import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.message.WitnessOrder;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;
 import dev.regent.protocol.upgrade.Upgrade;
-import dev.regent.protocol.witness.WitnessOrder;
 import dev.regent.protocol.witness.WitnessWal;
 import java.util.List;
 import java.util.Optional;

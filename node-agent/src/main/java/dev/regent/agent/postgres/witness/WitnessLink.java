@@ -7,9 +7,9 @@ import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.process.Failure;
 import dev.regent.agent.witness.store.StoreClient;
 import dev.regent.controller.tls.MemberTls;
+import dev.regent.protocol.message.WitnessOrder;
 import dev.regent.protocol.report.ProblemCode;
 import dev.regent.protocol.witness.RelayReport;
-import dev.regent.protocol.witness.WitnessOrder;
 import java.io.IOException;
 import java.util.Optional;
 

@@ -3,11 +3,11 @@ package dev.regent.agent.witness.core;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.WalPosition;
+import dev.regent.protocol.message.WitnessOrder;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;
 import dev.regent.protocol.state.Promotion;
 import dev.regent.protocol.witness.StoreMark;
-import dev.regent.protocol.witness.WitnessOrder;
 import java.util.Optional;
 
 /** Decides how the relay, the witness and a fetching standby treat a store. */

@@ -1,8 +1,10 @@
-package dev.regent.protocol.witness;
+package dev.regent.protocol.message;
 
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.state.Promotion;
+import dev.regent.protocol.witness.StoreMark;
+import dev.regent.protocol.witness.WitnessPlan;
 import java.util.List;
 import java.util.Optional;
 
