@@ -79,7 +79,7 @@ record Recorded(List<Transition> formed, String primary, List<Moment> moments, i
     return switch (first.what()) {
       case PRIMARY_REVOKED, SWITCHOVER_STARTED, RESTART_PLANNED, PAUSED -> true;
       case SYNC_PLANNED, SYNC_SET_CHANGED, VOTER_REPLACED -> true;
-      case MODE_ORDERED, MODE_RELAXED, PROFILE_CHANGED, POOLER_CHANGED -> true;
+      case MODE_ORDERED, MODE_RELAXED, PROFILE_CHANGED, POOLER_CHANGED, WITNESS_WAL_CHANGED -> true;
       case MEMBERS_RECORDED, NODE_ADDED, VOTE_ORDERED, NODE_LEAVING, NODE_REMOVED -> true;
       case VOTER_ADDED, VOTERS_SETTLED, VOTER_REMOVED, NODE_TAGGED -> true;
       case TASK_ORDERED, TASK_ENDED, PARAMETERS_CHANGED, ACCESS_RULES_CHANGED -> true;
@@ -122,7 +122,8 @@ record Recorded(List<Transition> formed, String primary, List<Moment> moments, i
       case SWITCHOVER_STARTED -> new TransitionWords(transition).stopping();
       case GENESIS, LEADER_ELECTED, BOOTSTRAP_STARTED, PRIMARY_GRANTED -> Optional.empty();
       case SYNC_PLANNED, SYNC_SET_CHANGED, VOTER_REPLACED, RESUME_REQUESTED -> Optional.empty();
-      case MODE_ORDERED, MODE_RELAXED, PROFILE_CHANGED, POOLER_CHANGED -> Optional.empty();
+      case MODE_ORDERED, MODE_RELAXED, PROFILE_CHANGED, POOLER_CHANGED, WITNESS_WAL_CHANGED ->
+          Optional.empty();
       case MEMBERS_RECORDED, NODE_ADDED, VOTE_ORDERED, NODE_LEAVING -> Optional.empty();
       case NODE_REMOVED, VOTER_ADDED, VOTERS_SETTLED, VOTER_REMOVED -> Optional.empty();
       case NODE_TAGGED, TASK_ORDERED, TASK_ENDED -> Optional.empty();

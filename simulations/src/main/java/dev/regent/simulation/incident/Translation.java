@@ -96,7 +96,8 @@ final class Translation {
           case VOTER_REPLACED -> it.node().stream().toList();
           case GENESIS, BOOTSTRAP_STARTED, PRIMARY_REVOKED, PRIMARY_FENCED -> List.of();
           case RESTART_PLANNED, SWITCHOVER_ABORTED, SYNC_PLANNED, PAUSED -> List.of();
-          case MODE_ORDERED, MODE_RELAXED, PROFILE_CHANGED, POOLER_CHANGED -> List.of();
+          case MODE_ORDERED, MODE_RELAXED, PROFILE_CHANGED, POOLER_CHANGED, WITNESS_WAL_CHANGED ->
+              List.of();
           case MEMBERS_RECORDED, NODE_ADDED, VOTE_ORDERED, NODE_LEAVING, NODE_REMOVED -> List.of();
           case VOTER_ADDED, VOTERS_SETTLED, VOTER_REMOVED, NODE_TAGGED -> List.of();
           case TASK_ORDERED, TASK_ENDED, PARAMETERS_CHANGED, ACCESS_RULES_CHANGED -> List.of();
@@ -162,6 +163,7 @@ final class Translation {
       case PROFILE_CHANGED ->
           remark(moment, "the replay's cluster has the profile that it ended with");
 
+      case WITNESS_WAL_CHANGED -> remark(moment, "not replayed; the replay's witness keeps no WAL");
       case SYNC_SET_CHANGED -> members(index);
       case MEMBERS_RECORDED, NODE_ADDED, VOTE_ORDERED, NODE_LEAVING, NODE_REMOVED ->
           remark(moment, "the replay's cluster has the members that it ended with");
