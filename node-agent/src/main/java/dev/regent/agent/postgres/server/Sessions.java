@@ -7,6 +7,7 @@ import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.agent.postgres.layout.RolePasswords;
 import dev.regent.agent.postgres.layout.Versions;
 import dev.regent.agent.postgres.process.SessionOptions;
+import dev.regent.agent.postgres.sql.SaltedPasswords;
 import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.postgres.sql.WalSenderLimit;
 import dev.regent.agent.sql.Quote;
@@ -47,6 +48,10 @@ public final class Sessions implements AutoCloseable {
   private Optional<SqlSession> observing = Optional.empty();
   private Optional<SqlSession> working = Optional.empty();
   private volatile boolean wasIdle;
+
+  static {
+    SaltedPasswords.install();
+  }
 
   public Sessions(PostgresSettings settings) {
     this.settings = settings;
