@@ -87,6 +87,13 @@ final class Relay implements AutoCloseable {
     return order.relay().orElseThrow();
   }
 
+  /** Returns whether the standbys confirm all commits. */
+  boolean isUnneeded() {
+    return order.counted().isEmpty()
+        && !order.synchronous().isEmpty()
+        && standbys.state() != RelayReport.Standbys.SILENT;
+  }
+
   Lsn needed() {
     return standbys.needed();
   }

@@ -1,6 +1,7 @@
 package dev.regent.agent.postgres.witness;
 
 import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.job.Waits;
 import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.agent.postgres.layout.RolePasswords;
 import dev.regent.agent.postgres.server.ServerContext;
@@ -23,12 +24,17 @@ import dev.regent.protocol.witness.StoreMark;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
 /** One connection of the relay: it finds where the store continues, and then feeds it. */
 final class RelayConnection {
   private static final long BATCH_BYTES = 4L << 20;
+
+  /** While no commit waits for the witness, one flush serves all commits of this time. */
+  private static final Duration GATHERING = Duration.ofMillis(50);
+
   private static final long OVERTAKEN_BYTES = 64L << 20;
   private static final long LEAST_ROOM_BYTES = 1L << 20;
   private final ServerContext server;
@@ -146,10 +152,18 @@ final class RelayConnection {
 
   private WalPosition sendBatch(WalStream stream, WalCipher cipher, WalPosition from)
       throws JobFailed, IOException {
+    // The driver would block on the message that ends an older timeline.
+    boolean isNewest = from.timeline().equals(history.timeline());
     WalPosition sent = from;
     WalStream.Piece piece;
     do {
       piece = stream.next(sent.lsn());
+      if (sent.equals(from)
+          && !piece.hasMore()
+          && piece.wal().hasRemaining()
+          && relay.isUnneeded()) {
+        Waits.pause(GATHERING);
+      }
       ByteBuffer wal = piece.wal();
       for (int at = wal.position(); at < wal.limit(); at += Frame.MOST_WAL_BYTES) {
         Frame frame =
@@ -157,7 +171,8 @@ final class RelayConnection {
         store.append(frame);
         sent = frame.end();
       }
-    } while (piece.hasMore() && sent.lsn().bytesSince(from.lsn()) < BATCH_BYTES);
+    } while ((piece.hasMore() || (isNewest && stream.hasNext()))
+        && sent.lsn().bytesSince(from.lsn()) < BATCH_BYTES);
     return sent;
   }
 

@@ -30,6 +30,7 @@ final class WalStream implements AutoCloseable {
   private static final Instant EPOCH = Instant.parse("2000-01-01T00:00:00Z");
   private final SqlSession session;
   private final CopyDual copy;
+  private Optional<byte[]> peeked = Optional.empty();
 
   /**
    * One message of the WAL sender.
@@ -59,9 +60,11 @@ final class WalStream implements AutoCloseable {
   /** Waits for the next message. Its WAL must begin at {@code expected}. */
   Piece next(Lsn expected) throws JobFailed, IOException {
     try {
+      byte[] bytes = peeked.isPresent() ? peeked.get() : copy.readFromCopy();
+      peeked = Optional.empty();
       ByteBuffer message =
           ByteBuffer.wrap(
-              Optional.ofNullable(copy.readFromCopy())
+              Optional.ofNullable(bytes)
                   .orElseThrow(() -> new IOException("PostgreSQL ended the stream of WAL")));
       if (message.get() != 'w') {
         return new Piece(ByteBuffer.allocate(0), false);
@@ -74,6 +77,18 @@ final class WalStream implements AutoCloseable {
             "PostgreSQL sent WAL from %s instead of %s".formatted(start, expected));
       }
       return new Piece(message, available.bytesSince(start) > message.remaining());
+    } catch (SQLException failed) {
+      throw SqlSession.failure("read WAL", failed);
+    }
+  }
+
+  /** Returns whether a message has arrived. */
+  boolean hasNext() throws JobFailed {
+    try {
+      if (peeked.isEmpty()) {
+        peeked = Optional.ofNullable(copy.readFromCopy(false));
+      }
+      return peeked.isPresent();
     } catch (SQLException failed) {
       throw SqlSession.failure("read WAL", failed);
     }
