@@ -332,6 +332,8 @@
           <compilerArgs>
             <arg>-Xlint:all,-path,-processing,-serial</arg>
             <arg>-Werror</arg>
+            <!-- Otherwise each concatenation is linked at its first use, which is often during a failover. -->
+            <arg>-XDstringConcat=inline</arg>
             <!-- It ends before the second compiler's work pays: half the processor time. -->
             <arg>-J-XX:TieredStopAtLevel=1</arg>
             <arg>-J-XX:+UseSerialGC</arg>

@@ -30,6 +30,7 @@ final class GuardJvm {
           "-XX:ReservedCodeCacheSize=8m",
           "-XX:+ExitOnOutOfMemoryError",
           "-XX:-UsePerfData",
+          "-XX:TrimNativeHeapInterval=30000",
           "-Xshare:auto",
           "-XX:+UnlockDiagnosticVMOptions",
           "-XX:ArchiveRelocationMode=0",

@@ -29,7 +29,11 @@ public record DaemonCommand(String classPath, Optional<String> archive) implemen
           "-Xmx64m",
           "-Xmn8m",
           "-XX:+UnlockDiagnosticVMOptions",
-          "-XX:ArchiveRelocationMode=0");
+          "-XX:ArchiveRelocationMode=0",
+          "-XX:MetaspaceSize=128m",
+          "-XX:SweeperThreshold=90",
+          "-XX:TrimNativeHeapInterval=30000",
+          "-Djdk.reflect.useNativeAccessorOnly=true");
 
   private static final String MAIN = "dev.regent.agent.cli.Main";
 
