@@ -21,12 +21,15 @@ import java.util.stream.Stream;
 final class AkkaConfig {
   private static final String CANONICAL = "akka.remote.artery.canonical.";
 
+  private static final int DATABASES_ON_ONE_THREAD = 4;
+
   private AkkaConfig() {}
 
   /** Returns the configuration of the voters' actor system. */
   static Config ofVoters(ClusterSettings cell, NodeSettings self, Journal journal) {
     return door(self)
         .withFallback(transport(cell, self))
+        .withFallback(threads(cell))
         .withFallback(journal.akkaConfig())
         .withFallback(complete("regent-cell.conf"))
         .resolve();
@@ -34,7 +37,17 @@ final class AkkaConfig {
 
   /** Returns the same configuration for a system that has the inbox but no voters or journal. */
   static Config withoutVoters(ClusterSettings cell, NodeSettings self) {
-    return door(self).withFallback(complete("regent-cell.conf")).resolve();
+    return door(self)
+        .withFallback(threads(cell))
+        .withFallback(complete("regent-cell.conf"))
+        .resolve();
+  }
+
+  private static Config threads(ClusterSettings cell) {
+    return cell.databases().size() <= DATABASES_ON_ONE_THREAD
+        ? ConfigFactory.empty()
+        : ConfigFactory.parseMap(Map.of("parallelism-min", 2, "parallelism-max", 4))
+            .atPath("akka.actor.default-dispatcher.fork-join-executor");
   }
 
   private static Config door(NodeSettings self) {

@@ -14,6 +14,7 @@ import dev.regent.protocol.NodeId;
 import dev.regent.protocol.message.Bundle;
 import dev.regent.protocol.message.Envelope;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -60,9 +61,17 @@ final class ArteryRouter implements Router {
     }
   }
 
+  /** Sends an empty bundle, which makes Artery shake hands with the node. */
+  void greet(NodeId node) {
+    addresses.of(node).ifPresent(at -> inbox(at).tell(new Bundle(List.of()), ActorRef.noSender()));
+  }
+
+  private ActorSelection inbox(Endpoint node) {
+    return system.actorSelection("akka://%s@%s%s".formatted(cell.name(), node, NodeInbox.PATH));
+  }
+
   private EnvelopeSender sender(Endpoint node) {
-    ActorSelection door =
-        system.actorSelection("akka://%s@%s%s".formatted(cell.name(), node, NodeInbox.PATH));
+    ActorSelection door = inbox(node);
     Consumer<Bundle> road = bundle -> door.tell(bundle, ActorRef.noSender());
     return cell.databases().size() < MANY
         ? EnvelopeSender.prompt(road)

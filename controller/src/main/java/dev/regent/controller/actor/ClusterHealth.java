@@ -48,6 +48,7 @@ final class ClusterHealth {
   private final Map<NodeId, UniqueAddress> downed = new HashMap<>();
 
   private Optional<Map<NodeId, Membership.State>> told = Optional.empty();
+  private Optional<ClusterEvent.CurrentClusterState> seen = Optional.empty();
   private long looks;
   private int looksWithoutMajority;
 
@@ -113,6 +114,7 @@ final class ClusterHealth {
   }
 
   private void look() {
+    seen = Optional.of(cluster.state());
     Map<NodeId, Membership.State> view = view();
     if (!told.equals(Optional.of(view))) {
       told = Optional.of(view);
@@ -140,11 +142,14 @@ final class ClusterHealth {
     if (++looks % LOOKS_BEFORE_REPEATING == 0) {
       told = Optional.empty();
     }
-    look();
+    // Events announce every change, so this only makes up for a state that lagged behind its event.
+    if (told.isEmpty() || !seen.equals(Optional.of(cluster.state()))) {
+      look();
+    }
     int members = cluster.state().members().size();
     boolean hasMajority = members >= peers.quorum();
     looksWithoutMajority = hasMajority ? 0 : looksWithoutMajority + 1;
-    boolean mayBegin = peers.mayBegin().getAsBoolean();
+    boolean mayBegin = !hasMajority && peers.mayBegin().getAsBoolean();
     if (members == 0 && mayBegin && looksWithoutMajority >= LOOKS_BEFORE_BEGINNING) {
       cluster.manager().tell(Join.create(cluster.selfMember().address()));
     } else if (members > 0

@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -66,7 +67,13 @@ public final class ClusterSystem implements AutoCloseable {
       voters.close();
       throw e;
     }
-    this.sockets = PeerSockets.watch(AkkaConfig.peerPorts(parts.cell()), filter(parts));
+    // Without TLS, Akka does not tell when it connects, so every round counts as a connection.
+    AtomicLong connections = parts.tlsConnections();
+    this.sockets =
+        PeerSockets.watch(
+            AkkaConfig.peerPorts(parts.cell()),
+            filter(parts),
+            parts.given().tls().isPresent() ? connections::get : connections::incrementAndGet);
   }
 
   /** Starts the voters; they answer as soon as their journals are read. */

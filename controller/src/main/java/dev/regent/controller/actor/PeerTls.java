@@ -11,6 +11,7 @@ import dev.regent.controller.tls.MemberTls;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
@@ -26,13 +27,15 @@ import scala.Option;
  */
 final class PeerTls implements SSLEngineProvider {
   private final MemberTls tls;
+  private final AtomicLong connections;
   private final AddressBook addresses;
   private final Supplier<ClusterSettings> latest;
 
-  private PeerTls(MemberTls tls, Supplier<ClusterSettings> latest, AddressBook addresses) {
+  private PeerTls(MemberTls tls, SharedParts parts) {
+    this.connections = parts.tlsConnections();
     this.tls = tls;
-    this.latest = latest;
-    this.addresses = addresses;
+    this.latest = parts.given().latest();
+    this.addresses = parts.addresses();
   }
 
   /**
@@ -45,18 +48,20 @@ final class PeerTls implements SSLEngineProvider {
     return parts
         .given()
         .tls()
-        .map(tls -> new PeerTls(tls, parts.given().latest(), parts.addresses()))
+        .map(tls -> new PeerTls(tls, parts))
         .map(provider -> plain.and(SSLEngineProviderSetup.create(system -> provider)))
         .orElse(plain);
   }
 
   @Override
   public SSLEngine createServerSSLEngine(String host, int port) {
+    connections.incrementAndGet();
     return tls.called();
   }
 
   @Override
   public SSLEngine createClientSSLEngine(String host, int port) {
+    connections.incrementAndGet();
     Endpoint called = new Endpoint(host, port);
     // Akka keeps calling a removed node for a while, and an exception here would stop its stream.
     return listed(called)

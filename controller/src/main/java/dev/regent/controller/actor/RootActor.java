@@ -7,8 +7,8 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.remote.artery.ThisActorSystemQuarantinedEvent;
 import dev.regent.config.settings.DatabaseSettings;
+import dev.regent.controller.actor.transport.Greetings;
 import dev.regent.controller.actor.transport.NodeInbox;
-import dev.regent.controller.actor.transport.Router;
 import dev.regent.controller.actor.voter.DatabaseActor;
 import dev.regent.controller.actor.voter.DatabaseCommand;
 import dev.regent.controller.actor.voter.DatabasePorts;
@@ -27,14 +27,17 @@ import java.util.Map;
 final class RootActor {
   private final ActorContext<Told> context;
   private final SharedParts parts;
-  private final Router router;
+  private final ArteryRouter router;
+  private final Greetings greetings;
   private final Map<DatabaseName, ActorRef<DatabaseCommand>> voters;
 
   private RootActor(ActorContext<Told> context, SharedParts parts) {
     this.context = context;
     this.parts = parts;
     this.router = new ArteryRouter(context.getSystem(), parts.cell(), parts.addresses());
+    this.greetings = new Greetings(parts.cell(), parts.self());
     this.voters = voters();
+    context.getSelf().tell(new Told.Greet());
     context.spawn(NodeInbox.create(parts.self(), this::deliver), NodeInbox.NAME);
     context
         .getSystem()
@@ -53,6 +56,9 @@ final class RootActor {
 
     /** A peer has quarantined this actor system, and will accept only a new one. */
     record Quarantined(ThisActorSystemQuarantinedEvent event) implements Told {}
+
+    /** It is time to greet the peers that have not been heard. */
+    record Greet() implements Told {}
 
     /** Akka Cluster's view of the daemons, for every voter of this node. */
     record Members(Map<NodeId, Membership.State> view) implements Told {}
@@ -89,6 +95,7 @@ final class RootActor {
    * Runs on the inbox's thread. The envelope is dropped if this node has no such voter or agent.
    */
   private void deliver(Envelope envelope) {
+    greetings.heard(envelope.from());
     if (envelope.message().isForAgent()) {
       parts.agents().deliver(envelope);
     } else {
@@ -113,6 +120,11 @@ final class RootActor {
                 "The node at {} refuses this daemon's connections, so its network layer restarts",
                 event.remoteAddress().address().hostPort());
         context.getSystem().terminate();
+      }
+      case Told.Greet() -> {
+        if (greetings.send(router::greet)) {
+          context.scheduleOnce(Greetings.INTERVAL, context.getSelf(), told);
+        }
       }
       case Told.Members(var view) -> {
         DatabaseCommand changed = input(new VoterInput.MembershipChanged(view));

@@ -8,9 +8,15 @@ import dev.regent.controller.journal.MarkFile;
 import dev.regent.controller.voter.VoterSetup;
 import dev.regent.protocol.NodeId;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
-/** What outlives the ActorSystems of a cell, and each new one is built from. */
-record SharedParts(ClusterSetup given, Agents agents, Views views, AddressBook addresses) {
+/** The parts that outlive a node's actor systems, and from which each new one is built. */
+record SharedParts(
+    ClusterSetup given,
+    Agents agents,
+    Views views,
+    AddressBook addresses,
+    AtomicLong tlsConnections) {
   static SharedParts of(ClusterSetup given) {
     Views views = new Views();
     AddressBook addresses = new AddressBook(given.cell());
@@ -19,7 +25,7 @@ record SharedParts(ClusterSetup given, Agents agents, Views views, AddressBook a
       views.of(database.name()).subscribe(addresses.reader());
       views.of(database.name()).subscribe(snapshot -> agents.observe(database.name(), snapshot));
     }
-    return new SharedParts(given, agents, views, addresses);
+    return new SharedParts(given, agents, views, addresses, new AtomicLong());
   }
 
   ClusterSettings cell() {

@@ -49,7 +49,6 @@ import scala.concurrent.duration.FiniteDuration;
 
 /** Binds the HTTP server of a node. */
 public final class HttpServer {
-  private static final String DISPATCHER = "regent-https-dispatcher";
   private static final Duration IDLE = Duration.ofMinutes(1);
 
   /** As in Akka HTTP's own server: the end of a connection does not overtake its last answer. */
@@ -130,9 +129,7 @@ public final class HttpServer {
   /** Starts to answer requests. The stage fails with {@link CannotListen}. */
   public static CompletionStage<Tcp.ServerBinding> start(
       ActorSystem<?> system, DatabaseAccess access, HttpOptions options, Sharing sharing) {
-    Materializer usual = SystemMaterializer.get(system).materializer();
-    Materializer materializer =
-        options.door() instanceof HttpAuthenticator.Keyed ? apart(system) : usual;
+    Materializer materializer = apart(system, options);
     Flow<ByteString, ByteString, NotUsed> conversation = conversation(system, access, options);
     OpenConnections connections = new OpenConnections();
     return Tcp.get(system)
@@ -149,6 +146,7 @@ public final class HttpServer {
                     counted(connection, conversation, connections), materializer)))
         .run(materializer)
         .exceptionally(failure -> {
+          materializer.shutdown();
           throw new CompletionException(new CannotListen(options.listen(), failure));
         });
   }
@@ -156,9 +154,11 @@ public final class HttpServer {
   /** Answers one health check in memory, because the first one takes far longer than the others. */
   public static CompletionStage<Done> warmUp(
       ActorSystem<?> system, DatabaseAccess access, HttpOptions options) {
+    Materializer materializer = apart(system, options);
     return Source.single(ByteString.fromString("GET /primary HTTP/1.0\r\n\r\n"))
         .via(conversation(system, access, options))
-        .run(system);
+        .run(materializer)
+        .whenComplete((_, _) -> materializer.shutdown());
   }
 
   private static Flow<ByteString, ByteString, NotUsed> conversation(
@@ -216,16 +216,17 @@ public final class HttpServer {
     return chunks;
   }
 
-  /**
-   * Anybody may begin a handshake here, and each costs 10 ms and more: on threads of its own, so
-   * that the one that renews leases has no part in it.
-   */
+  /** Gives each port a thread of its own, because any client can keep that thread busy. */
   // Akka has no other way to name a materializer's dispatcher.
   @SuppressWarnings("deprecation")
-  private static Materializer apart(ActorSystem<?> system) {
+  private static Materializer apart(ActorSystem<?> system, HttpOptions options) {
+    String dispatcher =
+        options.door() instanceof HttpAuthenticator.Keyed
+            ? "regent-https-dispatcher"
+            : "regent-http-dispatcher";
     akka.actor.ActorSystem classic = Adapter.toClassic(system);
     return ActorMaterializer.create(
-        ActorMaterializerSettings.create(classic).withDispatcher(DISPATCHER), classic);
+        ActorMaterializerSettings.create(classic).withDispatcher(dispatcher), classic);
   }
 
   /**

@@ -3,7 +3,12 @@ package dev.regent.controller.serialization;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.regent.protocol.Format;
+import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.message.Desired;
+import dev.regent.protocol.message.Message;
+import dev.regent.protocol.state.Phase;
 import java.io.IOException;
+import java.util.List;
 
 /**
  * Turns the shapes into bytes and back.
@@ -42,6 +47,32 @@ public final class WireFormat {
     } catch (IOException | IllegalStateException e) {
       throw new Unreadable(
           "%s of %d bytes is damaged: %s".formatted(manifest, bytes.length, e.getMessage()), e);
+    }
+  }
+
+  /** Inspects the types that only a role change uses, so that the first one need not. */
+  public static void prepareForRoleChange() {
+    for (Class<?> type :
+        List.of(
+            LedgerEvent.PrimaryRevoked.class,
+            LedgerEvent.PrimaryGranted.class,
+            LedgerEvent.Promoted.class,
+            Phase.Revoked.class,
+            Phase.Granted.class,
+            Desired.Yield.class,
+            Desired.Stand.class,
+            Desired.Lead.class,
+            Desired.Serve.class,
+            Desired.Follow.class,
+            Message.Accept.class,
+            Message.Accepted.class,
+            Message.Release.class,
+            Message.ReleaseAck.class,
+            Message.ReportRequest.class,
+            Message.LeaseRequest.class,
+            Message.LeaseAck.class)) {
+      var _ = MAPPER.readerFor(type);
+      var _ = MAPPER.writerFor(type);
     }
   }
 

@@ -27,8 +27,7 @@ final class RunningServer implements AutoCloseable {
           "http",
           ConfigFactory.parseString("akka.loglevel = WARNING, akka.actor.provider = local")
               .withFallback(
-                  ConfigFactory.parseResources("regent-cell.conf")
-                      .withOnlyPath("regent-https-dispatcher"))
+                  ConfigFactory.parseResources("regent-cell.conf").withoutPath("akka").resolve())
               .withFallback(ConfigFactory.load("no-such-resource")));
   private final ServerBinding binding;
   private final HttpClient client = HttpClient.newHttpClient();

@@ -4,6 +4,7 @@ import akka.actor.typed.ActorSystem;
 import dev.regent.agent.clock.BootClock;
 import dev.regent.agent.daemon.security.LocalHttpProxy;
 import dev.regent.agent.daemon.security.RootSocket;
+import dev.regent.agent.daemon.startup.DeferredStart;
 import dev.regent.agent.daemon.startup.DirectoryLock;
 import dev.regent.agent.daemon.startup.NodeDirectories;
 import dev.regent.agent.daemon.startup.Refused;
@@ -66,7 +67,7 @@ public final class Daemon implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Daemon.class);
 
-  /** How long HTTP and Akka Cluster wait at startup, to leave the CPU to an expiring lease. */
+  /** How long HTTP waits at startup, to leave the CPU to an expiring lease. */
   private static final Duration LEASE_FIRST = Duration.ofMillis(1500);
 
   private final NodeSecurity security;
@@ -109,11 +110,7 @@ public final class Daemon implements AutoCloseable {
     startAgents();
     dataNodes.forEach(node -> node.awaitLease(LEASE_FIRST));
     serveHttp();
-    // A node without a vote would change the majority that Akka Cluster counts (M8).
-    if (settings.cell().databases().stream()
-        .anyMatch(one -> one.isVoter(settings.local().self()))) {
-      cell.join();
-    }
+    DeferredStart.begin(settings.cell(), settings.local().self(), cell);
     checkDisk();
     new AddressWatch(settings.cell(), settings.local().self(), cell).start();
   }

@@ -91,7 +91,9 @@ final class HttpService implements ClusterListener {
     first.completeExceptionally(failure);
     boolean ended = system.getWhenTerminated().toCompletableFuture().isDone();
     if (!ended) {
-      var _ = system.scheduler().scheduleOnce(PAUSE, () -> up(system), system.executionContext());
+      // Binding waits for Akka's actors, so it must not run on their only thread.
+      Thread retry = Thread.ofPlatform().daemon().name("http-retry").unstarted(() -> up(system));
+      var _ = system.scheduler().scheduleOnce(PAUSE, retry::start, system.executionContext());
     }
   }
 

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,6 +45,8 @@ public final class PeerSockets {
   private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
+  private static final int ROUNDS_TO_CONNECT = 3;
+  private static final int ROUNDS_PER_QUIET_SCAN = 30;
   private static final int SOL_SOCKET = 1;
   private static final String SLOW_HEALING =
       "A broken connection to a peer may take long to heal: {}";
@@ -66,6 +69,8 @@ public final class PeerSockets {
   private final MethodHandle setsockopt;
   private final MethodHandle getpeername;
   private final MethodHandle getsockname;
+  private long lastConnections;
+  private long quietRounds;
   private Map<String, String> settled = new HashMap<>();
 
   /** What the sockets that listen let in. */
@@ -84,18 +89,20 @@ public final class PeerSockets {
   }
 
   /**
-   * Looks after the sockets of these ports, the near end's or the far end's, until interrupted.
+   * Sets up the sockets that have one of these ports at either end, until it is interrupted.
    *
-   * @param filter for those that listen
+   * @param filter applies to the listening sockets
+   * @param connections a number that changes whenever a connection is begun
    */
-  public static List<Thread> watch(Set<Integer> ports, Optional<AddressFilter> filter) {
+  public static List<Thread> watch(
+      Set<Integer> ports, Optional<AddressFilter> filter, LongSupplier connections) {
     Thread watching =
         Thread.ofPlatform()
             .daemon()
             .name("peer-sockets")
             .start(() -> {
               try {
-                new PeerSockets(ports, filter).watch();
+                new PeerSockets(ports, filter).watch(connections);
               } catch (RuntimeException e) {
                 LOG.warn(SLOW_HEALING, e.getMessage());
               }
@@ -109,16 +116,27 @@ public final class PeerSockets {
     boolean set(int socket, MemorySegment value);
   }
 
-  private void watch() {
+  private void watch(LongSupplier connections) {
     boolean failing = false;
     try {
       while (true) {
-        failing = lookAgain(failing);
+        if (isDue(connections.getAsLong()) || failing) {
+          failing = lookAgain(failing);
+        }
         Thread.sleep(INTERVAL);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /** Returns whether this round may find something new. It must be called once in each round. */
+  boolean isDue(long connections) {
+    quietRounds = connections == lastConnections ? quietRounds + 1 : 0;
+    lastConnections = connections;
+    return quietRounds < ROUNDS_TO_CONNECT
+        || quietRounds % ROUNDS_PER_QUIET_SCAN == 0
+        || !filter.map(AddressFilter::admitted).orElse(List.of()).equals(filtered);
   }
 
   /** One look that fails, for want of a file descriptor say, must not be the last. */

@@ -3,10 +3,13 @@ package dev.regent.controller.actor.voter;
 import dev.regent.controller.actor.metrics.VoterMetrics;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.state.DatabaseState;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -81,17 +84,23 @@ public final class VoterView {
 
   /** Blocks, without polling, until the voter has a state that meets the condition. */
   public void await(Predicate<DatabaseState> condition) {
+    await(
+        voter -> voter.replica().state().filter(condition).isPresent(),
+        ChronoUnit.FOREVER.getDuration());
+  }
+
+  /** Blocks until the voter meets the condition, or until the limit has passed. */
+  public void await(Predicate<VoterState> condition, Duration limit) {
     CountDownLatch met = new CountDownLatch(1);
     Consumer<Snapshot> check =
         snapshot -> {
-          if (snapshot instanceof Snapshot.Up(var voter)
-              && voter.replica().state().filter(condition).isPresent()) {
+          if (snapshot instanceof Snapshot.Up(var voter) && condition.test(voter)) {
             met.countDown();
           }
         };
     try (Subscription _ = subscribe(check)) {
       check.accept(snapshot());
-      met.await();
+      var _ = met.await(TimeUnit.NANOSECONDS.convert(limit), TimeUnit.NANOSECONDS);
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     }

@@ -14,12 +14,21 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Only peers' sockets are touched, each of them once, and none is missed. */
 class PeerSocketsTest {
 
   private static final Path SS = Path.of("/usr/bin/ss");
+
+  @Test
+  void scansAfterEachConnectionAndRarelyOtherwise() {
+    PeerSockets sockets = new PeerSockets(Set.of(), Optional.empty());
+
+    assertThat(IntStream.range(0, 50).filter(round -> sockets.isDue(round < 40 ? 1 : 2)))
+        .containsExactly(0, 1, 2, 30, 40, 41, 42);
+  }
 
   @Test
   void findsBothEndsOfAPeersConnectionAndNoOther() throws IOException {

@@ -1,0 +1,42 @@
+package dev.regent.agent.daemon.startup;
+
+import dev.regent.config.settings.ClusterSettings;
+import dev.regent.config.settings.DatabaseSettings;
+import dev.regent.controller.actor.ClusterSystem;
+import dev.regent.controller.serialization.WireFormat;
+import dev.regent.controller.voter.VoterState;
+import dev.regent.protocol.NodeId;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * The part of a daemon's start that can wait until a primary serves, which matters when all
+ * machines restart.
+ */
+public final class DeferredStart {
+  private static final Duration LONGEST_WAIT = Duration.ofSeconds(10);
+
+  private DeferredStart() {}
+
+  /** Returns at once. */
+  public static void begin(ClusterSettings cluster, NodeId self, ClusterSystem system) {
+    Optional<DatabaseSettings> voting =
+        cluster.databases().stream().filter(one -> one.isVoter(self)).findFirst();
+    Thread.ofPlatform()
+        .daemon()
+        .name("deferred-start")
+        .start(() -> {
+          // A node without a vote would change the majority that Akka Cluster counts (M8).
+          if (voting.isPresent()) {
+            system.view(voting.get().name()).await(DeferredStart::hasHeardPrimary, LONGEST_WAIT);
+            system.join();
+          }
+          WireFormat.prepareForRoleChange();
+        });
+  }
+
+  private static boolean hasHeardPrimary(VoterState voter) {
+    return voter.observations().reports().values().stream()
+        .anyMatch(heard -> heard.what().isWritable() && heard.what().open());
+  }
+}
