@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigObject;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -23,8 +24,10 @@ public final class HoconFile {
      * whichever name the files use for it.
      *
      * @param usesOldName whether the files say {@code regent.cell} and never {@code regent.cluster}
+     * @param sources the files on which the content depends, including missing ones; empty if it
+     *     may also depend on a URL
      */
-    record Parsed(ConfigObject root, boolean usesOldName) implements Content {}
+    record Parsed(ConfigObject root, boolean usesOldName, List<Path> sources) implements Content {}
 
     /** The first problem. Its text does not quote the file, which may hold secrets. */
     record Unreadable(ConfigProblem problem) implements Content {}
@@ -36,7 +39,7 @@ public final class HoconFile {
     try {
       HoconIncluder files = new HoconIncluder();
       Config config = files.resolve(file.toAbsolutePath());
-      return new Content.Parsed(withOneName(config).root(), files.usesOldName());
+      return new Content.Parsed(withOneName(config).root(), files.usesOldName(), files.sources());
     } catch (Refusal e) {
       return unreadable(placeOf(e, start), withoutLocation(e));
     } catch (ConfigException.UnresolvedSubstitution e) {

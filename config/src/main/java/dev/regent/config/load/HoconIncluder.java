@@ -10,19 +10,25 @@ import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigSyntax;
 import java.io.File;
 import java.io.IOException;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Opens the files of one configuration, so that each passes through {@link HoconScanner}. */
 final class HoconIncluder implements ConfigIncluder, ConfigIncluderFile {
   private static final List<String> EXTENSIONS = List.of(".conf", ".json", ".properties");
+  private static final Pattern URL =
+      Pattern.compile("url\\(|(include|required\\()\\s*+\"++(file|https?):");
 
   private final HoconLimits limits = new HoconLimits();
 
@@ -30,14 +36,21 @@ final class HoconIncluder implements ConfigIncluder, ConfigIncluderFile {
   private final Deque<Path> open = new ArrayDeque<>();
 
   private Optional<ConfigIncluder> standard = Optional.empty();
+  private final Set<Path> sources = new LinkedHashSet<>();
+  private boolean mayIncludeUrl;
   private boolean saysCell;
   private boolean saysCluster;
 
   /** Parses the main file and resolves its substitutions. */
   Config resolve(Path file) {
+    sources.add(file);
     Config config = parse(file, ConfigSyntax.CONF);
     limits.beforeResolving(start(file));
     return config.resolve();
+  }
+
+  List<Path> sources() {
+    return mayIncludeUrl ? List.of() : List.copyOf(sources);
   }
 
   boolean usesOldName() {
@@ -68,8 +81,9 @@ final class HoconIncluder implements ConfigIncluder, ConfigIncluderFile {
         EXTENSIONS.stream().anyMatch(name::endsWith)
             ? Stream.of(name)
             : EXTENSIONS.stream().map(name::concat);
-    List<Path> files =
-        names.map(one -> resolve(directory, one)).filter(one -> !Files.notExists(one)).toList();
+    List<Path> candidates = names.map(one -> resolve(directory, one)).toList();
+    sources.addAll(candidates);
+    List<Path> files = candidates.stream().filter(one -> !Files.notExists(one)).toList();
     boolean optional = context.parseOptions().getAllowMissing();
     if (files.isEmpty() && !optional) {
       throw new Refusal(start(open.getFirst()), "cannot be read: no such included file: " + name);
@@ -112,6 +126,7 @@ final class HoconIncluder implements ConfigIncluder, ConfigIncluderFile {
 
   private String prepare(Path file) {
     HoconScanner.Prepared prepared = HoconScanner.prepare(file.toString(), read(file), limits);
+    mayIncludeUrl |= URL.matcher(prepared.text()).find();
     saysCell |= prepared.saysCell();
     saysCluster |= prepared.saysCluster();
     return prepared.text();

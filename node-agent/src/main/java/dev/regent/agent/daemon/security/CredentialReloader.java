@@ -1,5 +1,8 @@
 package dev.regent.agent.daemon.security;
 
+import dev.regent.agent.os.Account;
+import dev.regent.agent.os.FileWatch;
+import dev.regent.agent.os.PostgresFiles;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.HoconFile;
 import dev.regent.config.load.LoadResult;
@@ -7,6 +10,7 @@ import dev.regent.config.settings.ClusterSettings;
 import dev.regent.controller.task.Periodic;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -27,6 +31,8 @@ public final class CredentialReloader implements Supplier<ClusterSettings> {
   private static final Duration INTERVAL = Duration.ofSeconds(5);
 
   private final Path file;
+  private final FileWatch changes =
+      new FileWatch(new PostgresFiles(() -> Account.SELF), InstantSource.system());
   private volatile ClusterSettings known;
   private Optional<HoconFile.Content> loaded = Optional.empty();
   private String complaint = "";
@@ -58,8 +64,14 @@ public final class CredentialReloader implements Supplier<ClusterSettings> {
         });
   }
 
-  /** Reads the file now. */
+  /** Reads the file now, unless it is certain that nothing has changed. */
   void look() {
+    if (loaded.orElse(null) instanceof HoconFile.Content.Parsed parsed
+        && !parsed.sources().isEmpty()
+        && !changes.mayHaveChanged(parsed.sources().toArray(Path[]::new))
+        && complaint.isEmpty()) {
+      return;
+    }
     Optional<HoconFile.Content> content = Optional.of(HoconFile.read(file));
     if (complaint.isEmpty() && content.equals(loaded)) {
       return;
