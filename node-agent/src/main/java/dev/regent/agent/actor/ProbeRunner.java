@@ -6,6 +6,7 @@ import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.report.PostgresView;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,12 +25,14 @@ final class ProbeRunner {
 
   private final ActorRef<AgentCommand> self;
   private final AgentPorts ports;
+  private final Executor thread;
   private boolean running;
   private boolean again;
 
   ProbeRunner(ActorRef<AgentCommand> self, AgentPorts ports) {
     this.self = self;
     this.ports = ports;
+    this.thread = ports.workers().inOrder("probe");
   }
 
   /** Starts a probe. If one is running, another starts when it has ended. */
@@ -40,7 +43,7 @@ final class ProbeRunner {
     }
     running = true;
     again = false;
-    var _ = ports.workers().start("look", this::observe);
+    thread.execute(this::observe);
   }
 
   private void observe() {

@@ -60,6 +60,14 @@ public sealed interface Job {
    */
   record Follow(Upstream upstream, Remedy remedy, boolean readers, Optional<Upstream> through)
       implements Job {
+
+    /** Returns whether the other job differs at most in its remedy. */
+    public boolean hasSameGoalAs(Follow other) {
+      return other.upstream.equals(upstream)
+          && other.readers == readers
+          && other.through.equals(through);
+    }
+
     @Override
     public List<Upstream> sources() {
       return Stream.concat(Stream.of(upstream), through.stream()).toList();
@@ -87,8 +95,14 @@ public sealed interface Job {
   /**
    * Puts a synchronous rule in force for every backend (S1) and reads x after that. Returns {@link
    * JobResult.SyncInForce}.
+   *
+   * @param opens whether the job also does the work of {@link Open}, which saves a reload
    */
-  record ApplySync(Revision revision, SyncRule rule) implements Job {}
+  record ApplySync(Revision revision, SyncRule rule, boolean opens) implements Job {
+    public ApplySync(Revision revision, SyncRule rule) {
+      this(revision, rule, false);
+    }
+  }
 
   /** Admits clients (pg_hba by reload). */
   record Open() implements Job {}
@@ -178,4 +192,11 @@ public sealed interface Job {
    */
   record Upstream(
       NodeId node, Endpoint endpoint, SystemId systemId, TimelineId timeline, Lsn promotedAt) {}
+
+  /** Returns whether this is one of the short steps between two primaries. */
+  default boolean isUrgent() {
+    return this instanceof Cut
+        || this instanceof Promote
+        || (this instanceof ApplySync apply && apply.opens());
+  }
 }

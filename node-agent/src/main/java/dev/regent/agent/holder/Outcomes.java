@@ -121,9 +121,12 @@ final class Outcomes {
     switch (ended.result()) {
       case JobResult.Done done -> done(turn, running.job());
       case JobResult.Promoted promoted -> promoted(turn, promoted);
-      case JobResult.SyncInForce sync ->
-          turn.become(
-              turn.facts().with(new NodeReport.Sync(sync.revision(), sync.rule(), sync.x())));
+      case JobResult.SyncInForce sync -> {
+        turn.become(turn.facts().with(new NodeReport.Sync(sync.revision(), sync.rule(), sync.x())));
+        if (running.job() instanceof Job.ApplySync apply && apply.opens()) {
+          done(turn, new Job.Open());
+        }
+      }
       case JobResult.Stopped stopped -> stopped(turn, running, stopped);
       case JobResult.Failed failed -> {
         if (!cancelled) {

@@ -185,9 +185,22 @@ final class Plan {
       return Optional.empty();
     }
     if (!isInForce(turn, serve)) {
-      return Optional.of(new Job.ApplySync(turn.obeyed(), serve.rule()));
+      return Optional.of(new Job.ApplySync(turn.obeyed(), serve.rule(), opensAtOnce(turn, serve)));
     }
     return taskOfPrimary(turn).or(() -> open(turn, serve));
+  }
+
+  /**
+   * Returns whether one reload may also admit clients, because k = 0 is committed (R6). After a
+   * failure the steps are separate, so that faulty access rules do not hold up the synchronous
+   * rule.
+   */
+  private static boolean opensAtOnce(AgentTurn turn, Desired.Serve serve) {
+    boolean waitsForNobody = serve.sync().isAlone() && serve.rule().required() == 0;
+    return waitsForNobody
+        && !turn.facts().observed().orElseThrow().acceptsClients()
+        && turn.work().failures() == 0
+        && taskOfPrimary(turn).isEmpty();
   }
 
   /**
@@ -335,13 +348,7 @@ final class Plan {
       return task;
     }
     boolean settled =
-        turn.facts()
-                .followed()
-                .filter(done ->
-                    done.upstream().equals(job.upstream())
-                        && done.readers() == job.readers()
-                        && done.through().equals(job.through()))
-                .isPresent()
+        turn.facts().followed().filter(job::hasSameGoalAs).isPresent()
             && (isStreaming(turn, follow) || appliesFirst(turn));
     return settled ? Optional.empty() : Optional.of(job);
   }

@@ -51,7 +51,7 @@ final class Planner {
   private static boolean hasLookedSince(AgentTurn turn) {
     return turn.work()
         .last()
-        .filter(last -> !(last.job() instanceof Job.ApplySync))
+        .filter(last -> !(last.job() instanceof Job.ApplySync apply) || apply.opens())
         .filter(last -> turn.facts().observedAt().isBefore(last.at()))
         .isEmpty();
   }

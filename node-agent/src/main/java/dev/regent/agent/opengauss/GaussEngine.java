@@ -96,7 +96,13 @@ public final class GaussEngine implements ManagedEngine {
         recorded.promoted();
         yield primary.promote(promote);
       }
-      case Job.ApplySync apply -> primary.apply(apply);
+      case Job.ApplySync apply -> {
+        JobResult inForce = primary.apply(apply);
+        if (apply.opens()) {
+          config.admit(true);
+        }
+        yield inForce;
+      }
       case Job.Open() -> done(() -> config.admit(true));
       case Job.Close() -> done(() -> config.admit(false));
       case Job.Checkpoint() -> done(primary::checkpoint);

@@ -101,7 +101,14 @@ public final class PostgresFiles extends FileReads {
   }
 
   private boolean differs(Path path, byte[] content) throws IOException {
-    return !isReadable(path) || !Arrays.equals(readBytes(path), content);
+    try {
+      return !Arrays.equals(readBytes(path), content);
+    } catch (IOException failed) {
+      if (isReadable(path)) {
+        throw failed;
+      }
+      return true;
+    }
   }
 
   /**

@@ -27,7 +27,6 @@ import dev.regent.agent.postgres.primary.PromotionJob;
 import dev.regent.agent.postgres.primary.Switchover;
 import dev.regent.agent.postgres.recovery.DelayedReplay;
 import dev.regent.agent.postgres.recovery.RecoveryMinimums;
-import dev.regent.agent.postgres.recovery.RecoveryTarget;
 import dev.regent.agent.postgres.recovery.Replay;
 import dev.regent.agent.postgres.recovery.SlowStartWatch;
 import dev.regent.agent.postgres.recovery.Starter;
@@ -88,6 +87,7 @@ public final class PostgresEngine implements ManagedEngine {
   private final Cascading cascading;
   private final UnarchivedWal unarchived;
   private final BacklogArchiver backlog;
+  private final FollowJob following;
   private final SettingsValidator judge;
   private final PgBouncers pgbouncers;
   private final SubscriptionGaps subscriptions;
@@ -123,6 +123,7 @@ public final class PostgresEngine implements ManagedEngine {
     this.cascading = new Cascading(server, directory);
     this.unarchived = new UnarchivedWal(server);
     this.backlog = new BacklogArchiver(server, unarchived);
+    this.following = new FollowJob(backlog, subscriptions, cascading);
     this.judge = new SettingsValidator(server, rules);
     this.checks = new PeriodicChecks(server, logins, checks(logins, rules));
     this.starts = new SlowStartWatch(server);
@@ -166,7 +167,6 @@ public final class PostgresEngine implements ManagedEngine {
 
   @Override
   public Observation observe() {
-    new RecoveryTarget(server).report();
     Observation look = observer.observe();
     PostgresStatus status = look.postgres().status();
     starts.saw(status);
@@ -258,7 +258,7 @@ public final class PostgresEngine implements ManagedEngine {
 
   @Override
   public JobResult run(Job job) {
-    clientsWait = job instanceof Job.Cut || job instanceof Job.Promote;
+    clientsWait = job.isUrgent();
     try {
       return jobs.run(job, this::carryOut);
     } finally {
@@ -307,7 +307,7 @@ public final class PostgresEngine implements ManagedEngine {
       case Job.ApplySync apply -> {
         directory.keepStandbySignal();
         hasSuccessor = apply.rule().required() > 0 && !apply.rule().isBlocking();
-        yield sync.apply(apply);
+        yield sync.apply(apply, new ClientAccess(server)::open);
       }
       case Job.Open() -> done(new ClientAccess(server)::open);
       case Job.Close() -> done(server::close);
@@ -330,12 +330,7 @@ public final class PostgresEngine implements ManagedEngine {
 
   private JobResult follow(Job.Follow job) throws JobFailed, IOException {
     hasSuccessor = false;
-    server.peers().follow(job.upstream().node());
-    backlog.follow(job.upstream().endpoint());
-    rejoin().follow(job);
-    subscriptions.following();
-    cascading.followed(job);
-    return new JobResult.Done();
+    return done(() -> following.run(job, rejoin()));
   }
 
   /**

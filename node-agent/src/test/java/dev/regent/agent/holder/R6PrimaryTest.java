@@ -8,6 +8,7 @@ import dev.regent.agent.engine.Observation;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.Round;
+import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.message.Desired;
 import dev.regent.protocol.message.Message;
@@ -59,6 +60,21 @@ class R6PrimaryTest {
   void clientsComeInWhenKMembersHaveIt() {
     assertThat(opened(Node.serving(), 299)).isEmpty();
     assertThat(opened(Node.serving(), 300)).containsExactly(new Job.Open());
+  }
+
+  @Test
+  @DisplayName("R6: with k = 0 one job applies the rule and admits clients, unless that has failed")
+  void oneJobOpensAPrimaryThatIsAlone() {
+    Node node = Node.serving();
+    node.told(12, new Desired.Serve(Node.T1, Node.TL2, SyncRule.NONE, SyncSet.ALONE, Node.END));
+    assertThat(node.started())
+        .containsExactly(new Job.ApplySync(Node.revision(12), SyncRule.NONE, true));
+
+    node.ends(new JobResult.Failed(ProblemCode.BAD_HBA, "line 1", true));
+    node.after(Duration.ofMillis(300)).sees(PostgresStatus.PRIMARY);
+
+    assertThat(node.started())
+        .containsExactly(new Job.ApplySync(Node.revision(12), SyncRule.NONE, false));
   }
 
   @Test

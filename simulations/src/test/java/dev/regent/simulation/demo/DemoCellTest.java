@@ -88,6 +88,12 @@ class DemoCellTest {
   }
 
   @Test
+  void staysWithinItsBudgetsAtRest() {
+    RedundancyWatch.awaitCalm(cell, LIMIT);
+    WorkAtRest.awaitWithinBudgets(cell);
+  }
+
+  @Test
   void failsOverWhenThePostmasterIsKilled() {
     assertPassed("postmaster-killed");
   }

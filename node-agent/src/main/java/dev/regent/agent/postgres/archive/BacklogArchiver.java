@@ -28,6 +28,7 @@ import org.slf4j.LoggerFactory;
 public final class BacklogArchiver implements PeriodicChecks.Check, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BacklogArchiver.class);
   private static final Duration RETRY = Duration.ofSeconds(5);
+  private static final Duration IDLE_PACE = Duration.ofSeconds(10);
   private static final Duration ANSWER = Duration.ofSeconds(30);
 
   /** Most role changes leave a few files, which are no reason for a warning for this long. */
@@ -39,6 +40,7 @@ public final class BacklogArchiver implements PeriodicChecks.Check, AutoCloseabl
   /** A session that showed that {@code archive_mode} is not "on". Only a restart changes that. */
   private Optional<SqlSession> withoutArchive = Optional.empty();
 
+  private boolean isIdle;
   private long lastEmpty;
   private volatile Optional<Long> failedAt = Optional.empty();
   private volatile Optional<Thread> worker = Optional.empty();
@@ -60,6 +62,11 @@ public final class BacklogArchiver implements PeriodicChecks.Check, AutoCloseabl
 
   @Override
   public void run(SqlSession session) throws JobFailed, IOException {
+    if (isIdle
+        && withoutArchive.equals(Optional.of(session))
+        && !server.waits().passed(lastEmpty, IDLE_PACE)) {
+      return;
+    }
     String warning = (keptWarning() + " " + setAsideWarning()).strip();
     server
         .warnings()
@@ -71,7 +78,9 @@ public final class BacklogArchiver implements PeriodicChecks.Check, AutoCloseabl
         collect(session);
       }
     } finally {
-      if (!isBusy && isDue && kept.exists()) {
+      boolean hasFiles = kept.exists();
+      isIdle = warning.isEmpty() && !hasFiles;
+      if (!isBusy && isDue && hasFiles) {
         worker = Optional.of(Thread.ofPlatform().daemon().name("wal-backlog").start(this::work));
       }
     }

@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres.auth;
 
+import dev.regent.agent.postgres.hba.HbaFile;
 import dev.regent.agent.postgres.hba.HbaRules;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.server.ServerContext;
@@ -16,24 +17,32 @@ public record ClientAccess(ServerContext server) {
    */
   public void open() throws JobFailed, IOException {
     SlotTakeover.catchUp(server, server.sql());
-    Optional<String> wrong = Optional.empty();
-    for (HbaRules rules : server.config().access().toOpenWith()) {
-      server.config().openHba(rules);
-      if (!server.config().needsReload()) {
-        return;
-      }
-      Optional<String> error =
-          HbaReloader.error(server.sql(), rules, server.config().access().text());
-      if (error.isEmpty()) {
-        server.reloadSeen();
-        return;
-      }
-      wrong = wrong.or(() -> error);
+    HbaFile access = server.config().access();
+    Optional<String> wrong = openWith(access.toOpenWith());
+    if (wrong.isEmpty()) {
+      return;
     }
     server.config().writeHba(false);
-    throw JobFailed.retry(
-        ProblemCode.BAD_HBA,
-        "no client is admitted: %s; correct the file, no reload is needed"
-            .formatted(wrong.orElse("")));
+    if (openWith(access.written()).isPresent()) {
+      server.config().writeHba(false);
+      throw JobFailed.retry(
+          ProblemCode.BAD_HBA,
+          "no client is admitted: %s; correct the file, no reload is needed"
+              .formatted(wrong.get()));
+    }
+  }
+
+  /** Returns the error in the rules, or puts them in force if they have none. */
+  private Optional<String> openWith(HbaRules rules) throws JobFailed, IOException {
+    server.config().openHba(rules);
+    if (!server.config().needsReload()) {
+      return Optional.empty();
+    }
+    Optional<String> error =
+        HbaReloader.error(server.sql(), rules, server.config().access().text());
+    if (error.isEmpty()) {
+      server.reloadSeen();
+    }
+    return error;
   }
 }

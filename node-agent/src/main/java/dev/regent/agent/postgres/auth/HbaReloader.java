@@ -10,11 +10,13 @@ import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.protocol.report.WarningCode;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * Looks after the users' access rules: a change of pg_hba.conf in the data directory, or of a file
@@ -26,6 +28,9 @@ public final class HbaReloader implements PeriodicChecks.Check {
 
   /** Included files are not watched, so the rules are read again after this many rounds. */
   private static final int QUIET_ROUNDS = 3;
+
+  private static final int QUIET_ROUNDS_WITHOUT_INCLUDES = 60;
+  private static final Pattern NAMES_A_FILE = Pattern.compile("(?m)^[ \\t]*+(?!#).*(@|include)");
 
   private final ServerContext server;
   private final FileWatch watch;
@@ -74,7 +79,13 @@ public final class HbaReloader implements PeriodicChecks.Check {
     }
     loaded = true;
     lastAddresses = addresses;
-    quietRounds = settled ? QUIET_ROUNDS : 0;
+    quietRounds = settled ? quietRoundsFor(access.source()) : 0;
+  }
+
+  private int quietRoundsFor(Path file) throws IOException {
+    return NAMES_A_FILE.matcher(server.files().read(file).orElse("")).find()
+        ? QUIET_ROUNDS
+        : QUIET_ROUNDS_WITHOUT_INCLUDES;
   }
 
   /** They were good, and rules of the whole database took their place for a while. */

@@ -6,7 +6,6 @@ import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.agent.postgres.layout.Versions;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 
 /**
  * The pg_hba.conf that the server reads, in the run directory. Jobs open and close it; {@link
@@ -41,19 +40,22 @@ public final class HbaFile {
 
   /** Admits clients by the best rules that there are. */
   public boolean open() throws IOException {
-    return open(toOpenWith().getFirst());
+    return open(toOpenWith());
   }
 
-  /** The last that the server took, then those that are written now; at least one. */
-  public List<HbaRules> toOpenWith() throws IOException {
-    return kept().areNone() ? List.of(written()) : List.of(kept(), written());
+  /** Returns the last rules that the server accepted, or else those that are written now. */
+  public HbaRules toOpenWith() throws IOException {
+    HbaRules kept = kept();
+    return kept.areNone() ? written() : kept;
   }
 
-  /** The whole database's, if there are any; else this node's own as they are now. */
+  /** Returns the file with the cluster's rules if there is one, and otherwise this node's own. */
+  public Path source() {
+    return files.isRegularFile(layout.sharedRules()) ? layout.sharedRules() : layout.userRules();
+  }
+
   public HbaRules written() throws IOException {
-    Path shared = layout.sharedRules();
-    return HbaRules.read(
-        files, files.isRegularFile(shared) ? shared : layout.userRules(), Versions.of(layout));
+    return HbaRules.read(files, source(), Versions.of(layout));
   }
 
   private HbaRules kept() throws IOException {

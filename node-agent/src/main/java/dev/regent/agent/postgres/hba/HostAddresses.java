@@ -44,6 +44,7 @@ public final class HostAddresses {
   /** By host, separated by blanks. */
   private final Map<String, String> known = new ConcurrentSkipListMap<>();
 
+  private String saved = "";
   private Optional<Thread> asking = Optional.empty();
 
   /** Where names are looked up. */
@@ -90,7 +91,7 @@ public final class HostAddresses {
     ask();
   }
 
-  /** Says and keeps what was learnt when all were asked, then asks again. */
+  /** Reports and saves the results of a finished lookup, and starts the next one. */
   public synchronized void refresh(Warnings warnings) throws IOException {
     if (asking.filter(Thread::isAlive).isPresent()) {
       return;
@@ -100,8 +101,14 @@ public final class HostAddresses {
         known.entrySet().stream()
             .map(entry -> entry.getKey() + " " + entry.getValue() + "\n")
             .collect(Collectors.joining());
-    files.replaceIfDifferent(Layout.of(settings).addresses(), text);
-    ask();
+    if (!text.equals(saved)) {
+      files.replaceIfDifferent(Layout.of(settings).addresses(), text);
+      saved = text;
+    }
+    // An IP address needs no second lookup.
+    if (!hosts().allMatch(host -> host.equals(known.get(host)))) {
+      ask();
+    }
   }
 
   /** On a thread of its own: a name server that is down takes its time. */

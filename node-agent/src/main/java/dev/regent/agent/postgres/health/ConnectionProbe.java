@@ -1,6 +1,7 @@
 package dev.regent.agent.postgres.health;
 
 import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.postgres.process.DataProcesses;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.sql.SqlSession;
 import java.io.IOException;
@@ -44,13 +45,15 @@ final class ConnectionProbe {
     this.provenAt = askedAt;
   }
 
-  /** With each look; gives whether none was taken when it was asked last. */
-  boolean areRefused() {
+  /** Returns whether the last connection attempt failed. Each health check calls it. */
+  boolean areRefused(Optional<DataProcesses.Identity> postmaster) {
     asked.filter(Question::isOver).ifPresent(this::judge);
     if (asked.isPresent() && server.waits().passed(askedAt, SqlSession.ANSWER)) {
       judge(asked.get());
     }
-    if (asked.isEmpty() && server.processes().isWaitingForClients()) {
+    if (asked.isEmpty()
+        && (failed || server.waits().passed(provenAt, PACE.dividedBy(2)))
+        && postmaster.filter(DataProcesses::isWaitingForClients).isPresent()) {
       provenAt = server.waits().now();
       failed = false;
     }

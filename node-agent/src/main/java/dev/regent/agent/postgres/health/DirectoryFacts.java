@@ -2,11 +2,13 @@ package dev.regent.agent.postgres.health;
 
 import dev.regent.agent.os.FileWatch;
 import dev.regent.agent.postgres.layout.Layout;
+import dev.regent.agent.postgres.recovery.RecoveryTarget;
 import dev.regent.agent.postgres.server.ControlFile;
 import dev.regent.agent.postgres.server.DataDirectory;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.SystemId;
+import dev.regent.protocol.report.PostgresStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -20,9 +22,9 @@ final class DirectoryFacts {
 
   private final ServerContext server;
   private final DataDirectory directory;
-  private final FileWatch contentWatch;
-  private final FileWatch markerWatch;
-  private boolean isAbsent;
+  private final FileWatch watch;
+  private boolean mayHaveChanged;
+  private boolean hasRecoverySignal;
   private Optional<SystemId> systemId = Optional.empty();
   private Markers markers = new Markers(Optional.empty(), false, false);
 
@@ -34,20 +36,30 @@ final class DirectoryFacts {
   DirectoryFacts(ServerContext server) {
     this.server = server;
     this.directory = DataDirectory.of(server);
-    this.contentWatch = new FileWatch(server.files(), InstantSource.system());
-    this.markerWatch = new FileWatch(server.files(), InstantSource.system());
+    this.watch = new FileWatch(server.files(), InstantSource.system());
   }
 
-  /** Also brings the {@link #systemId} up to date. */
+  /**
+   * Begins a health check. It also updates the {@link #systemId} and the recovery target's warning.
+   */
   boolean isAbsent() throws IOException {
-    Path data = server.layout().data();
-    if (contentWatch.mayHaveChanged(data, data.resolve("global/pg_control"))
-        || systemId.isEmpty()) {
-      systemId = Optional.empty();
-      isAbsent = directory.isAbsent();
+    Layout layout = server.layout();
+    Path data = layout.data();
+    mayHaveChanged =
+        watch.mayHaveChanged(
+                data,
+                data.resolve("global/pg_control"),
+                layout.cutMarker(),
+                layout.notIntactMarker(),
+                layout.hba())
+            || systemId.isEmpty();
+    if (mayHaveChanged || hasRecoverySignal) {
+      hasRecoverySignal = new RecoveryTarget(server).report();
+    }
+    if (mayHaveChanged) {
       systemId = ControlFile.systemIdOf(server.files(), data);
     }
-    return isAbsent;
+    return systemId.isEmpty() && directory.isAbsent();
   }
 
   Optional<SystemId> systemId() {
@@ -55,10 +67,13 @@ final class DirectoryFacts {
   }
 
   /** Only the markers of a server in ordinary service are ever reused. */
-  Markers markers() {
-    Layout layout = server.layout();
-    if (markerWatch.mayHaveChanged(layout.cutMarker(), layout.notIntactMarker(), layout.hba())
-        || !markers.equals(new Markers(Optional.empty(), true, true))) {
+  Markers markers(boolean isServerUnchanged, PostgresStatus status) {
+    boolean isOrdinary =
+        status.answers()
+            && markers.isIntact()
+            && markers.isOpen()
+            && (markers.cut().isEmpty() || status == PostgresStatus.PRIMARY);
+    if (mayHaveChanged || !isServerUnchanged || !isOrdinary) {
       markers = new Markers(cut(), directory.isIntact(), server.config().isOpen());
     }
     return markers;
@@ -70,7 +85,7 @@ final class DirectoryFacts {
     } catch (IOException unreadable) {
       LOG.warn(
           "Could not read the marker of the stopped WAL receiver: {}", unreadable.getMessage());
-      markerWatch.forget();
+      watch.forget();
       return Optional.empty();
     }
   }

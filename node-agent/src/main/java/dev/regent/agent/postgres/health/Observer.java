@@ -91,7 +91,7 @@ public final class Observer {
     if (different) {
       changed.run();
     }
-    DirectoryFacts.Markers markers = directory.markers();
+    DirectoryFacts.Markers markers = directory.markers(!different, view.status());
     return new Observation(
         view,
         // A receiver that is about to connect has not been stopped, whatever the marker says (S2).
@@ -184,7 +184,7 @@ public final class Observer {
   }
 
   private PostgresStatus status(StatusQuery.Look look) {
-    if (newSessions.areRefused()) {
+    if (newSessions.areRefused(life)) {
       return PostgresStatus.UNRESPONSIVE;
     }
     return look.inRecovery() ? PostgresStatus.STANDBY : PostgresStatus.PRIMARY;

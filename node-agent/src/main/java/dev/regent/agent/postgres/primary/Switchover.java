@@ -14,6 +14,8 @@ import dev.regent.agent.postgres.server.FastShutdown;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.slots.SwitchoverSlots;
 import dev.regent.agent.postgres.sql.SqlSession;
+import dev.regent.agent.postgres.wal.FlushPosition;
+import dev.regent.agent.postgres.wal.ShutdownCheckpoint;
 import dev.regent.agent.postgres.wal.WalFiles;
 import dev.regent.agent.sql.Sql;
 import dev.regent.protocol.Lsn;
@@ -65,12 +67,26 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
   }
 
   public JobResult run(Job.StopForSwitchover job) throws JobFailed, IOException {
+    Optional<WalFiles> wal = Optional.empty();
     if (!server.processes().left().isEmpty()) {
-      prepareUnlessStopping(job);
+      wal = prepareUnlessStopping(job);
       if (!FastShutdown.stop(server, job.bound())) {
         throw boundReached(job);
       }
     }
+    Optional<ShutdownCheckpoint> last =
+        ShutdownCheckpoint.read(server.files(), server.layout().data());
+    Lsn end =
+        wal.isPresent() && last.isPresent() && !job.drainsCopy()
+            ? wal.get().endOfRecord(server.files(), last.get().timeline(), last.get().start())
+            : endByProgram();
+    if (job.toOtherSite()) {
+      requireReceived(target(job).orElseThrow(), end);
+    }
+    return new JobResult.Stopped(end);
+  }
+
+  private Lsn endByProgram() throws JobFailed, IOException {
     ControlFile control = ControlFile.read(server);
     if (!control.state().equals(ControlFile.SHUT_DOWN)) {
       throw JobFailed.stop(
@@ -78,12 +94,8 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
           "PostgreSQL did not shut down cleanly; its state is " + control.state());
     }
     drain.afterStop(control);
-    WalFiles wal = new WalFiles(server.layout().wal(), control.segmentBytes());
-    Lsn end = wal.endOfRecord(server.files(), control.timeline(), control.checkpoint());
-    if (job.toOtherSite()) {
-      requireReceived(target(job).orElseThrow(), end);
-    }
-    return new JobResult.Stopped(end);
+    return new WalFiles(server.layout().wal(), control.segmentBytes())
+        .endOfRecord(server.files(), control.timeline(), control.checkpoint());
   }
 
   private Optional<Peer> target(Job.StopForSwitchover job) {
@@ -118,10 +130,12 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
     }
   }
 
-  /** A run that was interrupted left the server stopping: then only the end is waited for. */
-  private void prepareUnlessStopping(Job.StopForSwitchover job) throws JobFailed, IOException {
+  /** Returns the server's WAL files, or nothing if an interrupted run has left it stopping. */
+  private Optional<WalFiles> prepareUnlessStopping(Job.StopForSwitchover job)
+      throws JobFailed, IOException {
     try {
       server.requireWritable();
+      long segmentBytes = FlushPosition.segmentBytes(server.sql());
       Optional<Peer> target = target(job);
       if (target.isPresent()) {
         requireTargetAble(target.get());
@@ -138,13 +152,15 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
       }
       try (SwitchoverSlots slots = new SwitchoverSlots(server, target)) {
         pausePoolers(job);
-        turnAway(job);
+        turnAway(job, job.drainsCopy() || slots.isWanted());
         slots.send();
       }
+      return Optional.of(new WalFiles(server.layout().wal(), segmentBytes));
     } catch (JobFailed.Sql failed) {
       if (!failed.state().equals(JobFailed.Sql.CANNOT_CONNECT_NOW)) {
         throw failed;
       }
+      return Optional.empty();
     }
   }
 
@@ -206,9 +222,14 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
             + (isForUpgrade(job) ? "" : ", or use --immediate to end it"));
   }
 
-  private void turnAway(Job.StopForSwitchover job) throws JobFailed, IOException {
+  /** Unless {@code endsClients} is set, open sessions work on until the shutdown ends them. */
+  private void turnAway(Job.StopForSwitchover job, boolean endsClients)
+      throws JobFailed, IOException {
     try {
-      server.close();
+      server.refuseClients();
+      if (endsClients) {
+        server.endClients();
+      }
       drain.afterClose();
     } catch (JobFailed | IOException stillOpen) {
       pgbouncers.cancelPause();

@@ -39,12 +39,11 @@ public record DataProcesses(Layout layout) {
    * Whether the postmaster sleeps in the call that ends when a client comes: {@code select}, or
    * {@code epoll} from 16 on. False where the kernel does not tell.
    */
-  public boolean isWaitingForClients() {
-    return postmaster()
-        .map(Identity::pid)
-        .filter(pid -> ProcessStat.read(pid).filter(found -> found.state() == 'S').isPresent())
-        .filter(DataProcesses::isPolling)
-        .isPresent();
+  public static boolean isWaitingForClients(Identity postmaster) {
+    return ProcessStat.read(postmaster.pid())
+            .filter(found -> found.state() == 'S' && found.startTicks() == postmaster.startTicks())
+            .isPresent()
+        && isPolling(postmaster.pid());
   }
 
   private static boolean isPolling(long pid) {

@@ -36,11 +36,16 @@ public record RecoveryTarget(ServerContext server) {
     }
   }
 
-  /** Updates the warning. No job runs during a pause, and the warning keeps it from ending. */
-  public void report() {
+  /**
+   * Updates the warning. No job runs during a pause, and the warning keeps it from ending.
+   *
+   * @return whether the directory has a {@code recovery.signal}
+   */
+  public boolean report() {
+    boolean hasSignal = hasSignal();
     Optional<String> message;
     try {
-      message = refusal();
+      message = hasSignal ? refusal() : Optional.empty();
     } catch (IOException unreadable) {
       message =
           Optional.of(
@@ -48,11 +53,16 @@ public record RecoveryTarget(ServerContext server) {
                   + Failure.describe(unreadable));
     }
     server.warnings().set(WarningCode.RECOVERY_TARGET, message);
+    return hasSignal;
+  }
+
+  private boolean hasSignal() {
+    return server.files().exists(Layout.recoverySignal(server.layout().data()));
   }
 
   private Optional<String> refusal() throws IOException {
     Layout layout = server.layout();
-    if (!server.files().exists(Layout.recoverySignal(layout.data()))) {
+    if (!hasSignal()) {
       return Optional.empty();
     }
     Map<String, String> targets = SettingsFiles.values(layout, TARGETS);

@@ -6,6 +6,7 @@ import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.PostgresSettings.Peer;
 import dev.regent.agent.postgres.layout.Versions;
 import dev.regent.agent.postgres.server.ConfigFiles;
+import dev.regent.agent.postgres.server.JobRunner;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.sql.Sql;
@@ -67,7 +68,9 @@ public final class SyncControl {
     proven = flagIsSet && initial.isBlocking() ? Optional.of(initial) : Optional.empty();
   }
 
-  public synchronized JobResult apply(Job.ApplySync job) throws JobFailed, IOException {
+  /** Runs the job. The step {@code open} admits clients, and reloads the configuration. */
+  public synchronized JobResult apply(Job.ApplySync job, JobRunner.Step open)
+      throws JobFailed, IOException {
     server.requireWritable();
     SyncRule rule = job.rule();
     boolean lessAsked =
@@ -76,7 +79,11 @@ public final class SyncControl {
     ConfigFiles config = server.config();
     config.writeDynamic(config.dynamic().withSync(ConfigFiles.standbyNames(rule)));
     config.writeStandbySlots(Versions.of(server.layout()), awaitedByConsumers(rule));
-    if (lessAsked) {
+    if (job.opens()) {
+      open.run();
+      relax(rule);
+    } else if (lessAsked) {
+      server.reload();
       relax(rule);
     } else {
       tighten(rule);
@@ -107,7 +114,6 @@ public final class SyncControl {
   }
 
   private void relax(SyncRule rule) throws JobFailed, IOException {
-    server.reload();
     if (!server.waits().until(() -> isSet(server.sql(), rule), STEP, SELF_LIMIT)) {
       removeOverride(rule);
     }

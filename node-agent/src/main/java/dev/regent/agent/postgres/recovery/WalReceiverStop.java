@@ -19,14 +19,17 @@ import java.util.List;
  * none can start; the marker that says so is written last, so that it is a proof.
  */
 public record WalReceiverStop(ServerContext server, DataDirectory directory) {
-  private static final Duration STEP = Duration.ofMillis(5);
+  private static final Duration STEP = Duration.ofMillis(2);
   private static final Duration PATIENCE = Duration.ofMillis(100);
   private static final Duration CONFIRM = Duration.ofMillis(50);
   private static final Duration LIMIT = Duration.ofSeconds(5);
 
-  /** Not pg_stat_wal_receiver, which shows none while it connects. */
+  /**
+   * The view pg_stat_wal_receiver omits a receiver that is connecting, and pg_stat_activity is slow
+   * to plan.
+   */
   public static final String RECEIVERS =
-      "SELECT pid FROM pg_stat_activity WHERE backend_type = 'walreceiver'";
+      "SELECT pid FROM pg_stat_get_activity(NULL) WHERE backend_type = 'walreceiver'";
 
   public void cut(Revision revision) throws JobFailed, IOException {
     stop();
@@ -84,7 +87,7 @@ public record WalReceiverStop(ServerContext server, DataDirectory directory) {
     return server
         .sql()
         .isTrue(
-            "SELECT count(*) > 0 FROM pg_stat_activity WHERE backend_type = 'startup'"
+            "SELECT count(*) > 0 FROM pg_stat_get_activity(NULL) WHERE backend_type = 'startup'"
                 + " AND wait_event = 'RecoveryRetrieveRetryInterval'");
   }
 

@@ -333,7 +333,7 @@ public final class RestoredCopy {
 
   /** Gives a copy that admits clients the rules that the live server has now. */
   public void followAccessRules() throws IOException {
-    process.admit(live.config().access().toOpenWith().getFirst().text());
+    process.admit(live.config().access().toOpenWith().text());
   }
 
   /**

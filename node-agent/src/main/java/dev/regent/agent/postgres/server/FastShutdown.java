@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
 /** Stops the server with a fast shutdown. */
 public final class FastShutdown {
   private static final Logger LOG = LoggerFactory.getLogger(FastShutdown.class);
-  private static final Duration STEP = Duration.ofMillis(5);
-  private static final int STEPS_PER_SCAN = 10;
+  private static final Duration STEP = Duration.ofMillis(2);
+  private static final int STEPS_PER_SCAN = 50;
   private static final Duration RESTART_LIMIT = Duration.ofMinutes(1);
   private static final Duration PATIENCE = Duration.ofSeconds(5);
 

@@ -191,11 +191,16 @@ public record ServerContext(
 
   /** Refuses new clients, which new backends obey when this returns, and ends the others. */
   public void close() throws JobFailed, IOException {
+    refuseClients();
+    endClients();
+  }
+
+  /** Refuses new clients, and leaves open sessions alone. */
+  public void refuseClients() throws JobFailed, IOException {
     config.writeHba(false);
     if (config.needsReload()) {
       reloadSeen();
     }
-    endClients();
   }
 
   public void endClients() throws JobFailed {

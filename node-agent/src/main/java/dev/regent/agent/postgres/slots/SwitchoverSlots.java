@@ -41,6 +41,10 @@ public final class SwitchoverSlots implements AutoCloseable {
     }
   }
 
+  public boolean isWanted() {
+    return session.isPresent();
+  }
+
   /** Sends the list. No client may be connected any more. */
   public void send() {
     try {

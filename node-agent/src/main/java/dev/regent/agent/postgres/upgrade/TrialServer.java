@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres.upgrade;
 
+import dev.regent.agent.postgres.hba.HbaFile;
 import dev.regent.agent.postgres.hba.HbaRules;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.server.ServerContext;
@@ -17,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Has an empty server of another version load this node's libraries and read its pg_hba.conf. A
@@ -79,7 +81,8 @@ public final class TrialServer {
     try (SqlSession session = new Databases(live).open("postgres")) {
       Cursors.forEachRow(session, Sql.of(SETTINGS), this::load);
     }
-    for (HbaRules rules : live.config().access().toOpenWith().reversed()) {
+    HbaFile access = live.config().access();
+    for (HbaRules rules : Stream.of(access.written(), access.toOpenWith()).distinct().toList()) {
       if (rejects(rules)) {
         break;
       }

@@ -288,6 +288,7 @@ public final class EngineModel {
         (server, step) -> {
           SyncRule rule = job.rule();
           postgres.directory().ifPresent(directory -> directory.names = rule);
+          postgres.directory().ifPresent(directory -> directory.open |= job.opens());
           server.announce(rule);
           boolean tightens = rule.required() > 0;
           step.after(tightens ? sim.delay(10, 150) : sim.delay(3, 25), () -> inForce(job, step));
