@@ -26,10 +26,12 @@ final class WalStream implements AutoCloseable {
    */
   private static final Duration TIMEOUT = Duration.ofSeconds(4);
 
+  private static final Duration BACKLOG = Duration.ofMillis(3);
   private static final int STATUS_BYTES = 34;
   private static final Instant EPOCH = Instant.parse("2000-01-01T00:00:00Z");
   private final SqlSession session;
   private final CopyDual copy;
+  private Instant sentAt = EPOCH;
   private Optional<byte[]> peeked = Optional.empty();
 
   /**
@@ -71,7 +73,7 @@ final class WalStream implements AutoCloseable {
       }
       Lsn start = new Lsn(message.getLong());
       Lsn available = new Lsn(message.getLong());
-      message.position(message.position() + Long.BYTES);
+      sentAt = EPOCH.plus(message.getLong(), ChronoUnit.MICROS);
       if (!start.equals(expected)) {
         throw new IOException(
             "PostgreSQL sent WAL from %s instead of %s".formatted(start, expected));
@@ -82,10 +84,13 @@ final class WalStream implements AutoCloseable {
     }
   }
 
-  /** Returns whether a message has arrived. */
+  /**
+   * Returns whether another message is known to have arrived. The driver needs a millisecond to
+   * find that there is none, so it is asked only if the last message had to wait.
+   */
   boolean hasNext() throws JobFailed {
     try {
-      if (peeked.isEmpty()) {
+      if (peeked.isEmpty() && sentAt.plus(BACKLOG).isBefore(Instant.now())) {
         peeked = Optional.ofNullable(copy.readFromCopy(false));
       }
       return peeked.isPresent();
