@@ -2,6 +2,8 @@ package dev.regent.agent.postgres.settings;
 
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.Versions;
+import dev.regent.agent.postgres.sql.SqlSession;
+import dev.regent.agent.postgres.wal.FlushPosition;
 import dev.regent.agent.process.Memory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,6 +22,7 @@ import java.util.stream.Stream;
 record StartRequirements(TrialSettings trial, Set<String> changed) {
   private static final long BLOCK_BYTES = 8192;
   private static final int MEGABYTE = 20;
+  private static final int USUAL_SEGMENT_MEGABYTES = 16;
   private static final int WITH_RESERVED_CONNECTIONS = 16;
   private static final List<String> TLS_FILES =
       List.of("ssl_cert_file", "ssl_key_file", "ssl_ca_file", "ssl_crl_file", "ssl_dh_params_file");
@@ -42,6 +45,11 @@ record StartRequirements(TrialSettings trial, Set<String> changed) {
     if (changes("unix_socket_group")) {
       group().ifPresent(problems::add);
     }
+    for (String setting : List.of("min_wal_size", "max_wal_size")) {
+      if (changes(setting)) {
+        walSize(setting).ifPresent(problems::add);
+      }
+    }
     return problems;
   }
 
@@ -59,6 +67,25 @@ record StartRequirements(TrialSettings trial, Set<String> changed) {
         ? Optional.empty()
         : Optional.of(
             "%d reserved connections leave none of max_connections = %d".formatted(reserved, most));
+  }
+
+  private Optional<String> walSize(String setting) throws JobFailed, IOException {
+    long megabytes = trial.number(setting);
+    long least = 2 * segmentMegabytes();
+    return megabytes >= least
+        ? Optional.empty()
+        : Optional.of(
+            "%s = %dMB is less than two WAL segments; set at least %dMB"
+                .formatted(setting, megabytes, least));
+  }
+
+  private long segmentMegabytes() {
+    try (SqlSession session = trial.server().sessions().beside()) {
+      return FlushPosition.segmentBytes(session) >> MEGABYTE;
+    } catch (JobFailed down) {
+      // The change may be the one that lets this server start again.
+      return USUAL_SEGMENT_MEGABYTES;
+    }
   }
 
   private Optional<String> memory() throws JobFailed, IOException {

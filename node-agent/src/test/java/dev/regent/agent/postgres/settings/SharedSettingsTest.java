@@ -130,6 +130,9 @@ class SharedSettingsTest {
       assertThat(problems(a, "superuser_reserved_connections", "500").toString())
           .contains("leave none");
       assertThat(problems(a, "superuser_reserved_connections", "5")).isEmpty();
+      assertThat(problems(a, "min_wal_size", "31MB").toString()).contains("at least 32MB");
+      assertThat(problems(a, "max_wal_size", "31MB").toString()).contains("at least 32MB");
+      assertThat(problems(a, "min_wal_size", "32MB")).isEmpty();
       assertThat(problems(a, "ssl", "on").toString()).contains("cannot read", "server.crt");
       assertThat(problems(a, "unix_socket_group", "nogroup").toString())
           .contains("not in the group");
