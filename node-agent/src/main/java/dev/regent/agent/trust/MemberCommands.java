@@ -9,8 +9,11 @@ import dev.regent.protocol.message.CommandResult;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** The part that the trust list has in {@code add-node} and {@code remove-node}. */
 public final class MemberCommands {
@@ -20,11 +23,11 @@ public final class MemberCommands {
   private static final Duration PAUSE = Duration.ofMillis(200);
 
   private final TrustStore store;
-  private final Departures departures;
+  private final Supplier<Optional<Set<NodeId>>> members;
 
-  MemberCommands(TrustStore store, Departures departures) {
+  MemberCommands(TrustStore store, Supplier<Optional<Set<NodeId>>> members) {
     this.store = store;
-    this.departures = departures;
+    this.members = members;
   }
 
   /** Returns whether the command has to go through {@link #give}. */
@@ -34,7 +37,7 @@ public final class MemberCommands {
       case Command.RemoveNode remove ->
           store.get().node(remove.node()).isPresent()
               && (!store.isDataNode()
-                  || departures.members().filter(all -> !all.contains(remove.node())).isPresent());
+                  || members.get().filter(all -> !all.contains(remove.node())).isPresent());
       case Command _ -> false;
     };
   }
@@ -62,17 +65,22 @@ public final class MemberCommands {
       Command.AddNode add, Command command, Function<Command, CommandResult> ledger)
       throws NodeRequest.Refused, IOException {
     setRemoved(add.node(), false);
-    long start = System.nanoTime();
-    while (ledger.apply(new Command.Try(add)) instanceof CommandResult.Refused
-        && System.nanoTime() - start < CONNECT_LIMIT.toNanos()) {
-      LockSupport.parkNanos(PAUSE.toNanos());
+    boolean isAccepted = false;
+    try {
+      long start = System.nanoTime();
+      while (ledger.apply(new Command.Try(add)) instanceof CommandResult.Refused
+          && System.nanoTime() - start < CONNECT_LIMIT.toNanos()) {
+        LockSupport.parkNanos(PAUSE.toNanos());
+      }
+      CommandResult result = ledger.apply(command);
+      isAccepted = !(result instanceof CommandResult.Refused);
+      return result;
+    } finally {
+      // If the ledger did not answer, the key is refused again until the command is repeated.
+      if (!isAccepted && members.get().filter(all -> all.contains(add.node())).isEmpty()) {
+        setRemoved(add.node(), true);
+      }
     }
-    CommandResult result = ledger.apply(command);
-    if (result instanceof CommandResult.Refused
-        && departures.members().filter(all -> all.contains(add.node())).isEmpty()) {
-      setRemoved(add.node(), true);
-    }
-    return result;
   }
 
   /** A machine whose invitation was never completed has a key, but no place in the ledger. */

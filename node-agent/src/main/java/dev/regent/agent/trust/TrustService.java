@@ -73,7 +73,7 @@ public final class TrustService {
   }
 
   public MemberCommands memberCommands() {
-    return new MemberCommands(store, departures);
+    return new MemberCommands(store, departures::members);
   }
 
   public Thread start() {

@@ -17,12 +17,16 @@ import dev.regent.controller.tls.KeyMaker;
 import dev.regent.controller.tls.MemberKey;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.command.Command;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -96,6 +100,23 @@ class TrustStoreTest {
     TrustEntry endorsement = SignedList.endorse(machine.key(), key("a"));
     a.change(() -> machine.entries(new TrustOverlay(file, a.list(), A)));
     a.change(() -> List.of(endorsement));
+  }
+
+  @Test
+  void aRemovedNodeStaysRemovedIfTheLedgerDoesNotAnswer() throws Exception {
+    a.change(() -> List.of(new TrustEntry.Removal(B, true)));
+    MemberCommands commands = new MemberCommands(a, () -> Optional.of(Set.of(A, W)));
+
+    assertThatThrownBy(() ->
+            commands.give(
+                new Command.AddNode(B, true, "ann"),
+                _ -> {
+                  assertThat(a.list().isRemoved(B)).isFalse();
+                  throw new CompletionException(new TimeoutException());
+                }))
+        .hasCauseInstanceOf(TimeoutException.class);
+
+    assertThat(a.list().isRemoved(B)).isTrue();
   }
 
   @Test
