@@ -6,7 +6,6 @@ import dev.regent.agent.postgres.job.Waits;
 import dev.regent.agent.postgres.primary.Switchover;
 import dev.regent.agent.postgres.server.ControlFile;
 import dev.regent.agent.postgres.sql.SqlSession;
-import dev.regent.agent.postgres.upgrade.Databases;
 import dev.regent.agent.postgres.upgrade.PrimaryChecks;
 import dev.regent.agent.process.Failure;
 import dev.regent.agent.process.Libc;
@@ -19,7 +18,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -27,7 +25,7 @@ import java.util.UUID;
 
 /**
  * The source's part of a switch: it proves that the copies on all data nodes have every change
- * (U8). The sessions are opened beforehand, so that clients do not wait for them.
+ * (U8).
  */
 final class Handover implements Switchover.Drain, AutoCloseable {
   private static final Duration STEP = Duration.ofMillis(1);
@@ -43,7 +41,7 @@ final class Handover implements Switchover.Drain, AutoCloseable {
 
   private final CopyServer copy;
   private final int switches;
-  private final Map<String, CatalogComparison> databases = new TreeMap<>();
+  private final SessionPairs databases;
 
   /** The checksum of each database's objects from just before they were compared. */
   private final Map<String, String> compared = new TreeMap<>();
@@ -51,35 +49,15 @@ final class Handover implements Switchover.Drain, AutoCloseable {
   /** The transaction ID that comes next if nothing was written after the last markers. */
   private OptionalLong nextTransaction = OptionalLong.empty();
 
-  private Handover(CopyServer copy, int switches) {
+  Handover(CopyServer copy, int switches, SessionPairs databases) {
+    this.databases = databases;
     this.copy = copy;
     this.switches = switches;
   }
 
   /** Connects to each database of the copy, on both servers. */
   static Handover open(CopyServer copy, int switches) throws JobFailed {
-    Handover handover = new Handover(copy, switches);
-    try {
-      for (String database : new Databases(copy.server()).names()) {
-        handover.connect(database);
-      }
-      return handover;
-    } catch (JobFailed failed) {
-      handover.close();
-      throw failed;
-    }
-  }
-
-  private void connect(String database) throws JobFailed {
-    SqlSession live = new Databases(copy.live()).open(database);
-    try {
-      databases.put(
-          database,
-          new CatalogComparison(live, new Databases(copy.server()).openWithoutTriggers(database)));
-    } catch (JobFailed failed) {
-      live.close();
-      throw failed;
-    }
+    return new Handover(copy, switches, new SessionPairs(copy, Runtime.getRuntime().maxMemory()));
   }
 
   /** Returns why the copies are behind, unless a new change reaches all of them quickly. */
@@ -107,15 +85,17 @@ final class Handover implements Switchover.Drain, AutoCloseable {
   /** Compares the objects of each database, unless they were equal and have not changed since. */
   private List<String> localDifferences() throws JobFailed {
     List<String> found = new ArrayList<>();
-    for (var database : databases.entrySet()) {
-      String checksum = database.getValue().checksumOfLocalObjects();
-      if (!checksum.equals(compared.get(database.getKey()))) {
-        found.addAll(database.getValue().ofLocalObjects());
-      }
-      if (found.isEmpty()) {
-        compared.put(database.getKey(), checksum);
-      } else if (found.size() >= CatalogComparison.MAX_DIFFERENCES) {
-        break;
+    for (String name : databases.names()) {
+      try (var use = databases.use(name)) {
+        String checksum = use.pair().checksumOfLocalObjects();
+        if (!checksum.equals(compared.get(name))) {
+          found.addAll(use.pair().ofLocalObjects());
+        }
+        if (found.isEmpty()) {
+          compared.put(name, checksum);
+        } else if (found.size() >= CatalogComparison.MAX_DIFFERENCES) {
+          break;
+        }
       }
     }
     return found;
@@ -171,48 +151,58 @@ final class Handover implements Switchover.Drain, AutoCloseable {
     long first = Long.parseLong(live.value("SELECT txid_snapshot_xmin(txid_current_snapshot())"));
     List<String> differences = new ArrayList<>(shared().ofSharedObjects());
     differences.addAll(localDifferences());
-    for (var database : databases.entrySet()) {
-      if (ReplicationChecks.hasLargeObjects(database.getValue().live())) {
-        differences.add("the large objects of " + database.getKey());
+    for (String name : databases.names()) {
+      try (var use = databases.use(name)) {
+        if (ReplicationChecks.hasLargeObjects(use.pair().live())) {
+          differences.add("the large objects of " + name);
+        }
       }
     }
     OnlineUpgrade.requireNone(describe(differences).stream().toList());
     if (!sendMarkers(true)) {
       throw OnlineUpgrade.failed(behind());
     }
-    for (CatalogComparison database : databases.values()) {
-      database
-          .copy()
-          .run(
-              "SELECT count(setval((one ->> 0)::regclass, (one ->> 1)::bigint, (one ->>"
-                  + " 2)::boolean)) FROM regent_upgrade.state, json_array_elements(sequences) one;"
-                  + " UPDATE regent_upgrade.state SET sequences = NULL, start_lsn ="
-                  + " pg_current_wal_insert_lsn(); ALTER SUBSCRIPTION ? DISABLE",
-              Sql.identifier(new Subscriber(copy, switches).name()));
+    for (String name : databases.names()) {
+      try (var use = databases.use(name)) {
+        use.pair()
+            .copy()
+            .run(
+                "SELECT count(setval((one ->> 0)::regclass, (one ->> 1)::bigint, (one ->>"
+                    + " 2)::boolean)) FROM regent_upgrade.state, "
+                    + "json_array_elements(sequences) one;"
+                    + " UPDATE regent_upgrade.state SET sequences = NULL, start_lsn ="
+                    + " pg_current_wal_insert_lsn(); ALTER SUBSCRIPTION ? DISABLE",
+                Sql.identifier(new Subscriber(copy, switches).name()));
+      }
     }
     OnlineUpgrade.requireNone(unflushed().stream().toList());
-    nextTransaction = OptionalLong.of(first + databases.size());
+    nextTransaction = OptionalLong.of(first + databases.names().size());
   }
 
   /** Commits one transaction in each database, and returns whether all of them reach the copy. */
   private boolean sendMarkers(boolean withSequences) throws JobFailed, IOException {
     String marker = UUID.randomUUID().toString();
-    for (CatalogComparison database : databases.values()) {
-      database
-          .live()
-          .run(
-              "UPDATE regent_upgrade.state SET marker = ?, sequences = ?",
-              marker,
-              withSequences ? Sql.of("regent_upgrade.sequences()") : Sql.of("NULL"));
+    for (String name : databases.names()) {
+      try (var use = databases.use(name)) {
+        use.pair()
+            .live()
+            .run(
+                "UPDATE regent_upgrade.state SET marker = ?, sequences = ?",
+                marker,
+                withSequences ? Sql.of("regent_upgrade.sequences()") : Sql.of("NULL"));
+      }
     }
-    for (CatalogComparison database : databases.values()) {
-      if (!copy.server()
-          .waits()
-          .until(
-              () -> database.copy().isTrue("SELECT marker = ? FROM regent_upgrade.state", marker),
-              STEP,
-              PATIENCE)) {
-        return false;
+    for (String name : databases.names()) {
+      try (var use = databases.use(name)) {
+        if (!copy.server()
+            .waits()
+            .until(
+                () ->
+                    use.pair().copy().isTrue("SELECT marker = ? FROM regent_upgrade.state", marker),
+                STEP,
+                PATIENCE)) {
+          return false;
+        }
       }
     }
     return true;
@@ -259,16 +249,11 @@ final class Handover implements Switchover.Drain, AutoCloseable {
   }
 
   private CatalogComparison shared() {
-    return Objects.requireNonNull(databases.get("postgres"));
+    return databases.shared();
   }
 
   @Override
   public void close() {
-    databases
-        .values()
-        .forEach(database -> {
-          database.live().close();
-          database.copy().close();
-        });
+    databases.close();
   }
 }
