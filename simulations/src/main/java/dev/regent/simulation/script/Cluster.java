@@ -133,13 +133,16 @@ public final class Cluster {
         cause);
   }
 
-  /** Whom the ledger names as holder, or promoted last. */
+  /** Returns the holder or else the last promoted node, and nothing while no voter is running. */
   public Optional<NodeId> holder() {
-    return state()
-        .phase()
-        .lastHolder()
-        .map(session -> session.node())
-        .or(() -> state().lastPromoted().map(last -> last.node()));
+    return world
+        .database()
+        .flatMap(state ->
+            state
+                .phase()
+                .lastHolder()
+                .map(session -> session.node())
+                .or(() -> state.lastPromoted().map(last -> last.node())));
   }
 
   public NodeId primary() {
