@@ -6,7 +6,11 @@ import dev.regent.controller.actor.voter.DatabaseSetup;
 import dev.regent.controller.actor.voter.VoterLogic;
 import dev.regent.controller.journal.MarkFile;
 import dev.regent.controller.voter.VoterSetup;
+import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.NodeId;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -16,16 +20,19 @@ record SharedParts(
     Agents agents,
     Views views,
     AddressBook addresses,
-    AtomicLong tlsConnections) {
+    AtomicLong tlsConnections,
+    Map<DatabaseName, VoterLogic> logic) {
   static SharedParts of(ClusterSetup given) {
     Views views = new Views();
     AddressBook addresses = new AddressBook(given.cell());
     Agents agents = new Agents();
+    Map<DatabaseName, VoterLogic> logic = new HashMap<>();
     for (DatabaseSettings database : given.cell().databases()) {
+      logic.put(database.name(), VoterLogic.core(Optional.of(given.clock().get())));
       views.of(database.name()).subscribe(addresses.reader());
       views.of(database.name()).subscribe(snapshot -> agents.observe(database.name(), snapshot));
     }
-    return new SharedParts(given, agents, views, addresses, new AtomicLong());
+    return new SharedParts(given, agents, views, addresses, new AtomicLong(), Map.copyOf(logic));
   }
 
   ClusterSettings cell() {
@@ -49,7 +56,7 @@ record SharedParts(
             cell().members(database),
             Optional.empty());
     return new DatabaseSetup(
-        VoterLogic.core(),
+        Objects.requireNonNull(logic.get(database.name())),
         voter,
         given.clock(),
         given.wall(),

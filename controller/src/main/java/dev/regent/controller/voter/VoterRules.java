@@ -27,6 +27,12 @@ public final class VoterRules {
 
   /** Returns a voter's state at startup, before its first input, {@link VoterInput.Recovered}. */
   public static VoterState initial(VoterSetup file, Replica recovered, MonotonicTime now) {
+    return initial(file, recovered, now, now);
+  }
+
+  /** The same for a voter that has certainly granted no lease since {@code silentSince} (V3). */
+  public static VoterState initial(
+      VoterSetup file, Replica recovered, MonotonicTime now, MonotonicTime silentSince) {
     VoterSetup setup = recovered.state().map(file::by).orElse(file);
     Duration ttl = recovered.ttl(setup.lease().ttl());
     Duration timeout = setup.election().electionTimeout();
@@ -41,7 +47,7 @@ public final class VoterRules {
             now,
             now.plus(timeout).plus(stagger),
             MonotonicTime.ZERO),
-        recovered.isFormed() ? LeaseSlot.afterRestart(now, ttl) : new LeaseSlot.Empty(),
+        recovered.isFormed() ? LeaseSlot.afterRestart(silentSince, ttl) : new LeaseSlot.Empty(),
         new RenewalTracker(
             recovered.state().flatMap(state -> state.phase().leasable()),
             now,

@@ -2,11 +2,13 @@ package dev.regent.controller.voter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.controller.actor.voter.VoterLogic;
 import dev.regent.controller.lease.LeaseSlot;
 import dev.regent.controller.ledger.Replica;
 import dev.regent.controller.role.Given;
 import dev.regent.controller.role.view.Observations;
 import dev.regent.protocol.Format;
+import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.Round;
@@ -37,6 +39,25 @@ class V3OpinionTest {
     assertThat(asked(cell)).isInstanceOf(Message.LeaseRefused.class);
     cell.now = cell.now.plus(Duration.ofNanos(1));
     assertThat(asked(cell)).isInstanceOf(Message.LeaseAck.class);
+  }
+
+  @Test
+  @DisplayName("V3: only a daemon's first voter counts its wait from the opening of the journal")
+  void onlyTheFirstLifeCountsFromTheOpeningOfTheJournal() {
+    Cell cell = restarted();
+    VoterSetup setup = cell.of(Given.B).setup();
+    Replica kept = journal(Given.B, Given.primary());
+    MonotonicTime opened = cell.now;
+    MonotonicTime now = opened.plus(Duration.ofSeconds(3));
+    VoterLogic logic = VoterLogic.core(Optional.of(opened));
+
+    VoterState first = logic.initial(setup, kept, now);
+    var _ = logic.decide(first, new VoterInput.Wake(), now, Given.WALL);
+
+    assertThat(first.slot().end()).hasValue(opened.plus(TTL));
+    assertThat(first.watch().opinionFrom())
+        .isEqualTo(now.plus(TTL).plus(Given.LEASE.suspectTime()));
+    assertThat(logic.initial(setup, kept, now).slot().end()).hasValue(now.plus(TTL));
   }
 
   @Test

@@ -8,6 +8,7 @@ import dev.regent.controller.voter.VoterState;
 import dev.regent.controller.voter.VoterStep;
 import dev.regent.protocol.MonotonicTime;
 import java.time.Instant;
+import java.util.Optional;
 
 /** The pure core as its shell sees it; a test may put a script in its place. */
 public interface VoterLogic {
@@ -17,16 +18,30 @@ public interface VoterLogic {
 
   MonotonicTime nextWake(VoterState state);
 
-  /** The real one: {@link VoterRules}. */
+  /** Returns {@link VoterRules}. */
   static VoterLogic core() {
+    return core(Optional.empty());
+  }
+
+  /**
+   * Returns {@link VoterRules} for all lives of one voter in one daemon.
+   *
+   * @param journalOpened since when no other daemon can have run this voter. The wait of V3 begins
+   *     then, but only until the voter has taken its first step, in which it may have granted a
+   *     lease.
+   */
+  static VoterLogic core(Optional<MonotonicTime> journalOpened) {
     return new VoterLogic() {
+      private volatile Optional<MonotonicTime> silentSince = journalOpened;
+
       @Override
       public VoterState initial(VoterSetup setup, Replica recovered, MonotonicTime now) {
-        return VoterRules.initial(setup, recovered, now);
+        return VoterRules.initial(setup, recovered, now, silentSince.orElse(now));
       }
 
       @Override
       public VoterStep decide(VoterState state, VoterInput input, MonotonicTime now, Instant wall) {
+        silentSince = Optional.empty();
         return VoterRules.decide(state, input, now, wall);
       }
 

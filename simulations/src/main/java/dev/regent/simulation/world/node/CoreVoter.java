@@ -59,7 +59,8 @@ final class CoreVoter implements VoterHost {
     this.alarm = new SimTimer(sim.agenda(), life, () -> input(new VoterInput.Wake()));
     // Each life's questions have numbers of their own: a late answer finds nobody.
     this.asked = sim.now();
-    this.state = VoterRules.initial(setup, disk.recovered(), clock.now());
+    this.state =
+        VoterRules.initial(setup, disk.recovered(), clock.now(), disk.journalOpened(clock.now()));
   }
 
   @Override

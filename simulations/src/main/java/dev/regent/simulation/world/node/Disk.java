@@ -2,6 +2,7 @@ package dev.regent.simulation.world.node;
 
 import dev.regent.controller.journal.HighWaterMarkStore;
 import dev.regent.controller.ledger.Replica;
+import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.journal.HighWaterMark;
 import dev.regent.protocol.journal.JournalEvent;
@@ -27,6 +28,7 @@ public final class Disk implements HighWaterMarkStore {
   private final Agenda agenda;
   private final Volume volume;
   private Optional<HighWaterMark> mark = Optional.empty();
+  private MonotonicTime closedAt = MonotonicTime.ZERO;
   private long sessions;
   private boolean paused;
 
@@ -118,6 +120,15 @@ public final class Disk implements HighWaterMarkStore {
   @Override
   public void keep(HighWaterMark next) {
     mark = Optional.of(next);
+  }
+
+  void closeJournal(MonotonicTime now) {
+    closedAt = now;
+  }
+
+  /** Returns when a daemon whose voter starts now has opened the journal (V3). */
+  MonotonicTime journalOpened(MonotonicTime now) {
+    return MonotonicTime.max(closedAt, now.minus(Duration.ofSeconds(1)));
   }
 
   long nextSession() {

@@ -186,6 +186,7 @@ public final class Node {
     daemon.ifPresent(life -> {
       sim.trace().news(id(), "dies", "daemon");
       voter.ifPresent(VoterHost::crash);
+      disk.closeJournal(clock.now());
       life.end();
       agent.ifPresent(AgentHost::crash);
     });
