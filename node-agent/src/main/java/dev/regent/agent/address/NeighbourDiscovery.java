@@ -90,20 +90,11 @@ final class NeighbourDiscovery implements Neighbours {
     ByteBuffer packet = ByteBuffer.allocate(IP_BYTES + message.length);
     packet.putInt(6 << 28).putShort((short) message.length).put(ICMP).put(HOPS);
     packet.put(from).put(group).put(message);
-    packet.putShort(IP_BYTES + 2, checksum(from, group, message));
+    packet.putShort(
+        IP_BYTES + 2,
+        InternetChecksum.of(
+            packet, IP_BYTES - 2 * ADDRESS_BYTES, packet.limit(), ICMP + message.length));
     byte[] hardware = new byte[] {0x33, 0x33, group[12], group[13], group[14], group[15]};
     socket.send(packet.array(), hardware);
-  }
-
-  // Of the addresses, the length, the kind of message and the message itself.
-  private static short checksum(byte[] from, byte[] to, byte[] message) {
-    ByteBuffer all = ByteBuffer.allocate(2 * ADDRESS_BYTES + 8 + message.length);
-    all.put(from).put(to).putInt(message.length).putInt(ICMP).put(message).flip();
-    int sum = 0;
-    while (all.hasRemaining()) {
-      sum += Short.toUnsignedInt(all.getShort());
-    }
-    sum = (sum & 0xffff) + (sum >>> 16);
-    return (short) ~(sum + (sum >>> 16));
   }
 }

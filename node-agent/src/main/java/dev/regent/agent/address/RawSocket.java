@@ -3,6 +3,8 @@ package dev.regent.agent.address;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 
 /**
  * A packet(7) socket for one protocol on one device; nothing here waits.
@@ -10,13 +12,18 @@ import java.nio.ByteOrder;
  * <p><b>Failure modes.</b> Opening needs CAP_NET_RAW.
  */
 final class RawSocket implements AutoCloseable {
+  static final short IPV4 = 0x0800;
   static final short ARP = 0x0806;
   static final short IPV6 = (short) 0x86dd;
 
   private static final int AF_PACKET = 17;
   private static final int SOCK_DGRAM = 2;
+  private static final int SOCK_RAW = 3;
   private static final int ADDRESS_BYTES = 20;
   private static final byte BROADCAST = (byte) 0xff;
+
+  private static final Executor CLOSER =
+      Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("vip-close").factory());
 
   private final KernelSocket socket;
   private final int device;
@@ -30,7 +37,16 @@ final class RawSocket implements AutoCloseable {
 
   /** Opens it on the device of that index. */
   static RawSocket open(int device, short protocol) throws IOException {
-    KernelSocket socket = open(protocol);
+    return bound(unbound(SOCK_DGRAM), device, protocol);
+  }
+
+  /** The same for packets with their Ethernet headers. */
+  static RawSocket forFrames(int device, short protocol) throws IOException {
+    return bound(unbound(SOCK_RAW), device, protocol);
+  }
+
+  private static RawSocket bound(KernelSocket socket, int device, short protocol)
+      throws IOException {
     RawSocket opened = new RawSocket(socket, device, protocol);
     try {
       socket.bind(opened.address(everybody()));
@@ -60,14 +76,19 @@ final class RawSocket implements AutoCloseable {
     return socket.receive(into);
   }
 
+  /**
+   * The kernel takes tens of milliseconds to close a packet socket, for which clients need not
+   * wait.
+   */
   @Override
   public void close() {
-    socket.close();
+    CLOSER.execute(socket::close);
   }
 
-  private static KernelSocket open(short protocol) throws IOException {
+  /** With a protocol, the socket would listen at once, and binding it would then block. */
+  private static KernelSocket unbound(int type) throws IOException {
     try {
-      return KernelSocket.open(AF_PACKET, SOCK_DGRAM, Short.toUnsignedInt(network(protocol)));
+      return KernelSocket.open(AF_PACKET, type, 0);
     } catch (IOException refused) {
       throw new IOException("no packet socket: asking for the VIP needs CAP_NET_RAW", refused);
     }

@@ -5,6 +5,8 @@ import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -18,8 +20,12 @@ public final class VirtualAddress {
   /** A courtesy to clients must not hold up the removal for long. */
   private static final Duration RESET_LIMIT = Duration.ofMillis(300);
 
+  /** A client repeats an unanswered attempt to connect after this time. */
+  private static final Duration REFUSAL_TIME = Duration.ofSeconds(1);
+
   private final String address;
   private final String device;
+  private volatile long refusesUntil = System.nanoTime();
 
   /**
    * An address on a device.
@@ -72,6 +78,7 @@ public final class VirtualAddress {
 
   // Not during a removal, which would take it away again from a client that has just come.
   private synchronized void put(Duration lifetime) throws IOException {
+    refusesUntil = System.nanoTime();
     onDevice().put(lifetime);
   }
 
@@ -84,11 +91,14 @@ public final class VirtualAddress {
    * would wait.
    *
    * @param untold takes why clients were not told
+   * @param background refuses new connections for a moment, for which the removal does not wait
    */
-  public synchronized Optional<String> remove(Consumer<String> untold) {
+  public synchronized Optional<String> remove(Consumer<String> untold, Executor background) {
     try {
       if (isOnDevice()) {
         DeviceAddress here = onDevice();
+        refusesUntil = System.nanoTime() + REFUSAL_TIME.toNanos();
+        refuseConnections(untold, background);
         courtesy(here::refuse, untold);
         courtesy(() -> TcpReset.all(host(), RESET_LIMIT), untold);
         here.delete();
@@ -99,6 +109,20 @@ public final class VirtualAddress {
           "the VIP %s cannot be removed from %s: %s"
               .formatted(address, device, problem.getMessage()));
     }
+  }
+
+  /**
+   * Refuses connections for a moment after a removal. At other times, it only loads the code for
+   * that.
+   */
+  public void refuseConnections(Consumer<String> untold, Executor background) {
+    BooleanSupplier isWanted = () -> System.nanoTime() - refusesUntil < 0;
+    courtesy(
+        () ->
+            ConnectionRefuser.open(card(), host())
+                .ifPresent(refuser ->
+                    background.execute(() -> courtesy(() -> refuser.run(isWanted), untold))),
+        untold);
   }
 
   private static void courtesy(Step step, Consumer<String> untold) {

@@ -67,7 +67,9 @@ final class ReadersAddress {
 
   private Optional<String> give() {
     return first(
-        addresses.stream().map(address -> address.remove(ReadersAddress::untold)).toList());
+        addresses.stream()
+            .map(address -> address.remove(ReadersAddress::untold, Thread::startVirtualThread))
+            .toList());
   }
 
   private static void untold(String why) {

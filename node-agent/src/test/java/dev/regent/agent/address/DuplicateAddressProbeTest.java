@@ -3,11 +3,16 @@ package dev.regent.agent.address;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
@@ -86,6 +91,45 @@ class DuplicateAddressProbeTest {
           "timeout 0.7 bash -c :>/dev/tcp/%s/%d".formatted(host, server.getLocalPort());
       assertThat(isDone(inTheirNetwork(connect))).isTrue();
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"198.51.100.77/24", "2001:db8:6::77/64"})
+  void aFormerHolderRefusesOnlyTheClientsThatStillSendToIt(String vip) throws Exception {
+    String host = vip.replaceAll("/.*", "");
+    String mac = ip("link show " + OURS).replaceAll("(?s).*link/ether ([0-9a-f:]+).*", "$1");
+    AtomicBoolean refuses = new AtomicBoolean(true);
+    ConnectionRefuser opened =
+        ConnectionRefuser.open(NetworkInterface.getByName(OURS), InetAddress.ofLiteral(host))
+            .orElseThrow();
+    try (var threads = Executors.newSingleThreadExecutor()) {
+      Future<Boolean> refuser =
+          threads.submit(() -> {
+            opened.run(refuses::get);
+            return true;
+          });
+      try {
+
+        assertThat(connect(host, mac, "4")).contains("Connection refused");
+        assertThat(connect(host, "02:00:00:00:00:99", "0.3"))
+            .as("a frame for the next holder")
+            .isEmpty();
+        assertThat(connect(host.replace("77", "78"), mac, "0.3")).as("another address").isEmpty();
+      } finally {
+        refuses.set(false);
+      }
+      assertThat(refuser.get()).isTrue();
+    }
+  }
+
+  /** Returns the neighbor's error message, which is empty if it got no answer in time. */
+  private String connect(String host, String mac, String seconds) throws IOException {
+    inTheirs("neigh replace %s lladdr %s nud permanent dev %s".formatted(host, mac, THEIRS));
+    Process client =
+        start(
+            inTheirNetwork(
+                "env LC_ALL=C timeout %s bash -c :>/dev/tcp/%s/5432".formatted(seconds, host)));
+    return new String(client.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
   }
 
   private String inTheirs(String words) {

@@ -11,7 +11,10 @@ import dev.regent.agent.guard.core.GuardRules;
 import dev.regent.protocol.text.MessageText;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -25,6 +28,7 @@ final class VipEffectRunner {
   private final GuardLoop loop;
   private final BootClock clock;
   private final GuardLog log;
+  private final Map<VirtualAddress, Worker> refusers = new HashMap<>();
   private final Worker adds = new Worker("vip-add");
   private final Worker drops = Worker.urgent("vip-drop");
 
@@ -38,6 +42,11 @@ final class VipEffectRunner {
     this.loop = loop;
     this.clock = clock;
     this.log = log;
+    for (VirtualAddress address : vip) {
+      Worker refuser = new Worker("vip-refuse");
+      refuser.begin(() -> address.refuseConnections(this::untold, Runnable::run));
+      refusers.put(address, refuser);
+    }
     if (!vip.isEmpty()) {
       drops.begin(this::rehearse);
     }
@@ -85,7 +94,10 @@ final class VipEffectRunner {
   }
 
   private Optional<String> drop() {
-    return each(vip, address -> address.remove(this::untold));
+    return each(
+        vip,
+        address ->
+            address.remove(this::untold, Objects.requireNonNull(refusers.get(address))::begin));
   }
 
   /** All of them, whatever became of one; returns the first problem. */

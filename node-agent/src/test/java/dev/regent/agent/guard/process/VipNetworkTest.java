@@ -90,7 +90,7 @@ class VipNetworkTest {
         int before = accepted.get();
         assertThat(address.add(Duration.ZERO)).isEmpty();
         Checks.await("clients connect", () -> accepted.get() >= before + CLIENTS);
-        assertThat(address.remove(untold::add)).isEmpty();
+        assertThat(address.remove(untold::add, Thread::startVirtualThread)).isEmpty();
         assertThat(address.isHere()).isFalse();
       }
       // As on the next primary: whose last words got lost says them again, and is reset.
