@@ -149,6 +149,7 @@ final class DataNode implements AutoCloseable {
     var poolerLink =
         new PoolerService.Link(cell.view(database.name()), link::committed, wiring.clock()::now);
     pooler = postgres().map(it -> new PoolerService(it, poolerLink));
+    pooler.ifPresent(PoolerService::holdClientsOfStoppedServer);
     AgentPorts ports = ports(cell, settings, wiring);
     startServices(cell, wiring, link);
     guard.onLost(() -> wiring.lost().accept("the guard is gone or serves a newer daemon"));

@@ -1,5 +1,6 @@
 package dev.regent.agent.pooler;
 
+import dev.regent.protocol.NodeId;
 import dev.regent.protocol.pooler.PoolerPlan;
 import dev.regent.protocol.pooler.PoolerPort;
 import dev.regent.protocol.pooler.PoolerReport;
@@ -60,6 +61,22 @@ final class PoolerPorts implements AutoCloseable {
     return ports.stream()
         .flatMap(port -> ensureRunning(port).or(() -> loginFailure(port)).stream())
         .toList();
+  }
+
+  /** Pauses the processes that an earlier daemon has left pointing at this server. */
+  void pauseLeftovers(NodeId server) throws IOException, InterruptedException {
+    for (PoolerPort kind : PoolerPort.values()) {
+      Optional<PortFiles> left =
+          supervisor
+              .prepare(kind, 0)
+              .withLastPort()
+              .filter(one -> one.files().exists(one.socket()));
+      if (left.isPresent() && left.get().lastTarget().equals(Optional.of(server.name()))) {
+        try (PgBouncerProcess process = new PgBouncerProcess(left.get())) {
+          process.pause();
+        }
+      }
+    }
   }
 
   private int servers(PoolerPort kind) {

@@ -116,6 +116,22 @@ public final class PoolerService implements AutoCloseable {
     return server.extraSettings().getOrDefault("listen_addresses", "*");
   }
 
+  /**
+   * Call this before the agent starts. A stopped server comes back closed to clients, sooner than
+   * the ports learn of their new target, and PgBouncer would pass its refusals on to the clients.
+   */
+  public void holdClientsOfStoppedServer() {
+    try {
+      if (enabled && server.processes().postmaster().isEmpty()) {
+        ports.pauseLeftovers(server.settings().node());
+      }
+    } catch (IOException failed) {
+      LOG.warn("The pooler was not paused, so its clients may get errors: {}", failed.getMessage());
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
   /** Starts the service. It calls {@code sendReport} when other nodes are waiting for its news. */
   public void start(Runnable sendReport) {
     reportWanted = sendReport;

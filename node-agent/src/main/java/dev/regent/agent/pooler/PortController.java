@@ -43,6 +43,9 @@ final class PortController implements AutoCloseable {
   private OptionalLong waitingSince = OptionalLong.empty();
   private boolean mayUseFormerTarget;
 
+  /** Whether the paused process already points at a server that has not opened yet. */
+  private boolean isPrepared;
+
   private volatile boolean configured;
   private volatile Optional<PoolerReport.Port> report = Optional.empty();
   private volatile String failure = "";
@@ -149,7 +152,7 @@ final class PortController implements AutoCloseable {
     }
     Optional<Peer> wanted =
         routing
-            .target(files.kind(), target.map(Peer::node), this::answers)
+            .target(files.kind(), target.map(Peer::node).filter(_ -> !isPrepared), this::answers)
             .flatMap(chosen -> server(chosen.name()));
     if (process.isEmpty()) {
       attach(wanted);
@@ -179,22 +182,39 @@ final class PortController implements AutoCloseable {
 
   private void serve(PgBouncerProcess pgbouncer, Peer wanted, Routes routing)
       throws IOException, InterruptedException {
-    Optional<NodeId> left = target.filter(old -> !old.equals(wanted)).map(Peer::node);
-    if (left.isPresent()) {
-      pause(pgbouncer, routing);
-      // Queries may finish on a server that is still alive. A former primary is not.
-      mayUseFormerTarget = files.kind() == PoolerPort.READ;
-      if (!mayUseFormerTarget) {
-        pgbouncer.abortTransactions(false);
-      }
-      formerTarget = left;
-      LOG.info("Port {} of the pooler now leads to {}", files.port(), wanted.node());
-    }
-    if (pgbouncer.isPaused() || !applied.equals(Optional.of(node.settings()))) {
+    if (target.filter(old -> !old.equals(wanted)).isPresent()) {
+      redirect(pgbouncer, wanted, routing);
+    } else if ((pgbouncer.isPaused() && !isPrepared)
+        || !applied.equals(Optional.of(node.settings()))) {
       apply(pgbouncer, wanted);
     }
+    isPrepared = false;
     if (pgbouncer.isPaused()) {
       pgbouncer.resume();
+    }
+  }
+
+  /** Points the process at another server, and leaves it paused. */
+  private void redirect(PgBouncerProcess pgbouncer, Peer wanted, Routes routing)
+      throws IOException, InterruptedException {
+    pause(pgbouncer, routing);
+    // Queries may finish on a server that is still alive. A former primary is not.
+    mayUseFormerTarget = files.kind() == PoolerPort.READ;
+    if (!mayUseFormerTarget) {
+      pgbouncer.abortTransactions(false);
+    }
+    formerTarget = target.map(Peer::node);
+    LOG.info("Port {} of the pooler now leads to {}", files.port(), wanted.node());
+    apply(pgbouncer, wanted);
+  }
+
+  /** Reloads during the promotion, so that only RESUME remains when the new primary opens. */
+  private void prepare(PgBouncerProcess pgbouncer, Routes routing)
+      throws IOException, InterruptedException {
+    Optional<Peer> next = routing.successor().flatMap(chosen -> server(chosen.name()));
+    if (files.kind() != PoolerPort.READ && next.isPresent() && !next.equals(target)) {
+      redirect(pgbouncer, next.get(), routing);
+      isPrepared = true;
     }
   }
 
@@ -229,7 +249,9 @@ final class PortController implements AutoCloseable {
           .isPresent()) {
         pgbouncer.abortTransactions(false);
       }
+      prepare(pgbouncer, routing);
     } else if (pgbouncer.isPaused()) {
+      isPrepared = false;
       LOG.warn(
           "Port {} of the pooler has had no server for {}, so it stops holding statements",
           files.port(),

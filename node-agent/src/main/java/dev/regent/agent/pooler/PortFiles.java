@@ -23,6 +23,7 @@ record PortFiles(
     PoolerPort kind, int port, Path directory, PostgresFiles files, String ownSettings) {
   private static final Pattern TARGET = Pattern.compile("(?m)^; target: ([\\w-]{1,63})$");
 
+  private static final Pattern PORT = Pattern.compile("(?m)^listen_port = (\\d{1,5})$");
   private static final String CONSTANTS =
       """
       auth_dbname = postgres
@@ -103,9 +104,19 @@ record PortFiles(
 
   /** Returns the name of the target that an earlier daemon has written. */
   Optional<String> lastTarget() throws IOException {
+    return written(TARGET);
+  }
+
+  /** Returns the files with the port that an earlier daemon has written. */
+  Optional<PortFiles> withLastPort() throws IOException {
+    return written(PORT)
+        .map(last -> new PortFiles(kind, Integer.parseInt(last), directory, files, ownSettings));
+  }
+
+  private Optional<String> written(Pattern line) throws IOException {
     return files
         .read(configuration(directory))
-        .flatMap(text -> TARGET.matcher(text).results().findFirst())
+        .flatMap(text -> line.matcher(text).results().findFirst())
         .map(match -> match.group(1));
   }
 }

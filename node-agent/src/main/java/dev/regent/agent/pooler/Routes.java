@@ -18,6 +18,11 @@ interface Routes {
    */
   Optional<NodeId> target(PoolerPort kind, Optional<NodeId> current, Predicate<NodeId> answers);
 
+  /** Returns the node that is expected to take writes next, if that is known. */
+  default Optional<NodeId> successor() {
+    return Optional.empty();
+  }
+
   /** Returns whether there is recent news from a node. */
   boolean isHeard(NodeId node);
 

@@ -80,6 +80,11 @@ record Routing(
   }
 
   @Override
+  public Optional<NodeId> successor() {
+    return holder.filter(this::isHeard);
+  }
+
+  @Override
   public boolean isHeard(NodeId node) {
     return recent.stream().anyMatch(report -> node(report).equals(node));
   }

@@ -202,6 +202,25 @@ class PoolerPortsTest {
         .startsWith("b (it still has the role");
   }
 
+  @Test
+  @Order(9)
+  void aNewDaemonPausesOnlyThePortsThatLeadToItsStoppedServer() throws Exception {
+    server.hear(TestReport.primary(server.primary.id, 1), TestReport.standby(server.standby.id));
+    server.awaitPorts(port ->
+        !port.paused()
+            && (port.kind() != PoolerPort.READ || port.target().equals(server.standby.id)));
+    server.ports.close();
+
+    server.ports.pauseLeftovers(server.primary.id);
+
+    var supervisor = new PgBouncerSupervisor.Background(server.primary.settings);
+    for (PoolerPort kind : PoolerPort.values()) {
+      try (var process = new PgBouncerProcess(supervisor.prepare(kind, server.plan.port(kind)))) {
+        assertThat(process.isPaused()).as(kind.text()).isEqualTo(kind != PoolerPort.READ);
+      }
+    }
+  }
+
   private static MachineKey invite(String name) throws JobFailed, IOException {
     return MachineRoles.invite(server.primary.latest, server.primary.endpoint, name, List.of("t0"))
         .orElseThrow();
