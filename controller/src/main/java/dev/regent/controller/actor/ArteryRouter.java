@@ -74,7 +74,7 @@ final class ArteryRouter implements Router {
     ActorSelection door = inbox(node);
     Consumer<Bundle> road = bundle -> door.tell(bundle, ActorRef.noSender());
     return cell.databases().size() < MANY
-        ? EnvelopeSender.prompt(road)
+        ? EnvelopeSender.prompt(system.dispatcher(), road)
         : EnvelopeSender.gathering(HOLD, road);
   }
 }

@@ -7,11 +7,13 @@ import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.Session;
 import dev.regent.protocol.SyncRule;
+import dev.regent.protocol.event.RevokeReason;
 import dev.regent.protocol.message.Desired;
 import dev.regent.protocol.message.Remedy;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;
 import dev.regent.protocol.state.Promotion;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -50,7 +52,7 @@ public final class Instructions {
       case Phase.Revoked revoked ->
           revoked.holder().node().equals(node)
               ? new Desired.Yield(revoked.token())
-              : new Desired.Stand();
+              : new Desired.Stand(Optional.of(true).filter(_ -> isSuccessor(state, revoked, node)));
       case Phase.Standby standby -> SiteRules.desired(state, standby, node);
       case Phase.Paused paused -> new Desired.Pause(revision);
       case Phase.Resuming resuming ->
@@ -58,6 +60,19 @@ public final class Instructions {
               ? new Desired.Resume(resuming.token())
               : new Desired.Pause(revision);
     };
+  }
+
+  /**
+   * Returns whether the node is all but certain to be granted within moments. That needs the daemon
+   * of the old primary, which releases the lease, and whose server takes over again if this node
+   * cannot.
+   */
+  private static boolean isSuccessor(DatabaseState state, Phase.Revoked revoked, NodeId node) {
+    return revoked.reason() == RevokeReason.SWITCHOVER
+        ? revoked.preferred().equals(Optional.of(node))
+        : revoked.reason() == RevokeReason.POSTGRES_DOWN
+            && !state.sync().isAlone()
+            && state.sync().members().equals(List.of(node));
   }
 
   /** Returns whether the node is not a member, or is leaving and no longer relied on (M10). */

@@ -4,11 +4,14 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.regent.protocol.Format;
 import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.journal.Entry;
+import dev.regent.protocol.journal.JournalEvent;
 import dev.regent.protocol.message.Desired;
 import dev.regent.protocol.message.Message;
 import dev.regent.protocol.state.Phase;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Turns the shapes into bytes and back.
@@ -18,6 +21,8 @@ import java.util.List;
  */
 public final class WireFormat {
   private static final ObjectMapper MAPPER = CborMapper.create();
+
+  private static final int ROUNDS_TO_COMPILE = 300;
 
   private WireFormat() {}
 
@@ -50,11 +55,22 @@ public final class WireFormat {
     }
   }
 
-  /** Inspects the types that only a role change uses, so that the first one need not. */
-  public static void prepareForRoleChange() {
+  /**
+   * Inspects the types that only a role change uses, and has the code compiled that handles an
+   * entry such as {@code sample}. A real failover is nearly always the daemon's first.
+   */
+  public static void prepareForRoleChange(Optional<Entry> sample) {
+    sample
+        .map(JournalEvent.EntryAccepted::new)
+        .ifPresent(event -> {
+          for (int round = 0; round < ROUNDS_TO_COMPILE; round++) {
+            var _ = decode(encode(event), manifest(event));
+          }
+        });
     for (Class<?> type :
         List.of(
             LedgerEvent.PrimaryRevoked.class,
+            Phase.Primary.class,
             LedgerEvent.PrimaryGranted.class,
             LedgerEvent.Promoted.class,
             Phase.Revoked.class,

@@ -10,7 +10,10 @@ public enum WorkCounter {
   FILE_VISITS,
   PROCESS_SCANS,
   MESSAGES,
-  PROGRAM_STARTS;
+  PROGRAM_STARTS,
+  LEDGER_WRITES,
+  FSYNCS,
+  RELOADS;
 
   private final LongAdder count = new LongAdder();
   private volatile LongSupplier source = count::sum;

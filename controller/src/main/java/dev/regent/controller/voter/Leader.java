@@ -229,15 +229,19 @@ final class Leader {
     // After stepping down, this node reports from it until the next leader's first heartbeat.
     turn.keep(turn.upkeep().told(roll.get()));
     var format = Optional.of(Format.NEWEST);
+    // The answers to an entry or an Instruction that has just been sent may still be on their way.
+    MonotonicTime sent =
+        leading.pending().map(Leadership.Pending::since).orElse(turn.leaderMemory().committedAt());
+    boolean repeats = turn.now().isAtLeast(sent.plus(interval.dividedBy(3)));
     for (NodeId node : turn.setup().audience()) {
       turn.send(
           node,
           new Message.Beat(leading.term(), leading.known(), turn.now().nanos(), roll, format));
-      if (lacks(leading, node, leading.latest())) {
+      if (repeats && lacks(leading, node, leading.latest())) {
         SettingsDelivery.repeat(turn, leading, node);
       }
     }
-    instruct(turn, report -> !report.obeyed().equals(leading.committed().revision()));
+    instruct(turn, report -> repeats && !report.obeyed().equals(leading.committed().revision()));
   }
 
   /**

@@ -9,6 +9,7 @@ import dev.regent.controller.role.view.LeaderMemory;
 import dev.regent.controller.role.view.Observations;
 import dev.regent.controller.role.view.RoleView;
 import dev.regent.controller.role.view.StandbyHealth;
+import dev.regent.protocol.Lsn;
 import dev.regent.protocol.Milestone;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
@@ -137,7 +138,11 @@ final class RoleControl {
       case Phase.Primary primary when report.session().equals(primary.holder()) ->
           watchStandbys(turn, report);
       case Phase.SwitchingOver switching when hasStopped(report, switching) ->
-          hurryTarget(turn, switching, leading.committed().revision());
+          hurryTarget(
+              turn,
+              switching,
+              leading.committed().revision(),
+              report.stopped().orElseThrow().shutdownCheckpointEnd());
       case Phase _ -> {}
     }
     LeaderPlacement.touched(view(turn, leading), report)
@@ -153,12 +158,14 @@ final class RoleControl {
    * Asks the switchover target to report immediately, because no node is serving now (R3). An
    * upgrade, in which the holder is its own target, waits for every standby (U2).
    */
-  private static void hurryTarget(Turn turn, Phase.SwitchingOver switching, Revision revision) {
+  private static void hurryTarget(
+      Turn turn, Phase.SwitchingOver switching, Revision revision, Lsn end) {
     boolean asksAll = switching.target().equals(switching.holder().node());
     turn.setup().database().dataNodes().stream()
         .map(DataNodeSettings::node)
         .filter(node -> asksAll != node.equals(switching.target()))
         .flatMap(node -> turn.observations().report(node).stream())
+        .filter(heard -> asksAll || !heard.what().postgres().rank().lsn().isAtLeast(end))
         .forEach(heard -> request(turn, heard.what().session(), revision, turn.now().nanos()));
   }
 

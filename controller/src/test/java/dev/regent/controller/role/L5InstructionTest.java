@@ -6,6 +6,7 @@ import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.Session;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.SyncSet;
+import dev.regent.protocol.event.RevokeReason;
 import dev.regent.protocol.message.Desired;
 import dev.regent.protocol.message.Remedy;
 import dev.regent.protocol.state.DatabaseState;
@@ -70,6 +71,20 @@ class L5InstructionTest {
         .isEqualTo(new Desired.Yield(Given.T1));
     assertThat(Instructions.desired(state, Given.ON_B, Given.REVISION))
         .isEqualTo(new Desired.Stand());
+  }
+
+  @Test
+  @DisplayName("S2: a standby refuses readers early only when its promotion is imminent")
+  void onlyACertainSuccessorClosesEarly() {
+    for (RevokeReason reason : RevokeReason.values()) {
+      DatabaseState state =
+          Given.state(
+              new Phase.Revoked(Given.T1, Given.ON_A, reason, Optional.of(Given.B), false, false));
+      boolean closes = reason == RevokeReason.SWITCHOVER || reason == RevokeReason.POSTGRES_DOWN;
+      assertThat(Instructions.desired(state, Given.ON_B, Given.REVISION))
+          .as(reason.name())
+          .isEqualTo(new Desired.Stand(Optional.of(true).filter(_ -> closes)));
+    }
   }
 
   @Test

@@ -14,6 +14,7 @@ import dev.regent.agent.silence.SilenceWatch;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.message.Instruction;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * The shell of one data node's agent: reads the clock, lets the core decide, carries out what it
@@ -30,6 +31,9 @@ public final class AgentActor {
   private final ProbeRunner looks;
   private final SilenceWatch silences;
   private AgentState state;
+
+  /** When the timer rings next. Most steps do not change that, and need not set it again. */
+  private Optional<MonotonicTime> alarm = Optional.empty();
 
   private AgentActor(
       ActorContext<AgentCommand> context, TimerScheduler<AgentCommand> timers, AgentPorts ports) {
@@ -85,7 +89,10 @@ public final class AgentActor {
       case AgentCommand.Delivered(var envelope) ->
           decide(new AgentInput.Received(envelope.from(), envelope.message()));
       case AgentCommand.Input(var input) -> decide(input);
-      case AgentCommand.Wake() -> decide(new AgentInput.Wake());
+      case AgentCommand.Wake() -> {
+        alarm = Optional.empty();
+        decide(new AgentInput.Wake());
+      }
       case AgentCommand.LookNow() -> looks.look();
       case AgentCommand.Looked(var observation, var begun) -> {
         looks.done();
@@ -126,6 +133,10 @@ public final class AgentActor {
 
   private void schedule() {
     MonotonicTime wake = Agent.nextWake(state);
+    if (alarm.equals(Optional.of(wake))) {
+      return;
+    }
+    alarm = Optional.of(wake);
     Duration delay = wake.since(ports.clock().get());
     timers.startSingleTimer(
         AgentCommand.Wake.class,

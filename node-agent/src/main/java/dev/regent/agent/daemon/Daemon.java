@@ -11,6 +11,7 @@ import dev.regent.agent.daemon.startup.Refused;
 import dev.regent.agent.guard.GuardFiles;
 import dev.regent.agent.hook.DatabaseHooks;
 import dev.regent.agent.os.Account;
+import dev.regent.agent.os.PostgresFiles;
 import dev.regent.agent.postgres.layout.DataLocation;
 import dev.regent.agent.process.Supervisor;
 import dev.regent.agent.shutdown.NodeShutdown;
@@ -91,6 +92,7 @@ public final class Daemon implements AutoCloseable {
   private Daemon(Path file, LoadResult.Loaded settings) throws Refused {
     this.settings = settings;
     WorkCounter.FILE_VISITS.readFrom(Account::visits);
+    WorkCounter.FSYNCS.readFrom(PostgresFiles::fsyncs);
     awaitVolumes();
     this.lock = DirectoryLock.inside(Path.of(settings.local().stateDirectory()));
     createDirectories();

@@ -37,8 +37,14 @@ public sealed interface Job {
   /**
    * The promise of a report (S2): the WAL receiver is stopped and nothing older than the coming
    * token is followed; on disk before this returns, and it survives restarts.
+   *
+   * @param closes whether the job also refuses new clients, which saves the promotion a reload
    */
-  record Cut(Revision revision) implements Job {}
+  record Cut(Revision revision, boolean closes) implements Job {
+    public Cut(Revision revision) {
+      this(revision, false);
+    }
+  }
 
   /**
    * Seals the witness's store against every token older than {@code revision} (N3), and then

@@ -89,6 +89,20 @@ public record Observation(
         relay);
   }
 
+  public Observation opened() {
+    return new Observation(
+        postgres,
+        cut,
+        directoryIntact,
+        true,
+        awaitsDisk,
+        warnings,
+        recovery,
+        appliesFirst,
+        copying,
+        relay);
+  }
+
   public Observation relaying(Optional<RelayReport> report) {
     return new Observation(
         postgres,

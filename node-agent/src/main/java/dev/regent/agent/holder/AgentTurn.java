@@ -220,6 +220,21 @@ final class AgentTurn {
     reporting = new AgentState.Reporting(reporting.sequence(), reporting.sentAt(), true);
   }
 
+  /**
+   * Requests a report, except between two primaries. The leader then waits only for a candidate's
+   * answer and for the promotion, and other reports would delay those.
+   */
+  void reportProgress() {
+    if (desired()
+        .filter(one ->
+            one instanceof Desired.Stand
+                || one instanceof Desired.Yield
+                || one instanceof Desired.Lead)
+        .isEmpty()) {
+      reportSoon();
+    }
+  }
+
   Optional<Desired> desired() {
     return order.map(Instruction::desired);
   }

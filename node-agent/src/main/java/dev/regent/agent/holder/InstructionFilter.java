@@ -1,5 +1,6 @@
 package dev.regent.agent.holder;
 
+import dev.regent.agent.engine.Job;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.message.Desired;
 import dev.regent.protocol.message.Instruction;
@@ -55,7 +56,11 @@ final class InstructionFilter {
       // A new leader considers only failures that are reported at its own revision.
       turn.become(turn.facts().withProblemAt(instruction.revision()));
     }
-    turn.reportSoon();
+    if (changes) {
+      turn.reportProgress();
+    } else {
+      turn.reportSoon();
+    }
   }
 
   /**
@@ -123,7 +128,10 @@ final class InstructionFilter {
       turn.reportSoon();
     } else if (!isWaiting(turn, request)) {
       turn.asked(Optional.of(new AgentState.Asked(request, turn.now())));
-      turn.effect(new AgentEffect.Look());
+      // A starting server cannot answer, and a probe follows the end of every job.
+      if (!turn.isRunning(Job.Start.class)) {
+        turn.effect(new AgentEffect.Look());
+      }
     }
   }
 

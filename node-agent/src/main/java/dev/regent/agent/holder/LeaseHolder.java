@@ -135,6 +135,10 @@ final class LeaseHolder {
     Round round = new Round(turn.now().nanos());
     turn.become(turn.lease().sending(round, turn.now().plus(turn.setup().lease().renewInterval())));
     turn.sendVoters(new Message.LeaseRequest(token, turn.session(), round, terms(turn)));
+    if (turn.lease().isLive(turn.now())) {
+      // Both have the same interval, so they can share their packets.
+      turn.reportSoon();
+    }
   }
 
   /** Returns what this holder asks for once an operator has set a profile (V8). */
@@ -218,7 +222,7 @@ final class LeaseHolder {
     if (first) {
       turn.note("lease held token=" + token);
       turn.reached(Milestone.LEASED, token);
-      turn.reportSoon();
+      turn.reportProgress();
     }
   }
 

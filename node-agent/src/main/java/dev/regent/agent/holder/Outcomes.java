@@ -117,6 +117,7 @@ final class Outcomes {
     }
     AgentState.Running running = work.running().get();
     boolean cancelled = work.cancelled();
+    Facts before = turn.facts();
     turn.become(work.ended(turn.now()));
     switch (ended.result()) {
       case JobResult.Done done -> done(turn, running.job());
@@ -125,6 +126,7 @@ final class Outcomes {
         turn.become(turn.facts().with(new NodeReport.Sync(sync.revision(), sync.rule(), sync.x())));
         if (running.job() instanceof Job.ApplySync apply && apply.opens()) {
           done(turn, new Job.Open());
+          opened(turn);
         }
       }
       case JobResult.Stopped stopped -> stopped(turn, running, stopped);
@@ -135,7 +137,11 @@ final class Outcomes {
       }
     }
     turn.effect(new AgentEffect.Look());
-    turn.reportSoon();
+    if (turn.facts().equals(before) && !(running.job() instanceof Job.Ordered)) {
+      turn.reportProgress();
+    } else {
+      turn.reportSoon();
+    }
   }
 
   private static void done(AgentTurn turn, Job job) {
@@ -162,6 +168,14 @@ final class Outcomes {
     }
     if (job instanceof Job.Ordered task) {
       turn.didTask(task.ordered());
+    }
+  }
+
+  /** Records the opening as if a probe had seen it, because the VIP and the poolers are waiting. */
+  private static void opened(AgentTurn turn) {
+    if (turn.status() == PostgresStatus.PRIMARY) {
+      Observation open = turn.facts().observed().orElseThrow().opened();
+      turn.become(turn.facts().seen(open, turn.now(), turn.now(), turn.setup().lease().patience()));
     }
   }
 

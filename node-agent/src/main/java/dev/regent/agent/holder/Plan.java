@@ -302,7 +302,10 @@ final class Plan {
     if (mayCut && isCut(turn)) {
       return fetch(turn);
     }
-    return mayCut ? Optional.of(new Job.Cut(turn.obeyed())) : inRecovery(turn);
+    boolean closes =
+        turn.desired().orElseThrow() instanceof Desired.Stand stand
+            && stand.successor().isPresent();
+    return mayCut ? Optional.of(new Job.Cut(turn.obeyed(), closes)) : inRecovery(turn);
   }
 
   /** The node answers first, so that an operator can still promote it if the store is lost. */

@@ -28,7 +28,9 @@ final class Planner {
     release(turn);
     AgentState.Work work = turn.work();
     boolean idle = work.running().isEmpty() && !work.fencing();
-    if (idle && turn.now().isAtLeast(work.notBefore()) && hasLookedSince(turn)) {
+    if (idle
+        && turn.now().isAtLeast(work.notBefore())
+        && (hasLookedSince(turn) || cutsAfterFollowing(turn))) {
       Plan.next(turn)
           .ifPresentOrElse(
               job -> start(turn, job), () -> turn.become(turn.work().afresh(turn.now())));
@@ -54,6 +56,15 @@ final class Planner {
         .filter(last -> !(last.job() instanceof Job.ApplySync apply) || apply.opens())
         .filter(last -> turn.facts().observedAt().isBefore(last.at()))
         .isEmpty();
+  }
+
+  /**
+   * Stopping the WAL receiver is right in whatever state an attempt to follow has left the server.
+   */
+  private static boolean cutsAfterFollowing(AgentTurn turn) {
+    return turn.work().last().filter(last -> last.job() instanceof Job.Follow).isPresent()
+        && turn.desired().filter(Desired.Stand.class::isInstance).isPresent()
+        && Plan.next(turn).filter(Job.Cut.class::isInstance).isPresent();
   }
 
   private static void start(AgentTurn turn, Job job) {

@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
 /**
@@ -36,6 +37,8 @@ public final class PostgresFiles extends FileReads {
   private static final Set<PosixFilePermission> PASSABLE = mode("rwxr-xr-x");
   private static final FileAttribute<?> NEW_FILE =
       PosixFilePermissions.asFileAttribute(PRIVATE_FILE);
+
+  private static final LongAdder FSYNCS = new LongAdder();
 
   private final User user;
   private final List<Path> configured;
@@ -95,9 +98,29 @@ public final class PostgresFiles extends FileReads {
     byte[] content = RawText.encode(text);
     boolean differs = differs(path, content);
     if (differs) {
-      renameUnsynced(draft(path, content, false), path);
+      requireNotCancelled();
+      try {
+        asUser(FileAccess.parent(path), at -> replace(at.resolve(path.getFileName()), content));
+      } catch (AccessDeniedException closedDirectory) {
+        renameUnsynced(draft(path, content, false), path);
+      }
     }
     return differs;
+  }
+
+  /** Needs only one change of IDs, because role changes wait for such files. */
+  private static Path replace(Path file, byte[] content) throws IOException {
+    Path draft = file.resolveSibling(FileAccess.name(file) + ".tmp");
+    Files.deleteIfExists(draft);
+    Files.write(Files.createFile(draft, NEW_FILE), content, StandardOpenOption.WRITE);
+    return Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  /** A canceled job must write nothing more. */
+  private static void requireNotCancelled() throws IOException {
+    if (Thread.currentThread().isInterrupted()) {
+      throw new ClosedByInterruptException();
+    }
   }
 
   private boolean differs(Path path, byte[] content) throws IOException {
@@ -129,10 +152,7 @@ public final class PostgresFiles extends FileReads {
   }
 
   private Path draft(Path path, byte[] content, boolean durable) throws IOException {
-    if (Thread.currentThread().isInterrupted()) {
-      // A cancelled job must write nothing more.
-      throw new ClosedByInterruptException();
-    }
+    requireNotCancelled();
     Path draft = path.resolveSibling(FileAccess.name(path) + ".tmp");
     while (!createIfMissing(draft)) {
       deleteUnsynced(draft);
@@ -152,7 +172,7 @@ public final class PostgresFiles extends FileReads {
             }
             file.truncate(content.length);
             if (durable) {
-              file.force(true);
+              force(file);
             }
             return at;
           }
@@ -182,7 +202,7 @@ public final class PostgresFiles extends FileReads {
       for (long step = 1; step > 0; done += step) {
         step = source.transferTo(done, source.size() - done, target);
       }
-      target.force(true);
+      force(target);
     }
     rename(draft, to);
   }
@@ -348,11 +368,21 @@ public final class PostgresFiles extends FileReads {
     FileAccess.Operation<Path> sync =
         at -> {
           try (FileChannel directory = FileChannel.open(FileAccess.parent(at))) {
-            directory.force(true);
+            force(directory);
             return at;
           }
         };
     access().onEntry(entry, sync, sync);
+  }
+
+  private static void force(FileChannel file) throws IOException {
+    FSYNCS.increment();
+    file.force(true);
+  }
+
+  /** Returns how often this process has waited for such a file to reach the disk. */
+  public static long fsyncs() {
+    return FSYNCS.sum();
   }
 
   private static Set<PosixFilePermission> mode(String text) {

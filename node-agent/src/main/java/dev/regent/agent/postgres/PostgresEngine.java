@@ -75,6 +75,11 @@ public final class PostgresEngine implements ManagedEngine {
   /** About as long as a promotion takes. */
   private static final Duration SUCCESSOR_FIRST = Duration.ofMillis(500);
 
+  /**
+   * Covers the ledger's steps between two jobs of a role change, and the clients' logins after it.
+   */
+  private static final Duration QUIET_AFTER_JOB = Duration.ofMillis(200);
+
   private final ServerContext server;
   private final DataDirectory directory;
   private final SyncControl sync;
@@ -100,7 +105,9 @@ public final class PostgresEngine implements ManagedEngine {
   /** The major version of the binaries. */
   private OptionalInt major = OptionalInt.empty();
 
-  /** No round of checks begins then: it would take from the machine that they wait for. */
+  /** Background checks would take the CPUs from a role change, so they wait until this time. */
+  private volatile long quietUntil;
+
   private volatile boolean clientsWait;
 
   /** This server is or just was a primary whose commits a standby has. Of the job that runs. */
@@ -108,6 +115,7 @@ public final class PostgresEngine implements ManagedEngine {
 
   private PostgresEngine(ServerContext server) throws IOException {
     this.server = server;
+    this.quietUntil = server.waits().now();
     this.directory = DataDirectory.of(server);
     this.pgbouncers = new PgBouncers(server);
     this.subscriptions = new SubscriptionGaps(server);
@@ -167,11 +175,12 @@ public final class PostgresEngine implements ManagedEngine {
 
   @Override
   public Observation observe() {
-    Observation look = observer.observe();
+    boolean isUrgent = clientsWait || server.waits().now() - quietUntil < 0;
+    Observation look = observer.observe(isUrgent);
     PostgresStatus status = look.postgres().status();
     starts.saw(status);
     needs.runIfDue(status == PostgresStatus.STANDBY);
-    if (status.answers() && !clientsWait) {
+    if (status.answers() && !isUrgent) {
       checks.runIfDue();
     }
     return look.relaying(witness.report());
@@ -262,6 +271,9 @@ public final class PostgresEngine implements ManagedEngine {
     try {
       return jobs.run(job, this::carryOut);
     } finally {
+      if (clientsWait) {
+        quietUntil = server.waits().now() + QUIET_AFTER_JOB.toNanos();
+      }
       clientsWait = false;
     }
   }
@@ -295,8 +307,7 @@ public final class PostgresEngine implements ManagedEngine {
     return switch (job) {
       case Job.Bootstrap() -> done(new Bootstrap(server)::run);
       case Job.Start() -> done(this::start);
-      case Job.Cut(var revision) ->
-          done(() -> new WalReceiverStop(server, directory).cut(revision));
+      case Job.Cut cut -> done(() -> new WalReceiverStop(server, directory).cut(cut));
       case Job.FetchWal fetch -> done(() -> witness.fetch(fetch, starter()));
       case Job.Follow follow -> follow(follow);
       case Job.Replay() -> done(new Replay(server)::alone);

@@ -82,12 +82,15 @@ class H2FenceTest {
   }
 
   @Test
-  @DisplayName("V5: the first arming is noted and reported at once, a renewal is not")
+  @DisplayName("V5: the first arming is noted, but not reported during a promotion")
   void onlyTheFirstArmingIsNews() {
     Node node = new Node().sees(PostgresStatus.STANDBY).told(11, Node.lead(Node.T1));
     node.after(Duration.ofMillis(1)).leased();
     assertThat(notes(node)).contains("lease held token=" + Node.T1);
-    assertThat(node.of(AgentEffect.Broadcast.class)).hasSize(1);
+    assertThat(node.of(AgentEffect.Broadcast.class)).isEmpty();
+    Node resumed = new Node().sees(PostgresStatus.PRIMARY).told(11, new Desired.Resume(Node.T1));
+    assertThat(resumed.after(Duration.ofMillis(1)).leased().of(AgentEffect.Broadcast.class))
+        .hasSize(1);
     Node serving = Node.serving().after(Node.LEASE.renewInterval()).wake();
     serving.after(Duration.ofMillis(1)).leased();
     assertThat(notes(serving)).isEmpty();

@@ -1,5 +1,6 @@
 package dev.regent.protocol.message;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.regent.protocol.Lsn;
@@ -69,8 +70,16 @@ public sealed interface Desired {
   /**
    * Between primaries: run in recovery, rewind nothing, and answer a {@link ReportRequest} with the
    * receiver cut (S2).
+   *
+   * @param successor present if this node is about to be promoted, so that the same reload can
+   *     refuse new readers. Older releases ignore it.
    */
-  record Stand() implements Desired {}
+  record Stand(@JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> successor)
+      implements Desired {
+    public Stand() {
+      this(Optional.empty());
+    }
+  }
 
   /**
    * Be a standby of the promotion's node.

@@ -28,6 +28,12 @@ final class WorkAtRest {
           "process-scans",
           0.25,
           "program-starts",
+          0.0,
+          "ledger-writes",
+          0.0,
+          "fsyncs",
+          0.0,
+          "reloads",
           0.0);
 
   private static final Pattern SAMPLE =

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -26,9 +27,9 @@ public interface EnvelopeSender {
 
   void send(Envelope envelope);
 
-  /** Returns a sender that sends each envelope immediately. */
-  static EnvelopeSender prompt(Consumer<Bundle> road) {
-    return envelope -> road.accept(new Bundle(List.of(envelope)));
+  /** Returns a sender that batches only what is sent until the transport's thread is free. */
+  static EnvelopeSender prompt(Executor transport, Consumer<Bundle> road) {
+    return new Gathering(road, transport::execute);
   }
 
   /**

@@ -18,6 +18,7 @@ import akka.persistence.typed.javadsl.RetentionCriteria;
 import akka.persistence.typed.javadsl.SignalHandler;
 import dev.regent.controller.journal.Journal;
 import dev.regent.controller.ledger.Replica;
+import dev.regent.controller.task.WorkCounter;
 import dev.regent.controller.voter.VoterInput;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.controller.voter.VoterStep;
@@ -135,6 +136,7 @@ public final class DatabaseActor
   }
 
   private void onStored(VoterStep step, Replica stored, MonotonicTime since) {
+    WorkCounter.LEDGER_WRITES.add();
     shell.become(step.next(), stored);
     finish(step);
     Duration took = setup.clock().get().since(since);

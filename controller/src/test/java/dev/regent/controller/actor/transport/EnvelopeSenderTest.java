@@ -30,7 +30,7 @@ class EnvelopeSenderTest {
 
   @Test
   void aPromptOneTakesEachAlone() {
-    EnvelopeSender prompt = EnvelopeSender.prompt(road::add);
+    EnvelopeSender prompt = EnvelopeSender.prompt(Runnable::run, road::add);
     prompt.send(letter(1));
     prompt.send(letter(2));
     assertThat(road).containsExactly(bundle(1, 1), bundle(2, 2));

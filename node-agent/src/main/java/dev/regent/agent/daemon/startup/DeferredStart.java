@@ -6,6 +6,7 @@ import dev.regent.controller.actor.ClusterSystem;
 import dev.regent.controller.serialization.WireFormat;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.ServerSettings;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -31,7 +32,12 @@ public final class DeferredStart {
             system.view(voting.get().name()).await(DeferredStart::hasHeardPrimary, LONGEST_WAIT);
             system.join();
           }
-          WireFormat.prepareForRoleChange();
+          WireFormat.prepareForRoleChange(
+              voting
+                  .flatMap(one -> system.view(one.name()).state())
+                  .flatMap(voter -> voter.replica().accepted())
+                  .filter(entry ->
+                      entry.state().serverSettings().filter(ServerSettings::isLarge).isEmpty()));
         });
   }
 

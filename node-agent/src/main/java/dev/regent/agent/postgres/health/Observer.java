@@ -58,6 +58,7 @@ public final class Observer {
   private boolean awaitsDisk;
   private boolean appliesFirst;
   private boolean connecting;
+  private boolean isUrgent;
   private PostgresView last = PostgresView.ABSENT;
 
   public Observer(ServerContext server, LoginRepair logins, Runnable changed) {
@@ -81,14 +82,17 @@ public final class Observer {
     slots.close();
   }
 
-  public synchronized Observation observe() {
+  /** An urgent probe leaves out the maintenance of slots and the check of the archiver. */
+  public synchronized Observation observe(boolean urgent) {
+    isUrgent = urgent;
     awaitsDisk = false;
     appliesFirst = false;
     connecting = false;
     PostgresView view = view();
     boolean different = !shape(view).equals(shape(last));
     last = view;
-    if (different) {
+    if (different && view.status() == PostgresStatus.DYING) {
+      // The remaining processes usually exit by themselves within milliseconds.
       changed.run();
     }
     DirectoryFacts.Markers markers = directory.markers(!different, view.status());
@@ -123,11 +127,26 @@ public final class Observer {
       if (directory.isAbsent()) {
         return PostgresView.ABSENT;
       }
-      return asked();
+      return hasExited() ? withoutPostmaster() : asked();
     } catch (IOException | JobFailed failed) {
       LOG.warn("The health check of the server failed: {}", failed.getMessage());
       return stateOnly(PostgresStatus.UNRESPONSIVE);
     }
+  }
+
+  /**
+   * A connection attempt costs more than all the rest of a probe, and a failover waits for this
+   * one.
+   */
+  private boolean hasExited() {
+    return deathWatch.hasPostmasterExited() && server.processes().postmaster().isEmpty();
+  }
+
+  private PostgresView withoutPostmaster() {
+    drop();
+    life = Optional.empty();
+    return stateOnly(
+        server.processes().left().isEmpty() ? PostgresStatus.STOPPED : PostgresStatus.DYING);
   }
 
   /** A lost session of an earlier life says nothing of this one: that is asked on a new session. */
@@ -170,8 +189,10 @@ public final class Observer {
             && look.receiver().isEmpty()
             && DelayedReplay.appliesFirst(server, session);
     WalPosition flushed = flushed(session, look);
-    slots.maintainSometimes(session, look.inRecovery());
-    archiving.lookSometimes(session, look.inRecovery());
+    if (!isUrgent) {
+      slots.maintainSometimes(session, look.inRecovery());
+      archiving.lookSometimes(session, look.inRecovery());
+    }
     info.runIfDue(session);
     return new PostgresView(
         status(look),
@@ -232,8 +253,7 @@ public final class Observer {
     if (postmaster.isPresent()) {
       return stateOnly(sameLife ? PostgresStatus.UNRESPONSIVE : PostgresStatus.STARTING);
     }
-    return stateOnly(
-        server.processes().left().isEmpty() ? PostgresStatus.STOPPED : PostgresStatus.DYING);
+    return withoutPostmaster();
   }
 
   private PostgresView stateOnly(PostgresStatus status) {
@@ -247,7 +267,7 @@ public final class Observer {
         Optional.empty());
   }
 
-  /** What {@code onChange} is about: status, timeline, who sends and who receives. */
+  /** After a change of any of these, the markers in the directory are read again. */
   private static Shape shape(PostgresView view) {
     return new Shape(
         view.status(),

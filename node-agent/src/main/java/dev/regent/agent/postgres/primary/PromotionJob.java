@@ -37,7 +37,7 @@ import java.time.Duration;
  */
 public record PromotionJob(ServerContext server, DataDirectory directory, SyncControl sync) {
   private static final Waits.Pace PROMOTING =
-      new Waits.Pace(Duration.ofMillis(5), Duration.ofSeconds(30));
+      new Waits.Pace(Duration.ofMillis(3), Duration.ofSeconds(30));
 
   public JobResult run(Job.Promote job) throws JobFailed, IOException {
     if (server.isInRecovery()) {

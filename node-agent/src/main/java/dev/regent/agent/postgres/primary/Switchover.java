@@ -4,6 +4,7 @@ import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.guard.Guard;
 import dev.regent.agent.postgres.archive.ArchiverPause;
+import dev.regent.agent.postgres.archive.SegmentPadding;
 import dev.regent.agent.postgres.health.HostRequirements;
 import dev.regent.agent.postgres.health.HostRequirements.Finding;
 import dev.regent.agent.postgres.job.JobFailed;
@@ -147,6 +148,10 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
         checkpointWhileMuchIsDirty();
         archiver.pause(job);
       }
+      if (!isForUpgrade(job) && new SegmentPadding(server).fill()) {
+        // A checkpoint near the end of a segment also creates the next one.
+        server.sql().runWithin(CHECKPOINT_LIMIT, "CHECKPOINT");
+      }
       for (NodeId standby : receivers(job)) {
         requireTargetNear(new Job.StopForSwitchover(standby, job.bound(), job.immediateOnBound()));
       }
@@ -226,9 +231,12 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
   private void turnAway(Job.StopForSwitchover job, boolean endsClients)
       throws JobFailed, IOException {
     try {
-      server.refuseClients();
       if (endsClients) {
-        server.endClients();
+        server.close();
+      } else {
+        // The file makes the probes report a closed server. The shutdown itself refuses new
+        // clients.
+        server.config().writeHba(false);
       }
       drain.afterClose();
     } catch (JobFailed | IOException stillOpen) {

@@ -2,6 +2,7 @@ package dev.regent.agent.postgres.process;
 
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Notices the end of the postmaster and of the WAL receiver at once, by a pidfd: the first is a
@@ -11,6 +12,7 @@ import java.util.OptionalLong;
 public final class ProcessExitWatch {
   private final Runnable died;
   private Optional<DataProcesses.Identity> postmaster = Optional.empty();
+  private AtomicBoolean postmasterExited = new AtomicBoolean();
   private OptionalLong receiver = OptionalLong.empty();
 
   public ProcessExitWatch(Runnable died) {
@@ -21,7 +23,14 @@ public final class ProcessExitWatch {
   public void postmaster(DataProcesses.Identity found) {
     if (!postmaster.equals(Optional.of(found))) {
       postmaster = Optional.of(found);
-      watch("postmaster-", found.pid());
+      AtomicBoolean exited = new AtomicBoolean();
+      postmasterExited = exited;
+      start(
+          found.pid(),
+          () -> {
+            exited.set(true);
+            died.run();
+          });
     }
   }
 
@@ -29,17 +38,25 @@ public final class ProcessExitWatch {
   public void receiver(OptionalLong pid) {
     if (!pid.equals(receiver)) {
       receiver = pid;
-      pid.ifPresent(known -> watch("receiver-", known));
+      pid.ifPresent(known -> start(known, died));
     }
   }
 
-  private void watch(String what, long pid) {
-    Thread.ofPlatform()
+  public boolean hasPostmasterExited() {
+    return postmasterExited.get();
+  }
+
+  /**
+   * Starts a thread that runs {@code then} when the process has exited or the thread is
+   * interrupted.
+   */
+  public static Thread start(long pid, Runnable then) {
+    return Thread.ofPlatform()
         .daemon()
-        .name(what + pid)
+        .name("exit-" + pid)
         .start(() -> {
           PidFd.awaitExit(pid);
-          died.run();
+          then.run();
         });
   }
 }

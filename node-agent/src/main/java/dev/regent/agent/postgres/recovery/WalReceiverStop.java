@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres.recovery;
 
+import dev.regent.agent.engine.Job;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.Versions;
 import dev.regent.agent.postgres.server.ConfigFiles;
@@ -7,7 +8,6 @@ import dev.regent.agent.postgres.server.DataDirectory;
 import dev.regent.agent.postgres.server.FastShutdown;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.process.Libc;
-import dev.regent.protocol.Revision;
 import dev.regent.protocol.report.ProblemCode;
 import dev.regent.protocol.text.DurationFormat;
 import java.io.IOException;
@@ -31,9 +31,12 @@ public record WalReceiverStop(ServerContext server, DataDirectory directory) {
   public static final String RECEIVERS =
       "SELECT pid FROM pg_stat_get_activity(NULL) WHERE backend_type = 'walreceiver'";
 
-  public void cut(Revision revision) throws JobFailed, IOException {
+  public void cut(Job.Cut job) throws JobFailed, IOException {
+    if (job.closes() && Versions.reloadsUpstream(server.layout())) {
+      server.config().writeHba(false);
+    }
     stop();
-    directory.markCut(revision);
+    directory.markCut(job.revision());
   }
 
   /**

@@ -2,14 +2,13 @@ package dev.regent.agent.postgres.server;
 
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.process.DataProcesses;
+import dev.regent.agent.postgres.process.ProcessExitWatch;
 import dev.regent.agent.process.Libc;
-import dev.regent.agent.process.Processes;
 import dev.regent.protocol.report.ProblemCode;
 import dev.regent.protocol.text.DurationFormat;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,7 +16,7 @@ import org.slf4j.LoggerFactory;
 public final class FastShutdown {
   private static final Logger LOG = LoggerFactory.getLogger(FastShutdown.class);
   private static final Duration STEP = Duration.ofMillis(2);
-  private static final int STEPS_PER_SCAN = 50;
+  private static final Duration SCAN_INTERVAL = Duration.ofMillis(100);
   private static final Duration RESTART_LIMIT = Duration.ofMinutes(1);
   private static final Duration PATIENCE = Duration.ofSeconds(5);
 
@@ -33,18 +32,28 @@ public final class FastShutdown {
     Optional<DataProcesses.Identity> postmaster = server.processes().postmaster();
     server.processes().signalPostmaster(Libc.SIGINT);
     // A scan of all processes competes with the shutdown, so it is rare while the postmaster lives.
-    AtomicInteger steps = new AtomicInteger();
-    return server
-        .waits()
-        .until(
-            () ->
-                (steps.incrementAndGet() % STEPS_PER_SCAN == 0
-                        || postmaster
-                            .filter(one -> Processes.isAlive(one.pid(), one.startTicks()))
-                            .isEmpty())
-                    && isOver(server),
-            STEP,
-            bound);
+    Optional<Thread> exit = postmaster.map(one -> ProcessExitWatch.start(one.pid(), () -> {}));
+    try {
+      return server
+          .waits()
+          .until(
+              () -> {
+                exit.ifPresent(FastShutdown::awaitBriefly);
+                return isOver(server);
+              },
+              STEP,
+              bound);
+    } finally {
+      exit.ifPresent(Thread::interrupt);
+    }
+  }
+
+  private static void awaitBriefly(Thread exit) {
+    try {
+      var _ = exit.join(SCAN_INTERVAL);
+    } catch (InterruptedException cancelled) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   /**

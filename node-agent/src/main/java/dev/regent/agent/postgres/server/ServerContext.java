@@ -18,6 +18,7 @@ import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.postgres.wal.FlushPosition;
 import dev.regent.agent.process.Libc;
 import dev.regent.agent.sql.Sql;
+import dev.regent.controller.task.WorkCounter;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.report.ProblemCode;
@@ -146,7 +147,13 @@ public record ServerContext(
   }
 
   public void reload() throws JobFailed {
-    sql().run("SELECT pg_reload_conf()");
+    var _ = requestReload();
+  }
+
+  /** Returns the server's time of the request. */
+  private String requestReload() throws JobFailed {
+    WorkCounter.RELOADS.add();
+    return sql().value("SELECT now() FROM pg_reload_conf()");
   }
 
   /** Reloads a server that may not answer yet: a copy before its consistent point does not. */
@@ -159,7 +166,7 @@ public record ServerContext(
    * children before it forks that backend, so every process has its SIGHUP by then.
    */
   public void reloadProven() throws JobFailed, IOException {
-    String before = sql().value("SELECT now() FROM pg_reload_conf()");
+    String before = requestReload();
     if (!waits.until(() -> isLoadedSince(before), STEP, RELOAD_LIMIT)) {
       throw JobFailed.retry(
           ProblemCode.RELOAD_TIMEOUT, "PostgreSQL did not apply the reload requested at " + before);
@@ -173,7 +180,7 @@ public record ServerContext(
    * it is done. Other processes may have theirs a moment later.
    */
   public void reloadSeen() throws JobFailed, IOException {
-    String before = sql().value("SELECT now() FROM pg_reload_conf()");
+    String before = requestReload();
 
     if (!waits.until(() -> sql().isTrue(LOADED_SINCE, before), SHORT_STEP, RELOAD_LIMIT)) {
       throw JobFailed.retry(
@@ -191,24 +198,20 @@ public record ServerContext(
 
   /** Refuses new clients, which new backends obey when this returns, and ends the others. */
   public void close() throws JobFailed, IOException {
-    refuseClients();
-    endClients();
-  }
-
-  /** Refuses new clients, and leaves open sessions alone. */
-  public void refuseClients() throws JobFailed, IOException {
     config.writeHba(false);
     if (config.needsReload()) {
       reloadSeen();
     }
+    endClients();
   }
 
+  /** Reads the function behind pg_stat_activity, because the view takes milliseconds to plan. */
   public void endClients() throws JobFailed {
     sql()
         .run(
-            "SELECT pg_terminate_backend(pid) FROM pg_stat_activity"
+            "SELECT pg_terminate_backend(pid) FROM pg_stat_get_activity(NULL)"
                 + " WHERE backend_type = 'client backend' AND pid <> pg_backend_pid()"
-                + " AND usename IS DISTINCT FROM ?",
+                + " AND pg_get_userbyid(usesysid) IS DISTINCT FROM ?",
             RolePasswords.SUPERUSER_ROLE);
   }
 

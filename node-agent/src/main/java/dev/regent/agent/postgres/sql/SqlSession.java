@@ -38,6 +38,7 @@ public final class SqlSession implements AutoCloseable {
 
   private final Connection connection;
   private final Statement statement;
+  private final Map<String, String> constants = new HashMap<>();
   private final Map<String, Sql> prepared = new HashMap<>();
 
   public SqlSession(Connection connection) throws SQLException {
@@ -105,6 +106,16 @@ public final class SqlSession implements AutoCloseable {
       prepared.put(sql.text(), name);
     }
     return row("EXECUTE ?", name);
+  }
+
+  /** Returns a value that cannot change while the server runs, and asks for it only once. */
+  public String constant(@CompileTimeConstant String query) throws JobFailed {
+    String known = constants.get(query);
+    if (known == null) {
+      known = value(query);
+      constants.put(query, known);
+    }
+    return known;
   }
 
   /** The first column of the only row of a query. */

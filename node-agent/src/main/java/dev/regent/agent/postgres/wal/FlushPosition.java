@@ -71,6 +71,6 @@ public record FlushPosition(Layout layout) {
 
   public static long segmentBytes(SqlSession session) throws JobFailed {
     return Long.parseLong(
-        session.value("SELECT pg_size_bytes(current_setting('wal_segment_size'))"));
+        session.constant("SELECT pg_size_bytes(current_setting('wal_segment_size'))"));
   }
 }

@@ -7,7 +7,6 @@ import dev.regent.agent.guard.core.GuardCommand;
 import dev.regent.agent.guard.core.KillMode;
 import dev.regent.agent.guard.core.Launch;
 import dev.regent.protocol.NodeId;
-import dev.regent.protocol.Revision;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.report.ProblemCode;
@@ -57,7 +56,7 @@ public final class EngineModel {
     switch (job) {
       case Job.Bootstrap() -> bootstrap(run);
       case Job.Start() -> startAlone(run, run::done);
-      case Job.Cut(var revision) -> cut(run, revision);
+      case Job.Cut cut -> cut(run, cut);
       case Job.Follow it -> follow.run(it, run);
       case Job.FetchWal fetch -> postgres.relay().fetch(fetch, run, this);
       case Job.Replay() -> replay(run);
@@ -172,11 +171,12 @@ public final class EngineModel {
     ask(run, new GuardCommand.Kill(KillMode.QUIT_THEN_KILL), then);
   }
 
-  private void cut(JobRun run, Revision revision) {
+  private void cut(JobRun run, Job.Cut job) {
     withDirectory(
         run,
         (directory, step) -> {
-          directory.cut = Optional.of(revision);
+          directory.cut = Optional.of(job.revision());
+          directory.open &= !job.closes();
           stopReceiving(step, step::done);
         });
   }
