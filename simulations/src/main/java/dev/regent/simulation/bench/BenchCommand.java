@@ -31,7 +31,12 @@ public final class BenchCommand implements SubCommand {
 
   @Override
   public List<Syntax> forms() {
-    return List.of(BenchSyntax.PAGE, BenchSyntax.FAILOVER, BenchSyntax.COST, BenchSyntax.JOIN);
+    return List.of(
+        BenchSyntax.PAGE,
+        BenchSyntax.SPEED,
+        BenchSyntax.FAILOVER,
+        BenchSyntax.COST,
+        BenchSyntax.JOIN);
   }
 
   @Override
@@ -56,13 +61,14 @@ public final class BenchCommand implements SubCommand {
       throws CommandWords.Wrong, IOException {
     return switch (verb) {
       case "page" -> new PageSession(words(BenchSyntax.PAGE, arguments), terminal).run();
+      case "speed" -> new SpeedSession(words(BenchSyntax.SPEED, arguments), terminal).run();
       case "failover" ->
           new FailoverSession(words(BenchSyntax.FAILOVER, arguments), terminal).run();
       case "cost" -> new CostSession(words(BenchSyntax.COST, arguments), terminal).run();
       case "join" -> new JoinSession(words(BenchSyntax.JOIN, arguments), terminal).run();
       default ->
           throw new CommandWords.Wrong(
-              "regent bench needs one of page, failover, cost or join; see regent help bench");
+              "regent bench needs one of page, speed, failover, cost or join; see regent help bench");
     };
   }
 

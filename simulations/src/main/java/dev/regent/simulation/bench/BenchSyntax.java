@@ -45,6 +45,20 @@ final class BenchSyntax {
                   ID))
           .withExamples("regent bench page");
 
+  static final Syntax SPEED =
+      new Syntax(
+          "bench speed",
+          """
+          Measure the role changes and the idle cost of two releases of Regent, of Patroni and of
+          plain PostgreSQL, and write the manual's page speed.md with its results. This takes
+          about 25 minutes.\
+          """,
+          List.of(
+              Option.value("--runs", "N", "Repeat each measurement N times. The default is 7."),
+              OUT,
+              ID),
+          "PACKAGE PREVIOUS-PACKAGE");
+
   static final Syntax FAILOVER =
       new Syntax(
           "bench failover",
@@ -70,7 +84,8 @@ final class BenchSyntax {
               Option.value(
                   "--load",
                   "LIST",
-                  "Add these workloads: none (the default), clients (8 pgbench clients), bulk"
+                  "Add these workloads: none (the default), clients (8 pgbench clients), sessions"
+                      + " (400 pgbench clients at 200 transactions per second), bulk"
                       + " (repeated loads of 100 MB), checkpoint (in progress on the primary) or"
                       + " replay (a backlog of 1 GB on the standby)."),
               Option.value(

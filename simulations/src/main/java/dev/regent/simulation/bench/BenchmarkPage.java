@@ -4,25 +4,19 @@ import dev.regent.simulation.bench.contender.Level;
 import dev.regent.simulation.bench.contender.Product;
 import dev.regent.simulation.bench.cost.IdleUsage;
 import dev.regent.simulation.bench.report.MarkdownReport;
+import dev.regent.simulation.bench.report.PageTemplate;
 import dev.regent.simulation.bench.report.Report;
 import dev.regent.simulation.bench.report.RunOutcome;
 import dev.regent.simulation.bench.report.Spread;
 import dev.regent.simulation.bench.run.BenchFaults;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -37,8 +31,6 @@ public record BenchmarkPage(Report failover, SortedMap<String, IdleUsage> usage,
   private static final String REGENT = Product.REGENT.id();
   private static final String PATRONI = Product.PATRONI.id();
   private static final String NOT_MEASURED = "not measured";
-  private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\{(\\w+)}}");
-  private static final Pattern VERSION = Pattern.compile("\\d+(\\.\\d+)+");
 
   public BenchmarkPage {
     usage = new TreeMap<>(usage);
@@ -46,20 +38,14 @@ public record BenchmarkPage(Report failover, SortedMap<String, IdleUsage> usage,
 
   /** Returns the whole page. */
   String markdown() {
-    Map<String, String> values = new TreeMap<>();
+    Map<String, String> values = PageTemplate.conditions(failover.machine(), failover.versions());
     values.put("outages", outages());
     values.put("safety", safety(REGENT, "Regent") + " " + safety(PATRONI, "Patroni"));
     values.put("problems", problems());
     values.put("usage", usageRows());
     values.put("idle", Long.toString(idleSeconds));
     values.put("omitted", omitted());
-    values.put("date", fact(Report.BEGUN).replaceFirst("T.*", ""));
-    List.of("cores", "memory").forEach(name -> values.put(name, fact(name)));
-    List.of(PATRONI, "etcd", "postgresql").forEach(name -> values.put(name, version(name)));
-    return PLACEHOLDER
-        .matcher(template())
-        .replaceAll(
-            name -> Matcher.quoteReplacement(Objects.requireNonNull(values.get(name.group(1)))));
+    return PageTemplate.fill("page.md", values);
   }
 
   /** Returns the key of a system in {@link #usage}. */
@@ -177,24 +163,7 @@ public record BenchmarkPage(Report failover, SortedMap<String, IdleUsage> usage,
         : "The run left out these faults: %s.".formatted(names);
   }
 
-  private String fact(String name) {
-    return failover.machine().getOrDefault(name, "unknown");
-  }
-
-  private String version(String program) {
-    Matcher number = VERSION.matcher(failover.versions().getOrDefault(program, ""));
-    return number.find() ? number.group() : "(unknown version)";
-  }
-
   private static String count(long number, String noun) {
     return number + " " + noun + (number == 1 ? "" : "s");
-  }
-
-  private static String template() {
-    try (InputStream text = BenchmarkPage.class.getResourceAsStream("/bench/page.md")) {
-      return new String(Objects.requireNonNull(text).readAllBytes(), StandardCharsets.UTF_8);
-    } catch (IOException failed) {
-      throw new UncheckedIOException(failed);
-    }
   }
 }

@@ -62,6 +62,13 @@ final class PageSession {
     this.runs = words.between("--runs", 5, 1, 100);
     this.rest = Duration.ofSeconds(words.between("--rest", 30, 10, 3600));
     this.desk = BenchPlace.of(words, terminal, "results");
+    this.report =
+        new Report(
+            BenchMachine.facts(), providePatroni(desk), new TreeMap<>(), List.of(), List.of());
+  }
+
+  /** Installs Patroni if necessary, and returns the versions of the programs. */
+  static SortedMap<String, String> providePatroni(BenchPlace desk) {
     LabHosts.check();
     PeerPackages.provide(PRODUCTS, desk.screen()::say);
     Path binaries = new PostgresInstallation(desk.screen()::say).find().directory();
@@ -72,7 +79,7 @@ final class PageSession {
           "the benchmark page needs Patroni 4 or later, but this machine has %s; use Debian 13"
               .formatted(patroni));
     }
-    this.report = new Report(BenchMachine.facts(), versions, new TreeMap<>(), List.of(), List.of());
+    return versions;
   }
 
   /**

@@ -15,7 +15,8 @@ import java.util.Optional;
  *
  * <p>Everything that runs in the namespace of a host belongs to the system on that host.
  */
-public sealed interface Contender permits RegentCell, PatroniContender, AutoFailoverPair {
+public sealed interface Contender
+    permits RegentCell, PatroniContender, AutoFailoverPair, PlainPair {
   /** How long a system may take until it is ready for a fault. */
   Duration READY_LIMIT = Duration.ofMinutes(3);
 
@@ -43,6 +44,12 @@ public sealed interface Contender permits RegentCell, PatroniContender, AutoFail
 
   /** Asks for a switchover; returns when it was answered, or soon after it was asked. */
   void switchover(NodeId from, NodeId to);
+
+  /** Tells a system without a controller that the primary has crashed. */
+  default void crashed(NodeId primary, NodeId standby) {}
+
+  /** Has a system without a controller make the former primary a standby. */
+  default void rejoin(NodeId former, NodeId primary) {}
 
   /** By its own word, what keeps it from being ready for a failover; empty when it is. */
   Optional<String> missing();

@@ -4,6 +4,7 @@ import dev.regent.config.settings.timing.Profile;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.simulation.harness.cluster.ClusterPlan;
+import dev.regent.simulation.harness.cluster.DaemonStart;
 import dev.regent.simulation.harness.cluster.LocalCluster;
 import dev.regent.simulation.harness.control.ClusterStatus;
 import dev.regent.simulation.harness.control.CommandAnswer;
@@ -18,13 +19,16 @@ import java.util.List;
 import java.util.Optional;
 
 /** A Regent cluster that is secured as {@code regent setup} does it, with node keys and TLS. */
-final class RegentCell implements Contender {
+public final class RegentCell implements Contender {
   private final LabHosts stage;
   private final LocalCluster cell;
+  private final Optional<DaemonStart> release;
 
-  RegentCell(LabHosts stage, Level level, Replicated mode) {
+  /** Runs the given release, or else this checkout. */
+  public RegentCell(LabHosts stage, Level level, Replicated mode, Optional<DaemonStart> release) {
     this.stage = stage;
-    ClusterPlan plan = stage.plan(terms(level, mode));
+    this.release = release;
+    ClusterPlan plan = stage.plan(terms(level, mode)).withSettings(LabHosts.serverSettings());
     this.cell = new LocalCluster(plan.withKeys(), said -> {});
   }
 
@@ -44,7 +48,11 @@ final class RegentCell implements Contender {
   @Override
   public void start() {
     try {
-      cell.start(true);
+      if (release.isPresent()) {
+        cell.start(true, release.get());
+      } else {
+        cell.start(true);
+      }
     } catch (IOException failed) {
       throw new CannotStart("a file of Regent's cell: " + failed.getMessage(), failed);
     }

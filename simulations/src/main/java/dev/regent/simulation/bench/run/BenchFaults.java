@@ -16,13 +16,15 @@ import java.util.List;
 /** All faults of the benchmark. */
 public final class BenchFaults {
   private static final Duration MINUTE = Duration.ofMinutes(1);
+  private static final Duration UNDISTURBED = Duration.ofSeconds(1);
   private static final Duration RESTART = Duration.ofSeconds(10);
   private static final Duration SWITCHOVER_LIMIT = Duration.ofMinutes(2);
 
   private static final List<BenchFault> ALL =
       List.of(
-          BenchFault.of("postmaster-killed", Duration.ZERO, BenchFaults::killPostmaster, at -> {}),
-          BenchFault.of("switchover", Duration.ZERO, BenchFaults::switchOver, at -> {}),
+          BenchFault.of(
+              "postmaster-killed", Duration.ZERO, BenchFaults::killPostmaster, BenchFaults::rejoin),
+          BenchFault.of("switchover", Duration.ZERO, BenchFaults::switchOver, BenchFaults::rejoin),
           BenchFault.of("node-killed", Duration.ZERO, BenchFaults::killNode, BenchFaults::bootNode),
           BenchFault.of(
               "cable-pulled",
@@ -72,10 +74,17 @@ public final class BenchFaults {
 
   private static void killPostmaster(RolesBeforeFault at) {
     Signals.killPostmaster(at.primary());
+    at.contender().crashed(at.primaryNode(), at.standbyNode());
+  }
+
+  private static void rejoin(RolesBeforeFault at) {
+    at.contender().rejoin(at.primaryNode(), at.standbyNode());
   }
 
   private static void switchOver(RolesBeforeFault at) {
     at.contender().switchover(at.primaryNode(), at.standbyNode());
+    // Each question is a login, which would take the CPUs from a switchover that is still running.
+    Await.pass(UNDISTURBED);
     Await.until(
         SWITCHOVER_LIMIT,
         "%s is primary after the switchover".formatted(at.standbyNode()),

@@ -3,10 +3,12 @@ package dev.regent.simulation.bench.run;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.simulation.bench.contender.Contender;
 import dev.regent.simulation.bench.contender.Level;
+import dev.regent.simulation.bench.report.FaultUnderLoad;
 import dev.regent.simulation.bench.report.RunOutcome;
 import dev.regent.simulation.harness.control.RedundancyWatch;
 import dev.regent.simulation.harness.hosts.LabHosts;
 import dev.regent.simulation.harness.load.Load;
+import dev.regent.simulation.harness.load.Loads;
 import dev.regent.simulation.harness.os.Await;
 import dev.regent.simulation.harness.os.DrillFailed;
 import dev.regent.simulation.harness.os.PeriodicTask;
@@ -30,7 +32,7 @@ import java.util.Optional;
  * One fault on one ready system, from the first row of the writers to the last. The same for every
  * system; only {@link Contender#missing} before the fault is its own word.
  */
-final class BenchRound {
+public final class BenchRound {
   private static final Duration BEAT = Duration.ofMillis(20);
   private static final Duration CALM_LIMIT = Duration.ofMinutes(5);
   private static final Duration SERVICE_LIMIT = Duration.ofMinutes(2);
@@ -48,6 +50,7 @@ final class BenchRound {
   private final Load load;
   private final Duration clientTimeout;
   private final List<String> problems = new ArrayList<>();
+  private volatile boolean isHealed;
 
   private BenchRound(RolesBeforeFault situation, Plan plan) {
     this.situation = situation;
@@ -64,7 +67,7 @@ final class BenchRound {
   record Plan(BenchFault trouble, Load load, Level level, int number) {}
 
   /** What came of it. */
-  record Result(RunOutcome.Measured measured, List<String> problems) {}
+  public record Result(RunOutcome.Measured measured, List<String> problems) {}
 
   /**
    * Runs it to its end.
@@ -77,8 +80,16 @@ final class BenchRound {
     return new BenchRound(RolesBeforeFault.of(stage, contender), plan).run(plan.number());
   }
 
+  /** Injects one fault into a system with its default timings. */
+  public static Result run(LabHosts stage, Contender contender, FaultUnderLoad strike, int number) {
+    Load load = Loads.named(strike.load()).orElseThrow();
+    return run(
+        stage, contender, new Plan(BenchFaults.named(strike.fault()), load, Level.DEFAULT, number));
+  }
+
   private static void awaitCalm(Contender contender) {
-    try (RedundancyWatch watch = RedundancyWatch.start(new PairRedundancy(contender))) {
+    try (RedundancyWatch watch =
+        RedundancyWatch.start(new PairRedundancy(contender, () -> false))) {
       if (watch.await(CALM_LIMIT).isEmpty()) {
         throw new DrillFailed("not redundant before the fault: " + watch.missing());
       }
@@ -95,7 +106,11 @@ final class BenchRound {
         Load.Running running = started(ready, () -> load.begin(loadPlace()));
         PeriodicTask _ =
             PeriodicTask.start("standstill", StallDetector.BEAT, Thread::new, standstill);
-        RedundancyWatch watch = RedundancyWatch.start(new PairRedundancy(situation.contender()))) {
+        RedundancyWatch watch =
+            RedundancyWatch.start(
+                new PairRedundancy(
+                    situation.contender(), () -> trouble.lasts().isZero() && !isHealed))) {
+
       MonotonicTime struck = ProbeClock.now();
       strike(ready, probes, struck);
       running.stop();
@@ -168,6 +183,7 @@ final class BenchRound {
       problems.add(failed.getMessage());
     }
     heal(ready);
+    isHealed = true;
     awaitWrites(probes);
   }
 

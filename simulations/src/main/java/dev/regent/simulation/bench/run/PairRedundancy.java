@@ -7,13 +7,19 @@ import dev.regent.simulation.harness.postgres.Replication;
 import dev.regent.simulation.harness.postgres.Server;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /** Whether one server is primary and the other follows it; by PostgreSQL's word alone. */
 final class PairRedundancy implements RedundancyWatch.Check {
   private final Contender contender;
+  private final BooleanSupplier clientWaits;
   private volatile String missing = "not looked yet";
 
-  PairRedundancy(Contender contender) {
+  /**
+   * It asks no server while the client may be waiting, because its logins would prolong the outage.
+   */
+  PairRedundancy(Contender contender, BooleanSupplier clientWaits) {
+    this.clientWaits = clientWaits;
     this.contender = contender;
   }
 
@@ -24,6 +30,10 @@ final class PairRedundancy implements RedundancyWatch.Check {
 
   @Override
   public boolean holds() {
+    if (clientWaits.getAsBoolean()) {
+      missing = "the fault is not repaired yet";
+      return false;
+    }
     List<Server> primaries = RolesBeforeFault.primaries(contender);
     missing =
         primaries.size() == 1

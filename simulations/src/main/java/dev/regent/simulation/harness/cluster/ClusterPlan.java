@@ -122,6 +122,11 @@ public record ClusterPlan(
         place, programs, terms, vip, nodes, settings, clients, pgbouncers, true, spares);
   }
 
+  public ClusterPlan withSettings(Map<String, String> other) {
+    return new ClusterPlan(
+        place, programs, terms, vip, nodes, other, clients, pgbouncers, secured, spares);
+  }
+
   public List<Server> servers() {
     return dataNodes().stream()
         .map(node -> new Server(node.id(), endpoint(node), node.files().data()))

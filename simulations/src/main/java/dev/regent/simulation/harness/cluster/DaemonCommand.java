@@ -81,11 +81,7 @@ public record DaemonCommand(String classPath, Optional<String> archive) implemen
   @Override
   public Process start(NodePlan node) throws IOException {
     Path configuration = node.files().configuration();
-    return new ProcessBuilder(of(node.network(), List.of(), daemon(configuration)))
-        .redirectInput(new File("/dev/null"))
-        .redirectErrorStream(true)
-        .redirectOutput(ProcessBuilder.Redirect.appendTo(node.files().daemonLog().toFile()))
-        .start();
+    return DaemonStart.logged(node, of(node.network(), List.of(), daemon(configuration)));
   }
 
   /** Returns the words that run Regent's command line; its arguments follow them. */

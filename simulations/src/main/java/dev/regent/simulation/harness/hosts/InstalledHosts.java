@@ -6,7 +6,6 @@ import dev.regent.simulation.harness.cluster.ClusterPlan;
 import dev.regent.simulation.harness.cluster.DaemonStart;
 import dev.regent.simulation.harness.cluster.NodePlan;
 import dev.regent.simulation.harness.os.Shell;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -125,11 +124,7 @@ public final class InstalledHosts implements DaemonStart {
   @Override
   public Process start(NodePlan node) throws IOException {
     configure(node);
-    return new ProcessBuilder(inside(node, List.of("sh", "-c", SERVICE)))
-        .redirectInput(new File("/dev/null"))
-        .redirectErrorStream(true)
-        .redirectOutput(ProcessBuilder.Redirect.appendTo(node.files().daemonLog().toFile()))
-        .start();
+    return DaemonStart.logged(node, inside(node, List.of("sh", "-c", SERVICE)));
   }
 
   /** Where an installed node looks for it. */

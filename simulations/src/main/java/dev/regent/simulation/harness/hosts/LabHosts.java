@@ -194,9 +194,11 @@ public final class LabHosts {
         .plan(network.topology(), place, programs);
   }
 
-  /** What the servers of every cell here are told beside its own settings. */
+  /** Returns the settings of every system in a benchmark. They leave room for 400 sessions. */
   public static SortedMap<String, String> serverSettings() {
-    return ClusterShape.settings();
+    SortedMap<String, String> settings = ClusterShape.settings();
+    settings.put("max_connections", "500");
+    return settings;
   }
 
   /** The files are to stay until the next lab of this id, or until it is told to be down. */

@@ -8,7 +8,13 @@ import java.util.Optional;
 /** All loads, the least first. */
 public final class Loads {
   private static final List<Load> ALL =
-      List.of(Load.none(), new PgbenchLoad(), new Bulk(), new Checkpoint(), new BacklogLoad());
+      List.of(
+          Load.none(),
+          PgbenchLoad.CLIENTS,
+          PgbenchLoad.SESSIONS,
+          new Bulk(),
+          new Checkpoint(),
+          new BacklogLoad());
 
   private Loads() {}
 

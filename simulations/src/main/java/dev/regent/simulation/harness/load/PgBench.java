@@ -22,13 +22,13 @@ import java.util.stream.Stream;
 final class PgBench implements Load.Running {
   private static final Duration PAUSE = Duration.ofMillis(200);
   private static final List<String> TABLES = List.of("--initialize", "--quiet", "--scale=10");
-  private static final List<String> CLIENTS =
-      List.of("--client=8", "--jobs=2", "--no-vacuum", "--time=3600");
+  private static final List<String> ENDLESS = List.of("--jobs=2", "--no-vacuum", "--time=3600");
 
   private final Load.Place place;
   private final Path passwords;
   private final Path log;
   private final Thread thread;
+  private final List<String> clients = new ArrayList<>(ENDLESS);
   private boolean ended;
 
   private PgBench(Load.Place place, Path passwords, Path log) {
@@ -66,7 +66,8 @@ final class PgBench implements Load.Running {
         });
   }
 
-  PgBench start() {
+  PgBench start(List<String> options) {
+    clients.addAll(options);
     thread.start();
     return this;
   }
@@ -93,7 +94,7 @@ final class PgBench implements Load.Running {
 
   private void work() {
     while (!isEnded()) {
-      Process process = place.programs().start(log, "pgbench", arguments(CLIENTS));
+      Process process = place.programs().start(log, "pgbench", arguments(clients));
       var _ = Await.holds(Duration.ofDays(1), () -> isEnded() || !process.isAlive());
       process.destroyForcibly();
       var _ = Await.holds(PAUSE, this::isEnded);

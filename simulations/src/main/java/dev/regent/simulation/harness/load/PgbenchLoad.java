@@ -2,15 +2,14 @@ package dev.regent.simulation.harness.load;
 
 import dev.regent.simulation.harness.postgres.Sql;
 import java.sql.SQLException;
+import java.util.List;
 
-/** Eight clients of pgbench, as fast as they can. */
-record PgbenchLoad() implements Load {
+/** The standard transactions of pgbench. */
+record PgbenchLoad(String name, List<String> options) implements Load {
+  static final Load CLIENTS = new PgbenchLoad("clients", List.of("--client=8"));
+  static final Load SESSIONS = new PgbenchLoad("sessions", List.of("--client=400", "--rate=200"));
+
   private static final long UNDER_WAY = 1L << 20;
-
-  @Override
-  public String name() {
-    return "clients";
-  }
 
   @Override
   public Running begin(Place place) throws SQLException {
@@ -18,7 +17,7 @@ record PgbenchLoad() implements Load {
     if (!hasTables(place)) {
       bench.initialize();
     }
-    return Growth.await(place, UNDER_WAY, bench::start);
+    return Growth.await(place, UNDER_WAY, () -> bench.start(options));
   }
 
   private static boolean hasTables(Place place) throws SQLException {

@@ -68,4 +68,10 @@ public record ProcessUse(long residentKilobytes, long proportionalKilobytes, lon
   public double cpuPercent(ProcessUse earlier, Duration between) {
     return 100.0 * (cpuTicks - earlier.cpuTicks) * TICK_MILLIS / between.toMillis();
   }
+
+  /** Returns the memory that the kernel cannot reclaim without swap. */
+  public static long anonymousKilobytes(long process) throws IOException {
+    return kilobytes(
+        Files.readAllLines(Path.of("/proc", Long.toString(process), "status")), "RssAnon:");
+  }
 }

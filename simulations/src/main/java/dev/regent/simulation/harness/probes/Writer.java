@@ -47,9 +47,14 @@ public final class Writer implements AutoCloseable {
    * What a writer does.
    *
    * @param id part of the key of its rows; used once in a database's life
-   * @param answerTimeout how long a session may be silent before the writer gives it up
+   * @param patience how long a connection attempt or a session may be silent before the writer
+   *     gives it up
    */
-  public record Plan(int id, Duration beat, List<Server> servers, Duration answerTimeout) {
+  public record Plan(int id, Duration beat, List<Server> servers, Sql.Patience patience) {
+    public Plan(int id, Duration beat, List<Server> servers, Duration answerTimeout) {
+      this(id, beat, servers, new Sql.Patience(CONNECT_TIMEOUT, answerTimeout));
+    }
+
     public Plan(int id, Duration beat, List<Server> servers) {
       this(id, beat, servers, ANSWER_TIMEOUT);
     }
@@ -119,8 +124,8 @@ public final class Writer implements AutoCloseable {
   private boolean connect() {
     if (session.isEmpty()) {
       try {
-        var patience = new Sql.Patience(CONNECT_TIMEOUT, plan.answerTimeout());
-        session = Optional.of(Sql.open(plan.servers().get(at).endpoint(), login, patience));
+
+        session = Optional.of(Sql.open(plan.servers().get(at).endpoint(), login, plan.patience()));
       } catch (SQLException notNow) {
         return false;
       }

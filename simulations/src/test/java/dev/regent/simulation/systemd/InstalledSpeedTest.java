@@ -1,0 +1,62 @@
+package dev.regent.simulation.systemd;
+
+import dev.regent.simulation.bench.report.Spread;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Compares the switchovers of this checkout with those of the previous release. Each is installed
+ * as users run it: under systemd, with TLS, the VIP, the pooler and backups.
+ */
+@Tag("installed-speed")
+class InstalledSpeedTest {
+  private static final int RUNS = 7;
+
+  /**
+   * The medians of the outage through the VIP, and of what the pooler adds to that of a client that
+   * lists both servers.
+   */
+  private record Outages(Spread atVip, Spread addedByPooler) {}
+
+  @Test
+  void aSwitchoverTakesHalfTheTimeOfThePreviousRelease(@TempDir Path directory) throws IOException {
+    Outages before =
+        measure(Packages.previous(directory.resolve("source")), directory.resolve("previous"));
+    Outages now = measure(Packages.current(), directory.resolve("current"));
+
+    SoftAssertions.assertSoftly(all -> {
+      all.assertThat(now.atVip().median())
+          .as("the outage through the VIP")
+          .isLessThanOrEqualTo(before.atVip().median() / 2);
+      all.assertThat(now.addedByPooler().median())
+          .as("the extra pause through the pooler")
+          .isLessThanOrEqualTo(before.addedByPooler().median() * 4 / 10);
+    });
+  }
+
+  private static Outages measure(Path release, Path directory) throws IOException {
+    FullInstallation cluster = new FullInstallation(release);
+    try (cluster) {
+      cluster.start(Files.createDirectory(directory));
+      List<Long> atVip = new ArrayList<>();
+      List<Long> added = new ArrayList<>();
+      for (int run = 0; run < RUNS; run++) {
+        FullInstallation.Gaps gaps = cluster.switchOver();
+        atVip.add(gaps.atVip().toMillis());
+        added.add(gaps.pooled().minus(gaps.direct()).toMillis());
+      }
+      Outages outages = new Outages(Spread.of(atVip).orElseThrow(), Spread.of(added).orElseThrow());
+      System.out.printf(
+          "%s: %s s through the VIP, and %s s more through the pooler%n",
+          directory.getFileName(), outages.atVip().text(), outages.addedByPooler().text());
+      return outages;
+    }
+  }
+}
