@@ -1,5 +1,6 @@
 package dev.regent.simulation.bench.contender;
 
+import dev.regent.agent.keeper.PermitFile;
 import dev.regent.config.settings.timing.Profile;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProtectionMode;
@@ -14,6 +15,9 @@ import dev.regent.simulation.harness.os.DrillFailed;
 import dev.regent.simulation.harness.postgres.Login;
 import dev.regent.simulation.harness.postgres.Server;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -112,8 +116,15 @@ public final class RegentCell implements Contender {
 
   @Override
   public void release(NodeId node) {
-    // A machine that boots has no address that its guard once added.
+    // A machine that boots has neither the address nor the permit of its former guard.
     stage.forgetVip(node);
+    Path run = cell.plan().node(node).files().run().resolve(ClusterPlan.DATABASE);
+    try {
+      PermitFile.deleteFromSharedMemory(run);
+      Files.deleteIfExists(run.resolve("permit"));
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
     cell.control(node).release();
   }
 
