@@ -36,7 +36,7 @@ public final class LostNodesReturn implements Directed {
   }
 
   /** Writes into the survivor's journal what {@code regent recover} writes. */
-  static void recover(Cluster cluster, NodeId survivor) {
+  public static void recover(Cluster cluster, NodeId survivor) {
     Disk disk = cluster.node(survivor).disk();
     var event =
         new LedgerEvent.ClusterRecovered(
