@@ -53,9 +53,7 @@ public final class PermitRules {
    */
   private static LeaseSlot afterRestart(VoterState voter, Extension extension, MonotonicTime now) {
     PermitTerms terms = extension.terms();
-    MonotonicTime until =
-        MonotonicTime.max(
-            voter.slot().end().orElse(now.plus(maximumTtl(voter))), extension.until());
+    MonotonicTime until = MonotonicTime.max(now.plus(maximumTtl(voter)), extension.until());
     return issuedIn(voter, terms)
         .filter(phase -> isLeasable(phase, terms))
         .flatMap(Phase::lastHolder)

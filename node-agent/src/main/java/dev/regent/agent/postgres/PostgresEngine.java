@@ -75,11 +75,6 @@ public final class PostgresEngine implements ManagedEngine {
   /** About as long as a promotion takes. */
   private static final Duration SUCCESSOR_FIRST = Duration.ofMillis(500);
 
-  /**
-   * Covers the ledger's steps between two jobs of a role change, and the clients' logins after it.
-   */
-  private static final Duration QUIET_AFTER_JOB = Duration.ofMillis(200);
-
   private final ServerContext server;
   private final DataDirectory directory;
   private final SyncControl sync;
@@ -99,23 +94,19 @@ public final class PostgresEngine implements ManagedEngine {
   private final MajorUpgrade upgrade;
   private final OnlineUpgrade online;
   private final WitnessLink witness;
+  private final QuietPeriod quiet;
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private final JobRunner jobs = new JobRunner();
 
   /** The major version of the binaries. */
   private OptionalInt major = OptionalInt.empty();
 
-  /** Background checks would take the CPUs from a role change, so they wait until this time. */
-  private volatile long quietUntil;
-
-  private volatile boolean clientsWait;
-
   /** This server is or just was a primary whose commits a standby has. Of the job that runs. */
   private boolean hasSuccessor;
 
   private PostgresEngine(ServerContext server) throws IOException {
     this.server = server;
-    this.quietUntil = server.waits().now();
+    this.quiet = new QuietPeriod(server.waits());
     this.directory = DataDirectory.of(server);
     this.pgbouncers = new PgBouncers(server);
     this.subscriptions = new SubscriptionGaps(server);
@@ -175,7 +166,7 @@ public final class PostgresEngine implements ManagedEngine {
 
   @Override
   public Observation observe() {
-    boolean isUrgent = clientsWait || server.waits().now() - quietUntil < 0;
+    boolean isUrgent = quiet.lasts();
     Observation look = observer.observe(isUrgent);
     PostgresStatus status = look.postgres().status();
     starts.saw(status);
@@ -267,14 +258,13 @@ public final class PostgresEngine implements ManagedEngine {
 
   @Override
   public JobResult run(Job job) {
-    clientsWait = job.isUrgent();
+    if (job.isUrgent()) {
+      quiet.begin();
+    }
     try {
       return jobs.run(job, this::carryOut);
     } finally {
-      if (clientsWait) {
-        quietUntil = server.waits().now() + QUIET_AFTER_JOB.toNanos();
-      }
-      clientsWait = false;
+      quiet.endJob();
     }
   }
 
@@ -365,7 +355,7 @@ public final class PostgresEngine implements ManagedEngine {
   private void upgradeStep(Job.UpgradeStep step) throws JobFailed, IOException {
     // No other node is being promoted, and clients are waiting for this one.
     hasSuccessor &= step.kind() == Job.UpgradeStep.Kind.INVENTORY;
-    clientsWait = true;
+    quiet.begin();
     try {
       if (step.upgrade().online().isPresent()) {
         online.run(step);

@@ -10,6 +10,7 @@ import dev.regent.agent.postgres.layout.ServerSecurity;
 import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.config.settings.PostgresTls;
 import dev.regent.controller.tls.Authority;
+import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTags;
 import dev.regent.protocol.message.Remedy;
 import dev.regent.protocol.pooler.PoolerPlan;
@@ -85,10 +86,14 @@ final class PooledServer implements PortController.Surroundings, AutoCloseable {
   }
 
   void hear(TestReport... reports) {
+    hear(primary.id, reports);
+  }
+
+  void hear(NodeId holder, TestReport... reports) {
     List<NodeReport> recent = Stream.of(reports).map(TestReport::build).toList();
     routing =
         Optional.of(
-            new Routing(primary.id, recent, _ -> NodeTags.NONE, Optional.of(primary.id), false));
+            new Routing(primary.id, recent, _ -> NodeTags.NONE, Optional.of(holder), false));
   }
 
   /** Pauses all ports, which closes their server connections. */

@@ -13,6 +13,7 @@ import dev.regent.agent.process.Commands;
 import dev.regent.agent.sql.Quote;
 import dev.regent.controller.tls.Authority;
 import dev.regent.protocol.Lsn;
+import dev.regent.protocol.NodeId;
 import dev.regent.protocol.pooler.PoolerPort;
 import dev.regent.protocol.pooler.PoolerReport;
 import java.io.IOException;
@@ -204,6 +205,20 @@ class PoolerPortsTest {
 
   @Test
   @Order(9)
+  void pausedPortsPointAtTheSuccessorBeforeItOpens() {
+    NodeId next = server.standby.id;
+    server.hear(
+        next, TestReport.primary(server.primary.id, 1).closed(), TestReport.standby(next).closed());
+    server.awaitPorts(
+        port -> port.paused() && (port.kind() == PoolerPort.READ || port.target().equals(next)));
+
+    server.hear(next, TestReport.primary(next, 2));
+
+    server.awaitPorts(port -> !port.paused() && port.target().equals(next));
+  }
+
+  @Test
+  @Order(10)
   void aNewDaemonPausesOnlyThePortsThatLeadToItsStoppedServer() throws Exception {
     server.hear(TestReport.primary(server.primary.id, 1), TestReport.standby(server.standby.id));
     server.awaitPorts(port ->

@@ -97,7 +97,7 @@ public record DemoOptions(
             words.text("--json"),
             faults(words),
             (int) words.between("--runs", 1, 1, 9999),
-            oneOf(words, "--load", Loads.names()).orElse(Load.none().name()),
+            oneOf(words, "--load", Loads.withFewSessions()).orElse(Load.none().name()),
             words.text("--vip"));
     if (words.has("--pooler") && options.mode != Mode.POOLER) {
       throw new CommandWords.Wrong("--pooler cannot be used with --drill or --measure");

@@ -57,7 +57,7 @@ class BenchPlanTest {
             new FaultUnderLoad("switchover", "bulk"),
             new FaultUnderLoad("node-killed", "bulk"));
     assertThatThrownBy(() -> plan("--load", "heavy"))
-        .hasMessage("--load takes [none, clients, bulk, checkpoint, replay], got: heavy");
+        .hasMessage("--load takes [none, clients, bulk, checkpoint, replay, sessions], got: heavy");
   }
 
   @Test

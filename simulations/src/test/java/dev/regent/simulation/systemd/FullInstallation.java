@@ -35,7 +35,8 @@ final class FullInstallation extends ObservedCluster implements AutoCloseable {
       echo 'SELECT txid_current()' >fifty.sql
       systemd-run -q -p Restart=always pgbench -n -c 50 -R 100 -T 100000 -f /root/fifty.sql \\
         'host=a port=6432 dbname=app user=app password=%s'
-      """;
+      """
+          .formatted(APP.password());
 
   private final Path release;
   private int writers;
@@ -70,7 +71,7 @@ final class FullInstallation extends ObservedCluster implements AutoCloseable {
     awaitRedundant();
     hosts.run(A, "regent pooler enable");
     DATA_NODES.forEach(node -> query("port=6432 host=" + node, "SELECT 1"));
-    hosts.run(W, FIFTY_CLIENTS.formatted(APP.password()));
+    hosts.run(W, FIFTY_CLIENTS);
   }
 
   Gaps switchOver() {

@@ -43,7 +43,8 @@ public record SegmentPadding(ServerContext server) {
           .runWithin(
               LIMIT,
               "SELECT pg_logical_emit_message(false, 'regent',"
-                  + " string_agg(decode(repeat('00', 1024), 'hex'), '')) FROM generate_series(1, ?::int)",
+                  + " string_agg(decode(repeat('00', 1024), 'hex'), ''))"
+                  + " FROM generate_series(1, ?::int)",
               missing / 1024);
     }
     return missing >= 1024;

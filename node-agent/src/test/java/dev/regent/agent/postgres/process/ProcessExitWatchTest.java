@@ -41,7 +41,7 @@ class ProcessExitWatchTest {
 
   private static long watchesOf(DataProcesses.Identity life) {
     return Thread.getAllStackTraces().keySet().stream()
-        .filter(thread -> thread.getName().equals("postmaster-" + life.pid()))
+        .filter(thread -> thread.getName().equals("exit-" + life.pid()))
         .count();
   }
 }

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -26,6 +27,9 @@ class RolesTest {
       TestNode a = cluster.get(0);
       a.becomeFirstPrimary();
       a.await(view -> view.status() == PostgresStatus.PRIMARY);
+      AtomicBoolean isIn = new AtomicBoolean();
+      a.engine.addCheck(_ -> isIn.set(true));
+      a.await(_ -> isIn.get());
       try (Connection client = a.client()) {
         // At once: the agent would mend a part, and say so before it has seen the rest.
         client.setAutoCommit(false);

@@ -11,16 +11,21 @@ public final class Loads {
       List.of(
           Load.none(),
           PgbenchLoad.CLIENTS,
-          PgbenchLoad.SESSIONS,
           new Bulk(),
           new Checkpoint(),
-          new BacklogLoad());
+          new BacklogLoad(),
+          PgbenchLoad.SESSIONS);
 
   private Loads() {}
 
   /** Their names. */
   public static List<String> names() {
     return ALL.stream().map(Load::name).toList();
+  }
+
+  /** Returns the names of the loads that fit into the connections of the demo's servers. */
+  public static List<String> withFewSessions() {
+    return ALL.stream().filter(load -> !load.equals(PgbenchLoad.SESSIONS)).map(Load::name).toList();
   }
 
   /** The one of that name. */

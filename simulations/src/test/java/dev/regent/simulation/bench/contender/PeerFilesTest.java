@@ -38,7 +38,7 @@ class PeerFilesTest {
   @Test
   void patroniHasTheSameServerSettingsAsRegent() {
     assertThat(patroni(Level.DEFAULT, Replicated.SYNC))
-        .contains("      parameters:\n        max_connections: 200\n")
+        .contains("      parameters:\n        max_connections: 500\n")
         .contains("        shared_buffers: 64MB\n  initdb:\n");
   }
 

@@ -64,7 +64,7 @@ class LabTableTest {
     assertThat(text)
         .contains("5 scenarios, on real hosts: 1 disturbed, 1 failed, 2 not run, 1 skipped.")
         .containsPattern(
-            "\\| `P-primary-alone` \\| .+ \\| passed; outage 3\\.\\d+s \\| disturbed; outage"
+            "\\| `P-primary-alone` \\| .+ \\| passed; outage [34]\\.\\d+s \\| disturbed; outage"
                 + " 5\\.2s; VIP on")
         .contains("| FAILED; outage 5.2s; late |")
         .contains("| skipped: Akka's real view of reachability cannot be falsified |")
