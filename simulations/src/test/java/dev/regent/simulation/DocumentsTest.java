@@ -87,7 +87,7 @@ class DocumentsTest {
         List.of("protocol", "config", "controller", "node-agent", "simulations", ".ci")) {
       try (Stream<Path> files = Files.walk(ROOT.resolve(module))) {
         files
-            .filter(path -> !path.startsWith(ROOT.resolve(module).resolve("target")))
+            .filter(path -> !ROOT.relativize(path).toString().startsWith(module + "/target"))
             .filter(
                 path -> Files.isRegularFile(path) && !path.toString().matches(".*\\.(cbor|woff2)"))
             .forEach(sources::add);

@@ -223,7 +223,7 @@ class PoolerPortsTest {
     server.hear(TestReport.primary(server.primary.id, 1), TestReport.standby(server.standby.id));
     server.awaitPorts(port ->
         !port.paused()
-            && (port.kind() != PoolerPort.READ || port.target().equals(server.standby.id)));
+            && port.target().equals(server.standby.id) == (port.kind() == PoolerPort.READ));
     server.ports.close();
 
     server.ports.pauseLeftovers(server.primary.id);

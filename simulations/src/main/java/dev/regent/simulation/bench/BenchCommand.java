@@ -68,7 +68,8 @@ public final class BenchCommand implements SubCommand {
       case "join" -> new JoinSession(words(BenchSyntax.JOIN, arguments), terminal).run();
       default ->
           throw new CommandWords.Wrong(
-              "regent bench needs one of page, speed, failover, cost or join; see regent help bench");
+              "regent bench needs one of page, speed, failover, cost or join;"
+                  + " see regent help bench");
     };
   }
 

@@ -67,7 +67,8 @@ final class FullInstallation extends ObservedCluster implements AutoCloseable {
         "SET scram_iterations = 1; ALTER ROLE app PASSWORD $$%s$$".formatted(APP.password()));
     hosts.run(
         A,
-        "install -d -o postgres /srv/shared/backups && regent backup setup --repository /srv/shared/backups");
+        "install -d -o postgres /srv/shared/backups"
+            + " && regent backup setup --repository /srv/shared/backups");
     awaitRedundant();
     hosts.run(A, "regent pooler enable");
     DATA_NODES.forEach(node -> query("port=6432 host=" + node, "SELECT 1"));

@@ -108,8 +108,8 @@ final class PatroniFiles {
       pgpass: %s
       pg_hba:
       - local all all trust
-      - host all all 127.0.0.1/32 scram-sha-256
-      - host replication all 127.0.0.1/32 scram-sha-256
+      - host all all samehost scram-sha-256
+      - host replication all samehost scram-sha-256
       - host all all %s scram-sha-256
       - host replication all %s scram-sha-256
       authentication:

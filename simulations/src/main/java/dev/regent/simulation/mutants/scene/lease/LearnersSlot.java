@@ -23,7 +23,8 @@ public final class LearnersSlot implements Directed {
 
     cluster.killPostmaster(SceneKit.A, false);
 
-    cluster.expectPrimary(SceneKit.B, SceneKit.seconds(12)).runFor(SceneKit.seconds(4));
+    cluster.expectPrimaryOtherThan(SceneKit.A, SceneKit.seconds(12));
+    cluster.runFor(SceneKit.seconds(4));
     cluster.world().mail().pass();
     cluster.settle();
   }
