@@ -199,6 +199,8 @@ final class PgBouncerProcess implements AutoCloseable {
         row -> !row.text("database").equals("pgbouncer") && clients(row) + servers(row) > 0,
         row ->
             new Pool(
+                row.text("database"),
+                row.text("user"),
                 row.text("user").equals(lookupRole),
                 clients(row),
                 sum(row, "cl_waiting"),

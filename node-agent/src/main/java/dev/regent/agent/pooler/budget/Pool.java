@@ -8,6 +8,8 @@ package dev.regent.agent.pooler.budget;
  * @param servers all server connections, including those that are still {@code loggingIn}
  */
 public record Pool(
+    String database,
+    String role,
     boolean forLookups,
     int clients,
     int waiting,

@@ -1,17 +1,20 @@
 package dev.regent.agent.pooler.budget;
 
 import dev.regent.protocol.pooler.PoolerPort;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * The settings that keep one PgBouncer process within its allowance of server connections.
  * PgBouncer limits a pool, a role and a database, but not their sum, so Regent derives these
  * settings from the pools again and again. None of them ends a transaction or refuses a client.
  */
-public record PoolLimits(int allowance, int poolSize, Pressure pressure) {
+public record PoolLimits(int perDatabase, int perRole, int poolSize, Pressure pressure) {
 
   /** How hard PgBouncer has to work to free connections. */
   public enum Pressure {
@@ -27,9 +30,11 @@ public record PoolLimits(int allowance, int poolSize, Pressure pressure) {
 
   /** Returns the limits with the largest pool size, up to {@code fullSize}, at which all fit. */
   public static PoolLimits of(PoolerPort port, List<Pool> pools, int allowance, int fullSize) {
+    int perDatabase = groupLimit(pools, Pool::database, allowance);
+    int perRole = groupLimit(pools, Pool::role, allowance);
     // Without pressure, PgBouncer keeps one connection even for a pool whose clients are idle.
     if (pools.stream().mapToInt(pool -> Math.max(1, pool.demand(fullSize))).sum() <= allowance) {
-      return new PoolLimits(allowance, fullSize, Pressure.NONE);
+      return new PoolLimits(perDatabase, perRole, fullSize, Pressure.NONE);
     }
     int size = largestSize(port, pools, allowance, fullSize);
     boolean isFull = pools.stream().mapToInt(Pool::servers).sum() >= allowance;
@@ -37,7 +42,24 @@ public record PoolLimits(int allowance, int poolSize, Pressure pressure) {
         pools.stream()
             .anyMatch(pool -> pool.servers() > size || (pool.waiting() > 0 && pool.servers() == 0));
     return new PoolLimits(
-        allowance, size, isFull && isUnfair ? Pressure.CLOSE_BUSY : Pressure.CLOSE_IDLE);
+        perDatabase, perRole, size, isFull && isUnfair ? Pressure.CLOSE_BUSY : Pressure.CLOSE_IDLE);
+  }
+
+  /**
+   * Returns what the largest database or role has, plus the free connections. With the whole
+   * allowance as its limit, a burst would add that many to those of the others before the next
+   * reading. One connection always counts as free, so that a lookup is not locked out.
+   */
+  private static int groupLimit(List<Pool> pools, Function<Pool, String> group, int allowance) {
+    IntSummaryStatistics sizes =
+        pools.stream()
+            .collect(Collectors.groupingBy(group, Collectors.summingInt(Pool::servers)))
+            .values()
+            .stream()
+            .mapToInt(Integer::intValue)
+            .summaryStatistics();
+    return (int)
+        Math.min(allowance, Math.max(0, sizes.getMax()) + Math.max(1, allowance - sizes.getSum()));
   }
 
   private static int largestSize(PoolerPort port, List<Pool> pools, int allowance, int fullSize) {
@@ -66,9 +88,9 @@ public record PoolLimits(int allowance, int poolSize, Pressure pressure) {
             "default_pool_size",
             Integer.toString(poolSize),
             "max_db_connections",
-            Integer.toString(allowance),
+            Integer.toString(perDatabase),
             "max_user_connections",
-            Integer.toString(allowance),
+            Integer.toString(perRole),
             "min_pool_size",
             pressure == Pressure.NONE ? "1" : "0",
             "server_idle_timeout",

@@ -9,13 +9,15 @@ import dev.regent.agent.pooler.budget.PoolLimits.Pressure;
 import dev.regent.protocol.pooler.PoolerPort;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class PoolLimitsTest {
   @Test
   void onePoolKeepsItsSizeWhateverTheOtherPortsUse() {
     Share share = Share.ofOnePool(13);
-    List<Pool> pools = List.of(pool(13, 500), new Pool(true, 90, 90, 0, 1, 0));
+    List<Pool> pools =
+        List.of(pool(13, 500), new Pool("postgres", "lookup", true, 90, 90, 0, 1, 0));
     assertThat(List.of(TRANSACTION, SESSION, READ))
         .map(port -> PoolLimits.of(port, pools, share.allowance(port, _ -> 14), 13).pressure())
         .containsOnly(Pressure.NONE);
@@ -33,14 +35,14 @@ class PoolLimitsTest {
   void busyPoolsShareWhatTheQuietOnesLeave() {
     List<Pool> pools = List.of(pool(2, 0), pool(0, 0), pool(0, 50), pool(0, 50));
     assertThat(PoolLimits.of(TRANSACTION, pools, 20, 13))
-        .isEqualTo(new PoolLimits(20, 9, Pressure.CLOSE_IDLE));
+        .isEqualTo(new PoolLimits(20, 20, 9, Pressure.CLOSE_IDLE));
   }
 
   @Test
   void transactionsGiveConnectionsBackButSessionsCannot() {
     List<Pool> pools = List.of(pool(13, 50), pool(7, 50));
     assertThat(PoolLimits.of(TRANSACTION, pools, 20, 13))
-        .isEqualTo(new PoolLimits(20, 10, Pressure.CLOSE_BUSY));
+        .isEqualTo(new PoolLimits(20, 20, 10, Pressure.CLOSE_BUSY));
     assertThat(PoolLimits.of(SESSION, pools, 20, 13).poolSize()).isEqualTo(7);
   }
 
@@ -50,7 +52,19 @@ class PoolLimitsTest {
         .containsEntry("min_pool_size", "0");
   }
 
+  @Test
+  void aBurstInOneDatabaseGetsOnlyWhatTheOtherDatabasesLeave() {
+    List<Pool> pools =
+        IntStream.range(0, 9)
+            .mapToObj(i -> new Pool("t" + i, "app", false, 0, 0, 0, 2, 0))
+            .toList();
+
+    assertThat(PoolLimits.of(TRANSACTION, pools, 20, 13).settings())
+        .containsEntry("max_db_connections", "4")
+        .containsEntry("max_user_connections", "20");
+  }
+
   private static Pool pool(int servers, int waiting) {
-    return new Pool(false, servers + waiting + 1, waiting, 0, servers, 0);
+    return new Pool("shop", "app", false, servers + waiting + 1, waiting, 0, servers, 0);
   }
 }
