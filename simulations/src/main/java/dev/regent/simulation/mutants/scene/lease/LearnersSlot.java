@@ -21,7 +21,8 @@ public final class LearnersSlot implements Directed {
         SceneKit.seconds(9),
         () -> cluster.node(SceneKit.C).disk().recovered().isVoter());
 
-    cluster.killPostmaster(SceneKit.A, false);
+    // Until the server on c is back, a would be the only candidate.
+    cluster.runFor(SceneKit.seconds(1)).killPostmaster(SceneKit.A, false);
 
     cluster.expectPrimaryOtherThan(SceneKit.A, SceneKit.seconds(12));
     cluster.runFor(SceneKit.seconds(4));
