@@ -37,9 +37,8 @@ final class BenchSyntax {
                   Option.value(
                       "--only",
                       "LIST",
-                      "Inject these faults. The default is postmaster-killed, switchover,"
-                          + " node-killed, cable-pulled, data-disk-stalled, daemon-killed,"
-                          + " daemons-killed and all-restarted."),
+                      "Inject these faults. The default is node-killed, cable-pulled,"
+                          + " data-disk-stalled, daemon-killed and daemons-killed."),
                   rest(30),
                   OUT,
                   ID))
@@ -51,7 +50,7 @@ final class BenchSyntax {
           """
           Measure the role changes and the idle cost of two releases of Regent, of Patroni and of
           plain PostgreSQL, and write the manual's page speed.md with its results. This takes
-          about 25 minutes.\
+          about 35 minutes.\
           """,
           List.of(
               Option.value("--runs", "N", "Repeat each measurement N times. The default is 7."),

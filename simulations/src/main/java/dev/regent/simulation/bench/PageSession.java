@@ -36,8 +36,7 @@ import java.util.regex.Pattern;
 /** {@code regent bench page}: the one run from which the manual's benchmark page is generated. */
 final class PageSession {
   private static final String FAULTS =
-      "postmaster-killed,switchover,node-killed,cable-pulled,data-disk-stalled,daemon-killed,"
-          + "daemons-killed,all-restarted";
+      "node-killed,cable-pulled,data-disk-stalled,daemon-killed,daemons-killed";
 
   /** The faults whose outage is mostly the wait for a timer. */
   private static final Set<String> TIMED_OUT = Set.of("node-killed", "cable-pulled");
