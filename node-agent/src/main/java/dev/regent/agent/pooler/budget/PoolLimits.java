@@ -48,7 +48,7 @@ public record PoolLimits(int perDatabase, int perRole, int poolSize, Pressure pr
   /**
    * Returns what the largest database or role has, plus the free connections. With the whole
    * allowance as its limit, a burst would add that many to those of the others before the next
-   * reading. One connection always counts as free, so that a lookup is not locked out.
+   * reading. A port that is exactly full has room for one more, so that a lookup is not locked out.
    */
   private static int groupLimit(List<Pool> pools, Function<Pool, String> group, int allowance) {
     IntSummaryStatistics sizes =
@@ -58,8 +58,8 @@ public record PoolLimits(int perDatabase, int perRole, int poolSize, Pressure pr
             .stream()
             .mapToInt(Integer::intValue)
             .summaryStatistics();
-    return (int)
-        Math.min(allowance, Math.max(0, sizes.getMax()) + Math.max(1, allowance - sizes.getSum()));
+    long free = sizes.getSum() > allowance ? 0 : Math.max(1, allowance - sizes.getSum());
+    return (int) Math.min(allowance, Math.max(0, sizes.getMax()) + free);
   }
 
   private static int largestSize(PoolerPort port, List<Pool> pools, int allowance, int fullSize) {
