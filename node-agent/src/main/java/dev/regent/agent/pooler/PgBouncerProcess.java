@@ -55,7 +55,7 @@ final class PgBouncerProcess implements AutoCloseable {
    * under way. PgBouncer counts a login that a pause interrupts as failed, and then drops clients.
    */
   void finishLogins() throws IOException, InterruptedException {
-    set(Map.of("default_pool_size", "1"));
+    set(Map.of("default_pool_size", "1", "reserve_pool_size", "0"));
     long start = System.nanoTime();
     while (shows("SHOW SERVERS", row -> row.text("state").equals("new"))
         && isWithin(PgBouncers.LOGIN_LIMIT, start)) {

@@ -17,6 +17,7 @@ import java.util.function.ToIntFunction;
  * server's connections, and notices when the process cannot log in to the server.
  */
 final class PoolWatch {
+  private static final Duration WHILE_OVERCOMMITTED = Duration.ofMillis(5);
   private static final Duration WITH_CLIENTS = Duration.ofMillis(90);
   private static final Duration WITHOUT_CLIENTS = Duration.ofMillis(290);
   private static final Duration PROBE_INTERVAL = Duration.ofSeconds(2);
@@ -33,6 +34,7 @@ final class PoolWatch {
   private long nextProbe = System.nanoTime();
   private AtomicBoolean probeSucceeded = new AtomicBoolean();
   private boolean hasLoggedIn;
+  private boolean isOvercommitted;
   private int probes;
   private volatile boolean isFailing;
   private volatile String lastAnswer = "no answer";
@@ -45,6 +47,13 @@ final class PoolWatch {
 
   PoolerReport.Load load() {
     return load;
+  }
+
+  /**
+   * Returns whether the next reading is urgent, because other pools can grow along with a busy one.
+   */
+  boolean isOvercommitted() {
+    return isOvercommitted;
   }
 
   /** Returns whether a login to the server has been seen, and logins have not failed since. */
@@ -92,7 +101,9 @@ final class PoolWatch {
       checkLogins(pools, limits.pressure() != PoolLimits.Pressure.NONE);
     }
     long end = System.nanoTime();
-    Duration interval = load.clients() > 0 ? WITH_CLIENTS : WITHOUT_CLIENTS;
+    isOvercommitted = !pgbouncer.isPaused() && limits.isOvercommitted(pools, allowance);
+    Duration usual = load.clients() > 0 ? WITH_CLIENTS : WITHOUT_CLIENTS;
+    Duration interval = isOvercommitted ? WHILE_OVERCOMMITTED : usual;
     nextReading = end + Math.max(interval.toNanos(), rest(end - start));
   }
 

@@ -27,7 +27,7 @@ final class PortController implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(PortController.class);
   private static final Duration IDLE_STEP = Duration.ofMillis(100);
-  private static final Duration DRAIN_STEP = Duration.ofMillis(3);
+  private static final Duration URGENT_STEP = Duration.ofMillis(3);
 
   private final PortFiles files;
   private final Surroundings node;
@@ -117,10 +117,11 @@ final class PortController implements AutoCloseable {
     try {
       while (!thread.isInterrupted()) {
         stepOrDetach();
-        boolean draining = report.flatMap(PoolerReport.Port::blocker).isPresent();
+        boolean isUrgent =
+            pools.isOvercommitted() || report.flatMap(PoolerReport.Port::blocker).isPresent();
         var _ =
             wakeUps.tryAcquire(
-                (draining ? DRAIN_STEP : IDLE_STEP).toMillis(), TimeUnit.MILLISECONDS);
+                (isUrgent ? URGENT_STEP : IDLE_STEP).toMillis(), TimeUnit.MILLISECONDS);
         wakeUps.drainPermits();
       }
     } catch (InterruptedException closed) {

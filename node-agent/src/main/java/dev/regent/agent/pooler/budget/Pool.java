@@ -26,4 +26,9 @@ public record Pool(
   int demand(int size) {
     return Math.min(forLookups ? 1 : size, servers + Math.max(0, waiting - loggingIn));
   }
+
+  /** Returns how many connections the pool would have after growing up to this size. */
+  int afterBurst(int size) {
+    return Math.max(servers, forLookups ? 1 : size);
+  }
 }

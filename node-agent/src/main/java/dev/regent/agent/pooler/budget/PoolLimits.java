@@ -7,14 +7,20 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.ToIntBiFunction;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * The settings that keep one PgBouncer process within its allowance of server connections.
  * PgBouncer limits a pool, a role and a database, but not their sum, so Regent derives these
  * settings from the pools again and again. None of them ends a transaction or refuses a client.
+ *
+ * @param poolSize the connections that a pool may keep
+ * @param growthLimit the size up to which a pool may open connections before the next reading
  */
-public record PoolLimits(int perDatabase, int perRole, int poolSize, Pressure pressure) {
+public record PoolLimits(
+    int perDatabase, int perRole, int poolSize, int growthLimit, Pressure pressure) {
 
   /** How hard PgBouncer has to work to free connections. */
   public enum Pressure {
@@ -34,15 +40,39 @@ public record PoolLimits(int perDatabase, int perRole, int poolSize, Pressure pr
     int perRole = groupLimit(pools, Pool::role, allowance);
     // Without pressure, PgBouncer keeps one connection even for a pool whose clients are idle.
     if (pools.stream().mapToInt(pool -> Math.max(1, pool.demand(fullSize))).sum() <= allowance) {
-      return new PoolLimits(perDatabase, perRole, fullSize, Pressure.NONE);
+      return new PoolLimits(
+          perDatabase, perRole, fullSize, growthLimit(pools, allowance, fullSize), Pressure.NONE);
     }
-    int size = largestSize(port, pools, allowance, fullSize);
+    // A smaller pool size takes no connection away from a session.
+    int size =
+        largestSize(
+            pools,
+            allowance,
+            fullSize,
+            (pool, tried) ->
+                Math.max(port == PoolerPort.SESSION ? pool.servers() : 0, pool.demand(tried)));
     boolean isFull = pools.stream().mapToInt(Pool::servers).sum() >= allowance;
     boolean isUnfair =
         pools.stream()
             .anyMatch(pool -> pool.servers() > size || (pool.waiting() > 0 && pool.servers() == 0));
     return new PoolLimits(
-        perDatabase, perRole, size, isFull && isUnfair ? Pressure.CLOSE_BUSY : Pressure.CLOSE_IDLE);
+        perDatabase,
+        perRole,
+        size,
+        growthLimit(pools, allowance, size),
+        isFull && isUnfair ? Pressure.CLOSE_BUSY : Pressure.CLOSE_IDLE);
+  }
+
+  /**
+   * Returns the size to which all pools could grow at once, or what a pool with waiting clients
+   * needs if that is more. Quiet pools would otherwise all take the same free connections.
+   */
+  private static int growthLimit(List<Pool> pools, int allowance, int poolSize) {
+    int forAll = largestSize(pools, allowance, poolSize, Pool::afterBurst);
+    return pools.stream()
+        .filter(pool -> pool.demand(poolSize) > pool.servers())
+        .mapToInt(pool -> pool.demand(poolSize))
+        .reduce(forAll, Math::max);
   }
 
   /**
@@ -62,31 +92,35 @@ public record PoolLimits(int perDatabase, int perRole, int poolSize, Pressure pr
     return (int) Math.min(allowance, Math.max(0, sizes.getMax()) + free);
   }
 
-  private static int largestSize(PoolerPort port, List<Pool> pools, int allowance, int fullSize) {
-    int size = 1;
-    while (size < fullSize && needed(port, pools, size + 1) <= allowance) {
-      size++;
-    }
-    return size;
+  private static int largestSize(
+      List<Pool> pools, int allowance, int fullSize, ToIntBiFunction<Pool, Integer> needed) {
+    return IntStream.rangeClosed(2, fullSize)
+        .takeWhile(size ->
+            pools.stream().mapToInt(pool -> needed.applyAsInt(pool, size)).sum() <= allowance)
+        .max()
+        .orElse(1);
   }
 
-  /** A smaller pool size takes no connection away from a session. */
-  private static int needed(PoolerPort port, List<Pool> pools, int size) {
-    return pools.stream()
-        .mapToInt(
-            pool -> Math.max(port == PoolerPort.SESSION ? pool.servers() : 0, pool.demand(size)))
-        .sum();
+  /**
+   * Returns whether these pools would exceed the allowance if all of them grew as far as they may.
+   */
+  public boolean isOvercommitted(List<Pool> pools, int allowance) {
+    return growthLimit > largestSize(pools, allowance, poolSize, Pool::afterBurst);
   }
 
   /**
    * Returns PgBouncer's settings, with times in seconds. After a failed login, a pool drops its
-   * clients until a login succeeds; a minimum size of 1 makes it try again by itself.
+   * clients until a login succeeds; a minimum size of 1 makes it try again by itself. The reserve
+   * lets a pool keep the connections above the growth limit, and grow slowly while the daemon is
+   * away.
    */
   public SortedMap<String, String> settings() {
     return new TreeMap<>(
         Map.of(
             "default_pool_size",
-            Integer.toString(poolSize),
+            Integer.toString(growthLimit),
+            "reserve_pool_size",
+            Integer.toString(poolSize - growthLimit),
             "max_db_connections",
             Integer.toString(perDatabase),
             "max_user_connections",
@@ -94,7 +128,7 @@ public record PoolLimits(int perDatabase, int perRole, int poolSize, Pressure pr
             "min_pool_size",
             pressure == Pressure.NONE ? "1" : "0",
             "server_idle_timeout",
-            pressure == Pressure.NONE ? "30" : "0.5",
+            pressure == Pressure.NONE ? "30" : "0.1",
             "server_lifetime",
             pressure == Pressure.CLOSE_BUSY ? "0.1" : "3600"));
   }

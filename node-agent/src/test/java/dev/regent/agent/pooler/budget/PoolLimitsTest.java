@@ -35,14 +35,14 @@ class PoolLimitsTest {
   void busyPoolsShareWhatTheQuietOnesLeave() {
     List<Pool> pools = List.of(pool(2, 0), pool(0, 0), pool(0, 50), pool(0, 50));
     assertThat(PoolLimits.of(TRANSACTION, pools, 20, 13))
-        .isEqualTo(new PoolLimits(20, 20, 9, Pressure.CLOSE_IDLE));
+        .isEqualTo(new PoolLimits(20, 20, 9, 9, Pressure.CLOSE_IDLE));
   }
 
   @Test
   void transactionsGiveConnectionsBackButSessionsCannot() {
     List<Pool> pools = List.of(pool(13, 50), pool(7, 50));
     assertThat(PoolLimits.of(TRANSACTION, pools, 20, 13))
-        .isEqualTo(new PoolLimits(20, 20, 10, Pressure.CLOSE_BUSY));
+        .isEqualTo(new PoolLimits(20, 20, 10, 10, Pressure.CLOSE_BUSY));
     assertThat(PoolLimits.of(SESSION, pools, 20, 13).poolSize()).isEqualTo(7);
   }
 
@@ -62,6 +62,15 @@ class PoolLimitsTest {
     assertThat(PoolLimits.of(TRANSACTION, pools, 20, 13).settings())
         .containsEntry("max_db_connections", "4")
         .containsEntry("max_user_connections", "20");
+  }
+
+  @Test
+  void quietPoolsCannotAllTakeTheSameFreeConnections() {
+    List<Pool> pools = List.of(pool(11, 0), pool(1, 0), pool(1, 0), pool(0, 0));
+
+    assertThat(PoolLimits.of(TRANSACTION, pools, 20, 13).settings())
+        .containsEntry("default_pool_size", "3")
+        .containsEntry("reserve_pool_size", "10");
   }
 
   private static Pool pool(int servers, int waiting) {
