@@ -3,8 +3,10 @@ package dev.regent.agent.address;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A packet(7) socket for one protocol on one device; nothing here waits.
@@ -22,8 +24,16 @@ final class RawSocket implements AutoCloseable {
   private static final int ADDRESS_BYTES = 20;
   private static final byte BROADCAST = (byte) 0xff;
 
+  private static final int MOST_WAITING_TO_CLOSE = 32;
   private static final Executor CLOSER =
-      Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("vip-close").factory());
+      new ThreadPoolExecutor(
+          1,
+          1,
+          0,
+          TimeUnit.SECONDS,
+          new ArrayBlockingQueue<>(MOST_WAITING_TO_CLOSE),
+          Thread.ofPlatform().daemon().name("vip-close").factory(),
+          new ThreadPoolExecutor.CallerRunsPolicy());
 
   private final KernelSocket socket;
   private final int device;
@@ -78,7 +88,7 @@ final class RawSocket implements AutoCloseable {
 
   /**
    * The kernel takes tens of milliseconds to close a packet socket, for which clients need not
-   * wait.
+   * wait. The caller waits only if many sockets are still to be closed.
    */
   @Override
   public void close() {
