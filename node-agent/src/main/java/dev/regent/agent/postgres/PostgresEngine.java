@@ -133,6 +133,8 @@ public final class PostgresEngine implements ManagedEngine {
   private List<PeriodicChecks.Check> checks(LoginRepair logins, HbaReloader rules) {
     ServerTls tls = new ServerTls(server.settings());
     PeriodicChecks.Check stream = _ -> jobs.unlessBusy(() -> tls.renewStream(server));
+    PeriodicChecks.Check minimums =
+        session -> jobs.unlessBusy(() -> new RecoveryMinimums(server).stopIfTooLow(session));
     return List.of(
         new RolesCheck(server, logins).oncePer(2),
         rules,
@@ -147,7 +149,7 @@ public final class PostgresEngine implements ManagedEngine {
         new SettingsCheck(server).oncePer(10),
         new CommitChecks(server).oncePer(5),
         subscriptions.oncePer(2),
-        session -> jobs.unlessBusy(() -> new RecoveryMinimums(server).stopIfTooLow(session)));
+        minimums.oncePer(3));
   }
 
   /**

@@ -30,6 +30,7 @@ public record DaemonCommand(String classPath, Optional<String> archive) implemen
           "-Xmn8m",
           "-XX:+UnlockDiagnosticVMOptions",
           "-XX:ArchiveRelocationMode=0",
+          "-XX:AsyncDeflationInterval=60000",
           "-XX:MetaspaceSize=128m",
           "-XX:SweeperThreshold=90",
           "-XX:TrimNativeHeapInterval=30000",
