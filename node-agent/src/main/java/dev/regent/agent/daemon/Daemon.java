@@ -13,6 +13,8 @@ import dev.regent.agent.hook.DatabaseHooks;
 import dev.regent.agent.os.Account;
 import dev.regent.agent.os.PostgresFiles;
 import dev.regent.agent.postgres.layout.DataLocation;
+import dev.regent.agent.process.Failure;
+import dev.regent.agent.process.Priority;
 import dev.regent.agent.process.Supervisor;
 import dev.regent.agent.shutdown.NodeShutdown;
 import dev.regent.agent.support.Diagnostics;
@@ -127,12 +129,14 @@ public final class Daemon implements AutoCloseable {
     // pgjdbc tells a server the JVM's time zone, and one that does not know that zone, as IST,
     // refuses the session. Every server knows GMT. The log has taken its own zone before this.
     TimeZone.setDefault(TimeZone.getTimeZone("GMT"));
+
     switch (ConfigLoader.load(file.toAbsolutePath())) {
       case LoadResult.Invalid invalid -> {
         System.err.println(invalid.message());
         return 2;
       }
       case LoadResult.Loaded loaded -> {
+        raisePriority();
         return run(file.toAbsolutePath(), loaded, services);
       }
     }
@@ -160,6 +164,14 @@ public final class Daemon implements AutoCloseable {
       return 0;
     } finally {
       LogFlusher.print();
+    }
+  }
+
+  private static void raisePriority() {
+    try {
+      Priority.raise();
+    } catch (IOException refused) {
+      LOG.info("Cannot raise the CPU priority: {}", Failure.describe(refused));
     }
   }
 

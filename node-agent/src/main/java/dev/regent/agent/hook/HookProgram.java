@@ -1,5 +1,6 @@
 package dev.regent.agent.hook;
 
+import dev.regent.agent.process.Priority;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.HookResult;
 import dev.regent.protocol.NodeId;
@@ -53,7 +54,7 @@ record HookProgram(
     runner.warning().ifPresent(warning -> LOG.warn("{}", warning));
     List<String> prefix = runner.account().detachedPrefix();
     ProcessBuilder builder =
-        new ProcessBuilder(Stream.concat(prefix.stream(), command.stream()).toList());
+        Priority.ordinary(Stream.concat(prefix.stream(), command.stream()).toList());
     builder.environment().putAll(runner.variables());
     builder.environment().putAll(environment);
     builder.environment().put("REGENT_HOOK", hook);

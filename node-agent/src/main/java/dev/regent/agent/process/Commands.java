@@ -30,7 +30,7 @@ public final class Commands {
     Path errors = Files.createTempFile("regent", ".err");
     try {
       Process process =
-          new ProcessBuilder(command)
+          Priority.ordinary(command)
               .directory(Path.of("/").toFile())
               .redirectInput(Path.of("/dev/null").toFile())
               .redirectError(errors.toFile())

@@ -98,16 +98,28 @@ public final class Libc {
     }
   }
 
-  /**
-   * Lets the calling thread run before others: for those that a deadline waits for.
-   *
-   * @return false where that is not allowed
-   */
+  /** Gives the calling thread a high priority, and returns whether that is allowed. */
   public static boolean hurry() {
+    return setNiceness(0, -15);
+  }
+
+  /** Returns whether the niceness was set. The thread 0 is the calling one. */
+  static boolean setNiceness(int thread, int niceness) {
     try {
-      return (int) bind("setpriority", JAVA_INT, JAVA_INT, JAVA_INT).invokeExact(0, 0, -15) == 0;
+      return (int)
+              bind("setpriority", JAVA_INT, JAVA_INT, JAVA_INT).invokeExact(0, thread, niceness)
+          == 0;
     } catch (Throwable cause) {
       throw new IllegalStateException("setpriority failed", cause);
+    }
+  }
+
+  /** Returns the niceness of the calling thread. */
+  static int niceness() {
+    try {
+      return (int) bind("getpriority", JAVA_INT, JAVA_INT).invokeExact(0, 0);
+    } catch (Throwable cause) {
+      throw new IllegalStateException("getpriority failed", cause);
     }
   }
 

@@ -4,6 +4,7 @@ import dev.regent.agent.guard.GuardFiles;
 import dev.regent.agent.guard.GuardSettings;
 import dev.regent.agent.guard.process.GuardMain;
 import dev.regent.agent.guard.wire.GuardArguments;
+import dev.regent.agent.process.Priority;
 import dev.regent.agent.process.Supervisor;
 import dev.regent.controller.journal.PrivateFiles;
 import java.io.File;
@@ -34,6 +35,7 @@ final class GuardJvm {
           "-Xshare:auto",
           "-XX:+UnlockDiagnosticVMOptions",
           "-XX:ArchiveRelocationMode=0",
+          "-XX:AsyncDeflationInterval=60000",
           "--enable-native-access=ALL-UNNAMED");
   private static final long DETACH_SECONDS = 10;
 
@@ -46,7 +48,7 @@ final class GuardJvm {
     command.addAll(SMALL);
     command.addAll(arguments(files.settings()));
     ProcessBuilder launcher =
-        new ProcessBuilder(command)
+        Priority.ordinary(command)
             .directory(new File("/"))
             .redirectInput(new File("/dev/null"))
             .redirectErrorStream(true)

@@ -9,6 +9,7 @@ import dev.regent.agent.os.Account;
 import dev.regent.agent.os.OpenFile;
 import dev.regent.agent.os.PostgresFiles;
 import dev.regent.agent.process.Failure;
+import dev.regent.agent.process.Priority;
 import dev.regent.agent.process.ProcessStat;
 import dev.regent.agent.process.Processes;
 import java.io.File;
@@ -90,7 +91,7 @@ final class ChildStarter {
   private Process fork(Launch launch) throws IOException {
     Path logFile = Path.of(launch.logFile());
     ProcessBuilder builder =
-        new ProcessBuilder(dyingWithUs(launch.command()))
+        Priority.ordinary(dyingWithUs(launch.command()))
             .directory(data.toFile())
             .redirectInput(new File("/dev/null"))
             .redirectErrorStream(true);

@@ -10,6 +10,7 @@ import dev.regent.agent.guard.wire.GuardArguments;
 import dev.regent.agent.os.LockFile;
 import dev.regent.agent.process.Failure;
 import dev.regent.agent.process.Libc;
+import dev.regent.agent.process.Priority;
 import java.io.DataInputStream;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -33,6 +34,13 @@ public final class GuardMain {
 
   /** Runs until killed. */
   public static void main(String[] arguments) {
+    try {
+      Priority.raise();
+    } catch (IOException refused) {
+      System.err.println(
+          Instant.now() + " cannot raise the CPU priority: " + Failure.describe(refused));
+    }
+
     try {
       GuardFiles files = new GuardFiles(GuardArguments.parse(List.of(arguments)));
       guard(files, Machine.real(files.settings()));

@@ -10,6 +10,7 @@ import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.agent.postgres.layout.Versions;
 import dev.regent.agent.process.Libc;
+import dev.regent.agent.process.Priority;
 import dev.regent.agent.process.Processes;
 import dev.regent.controller.task.WorkCounter;
 import dev.regent.protocol.report.ProblemCode;
@@ -171,7 +172,7 @@ public final class ToolRunner {
     List<String> whole = new ArrayList<>(List.of("setsid"));
     whole.addAll(asOsUser(layout.run()));
     whole.addAll(command);
-    ProcessBuilder builder = new ProcessBuilder(whole);
+    ProcessBuilder builder = Priority.ordinary(whole);
     builder.environment().clear();
     builder.environment().putAll(environment());
     if (SessionOptions.areNeededBy(command)) {
