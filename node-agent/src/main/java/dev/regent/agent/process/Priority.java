@@ -1,6 +1,8 @@
 package dev.regent.agent.process;
 
+import java.io.FileOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -39,7 +41,10 @@ public final class Priority {
     long pid = ProcessHandle.current().pid();
     Path group = SELF.resolve("autogroup");
     if (Libc.sessionOf(pid) == pid && Files.isWritable(group)) {
-      Files.writeString(group, Integer.toString(NICENESS));
+      // The kernel allows ten such writes a second. A channel would hide its refusal, EAGAIN.
+      try (var file = new FileOutputStream(group.toFile())) {
+        file.write(Integer.toString(NICENESS).getBytes(StandardCharsets.US_ASCII));
+      }
     }
   }
 

@@ -3,6 +3,8 @@ package dev.regent.simulation.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.regent.agent.os.Account;
+import dev.regent.agent.process.Commands;
 import dev.regent.agent.process.Processes;
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.drill.DrillResult;
@@ -16,6 +18,7 @@ import dev.regent.simulation.harness.cluster.LocalCluster;
 import dev.regent.simulation.harness.cluster.NodePlan;
 import dev.regent.simulation.harness.cluster.NodeProcesses;
 import dev.regent.simulation.harness.control.ClusterStatus;
+import dev.regent.simulation.harness.control.NodeControl;
 import dev.regent.simulation.harness.control.RedundancyWatch;
 import dev.regent.simulation.harness.os.Await;
 import dev.regent.simulation.harness.postgres.PostgresInstallation;
@@ -85,6 +88,28 @@ class DemoCellTest {
       assertThat(Processes.in(node.files().data())).isEmpty();
     }
     new ClusterFiles(cell.plan()).clear();
+  }
+
+  @Test
+  void onlyTheDaemonAndTheGuardHaveARaisedPriority() throws IOException {
+    assumeTrue(
+        Account.SELF.uid() == 0 && niceness(ProcessHandle.current().pid()) == 0,
+        "this test needs root and the ordinary priority");
+    RedundancyWatch.awaitCalm(cell, LIMIT);
+
+    for (Server server : cell.servers()) {
+      NodeControl node = cell.control(server.node());
+      assertThat(niceness(node.daemon().orElseThrow())).isEqualTo(-5);
+      assertThat(niceness(node.guard().orElseThrow())).isEqualTo(-5);
+      assertThat(ProcessHandle.of(node.guard().orElseThrow()).orElseThrow().children().toList())
+          .map(postmaster -> niceness(postmaster.pid()))
+          .containsExactly(0);
+    }
+  }
+
+  private static int niceness(long pid) throws IOException {
+    return Integer.parseInt(
+        Commands.output(List.of("ps", "-o", "ni=", "-p", "" + pid), LIMIT).strip());
   }
 
   @Test
