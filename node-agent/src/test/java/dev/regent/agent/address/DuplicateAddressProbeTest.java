@@ -122,6 +122,23 @@ class DuplicateAddressProbeTest {
     }
   }
 
+  @Test
+  void aRemovedAddressIsRefusedAtOnce() throws IOException {
+    String mac = ip("link show " + OURS).replaceAll("(?s).*link/ether ([0-9a-f:]+).*", "$1");
+    VirtualAddress vip = new VirtualAddress("198.51.100.77/24", OURS);
+
+    // The refusals last for a second, which a client on a busy machine can miss.
+    String answer = "";
+    for (int attempt = 0; attempt < 5 && answer.isEmpty(); attempt++) {
+      assertThat(vip.add(Duration.ZERO)).isEmpty();
+      assertThat(vip.remove(System.out::println, Thread::startVirtualThread)).isEmpty();
+      answer = connect("198.51.100.77", mac, "0.9");
+    }
+
+    assertThat(vip.isHere()).isFalse();
+    assertThat(answer).contains("Connection refused");
+  }
+
   /** Returns the neighbor's error message, which is empty if it got no answer in time. */
   private String connect(String host, String mac, String seconds) throws IOException {
     inTheirs("neigh replace %s lladdr %s nud permanent dev %s".formatted(host, mac, THEIRS));

@@ -117,9 +117,21 @@ class UpgradeTest {
       assertThat(libraries(cell, first)).isEmpty();
       awaitStatus(plan, first + " runs release 0.3.0 or older");
 
+      drill(drills, "node-killed");
+      assertThat(primary(cell)).isEqualTo(first);
+      drill(drills, "node-killed");
+      assertThat(primary(cell)).isNotEqualTo(first);
+
       restart(cell, first, present);
       drill(drills, "switchover");
       assertThat(libraries(cell, first)).contains("regent_commit.so");
+
+      restart(cell, WITNESS, older);
+      assertThat(
+              CommandRun.of(plan.node(first).files().configuration(), "witness-wal", "enable")
+                  .failed())
+          .containsPattern("cannot read this change|older release");
+      drill(drills, "postmaster-killed");
     } finally {
       new ClusterFiles(plan).clear();
     }

@@ -76,10 +76,10 @@ class LifeTest extends PackagedCluster {
     int begun = 0;
     try {
       Machines machines = new Machines(this, booted, file, UUID.randomUUID().toString());
-      machines.install();
+      machines.install(seed % 2 == 1 ? " --witness-wal" : "");
       machines.configure();
       if (seed % 2 == 1) {
-        booted.run(A, "regent witness-wal enable");
+        booted.awaitOutput(A, "regent status --json", "\"receiving\": *true");
       }
       try (Life life = new Life(machines)) {
         for (Step step : steps) {

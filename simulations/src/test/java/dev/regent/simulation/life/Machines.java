@@ -44,12 +44,12 @@ record Machines(PackagedCluster setup, SystemdHosts hosts, Path file, String pas
     return "--data-directory %s --bin-directory %s".formatted(DATA, binaries(major));
   }
 
-  void install() throws IOException {
+  void install(String moreOptions) throws IOException {
     setup.use(hosts);
     hosts.cutPower(C);
     setup.install(file, W);
     prepare(List.of(A, B));
-    setup.setUp(setupOptions(VERSIONS.getFirst()));
+    setup.setUp(setupOptions(VERSIONS.getFirst()) + moreOptions);
     if (!OrderedSteps.BENCHMARK) {
       // A stall of a busy machine must not cause a failover.
       hosts.await(A, "regent set-profile relaxed");
