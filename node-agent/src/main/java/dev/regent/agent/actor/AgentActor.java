@@ -24,6 +24,9 @@ import java.util.Optional;
  * nobody foresaw stops the actor; the guard then ends the lease in time (H3), and the daemon ends.
  */
 public final class AgentActor {
+  private static final Duration QUICK_PROBE = Duration.ofMillis(10);
+  private static final int MOST_QUICK_PROBES = 100;
+
   private final ActorContext<AgentCommand> context;
   private final TimerScheduler<AgentCommand> timers;
   private final AgentPorts ports;
@@ -31,6 +34,7 @@ public final class AgentActor {
   private final ProbeRunner looks;
   private final SilenceWatch silences;
   private AgentState state;
+  private int quickProbes;
 
   /** When the timer rings next. Most steps do not change that, and need not set it again. */
   private Optional<MonotonicTime> alarm = Optional.empty();
@@ -97,6 +101,7 @@ public final class AgentActor {
       case AgentCommand.Looked(var observation, var begun) -> {
         looks.done();
         decide(new AgentInput.Observed(observation, begun));
+        probeSoonIfClientsWait();
       }
       case AgentCommand.SuspendJobs(var done) -> {
         runner.suspendJobs();
@@ -129,6 +134,16 @@ public final class AgentActor {
   private void startProbing() {
     Duration beat = state.setup().election().beatInterval();
     timers.startTimerWithFixedDelay(new AgentCommand.LookNow(), Duration.ZERO, beat);
+  }
+
+  /** A standby usually catches up within a fraction of the time between two regular probes. */
+  private void probeSoonIfClientsWait() {
+    if (!Agent.awaitsStandbys(state)) {
+      quickProbes = 0;
+    } else if (quickProbes < MOST_QUICK_PROBES) {
+      quickProbes++;
+      timers.startSingleTimer("quick probe", new AgentCommand.LookNow(), QUICK_PROBE);
+    }
   }
 
   private void schedule() {

@@ -9,6 +9,7 @@ import dev.regent.protocol.Token;
 import dev.regent.protocol.message.Desired;
 import dev.regent.protocol.message.Instruction;
 import dev.regent.protocol.message.Message;
+import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.text.MessageText;
 import java.time.Duration;
 import java.time.Instant;
@@ -132,6 +133,20 @@ public final class Agent {
       next = MonotonicTime.min(next, state.work().notBefore());
     }
     return next;
+  }
+
+  /**
+   * Returns whether clients are waiting for a probe to show that the standbys have caught up (R6).
+   */
+  public static boolean awaitsStandbys(AgentState state) {
+    return state.work().running().isEmpty()
+        && state.order().filter(order -> order.desired() instanceof Desired.Serve).isPresent()
+        && state
+            .facts()
+            .observed()
+            .filter(seen ->
+                seen.postgres().status() == PostgresStatus.PRIMARY && !seen.acceptsClients())
+            .isPresent();
   }
 
   private static void received(AgentTurn turn, NodeId from, Message message) {
