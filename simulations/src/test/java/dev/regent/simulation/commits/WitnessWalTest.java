@@ -183,6 +183,42 @@ class WitnessWalTest extends OrderedSteps {
     awaitPrimary("redundant", status -> status.is("redundant"));
   }
 
+  @Test
+  @Order(8)
+  void aRecoveryWarnsOfTheCommitsThatOnlyThePrimaryAndTheWitnessHad()
+      throws IOException, SQLException {
+    cluster.regent("witness-wal", "enable").succeeded();
+    cluster.regent("set-mode", "--mode=protection").succeeded();
+    NodeId primary = awaitRest();
+    NodeId standby = primary.equals(A) ? B : A;
+    try (Sql sql = cluster.connect(primary)) {
+      sql.run("SET synchronous_commit = on");
+      sql.run("INSERT INTO public.rows VALUES (-1, 'on the standby')");
+      cluster.crash(standby);
+      sql.run("INSERT INTO public.rows VALUES (-2, 'on the witness')");
+    }
+    cluster.crash(primary);
+    cluster.crash(W);
+    Await.until(LIMIT, "w is down", () -> cluster.processes().control(W).daemon().isEmpty());
+
+    Path survivor = cluster.files(standby).configuration();
+    assertThat(
+            CommandRun.of(survivor, "recover", "--gone=w," + primary, "--accept-data-loss")
+                .succeeded())
+        .contains("The witness may have confirmed commits in its place");
+    cluster.processes().control(standby).release();
+
+    Await.result(
+        LIMIT,
+        "a primary",
+        () -> CommandRun.of(survivor, "status").out(),
+        status -> status.contains(standby + " is the primary"));
+    assertThat(
+            cluster.value(
+                standby, "postgres", "SELECT array_agg(id) FROM public.rows WHERE id < 0"))
+        .isEqualTo("{-1}");
+  }
+
   private void write(NodeId primary, int repeats) {
     try (Sql sql = cluster.connect(primary)) {
       sql.run("SET synchronous_commit = on");

@@ -60,7 +60,8 @@ record Machines(PackagedCluster setup, SystemdHosts hosts, Path file, String pas
     hosts.run(A, "cat >rules; regent hba set rules", RULES);
     hosts.run(
         A,
-        "xargs -d '\\n' regent settings set wal_level=logical shared_buffers=32MB",
+        "xargs -d '\\n' regent settings set wal_level=logical max_wal_senders=16"
+            + " shared_buffers=32MB",
         String.join("\n", RealisticDatabase.settings()));
     hosts.run(A, "install -d -o postgres " + REPOSITORY);
     fill();
