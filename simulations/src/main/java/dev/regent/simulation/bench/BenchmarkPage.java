@@ -160,7 +160,7 @@ public record BenchmarkPage(Report failover, SortedMap<String, IdleUsage> usage,
             .collect(Collectors.joining(", "));
     return names.isEmpty()
         ? "The run included every fault."
-        : "The run left out these faults: %s.".formatted(names);
+        : "This page leaves out these faults: %s.".formatted(names);
   }
 
   private static String count(long number, String noun) {

@@ -58,7 +58,7 @@ class BenchmarkPageTest {
   void namesTheVersionsAndTheFaultsThatWereLeftOut() {
     assertThat(page(run("regent", 400, 0)))
         .contains("Patroni 4.0.7 and etcd 3.5.16", "one run on 2026-01-02,")
-        .contains("left out these faults: `postmaster-killed`, `node-killed`, ")
+        .contains("leaves out these faults: `postmaster-killed`, `node-killed`, ")
         .contains("| Memory on all three hosts | 600 MiB | not measured |")
         .doesNotContain("{{");
   }

@@ -1,5 +1,6 @@
 package dev.regent.simulation.bench.contender;
 
+import dev.regent.agent.os.PostgresFiles;
 import dev.regent.agent.process.ProcessStat;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
@@ -105,9 +106,7 @@ final class Hosts {
 
   /** Writes a file that only PostgreSQL's user reads. */
   void write(Path file, String text) throws IOException {
-    Files.writeString(file, text);
-    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
-    give(file);
+    PostgresFiles.of(stage.programs().osUser()).replaceIfDifferent(file, text);
   }
 
   private void give(Path path) throws IOException {

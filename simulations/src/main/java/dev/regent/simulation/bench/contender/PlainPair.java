@@ -2,11 +2,13 @@ package dev.regent.simulation.bench.contender;
 
 import dev.regent.agent.process.Libc;
 import dev.regent.agent.process.Processes;
+import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.harness.hosts.LabHosts;
 import dev.regent.simulation.harness.os.Await;
 import dev.regent.simulation.harness.os.CannotStart;
 import dev.regent.simulation.harness.os.DrillFailed;
+import dev.regent.simulation.harness.os.ProbeClock;
 import dev.regent.simulation.harness.postgres.Login;
 import dev.regent.simulation.harness.postgres.Server;
 import dev.regent.simulation.harness.postgres.Sql;
@@ -23,6 +25,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 
 /**
  * PostgreSQL with a synchronous standby and no controller, which is the floor for any controller.
@@ -89,13 +92,18 @@ public final class PlainPair implements Contender {
   public void switchover(NodeId from, NodeId to) {
     run(from, "CHECKPOINT");
     Libc.kill(postmaster(from).pid(), Libc.SIGINT);
-    postmaster(from).onExit().join();
+    postmaster(from).onExit().orTimeout(READY_LIMIT.toSeconds(), TimeUnit.SECONDS).join();
     promote(to);
   }
 
   @Override
   public void crashed(NodeId primary, NodeId standby) {
+    // Await polls too slowly for the floor.
+    MonotonicTime deadline = ProbeClock.now().plus(READY_LIMIT);
     while (!Processes.in(hosts.data(primary)).isEmpty()) {
+      if (ProbeClock.now().isAtLeast(deadline)) {
+        throw new DrillFailed("the backends on %s have not exited".formatted(primary));
+      }
       Await.pass(STEP);
     }
     promote(standby);
