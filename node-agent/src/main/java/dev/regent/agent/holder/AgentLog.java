@@ -35,6 +35,7 @@ final class AgentLog {
   static String describe(Job job) {
     String kind = MessageText.kind(job);
     return switch (job) {
+      case Job.ApplySync sync when sync.opens() -> describe(new Job.Open());
       case Job.Promote promote -> kind + " timeline=" + promote.timeline();
       case Job.Follow follow -> kind + " primary=" + follow.upstream().node();
       case Job.StopForSwitchover stop -> kind + " target=" + stop.target();

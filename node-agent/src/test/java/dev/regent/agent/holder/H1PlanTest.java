@@ -194,7 +194,9 @@ class H1PlanTest {
     PostgresView.WalSender w =
         new PostgresView.WalSender(Node.W, "streaming", new Lsn(300), Lsn.ZERO);
     assertThat(node.looks(open(false, b, b, a)).started()).isEmpty();
+    assertThat(Agent.awaitsStandbys(node.state)).isTrue();
     assertThat(node.looks(open(false, b, w)).started()).containsExactly(new Job.Open());
+    assertThat(Agent.awaitsStandbys(node.state)).isFalse();
   }
 
   @Test
