@@ -3,6 +3,7 @@ package dev.regent.simulation.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.regent.agent.cli.ExitCodes;
 import dev.regent.agent.cli.SubCommands;
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.Typed;
@@ -127,14 +128,23 @@ class UpgradeTest {
       assertThat(libraries(cell, first)).contains("regent_commit.so");
 
       restart(cell, WITNESS, older);
-      assertThat(
-              CommandRun.of(plan.node(first).files().configuration(), "witness-wal", "enable")
-                  .failed())
-          .containsPattern("cannot read this change|older release");
+      assertThat(refusalOfWitnessWal(plan, WITNESS)).contains("runs an older release");
+      assertThat(refusalOfWitnessWal(plan, first)).contains("cannot read this change");
       drill(drills, "postmaster-killed");
     } finally {
       new ClusterFiles(plan).clear();
     }
+  }
+
+  private static String refusalOfWitnessWal(ClusterPlan plan, NodeId asked) {
+    Typed typed = new Typed();
+    int code =
+        SubCommands.all()
+            .find("witness-wal")
+            .orElseThrow()
+            .run(List.of("enable", "--url=" + plan.node(asked).http()), typed.in(plan.root()));
+    assertThat(code).isEqualTo(ExitCodes.FAILED);
+    return typed.said() + typed.complained();
   }
 
   private static String libraries(LocalCluster cell, NodeId node) throws SQLException {

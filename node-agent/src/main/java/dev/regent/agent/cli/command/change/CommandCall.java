@@ -50,6 +50,13 @@ public record CommandCall(OutcomeReporter outcome, String path, String body) {
     List<String> failures = outcome.request().nodes().failures();
     return switch (answered.error()) {
       case "no-quorum", "down" -> outcome.end(End.NO_QUORUM, String.join("; ", failures));
+      case String _
+          when answered.code() == 404 && answered.message().startsWith("nothing is served at") ->
+          outcome.end(
+              End.REFUSED,
+              ("%s does not know this command, so it probably runs an older release;"
+                      + " upgrade Regent on all nodes first")
+                  .formatted(answered.node()));
       case String _ when answered.isRefused() -> outcome.end(End.REFUSED, answered.message());
       default ->
           outcome.end(End.UNKNOWN, "HTTP %d: %s".formatted(answered.code(), answered.message()));
