@@ -31,6 +31,13 @@ public final class AkkaLogFilter extends TurboFilter {
   private static final String NO_ANSWER =
       "Cannot connect to Regent on $1. Check that it is running and that its ports are reachable.";
 
+  /**
+   * Akka calls a heartbeat late after two thirds of the acceptable pause, which is less than the 2
+   * s between heartbeats in regent-membership.conf. Up to 3 s are normal.
+   */
+  private static final Pattern PUNCTUAL_HEARTBEAT =
+      Pattern.compile("heartbeat interval is growing too large for .*: [12]\\d{3} millis");
+
   private static final List<Rewording> REWORDINGS =
       List.of(
           new Rewording(STREAM + "(?:HandshakeTimeout|StreamTcp)Exception.*", NO_ANSWER),
@@ -83,6 +90,9 @@ public final class AkkaLogFilter extends TurboFilter {
       @Nullable Throwable cause) {
     if (format == null || !Level.WARN.equals(level) || logger.isDebugEnabled()) {
       return FilterReply.NEUTRAL;
+    }
+    if (PUNCTUAL_HEARTBEAT.matcher(format).matches()) {
+      return FilterReply.DENY;
     }
     Optional<String> sentence =
         REWORDINGS.stream().flatMap(rewording -> rewording.of(format).stream()).findFirst();

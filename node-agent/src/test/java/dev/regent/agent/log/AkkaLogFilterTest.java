@@ -65,6 +65,16 @@ class AkkaLogFilterTest {
   }
 
   @Test
+  void onlyAHeartbeatThatIsReallyLateIsReported() {
+    String warning = "heartbeat interval is growing too large for address akka://shop@%s millis";
+
+    akka.warn(warning.formatted("db2:7401: 2200"));
+    akka.warn(warning.formatted("db3:7401: 3400"));
+
+    assertThat(lines()).singleElement().asString().startsWith("Heartbeats from db3 are");
+  }
+
+  @Test
   void anUnknownCauseIsLoggedAsItIs() {
     String refused = ABORTED.replace("StreamTcpException", "SSLHandshakeException");
     akka.warn(refused);
