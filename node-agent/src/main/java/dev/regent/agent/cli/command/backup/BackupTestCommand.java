@@ -1,14 +1,12 @@
 package dev.regent.agent.cli.command.backup;
 
 import dev.regent.agent.cli.client.ApiRevision;
-import dev.regent.agent.cli.client.ClusterClient;
 import dev.regent.agent.cli.client.DatabaseSelection;
 import dev.regent.agent.cli.client.JsonBuilder;
 import dev.regent.agent.cli.client.JsonObject;
 import dev.regent.agent.cli.command.DatabaseCommand;
 import dev.regent.agent.cli.command.change.ChangeDefinition;
 import dev.regent.agent.cli.command.change.CommandCall;
-import dev.regent.agent.cli.command.change.CompletionWaiter;
 import dev.regent.agent.cli.command.change.OutcomeReporter;
 import dev.regent.agent.cli.command.change.OutcomeReporter.End;
 import dev.regent.agent.cli.syntax.Arguments;
@@ -17,14 +15,14 @@ import dev.regent.agent.cli.syntax.Option;
 import dev.regent.agent.cli.syntax.Syntax;
 import dev.regent.agent.cli.terminal.Units;
 import dev.regent.controller.http.view.text.DelayText;
-import java.time.Duration;
+import java.util.HashSet;
 import java.util.Optional;
-import java.util.function.LongSupplier;
+import java.util.Set;
 
 /** {@code regent backup test}. */
 final class BackupTestCommand extends DatabaseCommand {
   private static final String NEVER = "never";
-  private static final Duration SILENCE_LIMIT = Duration.ofMinutes(1);
+
   private static final Option EVERY =
       Option.value(
           "--every",
@@ -78,45 +76,37 @@ final class BackupTestCommand extends DatabaseCommand {
   }
 
   private static int await(OutcomeReporter outcome, String path, ApiRevision ordered) {
-    LongSupplier clock = outcome.request().terminal().nanoTime();
-    long heardAt = clock.getAsLong();
-    Optional<String> told = Optional.empty();
-    while (clock.getAsLong() - heardAt < SILENCE_LIMIT.toNanos() && CompletionWaiter.pause()) {
-      Optional<JsonObject> tests = tests(outcome.request().nodes(), path, ordered);
-      if (tests.isEmpty()) {
-        continue;
-      }
-      heardAt = clock.getAsLong();
-      Optional<JsonObject> ended =
-          tests
-              .get()
-              .object("last")
-              .filter(last -> ApiRevision.parse(last.shown("operation")).isAtLeast(ordered));
-      if (ended.isPresent()) {
-        return report(outcome, ended.get(), tests.get());
-      }
-      if (tests.get().text("runningOn").isEmpty()) {
-        return outcome.end(
-            End.FAILED,
-            "the repository or the major version changed during the test; run it again");
-      }
-      if (!tests.get().text("runningOn").equals(told)) {
-        told = tests.get().text("runningOn");
-        told.ifPresent(node -> outcome.step("restore-test", node + " is restoring the backup"));
-      }
-    }
-    return outcome.end(
-        End.UNKNOWN, "the test is ordered, but no majority answers; see regent status later");
+    Set<String> announced = new HashSet<>();
+    return new OperationWaiter(outcome, path)
+        .follow(
+            ordered,
+            status -> tests(status).flatMap(tests -> end(outcome, tests, ordered)),
+            status ->
+                tests(status)
+                    .flatMap(tests -> tests.text("runningOn"))
+                    .filter(announced::add)
+                    .ifPresent(
+                        node -> outcome.step("restore-test", node + " is restoring the backup")))
+        .orElseGet(() ->
+            outcome.end(
+                End.UNKNOWN,
+                "the test is ordered, but no majority answers; see regent status later"));
   }
 
-  private static Optional<JsonObject> tests(ClusterClient nodes, String path, ApiRevision ordered) {
-    return nodes
-        .read(path)
-        .filter(ClusterClient.Read::quorum)
-        .map(ClusterClient.Read::json)
-        .filter(status -> ApiRevision.of(status).isAtLeast(ordered))
-        .flatMap(status -> status.object("backups"))
-        .flatMap(backups -> backups.object("restoreTest"));
+  private static Optional<Integer> end(
+      OutcomeReporter outcome, JsonObject tests, ApiRevision ordered) {
+    Optional<JsonObject> ended = OperationWaiter.result(tests, ordered);
+    if (ended.isEmpty() && tests.text("runningOn").isEmpty()) {
+      return Optional.of(
+          outcome.end(
+              End.FAILED,
+              "the repository or the major version changed during the test; run it again"));
+    }
+    return ended.map(result -> report(outcome, result, tests));
+  }
+
+  private static Optional<JsonObject> tests(JsonObject status) {
+    return status.object("backups").flatMap(backups -> backups.object("restoreTest"));
   }
 
   private static int report(OutcomeReporter outcome, JsonObject ended, JsonObject tests) {

@@ -3,37 +3,31 @@ package dev.regent.agent.cli.command.backup;
 import dev.regent.agent.cli.client.ApiRevision;
 import dev.regent.agent.cli.client.ClusterClient;
 import dev.regent.agent.cli.client.JsonObject;
-import dev.regent.agent.cli.command.change.CompletionWaiter;
 import dev.regent.agent.cli.command.change.OutcomeReporter;
 import dev.regent.agent.cli.command.change.OutcomeReporter.End;
 import dev.regent.agent.cli.syntax.Option;
 import dev.regent.agent.cli.terminal.Units;
 import dev.regent.protocol.report.WarningCode;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
-import java.util.function.LongSupplier;
 
 /** Follows a backup to its end, also through a failover, and prints its progress. */
 final class BackupWaiter {
   static final Option NO_WAIT =
       Option.flag("--no-wait", "Return as soon as the backup is ordered.");
 
-  private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(1);
-  private static final Duration SILENCE_LIMIT = Duration.ofMinutes(1);
-
   private final OutcomeReporter outcome;
   private final String path;
   private final ClusterClient nodes;
-  private final LongSupplier clock;
+  private final OperationWaiter waiter;
   private String told = "";
 
   BackupWaiter(OutcomeReporter outcome, String path) {
     this.outcome = outcome;
     this.path = path;
     this.nodes = outcome.request().nodes();
-    this.clock = outcome.request().terminal().nanoTime();
+    this.waiter = new OperationWaiter(outcome, path);
   }
 
   /** Waits for the backup that is running as of a revision, and returns the exit code. */
@@ -50,10 +44,9 @@ final class BackupWaiter {
 
   /** Returns whether a backup is ordered and has not ended. */
   boolean isBusy() {
-    return nodes
-        .read(path)
-        .filter(ClusterClient.Read::quorum)
-        .flatMap(read -> read.json().object("backups"))
+    return waiter
+        .status()
+        .flatMap(status -> status.object("backups"))
         .flatMap(backups -> backups.object("running"))
         .isPresent();
   }
@@ -76,36 +69,11 @@ final class BackupWaiter {
   /** Shows the progress until {@code end} has an exit code, or no majority answers any more. */
   private Optional<Integer> follow(
       ApiRevision ordered, Function<JsonObject, Optional<Integer>> end) {
-    long heardAt = clock.getAsLong();
-    long toldAt = heardAt - PROGRESS_INTERVAL.toNanos();
-    while (clock.getAsLong() - heardAt < SILENCE_LIMIT.toNanos() && CompletionWaiter.pause()) {
-      Optional<JsonObject> status =
-          nodes
-              .read(path)
-              .filter(ClusterClient.Read::quorum)
-              .map(ClusterClient.Read::json)
-              .filter(json -> ApiRevision.of(json).isAtLeast(ordered));
-      if (status.isEmpty()) {
-        continue;
-      }
-      heardAt = clock.getAsLong();
-      Optional<Integer> code = status.get().object("backups").flatMap(end);
-      if (code.isPresent()) {
-        return code;
-      }
-      if (heardAt - toldAt >= PROGRESS_INTERVAL.toNanos()) {
-        toldAt = heardAt;
-        tell(status.get());
-      }
-    }
-    return Optional.empty();
+    return waiter.follow(ordered, status -> status.object("backups").flatMap(end), this::tell);
   }
 
   private Optional<Integer> end(JsonObject backups, ApiRevision ordered) {
-    Optional<JsonObject> ended =
-        backups
-            .object("last")
-            .filter(last -> ApiRevision.parse(last.shown("operation")).isAtLeast(ordered));
+    Optional<JsonObject> ended = OperationWaiter.result(backups, ordered);
     if (ended.isPresent()) {
       return Optional.of(
           ended.get().text("error").isPresent()

@@ -62,7 +62,7 @@ public final class OutcomeReporter {
     return request;
   }
 
-  Duration elapsed() {
+  public Duration elapsed() {
     return Duration.ofNanos(request.terminal().nanoTime().getAsLong() - start);
   }
 

@@ -1,0 +1,65 @@
+package dev.regent.agent.cli.command.backup;
+
+import dev.regent.agent.cli.client.ApiRevision;
+import dev.regent.agent.cli.client.ClusterClient;
+import dev.regent.agent.cli.client.JsonObject;
+import dev.regent.agent.cli.command.change.CompletionWaiter;
+import dev.regent.agent.cli.command.change.OutcomeReporter;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Follows work that may take hours, also through a failover, for as long as a majority answers. */
+record OperationWaiter(OutcomeReporter outcome, String path) {
+  private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration SILENCE_LIMIT = Duration.ofMinutes(1);
+
+  /**
+   * Returns the first exit code that {@code end} finds in a status from {@code ordered} on, or
+   * nothing if no majority answers any more. Meanwhile, {@code progress} gets one status a second.
+   */
+  Optional<Integer> follow(
+      ApiRevision ordered,
+      Function<JsonObject, Optional<Integer>> end,
+      Consumer<JsonObject> progress) {
+    Duration heardAt = outcome.elapsed();
+    Duration toldAt = heardAt.minus(PROGRESS_INTERVAL);
+    while (outcome.elapsed().minus(heardAt).compareTo(SILENCE_LIMIT) < 0
+        && CompletionWaiter.pause()) {
+      Optional<JsonObject> status =
+          status().filter(json -> ApiRevision.of(json).isAtLeast(ordered));
+      if (status.isEmpty()) {
+        continue;
+      }
+      heardAt = outcome.elapsed();
+      Optional<Integer> code = status.flatMap(end);
+      if (code.isPresent()) {
+        return code;
+      }
+      if (heardAt.minus(toldAt).compareTo(PROGRESS_INTERVAL) >= 0) {
+        toldAt = heardAt;
+        progress.accept(status.get());
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** A node without a majority is ignored, because it may show an entry that is never committed. */
+  Optional<JsonObject> status() {
+    return outcome
+        .request()
+        .nodes()
+        .read(path)
+        .filter(ClusterClient.Read::quorum)
+        .map(ClusterClient.Read::json);
+  }
+
+  /**
+   * Returns the last result of the backups or the restore tests, unless an earlier order led to it.
+   */
+  static Optional<JsonObject> result(JsonObject work, ApiRevision ordered) {
+    return work.object("last")
+        .filter(last -> ApiRevision.parse(last.shown("operation")).isAtLeast(ordered));
+  }
+}
