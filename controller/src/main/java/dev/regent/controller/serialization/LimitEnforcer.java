@@ -2,6 +2,7 @@ package dev.regent.controller.serialization;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
@@ -25,10 +26,20 @@ final class LimitEnforcer extends BeanSerializerModifier {
   }
 
   private static BeanPropertyWriter limited(BeanPropertyWriter component) {
+    if (!mayExceedLimit(component.getType())) {
+      return component;
+    }
     Limit limit = component.getAnnotation(Limit.class);
     return limit == null
         ? new LimitedWriter(component, Limit.NAME_BYTES, Limit.NONE)
         : new LimitedWriter(component, limit.bytes(), limit.items());
+  }
+
+  /** A check reads the component a second time, so only text and lists get one. */
+  private static boolean mayExceedLimit(JavaType type) {
+    return type.hasRawClass(Optional.class)
+        ? mayExceedLimit(type.containedTypeOrUnknown(0))
+        : type.isTypeOrSuperTypeOf(String.class) || type.isTypeOrSubTypeOf(Iterable.class);
   }
 
   private static final class LimitedWriter extends BeanPropertyWriter {
