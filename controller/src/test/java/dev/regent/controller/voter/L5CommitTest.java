@@ -122,6 +122,23 @@ class L5CommitTest {
   }
 
   @Test
+  @DisplayName("L6: a proposal is resent only when its acknowledgments have had time to arrive")
+  void aProposalIsNotResentByTheHeartbeatRightAfterIt() {
+    Cell cell = Cell.formed();
+    cell.now = cell.leading(Given.W).lastBeat().plus(BEAT).minus(Duration.ofMillis(1));
+    report(cell);
+    var accept = new Message.Accept(cell.leading(Given.W).pending().orElseThrow().entry());
+
+    cell.now = cell.now.plus(Duration.ofMillis(1));
+    assertThat(Cell.sent(cell.give(Given.W, new VoterInput.Wake())))
+        .hasAtLeastOneElementOfType(Message.Beat.class)
+        .doesNotContain(accept);
+
+    cell.now = cell.now.plus(BEAT);
+    assertThat(Cell.sent(cell.give(Given.W, new VoterInput.Wake()))).contains(accept);
+  }
+
+  @Test
   @DisplayName("L5: what is committed is instructed at once, to everybody who reported")
   void aCommitIsInstructedAtOnce() {
     Cell cell = Cell.formed();
