@@ -31,10 +31,11 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @DisplayName("U4: an operator can undo a switch to a version that does not start")
 class FailedSwitchTest {
   private static final String VERSION = "SHOW server_version_num";
+  private static final String TO = System.getProperty("regent.to", "18");
 
   @Test
   void theOldVersionServesAgainAfterEachKindOfUpgrade(@TempDir Path directory) throws Exception {
-    Path real = Path.of(UpgradeDeployment.binaries(18));
+    Path real = Path.of(UpgradeDeployment.binaries(Integer.parseInt(TO)));
     try (BackedUpCluster cluster = BackedUpCluster.startWithoutBackups(directory)) {
       String broken = brokenBinaries(real, directory.resolve("bin"), cluster).toString();
       cluster
@@ -50,11 +51,11 @@ class FailedSwitchTest {
       Set<String> contents = databaseOn(cluster, cluster.primary()).fingerprint();
       String version = cluster.value(VERSION);
 
-      upgrade(cluster, "--to", "18", "--bin-directory", broken, "--no-wait");
+      upgrade(cluster, "--to", TO, "--bin-directory", broken, "--no-wait");
       abort(cluster, contents);
       assertThat(cluster.value(VERSION)).isEqualTo(version);
 
-      upgrade(cluster, "--to", "18", "--bin-directory", broken, "--online");
+      upgrade(cluster, "--to", TO, "--bin-directory", broken, "--online");
       // On the standby, the old directory cannot even be renamed.
       Path standby = Scene.of(cluster.cluster()).standby().dataDirectory();
       Files.createDirectories(Path.of(standby + ".regent_version_" + version.substring(0, 2), "x"));
@@ -76,7 +77,7 @@ class FailedSwitchTest {
           LIMIT,
           "the upgrade is cleaned up",
           () ->
-              Stream.of("upgrade_ready", "upgrade_plan", "upgrade_online_plan", "version_18")
+              Stream.of("upgrade_ready", "upgrade_plan", "upgrade_online_plan", "version_" + TO)
                   .noneMatch(name -> Files.exists(Path.of(data + ".regent_" + name))));
       assertThat(Path.of(data + ".regent_kept")).as("a new base backup").doesNotExist();
       assertThat(databaseOn(cluster, server).changesSince(contents)).isEmpty();

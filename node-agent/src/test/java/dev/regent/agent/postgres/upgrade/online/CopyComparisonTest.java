@@ -2,7 +2,6 @@ package dev.regent.agent.postgres.upgrade.online;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.regent.agent.os.TestFiles;
 import dev.regent.agent.postgres.TestNode;
@@ -228,6 +227,11 @@ class CopyComparisonTest {
       })
   void aChangeThatNoEventTriggerSeesMustBeRepeatedOnTheCopy(String change, String object)
       throws Exception {
+    assertMustBeRepeated(pair, change, object);
+  }
+
+  private static void assertMustBeRepeated(CopiedNode pair, String change, String object)
+      throws Exception {
     try (Handover handover = Handover.open(pair.copy, 0)) {
       pair.onLive(change);
       List<String> obstacles = handover.obstacles();
@@ -237,15 +241,16 @@ class CopyComparisonTest {
     }
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "15, GRANT SET ON PARAMETER log_statement TO ann, the privileges on the parameter",
-    "16, GRANT ann TO reader WITH SET FALSE, the membership of reader in ann"
-  })
-  void soMustOneThatOnlyNewerVersionsHave(int first, String change, String object)
-      throws Exception {
-    assumeThat(FROM).isGreaterThanOrEqualTo(first);
-    aChangeThatNoEventTriggerSeesMustBeRepeatedOnTheCopy(change, object);
+  @Test
+  void soMustOneThatOnlyNewerVersionsHave() throws Exception {
+    try (CopiedNode newer = new CopiedNode(16, Math.max(17, TO))) {
+      newer.onLive("CREATE ROLE ann; CREATE ROLE reader IN ROLE ann");
+      newer.replicate();
+      assertMustBeRepeated(
+          newer, "GRANT SET ON PARAMETER log_statement TO ann", "the privileges on the parameter");
+      assertMustBeRepeated(
+          newer, "GRANT ann TO reader WITH SET FALSE", "the membership of reader in ann");
+    }
   }
 
   @Test
