@@ -216,4 +216,14 @@ public record VoterState(
         .map(Observations.Heard::what)
         .toList();
   }
+
+  /**
+   * Returns the ledger's state if it is known to be committed (L5). A follower learns that only
+   * with the heartbeat after each entry, so an empty result never proves that something is absent.
+   */
+  public Optional<DatabaseState> committedState() {
+    return replica
+        .state()
+        .filter(_ -> observations.upkeep().committed().equals(replica.acceptedRevision()));
+  }
 }

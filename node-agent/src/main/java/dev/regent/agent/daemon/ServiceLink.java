@@ -3,6 +3,7 @@ package dev.regent.agent.daemon;
 import dev.regent.agent.backup.ClusterLink;
 import dev.regent.agent.health.HealthService;
 import dev.regent.controller.actor.ClusterSystem;
+import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.message.CommandResult;
@@ -29,11 +30,7 @@ record ServiceLink(
 
   @Override
   public Optional<DatabaseState> committed() {
-    return cell.view(database)
-        .state()
-        .filter(
-            one -> one.observations().upkeep().committed().equals(one.replica().acceptedRevision()))
-        .flatMap(one -> one.replica().state());
+    return cell.view(database).state().flatMap(VoterState::committedState);
   }
 
   @Override
@@ -68,6 +65,11 @@ record ServiceLink(
                 .filter(other -> !other.session().node().equals(wiring.self()))
                 .toList();
     return new HealthService.Link(
-        this::committed, report, others, this::isAccepted, wiring.hooks().history());
+        this::committed,
+        () -> cell.view(database).state().flatMap(voter -> voter.replica().state()),
+        report,
+        others,
+        this::isAccepted,
+        wiring.hooks().history());
   }
 }

@@ -75,11 +75,13 @@ public final class HealthService implements HealthAccess {
   /**
    * The service's view of the cluster.
    *
+   * @param accepted the newest state in this node's journal, which may not be committed yet
    * @param others the recent reports of the other data nodes
    * @param ask sends a command to the coordinator, and returns whether it was accepted
    */
   public record Link(
       Supplier<Optional<DatabaseState>> committed,
+      Supplier<Optional<DatabaseState>> accepted,
       Supplier<Optional<NodeReport>> own,
       Supplier<List<NodeReport>> others,
       Predicate<Command> ask,
@@ -228,8 +230,14 @@ public final class HealthService implements HealthAccess {
   @Override
   public SortedMap<String, Long> keptFiles(Optional<String> delete, String by) throws IOException {
     if (delete.isPresent()) {
-      if (link.join().committed().get().stream()
-          .flatMap(state -> Activity.allOf(state).stream())
+      // A full disk may keep the journal from catching up, so this does not wait for a commit.
+      Optional<DatabaseState> state = link.join().accepted().get();
+      if (state.isEmpty()) {
+        throw new IOException(
+            "this node has not read its journal, so it cannot tell whether a restore or an"
+                + " upgrade needs it; check regent status, and try again");
+      }
+      if (Activity.allOf(state.get()).stream()
           .anyMatch(
               one -> one instanceof Activity.Upgrading || one instanceof Activity.Restoring)) {
         throw new IOException("a restore or an upgrade may still need it; finish that first");

@@ -12,6 +12,7 @@ import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.process.Failure;
 import dev.regent.controller.actor.ClusterSystem;
 import dev.regent.controller.task.Periodic;
+import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.command.Command;
@@ -93,11 +94,7 @@ public final class RestoreService {
 
   /** Returns the state only if it is known to be committed (L5). */
   private Optional<DatabaseState> committed() {
-    return cell.view(live.settings().database())
-        .state()
-        .filter(
-            one -> one.observations().upkeep().committed().equals(one.replica().acceptedRevision()))
-        .flatMap(one -> one.replica().state());
+    return cell.view(live.settings().database()).state().flatMap(VoterState::committedState);
   }
 
   private void follow(DatabaseState state) {

@@ -2,6 +2,7 @@ package dev.regent.agent.upgrade;
 
 import dev.regent.agent.postgres.PostgresEngine;
 import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.job.Waits;
 import dev.regent.agent.postgres.layout.Versions;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.settings.SignedSettings;
@@ -49,6 +50,8 @@ public final class UpgradeService implements UpgradeAccess {
   private static final Logger LOG = LoggerFactory.getLogger(UpgradeService.class);
   private static final Duration INTERVAL = Duration.ofMillis(500);
   private static final Duration ANSWER = Duration.ofSeconds(2);
+  private static final Duration COMMIT_POLL = Duration.ofMillis(20);
+  private static final Duration COMMIT_LIMIT = Duration.ofSeconds(5);
   private static final int MAX_FINDINGS = 50;
 
   private final PostgresEngine engine;
@@ -129,8 +132,7 @@ public final class UpgradeService implements UpgradeAccess {
         }
         return Answer.of(from, List.of());
       }
-      Optional<Upgrade> running =
-          link.committed().get().flatMap(DatabaseState::upgrade).filter(Upgrade::isRunning);
+      Optional<Upgrade> running = awaitCommitted().upgrade().filter(Upgrade::isRunning);
       if (asked.step() == UpgradeCheck.Step.SWITCH) {
         return running.filter(Upgrade::isReplicating).isEmpty()
             ? Answer.refused(from, "no online upgrade is waiting for a switch; see regent status")
@@ -153,6 +155,20 @@ public final class UpgradeService implements UpgradeAccess {
     } catch (JobFailed | IOException failed) {
       return Answer.refused(from, MessageText.forReaders(Failure.describe(failed)));
     }
+  }
+
+  /** A request can arrive before this node has learned that the newest entry is committed. */
+  private DatabaseState awaitCommitted() throws JobFailed, IOException {
+    long start = server.waits().now();
+    Optional<DatabaseState> state = link.committed().get();
+    while (state.isEmpty() && !server.waits().passed(start, COMMIT_LIMIT)) {
+      Waits.pause(COMMIT_POLL);
+      state = link.committed().get();
+    }
+    return state.orElseThrow(() ->
+        new IOException(
+            "it has not heard from the coordinator, so it cannot tell whether an upgrade"
+                + " is under way; check regent status, and try again"));
   }
 
   private Optional<String> refusal(int from, int to) {

@@ -71,13 +71,7 @@ public final class StoreService implements StoreServer.Access {
       Optional<DatabaseState> state = voter.flatMap(one -> one.replica().state());
       if (state.filter(one -> one.keepsWal(node.self().id())).isPresent()) {
         keep(state.get());
-      } else if (state.isPresent()
-          && voter
-              .get()
-              .observations()
-              .upkeep()
-              .committed()
-              .equals(voter.get().replica().acceptedRevision())) {
+      } else if (voter.flatMap(VoterState::committedState).isPresent()) {
         stop();
         WalStore.delete(node.directory());
       }

@@ -1,0 +1,95 @@
+package dev.regent.agent.daemon;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.regent.agent.health.HealthService;
+import dev.regent.agent.os.TestFiles;
+import dev.regent.agent.postgres.TestCluster;
+import dev.regent.agent.postgres.TestNode;
+import dev.regent.agent.postgres.layout.Layout;
+import dev.regent.agent.postgres.server.DataDirectory;
+import dev.regent.agent.upgrade.UpgradeService;
+import dev.regent.controller.http.upgrade.UpgradeCheck;
+import dev.regent.controller.ledger.Genesis;
+import dev.regent.protocol.Incarnation;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.ProtectionMode;
+import dev.regent.protocol.Voter;
+import dev.regent.protocol.state.DatabaseState;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("process")
+@DisplayName("A node that does not know the committed state does not take it for an empty one")
+class UncommittedStateTest {
+  private static final DatabaseState IDLE =
+      Genesis.of(
+              List.of(new Voter(new NodeId("a"), new Incarnation(1), "machine")),
+              "settings",
+              ProtectionMode.AVAILABILITY,
+              Duration.ofSeconds(4))
+          .state();
+
+  @Test
+  void theCheckOfAnUpgradeWaitsForIt() throws Exception {
+    try (TestCluster cluster = new TestCluster("a")) {
+      AtomicInteger reads = new AtomicInteger();
+      assertThat(obstacle(cluster.get(0), Optional::empty))
+          .contains("it cannot tell whether an upgrade");
+      assertThat(
+              obstacle(
+                  cluster.get(0), () -> Optional.of(IDLE).filter(_ -> reads.incrementAndGet() > 3)))
+          .contains("no online upgrade is waiting");
+    }
+  }
+
+  private static String obstacle(TestNode node, Supplier<Optional<DatabaseState>> committed) {
+    var link = new UpgradeService.Link(committed, Optional::empty, _ -> {});
+    var service = new UpgradeService(node.engine, link, _ -> Optional.empty());
+    var check =
+        new UpgradeCheck(
+            "1", UpgradeCheck.Step.SWITCH, 18, Optional.empty(), Optional.empty(), true);
+    TestNode.await(() -> service.check(check).toCompletableFuture().join().complete(), "an answer");
+    return service.check(check).toCompletableFuture().join().obstacles().getFirst();
+  }
+
+  @Test
+  void keptFilesAreDeletedOnlyIfTheJournalShowsThatNothingNeedsThem() throws Exception {
+    try (TestCluster cluster = new TestCluster("a")) {
+      TestNode node = cluster.get(0);
+      node.becomeFirstPrimary();
+      Path kept =
+          TestFiles.makeDirectory(Layout.beside(node.settings.dataDirectory(), DataDirectory.KEPT));
+      var accepted = new AtomicReference<Optional<DatabaseState>>(Optional.empty());
+      HealthService service = new HealthService(node.engine);
+      List<Thread> threads =
+          service.start(
+              new HealthService.Link(
+                  Optional::empty, accepted::get, Optional::empty, List::of, _ -> false, _ -> {}));
+      try {
+        assertThatThrownBy(() -> service.keptFiles(Optional.of(kept.toString()), "ann"))
+            .hasMessageContaining("has not read its journal");
+        assertThat(kept).exists();
+
+        accepted.set(Optional.of(IDLE));
+        service.keptFiles(Optional.of(kept.toString()), "ann");
+        assertThat(kept).doesNotExist();
+      } finally {
+        for (Thread thread : threads) {
+          thread.interrupt();
+          thread.join();
+        }
+        service.close();
+      }
+    }
+  }
+}
