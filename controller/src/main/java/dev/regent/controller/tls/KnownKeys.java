@@ -34,7 +34,9 @@ final class KnownKeys extends X509ExtendedTrustManager {
     if (!known.test(shown)) {
       refused.accept(shown);
       throw new CertificateException(
-          "the key %s is not the one in regent.cluster.security.keys".formatted(shown));
+          "the key %s is not the one in regent.cluster.security.keys or the trust list;"
+                  .formatted(shown)
+              + " if this machine has missed a rotation, start its daemon or use another node");
     }
   }
 

@@ -133,6 +133,11 @@ public final class NewMachines implements AutoCloseable {
     return CommandRun.of(configuration(A), command, arguments);
   }
 
+  /** Runs {@code regent status} on this machine. */
+  public CommandRun statusOn(NodeId node) {
+    return CommandRun.of(configuration(node), "status");
+  }
+
   /** Returns the first value of a query, as the superuser. */
   String value(NodeId node, String query) throws IOException, SQLException {
     return value(node, ClusterPlan.DATABASE, query);

@@ -87,7 +87,8 @@ class RotationFaultsTest extends OrderedSteps {
 
     crash(victim);
     if (victim.equals(primary)) {
-      awaitStatus("(?!%s)(\\w) is the primary".formatted(victim));
+      // The crashed machine may not know the new keys of the others.
+      awaitStatus(victim.equals(A) ? B : A, "(?!%s)(\\w) is the primary".formatted(victim));
     }
     cluster.processes().control(victim).release();
 
@@ -119,13 +120,14 @@ class RotationFaultsTest extends OrderedSteps {
   }
 
   private NodeId awaitRedundant() {
-    return awaitStatus("(\\w) is the primary, redundant");
+    return awaitStatus(A, "(\\w) is the primary, redundant");
   }
 
-  private NodeId awaitStatus(String headline) {
+  private NodeId awaitStatus(NodeId asked, String headline) {
     Pattern pattern = Pattern.compile("demo: " + headline);
     CommandRun status =
-        Await.result(LIMIT, headline, this::status, run -> pattern.matcher(run.out()).find());
+        Await.result(
+            LIMIT, headline, () -> status(asked), run -> pattern.matcher(run.out()).find());
     return new NodeId(pattern.matcher(status.out()).results().toList().getFirst().group(1));
   }
 
@@ -159,8 +161,8 @@ class RotationFaultsTest extends OrderedSteps {
   }
 
   /** Each call costs three TLS handshakes, which would starve a starting daemon. */
-  private CommandRun status() {
+  private CommandRun status(NodeId asked) {
     Await.pass(Duration.ofSeconds(1));
-    return cluster.regent("status");
+    return cluster.statusOn(asked);
   }
 }
