@@ -122,7 +122,9 @@ abstract class MajorUpgradeSteps extends UpgradeDeployment {
                 binaries(to),
                 port(),
                 DISK,
-                query(A, "SHOW data_checksums").equals("on") ? "--data-checksums" : "");
+                query(A, "SHOW data_checksums").equals("on")
+                    ? "--data-checksums"
+                    : to >= 18 ? "--no-data-checksums" : "");
     hosts.run(A, "install -d -o postgres alone");
     String output = hosts.run(A, AS_POSTGRES + "bash 2>&1", script);
     hosts.run(A, "rm -r alone; sync --file-system .");

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("online-upgrade-faults")
 class OnlineUpgradeFaultsTest extends OnlineUpgradeDeployment {
-  private static final List<Integer> VERSIONS = List.of(12, 13, 15, 17, 18);
+
   private static final Set<PosixFilePermission> OPEN = PosixFilePermissions.fromString("rwxr-xr-x");
 
   private Path directory;

@@ -16,6 +16,15 @@ import org.junit.jupiter.api.Assumptions;
 
 /** A deployment of an older major version, with a client that writes all the time. */
 abstract class UpgradeDeployment extends Deployment {
+  static final int NEWEST = Integer.getInteger("regent.to", 18);
+
+  /** The fault tests upgrade one cluster through these versions, and then start a new one. */
+  static final List<Integer> VERSIONS =
+      Stream.of(12, 13, 15, 17, NEWEST)
+          .filter(major -> major >= Integer.getInteger("regent.from", 12) && major <= NEWEST)
+          .distinct()
+          .toList();
+
   private static final String CONTENTS =
       "SELECT (SELECT count(*) || ' ' || sum(hashtext(t::text)::bigint) FROM large t),"
           + " (SELECT count(*) || ' ' || sum(id) FROM elsewhere),"

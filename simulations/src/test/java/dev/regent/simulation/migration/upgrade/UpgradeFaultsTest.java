@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("major-upgrade-faults")
 class UpgradeFaultsTest extends UpgradeDeployment {
-  private static final List<Integer> VERSIONS = List.of(12, 13, 15, 17, 18);
+
   private static final List<String> STEPS =
       List.of(
           "upgrade-started",

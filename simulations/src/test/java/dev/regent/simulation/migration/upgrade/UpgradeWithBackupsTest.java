@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 /** Upgrades a cluster that has backups, and a setting that the new version has removed. */
 @Tag("major-upgrade")
 class UpgradeWithBackupsTest extends OnlineUpgradeDeployment {
+  private static final int TO = Integer.getInteger("regent.to", 15);
   private static final String REMOVED = "vacuum_cleanup_index_scale_factor";
 
   private static final String CHANGING = "changing=written|scratch|large_id_seq";
@@ -50,7 +51,7 @@ class UpgradeWithBackupsTest extends OnlineUpgradeDeployment {
   @Test
   @Order(1)
   void eachVersionOfAnOnlineUpgradeIsBackedUpWhileItServes() {
-    hosts.run(A, upgradeCommand(15) + " --online --yes");
+    hosts.run(A, upgradeCommand(TO) + " --online --yes");
     for (String option : List.of("--switch", "--switch-back")) {
       switchKeepingValues(awaitRedundant(), option);
       hosts.await(A, "regent backup now");
@@ -66,8 +67,8 @@ class UpgradeWithBackupsTest extends OnlineUpgradeDeployment {
   @Test
   @Order(2)
   void theRemovedSettingIsReportedAndDropped() {
-    assertThat(hosts.run(A, upgradeCommand(15) + " --yes 2>&1")).contains(REMOVED + " is dropped");
-    assertWhole(15);
+    assertThat(hosts.run(A, upgradeCommand(TO) + " --yes 2>&1")).contains(REMOVED + " is dropped");
+    assertWhole(TO);
     assertThat(hosts.run(A, "regent settings show")).doesNotContain(REMOVED);
   }
 
@@ -84,12 +85,13 @@ class UpgradeWithBackupsTest extends OnlineUpgradeDeployment {
   void theEarlierVersionsStayListedAndRestorable() {
     assertThat(hosts.run(A, "regent backup list"))
         .containsPattern(
-            "(?s) 13\\s.* 15\\s.* 13\\s.* 15\\s+(restorable from[^\\n]*\\s+){4}second repository");
+            "(?s) 13\\s.* %1$d\\s.* 13\\s.* %1$d\\s+(restorable from[^\\n]*\\s+){4}second repository"
+                .formatted(TO));
     assertTheFirstMomentIsRestored();
     assertRefused(
         hosts.attempt(A, "regent restore --accept --accept-data-loss --yes"),
         "cannot replace the live database");
-    assertWhole(15);
+    assertWhole(TO);
   }
 
   private void assertTheFirstMomentIsRestored() {

@@ -48,7 +48,7 @@ class UpgradeWithPoolerTest extends OnlineUpgradeDeployment {
   @Test
   @Order(1)
   void thePoolersClientsSeeNoErrorInASwitchAndBack() {
-    hosts.run(A, upgradeCommand(18) + " --online --yes");
+    hosts.run(A, upgradeCommand(NEWEST) + " --online --yes");
     for (String option : List.of("--switch", "--switch-back")) {
       hosts.run(A, UPGRADE + option);
       awaitLoad();
@@ -61,7 +61,7 @@ class UpgradeWithPoolerTest extends OnlineUpgradeDeployment {
   @Test
   @Order(2)
   void thePoolersClientsSeeNoErrorWhenAnUpgradeInPlaceIsAborted() {
-    hosts.run(A, upgradeCommand(18) + " --yes --no-wait && " + UPGRADE + "--abort");
+    hosts.run(A, upgradeCommand(NEWEST) + " --yes --no-wait && " + UPGRADE + "--abort");
     hosts.awaitOutput(A, "regent status", "is the primary, redundant");
     awaitLoad();
     assertThat(hosts.run(CLIENT, "cat load.log")).doesNotContain("error");
@@ -71,14 +71,14 @@ class UpgradeWithPoolerTest extends OnlineUpgradeDeployment {
   @Test
   @Order(3)
   void thePoolersClientsWaitAndSeeNoError() {
-    System.out.println(hosts.run(A, upgradeCommand(18) + " --yes 2>&1"));
+    System.out.println(hosts.run(A, upgradeCommand(NEWEST) + " --yes 2>&1"));
     assertThat(hosts.run(CLIENT, "cat load.log")).doesNotContain("error");
     awaitLoad();
     assertThat(hosts.run(CLIENT, "cat load.log")).doesNotContain("error");
-    assertThat(dataNodes).map(this::version).containsOnly(18);
+    assertThat(dataNodes).map(this::version).containsOnly(NEWEST);
     dataNodes.forEach(this::assertSameContents);
     assertThat(hosts.run(CLIENT, "psql -Xc '\\echo :SERVER_VERSION_NUM' " + LOGIN))
-        .startsWith("18");
+        .startsWith(Integer.toString(NEWEST));
   }
 
   private void awaitLoad() {
