@@ -85,8 +85,8 @@ class UpgradeWithBackupsTest extends OnlineUpgradeDeployment {
   void theEarlierVersionsStayListedAndRestorable() {
     assertThat(hosts.run(A, "regent backup list"))
         .containsPattern(
-            "(?s) 13\\s.* %1$d\\s.* 13\\s.* %1$d\\s+(restorable from[^\\n]*\\s+){4}second repository"
-                .formatted(TO));
+            "(?s) 13\\s.* %1$d\\s.* 13\\s.* %1$d\\s+".formatted(TO)
+                + "(restorable from[^\\n]*\\s+){4}second repository");
     assertTheFirstMomentIsRestored();
     assertRefused(
         hosts.attempt(A, "regent restore --accept --accept-data-loss --yes"),
