@@ -192,9 +192,7 @@ public record VoterState(
    * (X2).
    */
   public Optional<SiteReport> siteReport() {
-    return observations.upkeep().committed().equals(replica.acceptedRevision())
-        ? replica.state().flatMap(this::siteReport)
-        : Optional.empty();
+    return committedState().flatMap(this::siteReport);
   }
 
   private Optional<SiteReport> siteReport(DatabaseState state) {
