@@ -15,8 +15,12 @@ import dev.regent.controller.ledger.Genesis;
 import dev.regent.protocol.Incarnation;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProtectionMode;
+import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.Voter;
+import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.restore.RestoreTarget;
 import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.state.StateChange;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -78,6 +82,12 @@ class UncommittedStateTest {
       try {
         assertThatThrownBy(() -> service.keptFiles(Optional.of(kept.toString()), "ann"))
             .hasMessageContaining("has not read its journal");
+        var restore =
+            new LedgerEvent.RestoreOrdered(
+                node.id, new RestoreTarget.End(), new TimelineId(1), "ann", Optional.empty());
+        accepted.set(Optional.of(StateChange.apply(IDLE, node.next(), restore)));
+        assertThatThrownBy(() -> service.keptFiles(Optional.of(kept.toString()), "ann"))
+            .hasMessageContaining("may still need it");
         assertThat(kept).exists();
 
         accepted.set(Optional.of(IDLE));

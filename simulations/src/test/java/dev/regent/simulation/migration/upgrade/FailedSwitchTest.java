@@ -31,7 +31,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @DisplayName("U4: an operator can undo a switch to a version that does not start")
 class FailedSwitchTest {
   private static final String VERSION = "SHOW server_version_num";
-  private static final String TO = System.getProperty("regent.to", "18");
+  private static final String TO = String.valueOf(UpgradeDeployment.NEWEST);
 
   @Test
   void theOldVersionServesAgainAfterEachKindOfUpgrade(@TempDir Path directory) throws Exception {

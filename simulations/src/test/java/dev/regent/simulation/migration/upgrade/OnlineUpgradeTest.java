@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 @Tag("major-upgrade")
 class OnlineUpgradeTest extends OnlineUpgradeDeployment {
   private static final int FROM = Integer.getInteger("regent.from", 15);
-  private static final int TO = Integer.getInteger("regent.to", 18);
+  private static final int TO = UpgradeDeployment.NEWEST;
 
   private int notes;
 
