@@ -1,5 +1,6 @@
 package dev.regent.controller.tls;
 
+import dev.regent.controller.os.ChildJvm;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -112,12 +113,11 @@ record Keytool(Path directory) implements AutoCloseable {
     }
   }
 
-  /** Gives what it printed. */
+  /** Runs keytool and returns its output. */
   String run(List<String> arguments, List<String> more) throws IOException {
-    String program = Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
     List<String> usual =
         List.of(
-            program,
+            ChildJvm.program("keytool"),
             "-J-XX:TieredStopAtLevel=1",
             "-J-XX:+UseSerialGC",
             "-J-Duser.timezone=UTC",
@@ -128,11 +128,12 @@ record Keytool(Path directory) implements AutoCloseable {
             "-keystore",
             store().toString());
     List<String> counts = ITERATION_COUNTS.stream().map("-J-D%s=1"::formatted).toList();
-    Process keytool =
+    ProcessBuilder builder =
         new ProcessBuilder(Stream.of(usual, counts, arguments, more).flatMap(List::stream).toList())
             .directory(directory.toFile())
-            .redirectErrorStream(true)
-            .start();
+            .redirectErrorStream(true);
+    builder.environment().keySet().removeAll(ChildJvm.OPTION_VARIABLES);
+    Process keytool = builder.start();
     keytool.getOutputStream().close();
     String said = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     if (keytool.onExit().join().exitValue() != 0) {

@@ -12,6 +12,7 @@ import dev.regent.config.settings.local.LocalSettings;
 import dev.regent.config.settings.local.SecretFiles;
 import dev.regent.config.trust.TrustFile;
 import dev.regent.controller.http.BuildVersion;
+import dev.regent.controller.os.ChildJvm;
 import dev.regent.protocol.text.Secrets;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -101,10 +102,11 @@ public record Diagnostics(Path file, LoadResult.Loaded settings) {
         List.of(
             "sh",
             "-c",
-            "timeout %d \"$@\" 2>&1; echo \"Exit code: $?\""
-                .formatted(DOCTOR_LIMIT.toSeconds() - 1),
+            "unset %s; timeout %d \"$@\" 2>&1; echo \"Exit code: $?\""
+                .formatted(
+                    String.join(" ", ChildJvm.OPTION_VARIABLES), DOCTOR_LIMIT.toSeconds() - 1),
             "sh",
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            ChildJvm.program("java"),
             "-Xmx64m",
             "-XX:TieredStopAtLevel=1",
             "-XX:+UseSerialGC",

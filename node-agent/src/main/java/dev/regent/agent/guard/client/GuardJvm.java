@@ -7,6 +7,7 @@ import dev.regent.agent.guard.wire.GuardArguments;
 import dev.regent.agent.process.Priority;
 import dev.regent.agent.process.Supervisor;
 import dev.regent.controller.journal.PrivateFiles;
+import dev.regent.controller.os.ChildJvm;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -41,10 +42,10 @@ final class GuardJvm {
 
   private GuardJvm() {}
 
-  /** Returns once it is detached; it listens a little later. */
+  /** Returns when the guard has detached. It opens its socket a little later. */
   static void start(GuardFiles files) throws IOException {
     List<String> command = new ArrayList<>(files.settings().launcher());
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.add(ChildJvm.program("java"));
     command.addAll(SMALL);
     command.addAll(arguments(files.settings()));
     ProcessBuilder launcher =
@@ -55,6 +56,7 @@ final class GuardJvm {
             .redirectOutput(
                 ProcessBuilder.Redirect.appendTo(PrivateFiles.create(files.log()).toFile()));
     launcher.environment().keySet().removeAll(Supervisor.VARIABLES);
+    launcher.environment().keySet().removeAll(ChildJvm.OPTION_VARIABLES);
     awaitDetached(launcher.start(), files);
   }
 

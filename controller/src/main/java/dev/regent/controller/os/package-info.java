@@ -1,0 +1,5 @@
+/** Support for starting other programs. */
+@NullMarked
+package dev.regent.controller.os;
+
+import org.jspecify.annotations.NullMarked;
