@@ -9,8 +9,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
-/** Waits for a primary after a command has started this machine's daemon. */
+/** Waits for a primary, or for its standby, after a command has started this machine's daemon. */
 final class FirstPrimary {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
@@ -23,18 +25,10 @@ final class FirstPrimary {
 
   static int await(NodeAddresses.Found addresses, String advice, Terminal terminal) {
     terminal.out().println("The daemon has started. Waiting for a primary.");
-    if (addresses instanceof NodeAddresses.Found.Good found) {
-      ClusterClient nodes = new ClusterClient(found.http(), found.nodes());
-      long start = terminal.nanoTime().getAsLong();
-      while (terminal.nanoTime().getAsLong() - start < PATIENCE.toNanos()) {
-        Optional<String> primary = primary(nodes);
-        if (primary.isPresent()) {
-          terminal.out().printf("%s is the primary.%s%n", primary.get(), advice);
-          return ExitCodes.OK;
-        }
-        // Each question costs the daemons a handshake, while they are busy starting.
-        LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
-      }
+    Optional<String> primary = poll(addresses, terminal, FirstPrimary::primary);
+    if (primary.isPresent()) {
+      terminal.out().printf("%s is the primary.%s%n", primary.get(), advice);
+      return ExitCodes.OK;
     }
     terminal
         .err()
@@ -44,20 +38,59 @@ final class FirstPrimary {
     return ExitCodes.FAILED;
   }
 
+  /** Returns whether the new cluster has become redundant in time. */
+  static boolean awaitStandby(Path file, Terminal terminal) {
+    terminal.out().println("Waiting for the standby.");
+    return poll(
+            NodeAddresses.configured(file.toString(), file, terminal),
+            terminal,
+            nodes ->
+                databases(nodes)
+                    .flatMap(one -> status(nodes, one).stream())
+                    .filter(status -> status.is("redundant"))
+                    .findFirst())
+        .isPresent();
+  }
+
+  private static <T> Optional<T> poll(
+      NodeAddresses.Found addresses,
+      Terminal terminal,
+      Function<ClusterClient, Optional<T>> question) {
+    if (addresses instanceof NodeAddresses.Found.Good found) {
+      ClusterClient nodes = new ClusterClient(found.http(), found.nodes());
+      long start = terminal.nanoTime().getAsLong();
+      while (terminal.nanoTime().getAsLong() - start < PATIENCE.toNanos()) {
+        Optional<T> answer = question.apply(nodes);
+        if (answer.isPresent()) {
+          return answer;
+        }
+        // Each question costs the daemons a handshake, while they are busy starting.
+        LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
+      }
+    }
+    return Optional.empty();
+  }
+
   private static Optional<String> primary(ClusterClient nodes) {
+    return databases(nodes).flatMap(one -> name(nodes, one).stream()).findFirst();
+  }
+
+  private static Stream<JsonObject> databases(ClusterClient nodes) {
     return nodes.read(ClusterClient.BASE).stream()
         .flatMap(read -> read.json().objects("databases").stream())
-        .filter(one -> one.is("quorum"))
-        .flatMap(one -> name(nodes, one).stream())
-        .findFirst();
+        .filter(one -> one.is("quorum"));
   }
 
   /** At a standby site, only the full status names the other site's primary. */
   private static Optional<String> name(ClusterClient nodes, JsonObject database) {
     return database.shown("phase").equals("standby")
-        ? nodes
-            .read(ClusterClient.BASE + "/" + database.shown("name"))
-            .flatMap(read -> read.json().text("upstream"))
+        ? status(nodes, database).flatMap(status -> status.text("upstream"))
         : database.text("primary");
+  }
+
+  private static Optional<JsonObject> status(ClusterClient nodes, JsonObject database) {
+    return nodes
+        .read(ClusterClient.BASE + "/" + database.shown("name"))
+        .map(ClusterClient.Read::json);
   }
 }

@@ -361,11 +361,15 @@ public final class SetupCommand extends ParsedCommand {
     return ExitCodes.OK;
   }
 
-  /** The cluster works without these settings, so a failure does not fail the setup. */
+  /**
+   * The cluster works without these settings, so a failure does not fail the setup. The standby can
+   * check them only when it has its data directory.
+   */
   private static void applySuggestions(
       MachineService service, SetupFiles files, Terminal terminal) {
     boolean isApplied =
         service.hasSystemd()
+            && FirstPrimary.awaitStandby(files.node(), terminal)
             && new SuggestSettings()
                     .run(
                         List.of("--apply", "--config=" + files.node()),
