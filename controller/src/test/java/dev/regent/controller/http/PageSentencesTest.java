@@ -18,6 +18,7 @@ class PageSentencesTest {
   private static final String SCRIPT =
       """
       import { durability, leaseAdvice, membership, reboot, underWay } from './advice.js';
+      import { safety, witnessHolds } from './advice.js';
       import { changes, course, duration } from './story.js';
 
       const status = (mode, confirmations, members) => ({
@@ -38,6 +39,9 @@ class PageSentencesTest {
       console.log(leaseAdvice({ lease: { advice: { profiles, text: 'Keep it.' } } })[1]);
       const activities = [{ kind: 'pause', text: 'paused' }, { kind: 'restore', text: 'a copy' }];
       console.log(underWay({ activities }).join());
+      const witnessWal = { node: 'w', counted: true, text: 'commits are on a and w' };
+      console.log(safety({ redundant: false, notRedundantBecause: ['b is away'], witnessWal }));
+      console.log(witnessHolds({ witnessWal }, 'w'), witnessHolds({ witnessWal }, 'x'));
       // All nodes were down for four minutes, of which the ledger has no record.
       const [change] = changes([
         { event: 'primary-revoked', reason: 'silent', at: '2026-01-02T03:04:00.000Z' },
@@ -71,6 +75,9 @@ class PageSentencesTest {
             "Failovers that the recorded silences of the last 7 days would have caused:"
                 + " 2 with fast and 0 with default. Keep it.",
             "a copy",
+            "One more failure may stop writes: b is away."
+                + " WAL on the witness: commits are on a and w.",
+            "Keeps encrypted WAL that a failover needs. Holds no data.",
             "Recovery took 0.5 s after the failure was detected."
                 + " The outage began earlier, with the failure itself.");
     assertThat(node.waitFor()).isZero();

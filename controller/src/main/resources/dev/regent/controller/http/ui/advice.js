@@ -5,14 +5,29 @@ import { list, span } from './words.js';
 const SILENT_MS = 3400;
 const OLD_MS = 1500;
 
-/** Where a commit is stored by the time the client is told that it succeeded. */
-export function durability(status) {
-  const witness = status.witnessWal;
-  if (!witness) return promised(status);
-  return `${witness.counted ? '' : `${promised(status)} `}WAL on the witness: ${witness.text}.`;
+/** What the next failure would cost. The witness's WAL matters most while the cluster is not redundant. */
+export function safety(status) {
+  return status.witnessWal ? `${risk(status)} WAL on the witness: ${status.witnessWal.text}.` : risk(status);
 }
 
-function promised({ mode, primary, sync }) {
+function risk(status) {
+  if (status.paused) return 'Automatic failover is paused: if the primary fails now, no standby takes over.';
+  if (!status.redundant) return `One more failure may stop writes: ${status.notRedundantBecause.join('; ')}.`;
+  if (status.upstream) return 'All nodes here follow the other site.';
+  const failure = blocksWithoutOneStandby(status)
+    ? 'If a data node fails, commits wait until it is back.'
+    : 'Any one machine may fail now.';
+  return status.witnessWal?.counted ? failure : `${durability(status)} ${failure}`;
+}
+
+/** What a witness stores. */
+export function witnessHolds({ witnessWal }, node) {
+  if (witnessWal?.node !== node) return 'Holds no data.';
+  return witnessWal.counted ? 'Keeps encrypted WAL that a failover needs.' : 'Keeps encrypted WAL.';
+}
+
+/** Where a commit is stored by the time the client is told that it succeeded. */
+export function durability({ mode, primary, sync }) {
   if (mode === 'performance' || sync.orderedMode === 'performance' || sync.confirmations === 0) {
     return 'Replication is asynchronous, so a failover can lose the most recent commits.';
   }
@@ -23,7 +38,7 @@ function promised({ mode, primary, sync }) {
 }
 
 /** Protection mode never lets the primary commit alone. */
-export const blocksWithoutOneStandby = ({ mode, sync, witnessWal }) =>
+const blocksWithoutOneStandby = ({ mode, sync, witnessWal }) =>
   mode === 'protection' && sync.members.length <= 1 && !witnessWal?.receiving;
 
 /** The profile in force, and how many failovers each profile would have caused. */

@@ -1,7 +1,7 @@
 // The page: what arrives is kept here, and drawn from here.
 
 import { enter, isSecured } from './access.js';
-import { blocksWithoutOneStandby, durability, leaseAdvice, membership, reboot, underWay } from './advice.js';
+import { leaseAdvice, membership, reboot, safety, underWay } from './advice.js';
 import { backupTimeline } from './backups.js';
 import { Commands } from './command.js';
 import { el, named, show } from './dom.js';
@@ -96,16 +96,6 @@ function headline(status) {
   if (HEADLINES[status.phase]) return HEADLINES[status.phase](status);
   if (!status.primary) return 'There is no primary';
   return [el('strong', { class: status.quorum ? null : 'old' }, status.primary), status.quorum ? ' is the primary' : ' was the primary'];
-}
-
-function safety(status) {
-  if (status.paused) return 'Automatic failover is paused: if the primary fails now, no standby takes over.';
-  if (!status.redundant) return `One more failure may stop writes: ${status.notRedundantBecause.join('; ')}.`;
-  if (status.upstream) return 'All nodes here follow the other site.';
-  const failure = blocksWithoutOneStandby(status)
-    ? 'If a data node fails, commits wait until it is back.'
-    : 'Any one machine may fail now.';
-  return `${durability(status)} ${failure}`;
 }
 
 function steer(status) {

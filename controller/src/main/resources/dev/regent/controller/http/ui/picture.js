@@ -1,6 +1,6 @@
 // The picture: the nodes between the line that clients write to and the line that carries the WAL.
 
-import { leaseLeft } from './advice.js';
+import { leaseLeft, witnessHolds } from './advice.js';
 import { el } from './dom.js';
 import { bytes, host, span } from './words.js';
 
@@ -96,5 +96,5 @@ function witness(status, node, heard) {
   const silent = age === null || age > 3400;
   return el('li', { class: `node witness ${silent ? 'silent' : 'calm'}` },
     el('h3', {}, node.node, ' ', el('small', {}, silent ? 'witness, not responding' : 'witness')),
-    el('p', {}, voter?.leader ? 'Votes and is the current coordinator. Holds no data.' : 'Votes. Holds no data.'));
+    el('p', {}, voter?.leader ? 'Votes and is the current coordinator. ' : 'Votes. ', witnessHolds(status, node.node)));
 }
