@@ -77,4 +77,10 @@ class RegressionTest {
   void aResumeJustAfterADeposedPrimaryWokeLosesNothing() {
     assertThat(Trial.ofSeed(2612261350L, 120 * Nanos.SECOND).failure()).isEmpty();
   }
+
+  @ParameterizedTest(name = "seed {0}")
+  @ValueSource(longs = {910805, 911275})
+  void aSeedThatFailedWithWalOnTheWitnessIsGood(long seed) {
+    assertThat(Trial.with(FaultKind.WITNESS_WAL, seed, 120 * Nanos.SECOND).failure()).isEmpty();
+  }
 }

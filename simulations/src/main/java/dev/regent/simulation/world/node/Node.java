@@ -181,15 +181,16 @@ public final class Node {
     daemon.ifPresent(life -> life.run(() -> voter.ifPresent(host -> host.hint(view))));
   }
 
-  /** SIGKILL to the daemon alone: guard and PostgreSQL go on. */
+  /** Kills the daemon. The guard and PostgreSQL keep running. */
   public void killDaemon() {
     daemon.ifPresent(life -> {
       sim.trace().news(id(), "dies", "daemon");
       voter.ifPresent(VoterHost::crash);
-      disk.closeJournal(clock.now());
       life.end();
       agent.ifPresent(AgentHost::crash);
     });
+    // A power failure also ends a daemon that has opened the journal and has no voter yet (V3).
+    disk.closeJournal(clock.now());
     daemon = Optional.empty();
     voter = Optional.empty();
     agent = Optional.empty();

@@ -207,12 +207,14 @@ public final class Postgres {
   public void killPostmaster(boolean leavesOrphan) {
     server.ifPresent(found -> {
       boolean busy = leavesOrphan && found.phase() == SimPostmaster.Phase.PRIMARY;
+      Optional<Orphan> left =
+          busy
+              ? Optional.of(new Orphan(found.life().fork(node + " orphan"), found))
+              : Optional.empty();
+      orphan = left.or(() -> orphan);
       end(found);
-      if (busy) {
-        Orphan busyOne = new Orphan(found.life().fork(node + " orphan"), found);
-        orphan = Optional.of(busyOne);
-        busyOne.work(this, sim.now() + sim.random().between(Nanos.SECOND, 60 * Nanos.SECOND));
-      }
+      left.ifPresent(
+          one -> one.work(this, sim.now() + sim.random().between(Nanos.SECOND, 60 * Nanos.SECOND)));
     });
   }
 
@@ -230,7 +232,10 @@ public final class Postgres {
       unkillable = Optional.of(was.pid() + 2);
       volume.whenItAnswers(KERNEL, () -> unkillable = Optional.empty());
     }
-    was.wal().loseUnflushed();
+    // An orphan still has the WAL buffers, so it continues a record that is partly flushed.
+    if (orphan.isEmpty()) {
+      was.wal().loseUnflushed();
+    }
     sim.trace().news(node, "postgres ended", was.wal());
     exited.accept(was.pid());
   }
