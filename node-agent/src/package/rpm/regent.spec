@@ -18,7 +18,7 @@ License: See /usr/share/doc/regent/copyright
 AutoReqProv: no
 Requires: glibc >= @GLIBC@
 Requires: coreutils grep sed util-linux
-Recommends: pgbackrest
+Recommends: pgbackrest nss
 Suggests: logrotate pgbouncer
 
 %description

@@ -22,8 +22,8 @@ import javax.crypto.spec.SecretKeySpec;
  * Encrypts the WAL of one store with ChaCha20-Poly1305. The store, the system identifier, the
  * timeline and the LSN are all authenticated, so the witness can neither alter a frame nor move it.
  *
- * <p>Each gigabyte of WAL has a key of its own, which keeps random nonces far from repeating. The
- * daemon runs without the optimizing compiler, and AES-GCM is then four times slower.
+ * <p>Each gigabyte of WAL has a key of its own, which keeps random nonces far from repeating. On a
+ * machine without the NSS library, AES-GCM would be four times slower.
  */
 final class WalCipher {
   private static final int NONCE_BYTES = 12;

@@ -3,9 +3,9 @@ package dev.regent.agent.witness.store;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.WalPosition;
 import java.io.DataInput;
-import java.io.DataOutput;
 import java.io.IOException;
 import java.io.StreamCorruptedException;
+import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /** An encrypted piece of WAL, in the form in which it is sent and stored. */
@@ -42,10 +42,14 @@ public final class Frame {
     return HEAD_BYTES + ciphertext.length;
   }
 
-  void write(DataOutput out) throws IOException {
-    StoreWire.writePosition(out, start);
-    out.writeInt(checksum());
-    StoreWire.writeBytes(out, ciphertext);
+  byte[] encode() {
+    return ByteBuffer.allocate(size())
+        .putInt(start.timeline().number())
+        .putLong(start.lsn().value())
+        .putInt(checksum())
+        .putInt(ciphertext.length)
+        .put(ciphertext)
+        .array();
   }
 
   static Frame read(DataInput in) throws IOException {

@@ -50,6 +50,12 @@ record FrameFile(Path directory, WalPosition start, long bytes) {
     return found;
   }
 
+  static void requireSize(Path file, long bytes) throws IOException {
+    if (Files.size(file) != bytes) {
+      throw new IOException(file + " has changed its size");
+    }
+  }
+
   Path path() {
     return directory.resolve(
         "%08X%016X.wal".formatted(start.timeline().number(), start.lsn().value()));

@@ -9,7 +9,6 @@ import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.witness.StoreId;
 import dev.regent.protocol.witness.StoreMark;
 import java.io.BufferedInputStream;
-import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.DataInputStream;
@@ -17,7 +16,6 @@ import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -38,6 +36,7 @@ import java.util.Optional;
 final class FrameLog implements Closeable {
   private static final long FILE_BYTES = 16L << 20;
   private static final int MARK_BYTES = 20;
+  private static final int SIZES_PER_CHECK = 256;
   private static final String DESCRIPTION = "store";
   private final Path directory;
   private final List<FrameFile> files;
@@ -45,9 +44,7 @@ final class FrameLog implements Closeable {
   private Contents contents;
   private long bytes;
   private boolean isDirty;
-  private Optional<Tail> tail = Optional.empty();
-
-  private record Tail(FileChannel channel, DataOutputStream out) {}
+  private Optional<FrameWriter> tail = Optional.empty();
 
   private FrameLog(Path directory, Contents contents, List<FrameFile> files) throws IOException {
     this.directory = directory;
@@ -143,22 +140,18 @@ final class FrameLog implements Closeable {
         || files.getLast().bytes() >= FILE_BYTES
         || !files.getLast().start().timeline().equals(frame.start().timeline())) {
       flush();
+      if (tail.isPresent()) {
+        tail.get().finish();
+      }
       closeTail();
       files.add(new FrameFile(directory, frame.start(), 0));
       Files.createFile(files.getLast().path());
       GuardFiles.syncDirectory(directory);
     }
     if (tail.isEmpty()) {
-      FileChannel channel = FileChannel.open(files.getLast().path(), StandardOpenOption.APPEND);
-      tail =
-          Optional.of(
-              new Tail(
-                  channel,
-                  new DataOutputStream(
-                      new BufferedOutputStream(Channels.newOutputStream(channel)))));
+      tail = Optional.of(new FrameWriter(files.getLast()));
     }
-    frame.write(tail.get().out());
-    tail.get().out().flush();
+    tail.get().append(frame);
     isDirty = true;
     bytes += frame.size();
     files.set(files.size() - 1, files.getLast().withBytes(files.getLast().bytes() + frame.size()));
@@ -167,7 +160,7 @@ final class FrameLog implements Closeable {
 
   void flush() throws IOException {
     if (isDirty) {
-      tail.orElseThrow().channel().force(false);
+      tail.orElseThrow().flush();
       mark.write(encodeMark(contents.extent()), 0);
       isDirty = false;
     }
@@ -187,6 +180,17 @@ final class FrameLog implements Closeable {
 
   private boolean hasFileBefore(Lsn needed) {
     return files.size() > 1 && needed.isAtLeast(files.get(1).start().lsn());
+  }
+
+  /** Checks that the newest files have the sizes with which they were written. */
+  void requireSizes() throws IOException {
+    if (tail.isPresent()) {
+      tail.get().requireUnchanged();
+    }
+    for (FrameFile file :
+        files.reversed().stream().skip(tail.isPresent() ? 1 : 0).limit(SIZES_PER_CHECK).toList()) {
+      FrameFile.requireSize(file.path(), file.bytes());
+    }
   }
 
   /** Checks that a restart would find this store. */
@@ -244,10 +248,10 @@ final class FrameLog implements Closeable {
   }
 
   private void closeTail() throws IOException {
-    Optional<Tail> open = tail;
+    Optional<FrameWriter> open = tail;
     tail = Optional.empty();
     if (open.isPresent()) {
-      open.get().channel().close();
+      open.get().close();
     }
   }
 

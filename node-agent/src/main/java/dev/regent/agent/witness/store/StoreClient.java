@@ -36,6 +36,7 @@ public final class StoreClient implements Closeable {
 
   public static StoreClient connect(
       Endpoint endpoint, DatabaseName database, Optional<SSLSocketFactory> tls) throws IOException {
+    NativeCiphers.useInThisThread();
     Socket plain = new Socket();
     try {
       plain.setTcpNoDelay(true);
@@ -80,7 +81,7 @@ public final class StoreClient implements Closeable {
 
   public void append(Frame frame) throws IOException {
     out.write(StoreWire.Request.APPEND.letter());
-    frame.write(out);
+    out.write(frame.encode());
   }
 
   /** Returns when all frames are on the witness's disk. It may delete WAL before {@code needed}. */

@@ -82,6 +82,7 @@ public final class StoreServer implements Closeable {
   }
 
   private void serve(Socket plain) {
+    NativeCiphers.useInThisThread();
     try (plain) {
       plain.setSoTimeout(SILENCE_MILLIS);
       plain.setTcpNoDelay(true);

@@ -69,7 +69,7 @@ final class StoreSession {
             new Lsn(in.readLong()),
             frame -> {
               succeed().writeBoolean(true);
-              frame.write(out);
+              out.write(frame.encode());
             });
         succeed().writeBoolean(false);
       }

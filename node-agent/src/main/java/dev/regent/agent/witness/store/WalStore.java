@@ -35,7 +35,7 @@ public final class WalStore implements Closeable {
   private static final long RESERVE_BYTES = 256L << 20;
 
   private static final Logger LOG = LoggerFactory.getLogger(WalStore.class);
-  private static final int SIZES_PER_CHECK = 256;
+
   private final Path directory;
   private final FileStore volume;
   private final FormationId formation;
@@ -155,11 +155,7 @@ public final class WalStore implements Closeable {
     if (log.isPresent()) {
       change(one -> {
         one.requireDescribed();
-        for (FrameFile file : one.files().reversed().stream().limit(SIZES_PER_CHECK).toList()) {
-          if (Files.size(file.path()) != file.bytes()) {
-            throw new IOException(file.path() + " has changed its size");
-          }
-        }
+        one.requireSizes();
       });
     }
   }

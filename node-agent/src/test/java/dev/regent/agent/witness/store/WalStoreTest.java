@@ -143,9 +143,56 @@ class WalStoreTest {
         .isLessThan(Files.getFileStore(parent).getUsableSpace());
   }
 
+  @Test
+  void smallFramesDoNotGrowTheFileAndSurviveRestartsAndNewFiles() throws IOException {
+    write(1, 500);
+    long size = Files.size(first());
+    write(100, 500);
+    assertThat(Files.size(first())).isEqualTo(size);
+    store.checkSizes();
+    restart();
+    writer = store.open(TOKEN);
+    store.begin(writer, store.contents().orElseThrow());
+    write(1000, 500);
+    end = at(2, end.lsn().value());
+    write(1, 500);
+    store.checkSizes();
+    restart();
+
+    assertThat(store.seal(revision(6)).extent().end()).isEqualTo(end);
+    assertThat(starts(Lsn.ZERO)).hasSize(3 + 1 + 100 + 1000 + 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 1000})
+  void anOlderFileOfTheSameSizeIsNoticedWhateverFollows(int laterFrames) throws IOException {
+    write(1, 500);
+    byte[] before = Files.readAllBytes(first());
+    write(1, 500);
+    Files.write(first(), before);
+
+    assertThatThrownBy(
+            () -> {
+              write(laterFrames, 500);
+              store.checkSizes();
+            })
+        .hasMessageContaining("has lost its newest WAL");
+  }
+
+  @Test
+  void aWriteDoesNotHideATruncation() throws IOException {
+    Files.write(first(), new byte[0]);
+
+    assertThatThrownBy(() -> write(1)).hasMessageContaining("has changed its size");
+  }
+
   private void write(int frames) throws IOException {
+    write(frames, FRAME);
+  }
+
+  private void write(int frames, int bytes) throws IOException {
     for (int count = 0; count < frames; count++) {
-      Frame frame = new Frame(end, new byte[FRAME + Frame.CIPHER_OVERHEAD]);
+      Frame frame = new Frame(end, new byte[bytes + Frame.CIPHER_OVERHEAD]);
       store.append(writer, frame);
       end = frame.end();
     }
