@@ -387,9 +387,13 @@ public final class PoolerService implements AutoCloseable {
       return settings.orElseThrow();
     }
 
+    /** A switchover waits for the last port, so earlier reports would only delay that one. */
     @Override
     public void reportChanged() {
-      reportWanted.run();
+      if (ports.reports().stream()
+          .allMatch(port -> port.answered().isPresent() && port.blocker().isEmpty())) {
+        reportWanted.run();
+      }
     }
   }
 }

@@ -60,7 +60,7 @@ final class PortController implements AutoCloseable {
 
     PortSettings settings();
 
-    /** Has the node send a report now. */
+    /** Tells the node that the port's answer to a drain request has changed. */
     void reportChanged();
   }
 
@@ -166,8 +166,12 @@ final class PortController implements AutoCloseable {
       hold(pgbouncer, routing);
     }
     watchFormerTarget(pgbouncer, routing);
-    pools.checkIfDue(pgbouncer, node.settings());
-    describe(pgbouncer, routing.drain());
+    Optional<Routes.Drain> drain = routing.drain();
+    // Paused pools cannot grow, and clients are waiting for the answer to a drain request.
+    if (drain.isEmpty() || !pgbouncer.isPaused()) {
+      pools.checkIfDue(pgbouncer, node.settings());
+    }
+    describe(pgbouncer, drain);
   }
 
   /** A process that starts, or that systemd restarts, must find the current target in its file. */

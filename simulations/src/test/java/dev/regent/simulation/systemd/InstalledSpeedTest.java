@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("installed-speed")
 class InstalledSpeedTest {
-  private static final int RUNS = 7;
+  private static final int RUNS = 15;
 
   /**
    * The medians of the outage through the VIP, and of what the pooler adds to that of a client that
