@@ -39,9 +39,10 @@ class PageSentencesTest {
       console.log(leaseAdvice({ lease: { advice: { profiles, text: 'Keep it.' } } })[1]);
       const activities = [{ kind: 'pause', text: 'paused' }, { kind: 'restore', text: 'a copy' }];
       console.log(underWay({ activities }).join());
-      const witnessWal = { node: 'w', counted: true, text: 'commits are on a and w' };
+      const witnessWal = { node: 'w', counted: true, receiving: true, text: 'commits are on a and w' };
       console.log(safety({ redundant: false, notRedundantBecause: ['b is away'], witnessWal }));
       console.log(witnessHolds({ witnessWal }, 'w'), witnessHolds({ witnessWal }, 'x'));
+      console.log(witnessHolds({ witnessWal: { ...witnessWal, receiving: false } }, 'w'));
       // All nodes were down for four minutes, of which the ledger has no record.
       const [change] = changes([
         { event: 'primary-revoked', reason: 'silent', at: '2026-01-02T03:04:00.000Z' },
@@ -78,6 +79,7 @@ class PageSentencesTest {
             "One more failure may stop writes: b is away."
                 + " WAL on the witness: commits are on a and w.",
             "Keeps encrypted WAL that a failover needs. Holds no data.",
+            "Is not receiving WAL.",
             "Recovery took 0.5 s after the failure was detected."
                 + " The outage began earlier, with the failure itself.");
     assertThat(node.waitFor()).isZero();

@@ -23,6 +23,7 @@ function risk(status) {
 /** What a witness stores. */
 export function witnessHolds({ witnessWal }, node) {
   if (witnessWal?.node !== node) return 'Holds no data.';
+  if (!witnessWal.receiving) return 'Is not receiving WAL.';
   return witnessWal.counted ? 'Keeps encrypted WAL that a failover needs.' : 'Keeps encrypted WAL.';
 }
 

@@ -5,6 +5,7 @@ import dev.regent.agent.cli.Terminal;
 import dev.regent.agent.cli.client.ClusterClient;
 import dev.regent.agent.cli.client.JsonObject;
 import dev.regent.agent.cli.client.NodeAddresses;
+import dev.regent.protocol.text.DurationFormat;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -41,15 +42,24 @@ final class FirstPrimary {
   /** Returns whether the new cluster has become redundant in time. */
   static boolean awaitStandby(Path file, Terminal terminal) {
     terminal.out().println("Waiting for the standby.");
-    return poll(
-            NodeAddresses.configured(file.toString(), file, terminal),
-            terminal,
-            nodes ->
-                databases(nodes)
-                    .flatMap(one -> status(nodes, one).stream())
-                    .filter(status -> status.is("redundant"))
-                    .findFirst())
-        .isPresent();
+    boolean isRedundant =
+        poll(
+                NodeAddresses.configured(file.toString(), file, terminal),
+                terminal,
+                nodes ->
+                    databases(nodes)
+                        .flatMap(one -> status(nodes, one).stream())
+                        .filter(status -> status.is("redundant"))
+                        .findFirst())
+            .isPresent();
+    if (!isRedundant) {
+      terminal
+          .out()
+          .printf(
+              "The standby is not ready after %s; regent status shows its progress.%n",
+              DurationFormat.of(PATIENCE));
+    }
+    return isRedundant;
   }
 
   private static <T> Optional<T> poll(
