@@ -3,6 +3,7 @@ package dev.regent.controller.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.config.settings.local.JournalSettings;
+import dev.regent.controller.os.ChildJvm;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +28,7 @@ class SqliteLibraryTest {
     Process process =
         new ProcessBuilder(
                 List.of(
-                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                    ChildJvm.program("java"),
                     "-Djava.io.tmpdir=" + root.resolve("nothing"),
                     "--enable-native-access=ALL-UNNAMED",
                     "-cp",

@@ -7,6 +7,7 @@ import dev.regent.agent.os.Account;
 import dev.regent.agent.os.Volumes;
 import dev.regent.config.settings.local.JournalSettings;
 import dev.regent.controller.journal.Journal;
+import dev.regent.controller.os.ChildJvm;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -56,7 +57,7 @@ class ChangedRootTest {
                     SCRIPT,
                     "sh",
                     place.toString(),
-                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                    ChildJvm.program("java"),
                     "--enable-native-access=ALL-UNNAMED",
                     "-cp",
                     System.getProperty("java.class.path"),

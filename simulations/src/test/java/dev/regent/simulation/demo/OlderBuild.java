@@ -1,5 +1,6 @@
 package dev.regent.simulation.demo;
 
+import dev.regent.controller.os.ChildJvm;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -45,7 +46,7 @@ record OlderBuild(String commit) {
     run(
         Stream.concat(
             Stream.of(
-                Path.of(System.getProperty("java.home"), "bin", "javac").toString(),
+                ChildJvm.program("javac"),
                 "-nowarn",
                 "-proc:none",
                 "-parameters",

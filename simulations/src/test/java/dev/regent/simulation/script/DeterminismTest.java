@@ -2,9 +2,9 @@ package dev.regent.simulation.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.controller.os.ChildJvm;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -30,7 +30,7 @@ class DeterminismTest {
   private static List<String> elsewhere(String hashing, String jobs)
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.add(ChildJvm.program("java"));
     command.addAll(List.of("-XX:+UnlockExperimentalVMOptions", hashing, "-XX:+UseSerialGC"));
     command.addAll(List.of("-cp", System.getProperty("java.class.path")));
     command.add(TraceDigests.class.getName());

@@ -14,6 +14,7 @@ import dev.regent.agent.guard.wire.GuardArguments;
 import dev.regent.agent.os.Account;
 import dev.regent.agent.process.Libc;
 import dev.regent.agent.process.ProcessStat;
+import dev.regent.controller.os.ChildJvm;
 import dev.regent.protocol.Session;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -223,7 +224,7 @@ class GuardLifeTest {
 
   private static List<String> command(GuardSettings settings) {
     List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.add(ChildJvm.program("java"));
     command.addAll(List.of("-Xmx16m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
     command.addAll(List.of("--enable-native-access=ALL-UNNAMED", "-cp"));
     command.add(System.getProperty("java.class.path"));

@@ -3,10 +3,10 @@ package dev.regent.agent.guard.process;
 import dev.regent.agent.clock.BootClock;
 import dev.regent.agent.guard.GuardFiles;
 import dev.regent.agent.guard.wire.GuardArguments;
+import dev.regent.controller.os.ChildJvm;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -30,7 +30,7 @@ final class StandInGuard {
   /** Starts it for that node; the node's daemon then finds it living. */
   static void start(GuardedNode node) {
     List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.add(ChildJvm.program("java"));
     command.addAll(List.of("-Xmx64m", "--enable-native-access=ALL-UNNAMED", "-cp"));
     command.add(System.getProperty("java.class.path"));
     command.add(StandInGuard.class.getName());

@@ -9,6 +9,7 @@ import dev.regent.agent.postgres.RealisticDatabase;
 import dev.regent.agent.postgres.TestNode;
 import dev.regent.agent.postgres.server.FastShutdown;
 import dev.regent.agent.postgres.upgrade.online.CopiedNode;
+import dev.regent.controller.os.ChildJvm;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,7 +51,7 @@ class LargeUpgradeTest {
   private static void runInSmallHeap(String method) throws Exception {
     assumeThat(List.of(OldPrimary.FROM, OldPrimary.TO))
         .allMatch(major -> Programs.areIn(Programs.of(major)));
-    List<String> command = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/java"));
+    List<String> command = new ArrayList<>(List.of(ChildJvm.program("java")));
     command.addAll(
         List.of(
             "-Xmx32m",

@@ -1,5 +1,6 @@
 package dev.regent.simulation.harness.cluster;
 
+import dev.regent.controller.os.ChildJvm;
 import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -106,7 +107,7 @@ public record DaemonCommand(String classPath, Optional<String> archive) implemen
     List<String> command = new ArrayList<>();
     network.ifPresent(name -> command.addAll(List.of("ip", "netns", "exec", name)));
     command.add("setsid");
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.add(ChildJvm.program("java"));
     command.addAll(flags(ownFlags()));
     command.addAll(more);
     command.addAll(List.of("-cp", classPath));

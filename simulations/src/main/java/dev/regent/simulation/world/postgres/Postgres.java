@@ -206,15 +206,14 @@ public final class Postgres {
   /** SIGKILL to the postmaster alone; a busy backend may live on. */
   public void killPostmaster(boolean leavesOrphan) {
     server.ifPresent(found -> {
-      boolean busy = leavesOrphan && found.phase() == SimPostmaster.Phase.PRIMARY;
-      Optional<Orphan> left =
-          busy
-              ? Optional.of(new Orphan(found.life().fork(node + " orphan"), found))
-              : Optional.empty();
-      orphan = left.or(() -> orphan);
+      if (!leavesOrphan || found.phase() != SimPostmaster.Phase.PRIMARY) {
+        end(found);
+        return;
+      }
+      Orphan left = new Orphan(found.life().fork(node + " orphan"), found);
+      orphan = Optional.of(left);
       end(found);
-      left.ifPresent(
-          one -> one.work(this, sim.now() + sim.random().between(Nanos.SECOND, 60 * Nanos.SECOND)));
+      left.work(this, sim.now() + sim.random().between(Nanos.SECOND, 60 * Nanos.SECOND));
     });
   }
 
