@@ -104,6 +104,19 @@ class ObservedSuccessTest {
         "run it again");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"backup now", "backup test"})
+  void aLaterSuccessDoesNotHideTheFailureOfOnesOwnOrder(String line) {
+    String later =
+        Bodies.with(
+            "'backups':{'last':{'operation':'3.20','label':'later'},"
+                + "'restoreTest':{'restoreMs':5,'last':{'operation':'3.20','passed':true}}}",
+            HEALTHY);
+
+    assertFails(run(line, "failed", later), "it was dropped");
+    assertThat(run(line, "done", later).code()).isEqualTo(ExitCodes.OK);
+  }
+
   @Test
   void theStatusListsWhatIsUnderWay() {
     String busy = Bodies.with("'activities':[{'kind':'removal','text':'c goes'}]", HEALTHY);

@@ -77,10 +77,11 @@ final class BackupTestCommand extends DatabaseCommand {
 
   private static int await(OutcomeReporter outcome, String path, ApiRevision ordered) {
     Set<String> announced = new HashSet<>();
-    return new OperationWaiter(outcome, path)
+    OperationWaiter waiter = new OperationWaiter(outcome, path);
+    return waiter
         .follow(
             ordered,
-            status -> tests(status).flatMap(tests -> end(outcome, tests, ordered)),
+            status -> tests(status).flatMap(tests -> end(waiter, tests, ordered)),
             status ->
                 tests(status)
                     .flatMap(tests -> tests.text("runningOn"))
@@ -94,7 +95,8 @@ final class BackupTestCommand extends DatabaseCommand {
   }
 
   private static Optional<Integer> end(
-      OutcomeReporter outcome, JsonObject tests, ApiRevision ordered) {
+      OperationWaiter waiter, JsonObject tests, ApiRevision ordered) {
+    OutcomeReporter outcome = waiter.outcome();
     Optional<JsonObject> ended = OperationWaiter.result(tests, ordered);
     if (ended.isEmpty() && tests.text("runningOn").isEmpty()) {
       return Optional.of(
@@ -102,20 +104,18 @@ final class BackupTestCommand extends DatabaseCommand {
               End.FAILED,
               "the repository or the major version changed during the test; run it again"));
     }
-    return ended.map(result -> report(outcome, result, tests));
+    return ended.map(result ->
+        result.is("passed")
+            ? waiter.confirm(ordered, success(result, tests))
+            : outcome.end(End.FAILED, result.shown("detail")));
   }
 
   private static Optional<JsonObject> tests(JsonObject status) {
     return status.object("backups").flatMap(backups -> backups.object("restoreTest"));
   }
 
-  private static int report(OutcomeReporter outcome, JsonObject ended, JsonObject tests) {
-    return ended.is("passed")
-        ? outcome.end(
-            End.DONE,
-            "%s; the restore took %s"
-                .formatted(
-                    ended.shown("detail"), Units.time(tests.number("restoreMs").orElseThrow())))
-        : outcome.end(End.FAILED, ended.shown("detail"));
+  private static String success(JsonObject result, JsonObject tests) {
+    return "%s; the restore took %s"
+        .formatted(result.shown("detail"), Units.time(tests.number("restoreMs").orElseThrow()));
   }
 }

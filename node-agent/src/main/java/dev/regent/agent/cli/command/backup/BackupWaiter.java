@@ -78,13 +78,13 @@ final class BackupWaiter {
       return Optional.of(
           ended.get().text("error").isPresent()
               ? outcome.end(End.FAILED, ended.get().shown("error"))
-              : outcome.end(
-                  End.DONE, "the backup %s is complete".formatted(ended.get().shown("label"))));
+              : waiter.confirm(
+                  ordered, "the backup %s is complete".formatted(ended.get().shown("label"))));
     }
     // New keys for the same repository order no backup.
     return backups.object("running").isPresent()
         ? Optional.empty()
-        : Optional.of(outcome.end(End.DONE, "backups go to " + backups.shown("repository")));
+        : Optional.of(waiter.confirm(ordered, "backups go to " + backups.shown("repository")));
   }
 
   /** Prints a line when the node or the percentage has changed. */

@@ -3,6 +3,7 @@ package dev.regent.agent.cli.command.backup;
 import dev.regent.agent.cli.client.ApiRevision;
 import dev.regent.agent.cli.client.ClusterClient;
 import dev.regent.agent.cli.client.JsonObject;
+import dev.regent.agent.cli.client.OperationResource;
 import dev.regent.agent.cli.command.change.CompletionWaiter;
 import dev.regent.agent.cli.command.change.OutcomeReporter;
 import java.time.Duration;
@@ -43,6 +44,18 @@ record OperationWaiter(OutcomeReporter outcome, String path) {
       }
     }
     return Optional.empty();
+  }
+
+  /**
+   * Reports a success that the status shows, unless the operation's resource records a failure. The
+   * status has only the newest result, which may be that of a later order.
+   */
+  int confirm(ApiRevision ordered, String success) {
+    ClusterClient nodes = outcome.request().nodes();
+    return OperationResource.read(nodes, nodes, path, ordered)
+        .flatMap(OperationResource::failure)
+        .map(why -> outcome.end(OutcomeReporter.End.FAILED, why))
+        .orElseGet(() -> outcome.end(OutcomeReporter.End.DONE, success));
   }
 
   /** A node without a majority is ignored, because it may show an entry that is never committed. */

@@ -3,11 +3,11 @@ package dev.regent.agent.cli.command.change;
 import dev.regent.agent.cli.client.ApiRevision;
 import dev.regent.agent.cli.client.ClusterClient;
 import dev.regent.agent.cli.client.JsonObject;
+import dev.regent.agent.cli.client.OperationResource;
 import dev.regent.agent.cli.command.status.StatusText;
 import dev.regent.agent.cli.terminal.Units;
 import java.net.URI;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
@@ -93,37 +93,22 @@ public final class CompletionWaiter {
                 + String.join("; ", outcome.request().nodes().failures()));
   }
 
-  /**
-   * Asks the node that gave the status, so that a silent node does not delay the answer. A node
-   * that was away lacks part of the history, so the others are asked if it has not seen a success.
-   */
-  private Optional<JsonObject> operation(ApiRevision accepted, URI node) {
-    String resource = path + "/operations/" + accepted;
-    ClusterClient nodes = outcome.request().nodes();
-    Optional<JsonObject> known = nodes.only(node).read(resource).map(ClusterClient.Read::json);
-    if (known.filter(one -> !one.shown("state").equals("failed")).isPresent()) {
-      return known;
-    }
-    return Stream.concat(
-            known.stream(), nodes.readAll(resource).stream().map(ClusterClient.Read::json))
-        .filter(one -> one.shown("state").matches("done|failed"))
-        .max(Comparator.comparing(one -> one.shown("state").equals("done")));
-  }
-
+  /** Asks the node that gave the status first, so that a silent node does not delay the answer. */
   private CompletionCondition.Progress confirmed(
       CompletionCondition.Progress progress, ApiRevision accepted, URI node) {
     if (!(progress instanceof CompletionCondition.Progress.Unconfirmed(String text))) {
       return progress;
     }
-    Optional<JsonObject> operation = operation(accepted, node);
-    return switch (operation.flatMap(one -> one.text("state")).orElse("unknown")) {
-      case "done" -> new CompletionCondition.Progress.Reached(text);
-      case "failed" ->
-          new CompletionCondition.Progress.Missed(
-              operation.flatMap(one -> one.text("failure")).orElse("the operation has failed")
-                  + "; see regent history");
-      default -> progress;
-    };
+    ClusterClient nodes = outcome.request().nodes();
+    Optional<OperationResource> operation =
+        OperationResource.read(nodes.only(node), nodes, path, accepted);
+    if (operation.filter(OperationResource::isDone).isPresent()) {
+      return new CompletionCondition.Progress.Reached(text);
+    }
+    return operation
+        .flatMap(OperationResource::failure)
+        .<CompletionCondition.Progress>map(CompletionCondition.Progress.Missed::new)
+        .orElse(progress);
   }
 
   private Optional<Integer> end(
