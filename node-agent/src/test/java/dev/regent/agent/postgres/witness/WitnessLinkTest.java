@@ -81,12 +81,14 @@ class WitnessLinkTest {
     Path file = given.files().getLast();
     ByteBuffer frames = ByteBuffer.wrap(Files.readAllBytes(file));
     int last = 0;
-    for (int at = 0; at < frames.limit(); at += 20 + frames.getInt(at + 16)) {
+    for (int at = 0;
+        at + 20 <= frames.limit() && frames.getInt(at + 16) > 0;
+        at += 20 + frames.getInt(at + 16)) {
       last = at;
     }
     frames.array()[last + 36] ^= 1;
     CRC32C sum = new CRC32C();
-    sum.update(frames.array(), last + 20, frames.limit() - last - 20);
+    sum.update(frames.array(), last + 20, frames.getInt(last + 16));
     Files.write(file, frames.putInt(last + 12, (int) sum.getValue()).array());
 
     assertThat(given.fetch()).asString().contains("witness-fetch", "has been altered");
