@@ -36,9 +36,6 @@ import javax.net.ssl.TrustManager;
 public final class MemberTls {
   private static final String VERSION = "TLSv1.3";
 
-  /** A session keeps the digest under this name, because it is needed for every request. */
-  private static final String PEER_KEY = "regent.peer-key";
-
   /**
    * The daemon runs without the optimizing compiler, which the JDK needs to use AES instructions.
    */
@@ -259,13 +256,8 @@ public final class MemberTls {
 
   /** Returns the key that the peer has presented, if any. */
   public static Optional<KeyDigest> shown(SSLSession session) {
-    if (session.getValue(PEER_KEY) instanceof KeyDigest known) {
-      return Optional.of(known);
-    }
     try {
-      KeyDigest key = MemberKey.digest(session.getPeerCertificates()[0].getPublicKey());
-      session.putValue(PEER_KEY, key);
-      return Optional.of(key);
+      return Optional.of(MemberKey.digest(session.getPeerCertificates()[0].getPublicKey()));
     } catch (SSLPeerUnverifiedException nothingShown) {
       return Optional.empty();
     }

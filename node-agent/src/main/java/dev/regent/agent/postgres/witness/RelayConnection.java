@@ -48,6 +48,8 @@ final class RelayConnection {
   private final RolePasswords passwords;
   private boolean hasFormerKey;
 
+  private record Flush(long bytes, long startNanos) {}
+
   private record Target(StoreId id, WalCipher cipher, WalPosition from) {}
 
   RelayConnection(ServerContext server, Relay relay, StoreClient store)
@@ -81,7 +83,7 @@ final class RelayConnection {
     Optional<Contents> found = store.open(relay.promotion().token());
     Optional<Target> resumed = found.isPresent() ? resume(found.get(), keys) : Optional.empty();
     Target target = resumed.isPresent() ? resumed.get() : begin(keys);
-    Receipt receipt = flush(0);
+    Receipt receipt = await(beginFlush(0));
     if (receipt.roomBytes() < LEAST_ROOM_BYTES) {
       throw new IOException(
           "its store is full at %s; bring the standby back, free space on the witness, or raise"
@@ -139,15 +141,28 @@ final class RelayConnection {
       throws JobFailed, IOException {
     WalPosition flushed = from;
     while (lineage.at(flushed.lsn()).equals(flushed) && !needsNewStore(flushed)) {
-      stream.confirm(flushed.lsn());
-      if (flushed.lsn().isAtLeast(caughtUpAt)) {
-        relay.stored(new StoreMark(target.id(), flushed));
-      }
+      confirm(stream, target, flushed);
       WalPosition sent = sendBatch(stream, target.cipher(), flushed);
-      flush(sent.lsn().bytesSince(flushed.lsn()));
+      Flush flush = beginFlush(sent.lsn().bytesSince(flushed.lsn()));
+      // With a backlog, the next batch is encrypted while the witness flushes this one.
+      while (stream.isBehind() && lineage.at(sent.lsn()).equals(sent) && !needsNewStore(sent)) {
+        WalPosition next = sendBatch(stream, target.cipher(), sent);
+        await(flush);
+        confirm(stream, target, sent);
+        flush = beginFlush(next.lsn().bytesSince(sent.lsn()));
+        sent = next;
+      }
+      await(flush);
       flushed = sent;
     }
     return lineage.clip(flushed).orElseThrow().lsn();
+  }
+
+  private void confirm(WalStream stream, Target target, WalPosition flushed) throws JobFailed {
+    stream.confirm(flushed.lsn());
+    if (flushed.lsn().isAtLeast(caughtUpAt)) {
+      relay.stored(new StoreMark(target.id(), flushed));
+    }
   }
 
   private WalPosition sendBatch(WalStream stream, WalCipher cipher, WalPosition from)
@@ -155,31 +170,32 @@ final class RelayConnection {
     // The driver would block on the message that ends an older timeline.
     boolean isNewest = from.timeline().equals(history.timeline());
     WalPosition sent = from;
-    WalStream.Piece piece;
     do {
-      piece = stream.next(sent.lsn());
-      if (sent.equals(from)
-          && !piece.hasMore()
-          && piece.wal().hasRemaining()
-          && relay.isUnneeded()) {
+      ByteBuffer wal = stream.next(sent.lsn());
+      if (sent.equals(from) && !stream.isBehind() && wal.hasRemaining() && relay.isUnneeded()) {
         Waits.pause(GATHERING);
       }
-      ByteBuffer wal = piece.wal();
+
       for (int at = wal.position(); at < wal.limit(); at += Frame.MOST_WAL_BYTES) {
         Frame frame =
             cipher.encrypt(sent, wal.slice(at, Math.min(Frame.MOST_WAL_BYTES, wal.limit() - at)));
         store.append(frame);
         sent = frame.end();
       }
-    } while ((piece.hasMore() || (isNewest && stream.hasNext()))
+    } while ((stream.isBehind() || (isNewest && stream.hasNext()))
         && sent.lsn().bytesSince(from.lsn()) < BATCH_BYTES);
     return sent;
   }
 
-  private Receipt flush(long bytes) throws IOException {
-    long start = server.waits().now();
-    Receipt receipt = store.flush(segmentStart(relay.needed()));
-    relay.meter().flushed(receipt, bytes, start, server.waits().now());
+  private Flush beginFlush(long bytes) throws IOException {
+    Flush flush = new Flush(bytes, server.waits().now());
+    store.beginFlush(segmentStart(relay.needed()));
+    return flush;
+  }
+
+  private Receipt await(Flush flush) throws IOException {
+    Receipt receipt = store.awaitFlush();
+    relay.meter().flushed(receipt, flush.bytes(), flush.startNanos(), server.waits().now());
     return receipt;
   }
 

@@ -32,15 +32,8 @@ final class WalStream implements AutoCloseable {
   private final SqlSession session;
   private final CopyDual copy;
   private Instant sentAt = EPOCH;
+  private boolean isBehind;
   private Optional<byte[]> peeked = Optional.empty();
-
-  /**
-   * One message of the WAL sender.
-   *
-   * @param wal empty in a keepalive
-   * @param hasMore whether the next message is on its way
-   */
-  record Piece(ByteBuffer wal, boolean hasMore) {}
 
   private WalStream(SqlSession session, CopyDual copy) {
     this.session = session;
@@ -59,17 +52,21 @@ final class WalStream implements AutoCloseable {
     }
   }
 
-  /** Waits for the next message. Its WAL must begin at {@code expected}. */
-  Piece next(Lsn expected) throws JobFailed, IOException {
+  /**
+   * Waits for the next message, and returns its WAL, which must begin at {@code expected}. A
+   * keepalive has none.
+   */
+  ByteBuffer next(Lsn expected) throws JobFailed, IOException {
     try {
       byte[] bytes = peeked.isPresent() ? peeked.get() : copy.readFromCopy();
       peeked = Optional.empty();
+      isBehind = false;
       ByteBuffer message =
           ByteBuffer.wrap(
               Optional.ofNullable(bytes)
                   .orElseThrow(() -> new IOException("PostgreSQL ended the stream of WAL")));
       if (message.get() != 'w') {
-        return new Piece(ByteBuffer.allocate(0), false);
+        return ByteBuffer.allocate(0);
       }
       Lsn start = new Lsn(message.getLong());
       Lsn available = new Lsn(message.getLong());
@@ -78,7 +75,8 @@ final class WalStream implements AutoCloseable {
         throw new IOException(
             "PostgreSQL sent WAL from %s instead of %s".formatted(start, expected));
       }
-      return new Piece(message, available.bytesSince(start) > message.remaining());
+      isBehind = available.bytesSince(start) > message.remaining();
+      return message;
     } catch (SQLException failed) {
       throw SqlSession.failure("read WAL", failed);
     }
@@ -97,6 +95,11 @@ final class WalStream implements AutoCloseable {
     } catch (SQLException failed) {
       throw SqlSession.failure("read WAL", failed);
     }
+  }
+
+  /** Returns whether the last message has announced more WAL. */
+  boolean isBehind() {
+    return isBehind;
   }
 
   /** Reports the position as written and flushed, and never as replayed (N1). */

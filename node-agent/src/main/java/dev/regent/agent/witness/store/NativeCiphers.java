@@ -71,6 +71,8 @@ final class NativeCiphers extends Provider {
   }
 
   private static void install() {
+    // The provider would otherwise import the key into NSS again for each message.
+    System.setProperty("sun.security.pkcs11.disableKeyExtraction", "true");
     try {
       Provider standard = named("SunJCE");
       Provider nss = named("SunPKCS11").configure(CONFIGURATION);

@@ -84,10 +84,15 @@ public final class StoreClient implements Closeable {
     out.write(frame.encode());
   }
 
-  /** Returns when all frames are on the witness's disk. It may delete WAL before {@code needed}. */
-  public Receipt flush(Lsn needed) throws IOException {
+  /** Asks the witness to flush all frames. It may delete WAL before {@code needed}. */
+  public void beginFlush(Lsn needed) throws IOException {
     out.write(StoreWire.Request.FLUSH.letter());
     out.writeLong(needed.value());
+    out.flush();
+  }
+
+  /** Returns when the frames before the oldest unanswered flush are on the witness's disk. */
+  public Receipt awaitFlush() throws IOException {
     return new Receipt(reply().readLong(), in.readLong(), Duration.ofNanos(in.readLong()));
   }
 

@@ -11,10 +11,12 @@ import java.io.DataOutput;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.Optional;
 
 /** Answers the requests of one data node's connection. */
 final class StoreSession {
+  private static final Duration ADMISSION = Duration.ofMillis(10);
   private final WalStore store;
   private final StoreServer.Access access;
   private final Socket socket;
@@ -22,6 +24,7 @@ final class StoreSession {
   private final DataOutputStream out;
   private Optional<WalStore.Writer> writer = Optional.empty();
   private Optional<IOException> failedAppend = Optional.empty();
+  private long admittedAt = System.nanoTime();
 
   StoreSession(Socket socket, WalStore store, StoreServer.Access access) throws IOException {
     this.store = store;
@@ -39,14 +42,25 @@ final class StoreSession {
         throw new IOException(
             "this port keeps the WAL of %s; choose another with --port".formatted(database));
       }
-      for (int request = in.read(); request >= 0; request = in.read()) {
-        access.admit(socket);
-        answer(StoreWire.Request.of(request));
+      for (int letter = in.read(); letter >= 0; letter = in.read()) {
+        StoreWire.Request request = StoreWire.Request.of(letter);
+        admit(request);
+        answer(request);
         out.flush();
       }
     } catch (IOException failed) {
       out.writeUTF(Failure.describe(failed));
       out.flush();
+    }
+  }
+
+  /** The commits of a busy writer share one check, because each check adds to their latency. */
+  private void admit(StoreWire.Request request) throws IOException {
+    boolean isCommit = request == StoreWire.Request.APPEND || request == StoreWire.Request.FLUSH;
+    long now = System.nanoTime();
+    if (!isCommit || now - admittedAt > ADMISSION.toNanos()) {
+      access.admit(socket);
+      admittedAt = now;
     }
   }
 

@@ -34,6 +34,8 @@ public final class WalStore implements Closeable {
   /** The free space that the store leaves for the journal and the log (N10). */
   private static final long RESERVE_BYTES = 256L << 20;
 
+  private static final long AMPLE_BYTES = 1L << 30;
+  private static final Duration MEASUREMENT = Duration.ofMillis(10);
   private static final Logger LOG = LoggerFactory.getLogger(WalStore.class);
 
   private final Path directory;
@@ -45,6 +47,8 @@ public final class WalStore implements Closeable {
   private String absence = "it has no WAL";
   private long writers;
   private long room;
+  private long volumeRoom;
+  private long measuredAt;
 
   /** The right to write, which ends with the next writer or with a seal. */
   record Writer(Token token, long number) {}
@@ -192,12 +196,14 @@ public final class WalStore implements Closeable {
     return usable().files();
   }
 
+  /** Commits wait for this, so a volume with ample space is not measured for each of them. */
   private void measureRoom() throws IOException {
-    room =
-        Math.max(
-            0,
-            Math.min(
-                maxBytes.getAsLong() - usable().bytes(), volume.getUsableSpace() - RESERVE_BYTES));
+    long now = System.nanoTime();
+    if (volumeRoom < AMPLE_BYTES || now - measuredAt > MEASUREMENT.toNanos()) {
+      volumeRoom = volume.getUsableSpace() - RESERVE_BYTES;
+      measuredAt = now;
+    }
+    room = Math.max(0, Math.min(maxBytes.getAsLong() - usable().bytes(), volumeRoom));
   }
 
   private void require(Writer writer) throws IOException {

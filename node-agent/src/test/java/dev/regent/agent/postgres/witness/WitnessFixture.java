@@ -22,13 +22,16 @@ import dev.regent.protocol.witness.RelayReport;
 import dev.regent.protocol.witness.StoreMark;
 import dev.regent.protocol.witness.WitnessPlan;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -41,6 +44,11 @@ final class WitnessFixture implements StoreServer.Access, AutoCloseable {
   final TestNode b = cluster.get(1);
   final Path directory = cluster.root.resolve("witness-wal");
   volatile long maxBytes = 4L << 30;
+  volatile boolean isRevoked;
+
+  /** Runs in the store's thread, after a flush and before its answer. */
+  volatile Runnable beforeReceipt = () -> {};
+
   private final Endpoint endpoint = TestCluster.free();
   private final Token token = new Token(new Revision(new Term(1), 1));
   private Optional<StoreMark> counted = Optional.empty();
@@ -54,8 +62,12 @@ final class WitnessFixture implements StoreServer.Access, AutoCloseable {
   }
 
   private StoreServer start() throws IOException {
-    return StoreServer.start(
-        endpoint, new WalStore(directory, new FormationId("f"), () -> maxBytes), this);
+    LongSupplier limit =
+        () -> {
+          beforeReceipt.run();
+          return maxBytes;
+        };
+    return StoreServer.start(endpoint, new WalStore(directory, new FormationId("f"), limit), this);
   }
 
   void stopStore() throws IOException {
@@ -117,6 +129,15 @@ final class WitnessFixture implements StoreServer.Access, AutoCloseable {
         "a warning with: " + part);
   }
 
+  /** Returns the position that the store has last forced to disk. */
+  Lsn marked() {
+    try {
+      return new Lsn(ByteBuffer.wrap(Files.readAllBytes(Path.of(directory + ".mark"))).getLong(12));
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
+  }
+
   List<Path> files() throws IOException {
     try (Stream<Path> all = Files.list(directory)) {
       return all.filter(file -> file.toString().endsWith(".wal")).sorted().toList();
@@ -139,7 +160,11 @@ final class WitnessFixture implements StoreServer.Access, AutoCloseable {
   }
 
   @Override
-  public void admit(Socket secured) {}
+  public void admit(Socket secured) throws IOException {
+    if (isRevoked) {
+      throw new IOException("the key is revoked");
+    }
+  }
 
   @Override
   public Socket secure(Socket plain) {

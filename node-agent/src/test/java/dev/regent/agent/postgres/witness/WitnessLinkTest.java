@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.postgres.TestNode;
+import dev.regent.protocol.Lsn;
 import dev.regent.protocol.message.Remedy;
 import dev.regent.protocol.report.WarningCode;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
@@ -71,6 +73,31 @@ class WitnessLinkTest {
       assertThat(Files.readString(file, StandardCharsets.ISO_8859_1).indexOf("marker-in"))
           .isNegative();
     }
+  }
+
+  @Test
+  void aBacklogIsConfirmedOnlyAsFarAsTheStoreHasAnswered() throws Exception {
+    given.standIn();
+    record Flush(Lsn onDisk, Lsn confirmed) {}
+    List<Flush> flushes = new CopyOnWriteArrayList<>();
+    given.beforeReceipt =
+        () -> flushes.add(new Flush(given.marked(), given.stored().orElseThrow().flushed().lsn()));
+
+    given.write(48);
+
+    TestNode.await(() -> flushes.size() >= 10, "ten batches are stored");
+    for (int index = 1; index < flushes.size(); index++) {
+      assertThat(flushes.get(index).confirmed())
+          .isLessThanOrEqualTo(flushes.get(index - 1).onDisk());
+    }
+  }
+
+  @Test
+  void aRevokedKeyEndsARunningStream() {
+    given.isRevoked = true;
+
+    given.awaitWarning("is not receiving WAL");
+    assertThat(given.stored()).isEmpty();
   }
 
   @Test
