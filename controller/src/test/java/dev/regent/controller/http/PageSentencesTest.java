@@ -39,7 +39,8 @@ class PageSentencesTest {
       console.log(leaseAdvice({ lease: { advice: { profiles, text: 'Keep it.' } } })[1]);
       const activities = [{ kind: 'pause', text: 'paused' }, { kind: 'restore', text: 'a copy' }];
       console.log(underWay({ activities }).join());
-      const witnessWal = { node: 'w', counted: true, receiving: true, text: 'commits are on a and w' };
+      const witnessWal = {
+        node: 'w', counted: true, receiving: true, text: 'commits are on a and w' };
       console.log(safety({ redundant: false, notRedundantBecause: ['b is away'], witnessWal }));
       console.log(witnessHolds({ witnessWal }, 'w'), witnessHolds({ witnessWal }, 'x'));
       console.log(witnessHolds({ witnessWal: { ...witnessWal, receiving: false } }, 'w'));
