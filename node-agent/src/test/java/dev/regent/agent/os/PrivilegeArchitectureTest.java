@@ -37,6 +37,7 @@ class PrivilegeArchitectureTest {
           "Departures",
           "FrameFile",
           "FrameLog",
+          "FrameWriter",
           "StoreService",
           "WalStore",
           "Diagnostics",
