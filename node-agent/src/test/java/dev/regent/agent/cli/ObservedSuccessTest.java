@@ -115,6 +115,22 @@ class ObservedSuccessTest {
 
     assertFails(run(line, "failed", later), "it was dropped");
     assertThat(run(line, "done", later).code()).isEqualTo(ExitCodes.OK);
+    assertThat(run(line, "running", later).code()).isEqualTo(ExitCodes.NO_ANSWER);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"backup now", "backup test"})
+  void aLaterFailureIsNotTakenForOnesOwn(String line) {
+    String later =
+        Bodies.with(
+            "'backups':{'last':{'operation':'3.20','error':'disk full'},"
+                + "'restoreTest':{'last':{'operation':'3.20','detail':'disk full'}}}",
+            HEALTHY);
+
+    var ended = run(line, "done", later);
+
+    assertThat(ended.code()).isEqualTo(ExitCodes.OK);
+    assertThat(ended.out()).contains("a later one failed: disk full");
   }
 
   @Test

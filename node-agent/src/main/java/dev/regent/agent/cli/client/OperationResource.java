@@ -2,7 +2,6 @@ package dev.regent.agent.cli.client;
 
 import java.util.Comparator;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** The daemons' verdict on an accepted command. */
 public record OperationResource(JsonObject json) {
@@ -12,17 +11,26 @@ public record OperationResource(JsonObject json) {
    */
   public static Optional<OperationResource> read(
       ClusterClient first, ClusterClient all, String databasePath, ApiRevision accepted) {
-    String path = databasePath + "/operations/" + accepted;
+
     Optional<OperationResource> known =
-        first.read(path).map(read -> new OperationResource(read.json()));
+        first.read(path(databasePath, accepted)).map(read -> new OperationResource(read.json()));
     if (known.filter(one -> one.failure().isEmpty()).isPresent()) {
       return known;
     }
-    return Stream.concat(
-            known.stream(),
-            all.readAll(path).stream().map(read -> new OperationResource(read.json())))
+    return verdict(all, databasePath, accepted).or(() -> known);
+  }
+
+  /** Asks all nodes, and returns nothing unless one has seen the operation end. */
+  public static Optional<OperationResource> verdict(
+      ClusterClient all, String databasePath, ApiRevision accepted) {
+    return all.readAll(path(databasePath, accepted)).stream()
+        .map(read -> new OperationResource(read.json()))
         .filter(one -> one.isDone() || one.failure().isPresent())
         .max(Comparator.comparing(OperationResource::isDone));
+  }
+
+  private static String path(String databasePath, ApiRevision accepted) {
+    return databasePath + "/operations/" + accepted;
   }
 
   public boolean isDone() {

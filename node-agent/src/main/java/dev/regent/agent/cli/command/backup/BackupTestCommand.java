@@ -106,8 +106,8 @@ final class BackupTestCommand extends DatabaseCommand {
     }
     return ended.map(result ->
         result.is("passed")
-            ? waiter.confirm(ordered, success(result, tests))
-            : outcome.end(End.FAILED, result.shown("detail")));
+            ? waiter.conclude(ordered, result, End.DONE, success(result, tests))
+            : waiter.conclude(ordered, result, End.FAILED, result.shown("detail")));
   }
 
   private static Optional<JsonObject> tests(JsonObject status) {

@@ -77,9 +77,12 @@ final class BackupWaiter {
     if (ended.isPresent()) {
       return Optional.of(
           ended.get().text("error").isPresent()
-              ? outcome.end(End.FAILED, ended.get().shown("error"))
-              : waiter.confirm(
-                  ordered, "the backup %s is complete".formatted(ended.get().shown("label"))));
+              ? waiter.conclude(ordered, ended.get(), End.FAILED, ended.get().shown("error"))
+              : waiter.conclude(
+                  ordered,
+                  ended.get(),
+                  End.DONE,
+                  "the backup %s is complete".formatted(ended.get().shown("label"))));
     }
     // New keys for the same repository order no backup.
     return backups.object("running").isPresent()

@@ -6,6 +6,7 @@ import dev.regent.agent.cli.client.JsonObject;
 import dev.regent.agent.cli.client.OperationResource;
 import dev.regent.agent.cli.command.change.CompletionWaiter;
 import dev.regent.agent.cli.command.change.OutcomeReporter;
+import dev.regent.agent.cli.command.change.OutcomeReporter.End;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -47,15 +48,37 @@ record OperationWaiter(OutcomeReporter outcome, String path) {
   }
 
   /**
-   * Reports a success that the status shows, unless the operation's resource records a failure. The
-   * status has only the newest result, which may be that of a later order.
+   * Reports the end of an order, given the newest result in the status. If that result belongs to a
+   * later order, only the operation's resource can tell how this one has ended.
    */
+  int conclude(ApiRevision ordered, JsonObject result, End end, String message) {
+    if (ApiRevision.parse(result.shown("operation")).equals(ordered)) {
+      return outcome.end(end, message);
+    }
+    ClusterClient nodes = outcome.request().nodes();
+    Optional<OperationResource> own = OperationResource.verdict(nodes, path, ordered);
+    if (own.isEmpty()) {
+      return outcome.end(
+          End.UNKNOWN,
+          "a later run has replaced the result, and no node has a record of it; see regent history");
+    }
+    return own.flatMap(OperationResource::failure)
+        .map(why -> outcome.end(End.FAILED, why))
+        .orElseGet(() ->
+            outcome.end(
+                End.DONE,
+                end == End.DONE
+                    ? message
+                    : "this run succeeded, but a later one failed: " + message));
+  }
+
+  /** Reports the success of an order that leaves no result, unless it is recorded as failed. */
   int confirm(ApiRevision ordered, String success) {
     ClusterClient nodes = outcome.request().nodes();
     return OperationResource.read(nodes, nodes, path, ordered)
         .flatMap(OperationResource::failure)
-        .map(why -> outcome.end(OutcomeReporter.End.FAILED, why))
-        .orElseGet(() -> outcome.end(OutcomeReporter.End.DONE, success));
+        .map(why -> outcome.end(End.FAILED, why))
+        .orElseGet(() -> outcome.end(End.DONE, success));
   }
 
   /** A node without a majority is ignored, because it may show an entry that is never committed. */
