@@ -26,6 +26,9 @@ public final class Libc {
 
   public static final int SIGKILL = 9;
 
+  /** The archiver exits after one more cycle. */
+  public static final int SIGUSR2 = 12;
+
   /** A backend ends its session. */
   public static final int SIGTERM = 15;
 

@@ -8,6 +8,7 @@ import dev.regent.protocol.report.ProblemCode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * Keeps a slow WAL archiver from prolonging a switchover. PostgreSQL archives every waiting segment
@@ -15,15 +16,22 @@ import java.util.List;
  *
  * <p>So the backlog is archived first, while the primary still serves. A slow archiver then gets
  * SIGTERM, after which it finishes its current file and starts no other. The new primary archives
- * the remaining segments ({@link ArchivePosition}). If the switchover does not take place,
- * PostgreSQL replaces that archiver by itself within two minutes.
+ * the remaining segments ({@link ArchivePosition}). If the switchover does not take place, {@link
+ * #resume} has that archiver replaced. Without that call, PostgreSQL does so within two minutes.
  *
  * <p>Source: pgarch_MainLoop and pgarch_ArchiverCopyLoop in pgarch.c.
  */
-public record ArchiverPause(ServerContext server) {
-  private static final Duration QUICK = Duration.ofMillis(300);
+public final class ArchiverPause {
+  private static final Duration QUICK = Duration.ofMillis(100);
   private static final Duration LIMIT = Duration.ofSeconds(40);
   private static final Duration STEP = Duration.ofMillis(20);
+
+  private final ServerContext server;
+  private OptionalLong paused = OptionalLong.empty();
+
+  public ArchiverPause(ServerContext server) {
+    this.server = server;
+  }
 
   /**
    * Has all WAL archived that is written so far, and returns whether that was slow or failed. A
@@ -65,11 +73,17 @@ public record ArchiverPause(ServerContext server) {
   public void pause(Job.StopForSwitchover job) throws JobFailed, IOException {
     for (List<String> archiver :
         server.sql().rows("SELECT pid FROM pg_stat_activity WHERE backend_type = 'archiver'")) {
-      server.processes().signal(Long.parseLong(archiver.getFirst()), Libc.SIGTERM);
+      paused = OptionalLong.of(Long.parseLong(archiver.getFirst()));
+      server.processes().signal(paused.getAsLong(), Libc.SIGTERM);
     }
     if (!job.immediateOnBound() && !server.waits().until(this::isIdle, STEP, LIMIT)) {
       throw behind();
     }
+  }
+
+  /** Makes a paused archiver exit, so that the postmaster starts a new one. */
+  public void resume() {
+    paused.ifPresent(pid -> server.processes().signal(pid, Libc.SIGUSR2));
   }
 
   private boolean isIdle() throws JobFailed {

@@ -1,9 +1,16 @@
 package dev.regent.agent.postgres.archive;
 
 import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.job.Waits;
+import dev.regent.agent.postgres.layout.PostgresSettings.Peer;
 import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.postgres.wal.FlushPosition;
+import dev.regent.protocol.Lsn;
+import java.io.IOException;
 import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Fills most of the current WAL segment before a switchover, while the primary still serves.
@@ -16,7 +23,10 @@ import java.time.Duration;
  * <p>Source: ShutdownXLOG and PreallocXlogFiles in xlog.c.
  */
 public record SegmentPadding(ServerContext server) {
+  private static final Logger LOG = LoggerFactory.getLogger(SegmentPadding.class);
   private static final Duration LIMIT = Duration.ofSeconds(30);
+  private static final Duration STANDBY_LIMIT = Duration.ofSeconds(1);
+  private static final Duration STEP = Duration.ofMillis(5);
 
   /** Larger segments are left alone, because the message is built in the server's memory. */
   private static final long LARGEST_SEGMENT = 64L << 20;
@@ -48,5 +58,32 @@ public record SegmentPadding(ServerContext server) {
               missing / 1024);
     }
     return missing >= 1024;
+  }
+
+  /**
+   * Has the standby create its next segment now, by a restartpoint. Unless it has recycled one, its
+   * WAL receiver would do that during the shutdown. Call this after a checkpoint that follows
+   * {@link #fill}. A failure only makes the outage longer.
+   */
+  public void prepare(Peer standby) throws JobFailed, IOException {
+    // The restartpoint could remove segments that the standby will have to archive.
+    if (server
+        .sql()
+        .isTrue("SELECT count(*) > 0 FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready'")) {
+      return;
+    }
+    Lsn written = server.lsn("pg_current_wal_flush_lsn()");
+    try (SqlSession session = server.sessions().in(standby.endpoint(), "postgres")) {
+      Waits.Condition replayed =
+          () -> session.isTrue("SELECT pg_last_wal_replay_lsn() >= ?", written);
+      if (server.waits().until(replayed, STEP, STANDBY_LIMIT)) {
+        session.runWithin(STANDBY_LIMIT, "CHECKPOINT");
+      }
+    } catch (JobFailed.Sql failed) {
+      LOG.info(
+          "The restartpoint on {} did not finish before the switchover: {}",
+          standby.node(),
+          failed.getMessage());
+    }
   }
 }

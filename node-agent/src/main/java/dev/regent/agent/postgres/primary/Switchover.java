@@ -134,6 +134,7 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
   /** Returns the server's WAL files, or nothing if an interrupted run has left it stopping. */
   private Optional<WalFiles> prepareUnlessStopping(Job.StopForSwitchover job)
       throws JobFailed, IOException {
+    ArchiverPause archiver = new ArchiverPause(server);
     try {
       server.requireWritable();
       long segmentBytes = FlushPosition.segmentBytes(server.sql());
@@ -141,16 +142,21 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
       if (target.isPresent()) {
         requireTargetAble(target.get());
       }
-      checkpointWhileMuchIsDirty();
-      ArchiverPause archiver = new ArchiverPause(server);
+      boolean isLittleDirty = checkpointWhileMuchIsDirty();
+
       // A target at the other site would not write the remaining segments to this site's archive.
       if (archiver.drain(job) && target.isPresent() && !job.toOtherSite()) {
         checkpointWhileMuchIsDirty();
         archiver.pause(job);
       }
-      if (!isForUpgrade(job) && new SegmentPadding(server).fill()) {
+      SegmentPadding padding = new SegmentPadding(server);
+      if (!isForUpgrade(job) && padding.fill()) {
         // A checkpoint near the end of a segment also creates the next one.
         server.sql().runWithin(CHECKPOINT_LIMIT, "CHECKPOINT");
+        // A long restartpoint would still be writing during the promotion.
+        if (isLittleDirty && target.isPresent()) {
+          padding.prepare(target.get());
+        }
       }
       for (NodeId standby : receivers(job)) {
         requireTargetNear(new Job.StopForSwitchover(standby, job.bound(), job.immediateOnBound()));
@@ -161,11 +167,13 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
         slots.send();
       }
       return Optional.of(new WalFiles(server.layout().wal(), segmentBytes));
-    } catch (JobFailed.Sql failed) {
-      if (!failed.state().equals(JobFailed.Sql.CANNOT_CONNECT_NOW)) {
-        throw failed;
+    } catch (JobFailed | IOException failed) {
+      if (failed instanceof JobFailed.Sql sql
+          && sql.state().equals(JobFailed.Sql.CANNOT_CONNECT_NOW)) {
+        return Optional.empty();
       }
-      return Optional.empty();
+      archiver.resume();
+      throw failed;
     }
   }
 
@@ -246,15 +254,19 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
     endOtherWalSenders(job);
   }
 
-  /** A checkpoint that was quick leaves little to write for the one at shutdown. */
-  private void checkpointWhileMuchIsDirty() throws JobFailed {
+  /**
+   * A checkpoint that was quick leaves little to write for the one at shutdown. Returns whether the
+   * first one was quick.
+   */
+  private boolean checkpointWhileMuchIsDirty() throws JobFailed {
     for (int count = 0; count < CHECKPOINTS_MAX; count++) {
       long start = server.waits().now();
       server.sql().runWithin(CHECKPOINT_LIMIT, "CHECKPOINT");
       if (!server.waits().passed(start, QUICK_CHECKPOINT)) {
-        return;
+        return count == 0;
       }
     }
+    return false;
   }
 
   /**

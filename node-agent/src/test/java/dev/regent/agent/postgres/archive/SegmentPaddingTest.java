@@ -6,11 +6,18 @@ import dev.regent.agent.engine.Job;
 import dev.regent.agent.postgres.TestCluster;
 import dev.regent.agent.postgres.TestNode;
 import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.job.Waits;
+import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.agent.postgres.primary.ReservedTimelinesTest;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.wal.FlushPosition;
+import dev.regent.protocol.Lsn;
+import dev.regent.protocol.SyncRule;
+import dev.regent.protocol.message.Remedy;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -41,6 +48,48 @@ class SegmentPaddingTest {
       assertThat(padding.fill()).isTrue();
       assertThat(padding.fill()).as("a repeated switchover").isFalse();
       assertThat(insertPosition(server) - start).isBetween(segment * 90 / 100, segment * 97 / 100);
+    }
+  }
+
+  @Test
+  void theStandbyCreatesItsNextSegmentUnlessWalAwaitsTheArchiver() throws Exception {
+    try (TestCluster cluster = new TestCluster("a", "b")) {
+      TestNode a = cluster.get(0);
+      TestNode b = cluster.get(1);
+      Path archive = ReservedTimelinesTest.archiving(a, "on");
+      a.must(new Job.Start());
+      a.promote(2);
+      a.sync(SyncRule.NONE);
+      b.follow(a, Remedy.NONE);
+      ServerContext server = a.engine.server();
+      SegmentPadding padding = new SegmentPadding(server);
+      Path away = Files.move(archive, archive.resolveSibling("away"));
+      a.query("SELECT txid_current()");
+      a.query("SELECT pg_switch_wal()");
+      assertThat(padding.fill()).isTrue();
+      server.sql().runWithin(TestNode.LIMIT, "CHECKPOINT");
+      Lsn written = server.lsn("pg_current_wal_flush_lsn()");
+      b.await(view -> view.replayed().isAtLeast(written));
+      String name =
+          a.query(
+              "SELECT pg_walfile_name('%s')"
+                  .formatted(new Lsn(written.value() + FlushPosition.segmentBytes(server.sql()))));
+      Path next = b.engine.server().layout().wal().resolve(name);
+      var standby = new PostgresSettings.Peer(b.id, b.endpoint);
+
+      padding.prepare(standby);
+      assertThat(next).doesNotExist();
+
+      Files.move(away, archive);
+      a.query("SELECT pg_reload_conf()");
+      Waits.Condition archived =
+          () ->
+              server
+                  .sql()
+                  .isTrue("SELECT bool_and(name LIKE '%.done') FROM pg_ls_archive_statusdir()");
+      assertThat(server.waits().until(archived, Duration.ofMillis(20), TestNode.LIMIT)).isTrue();
+      padding.prepare(standby);
+      TestNode.await(() -> Files.exists(next), "the standby's next segment");
     }
   }
 
