@@ -33,10 +33,13 @@ class WitnessSpeedTest extends OrderedSteps {
   private static final NodeId A = new NodeId("a");
   private static final NodeId B = new NodeId("b");
   private static final int RUNS = 7;
+  private static final int TURNS = 3;
   private static final String WRITE =
       "SELECT pg_logical_emit_message(true, 'load', repeat('x', %d))";
   private NewMachines cluster;
   private Sql sql;
+
+  private record Rates(List<Double> commits, List<Double> megabytes) {}
 
   @Override
   protected void start(Path directory) throws IOException {
@@ -74,21 +77,35 @@ class WitnessSpeedTest extends OrderedSteps {
       ratios.add(with / latency());
     }
     cluster.regent("set-mode", "--mode=protection").succeeded();
-    cluster.crash(B);
-    Process reference = receiveWalAsTheStandby();
-    double[] plain;
-    try {
-      plain = rates("pg_receivewal");
-    } finally {
-      reference.destroyForcibly().waitFor();
+    Rates plain = new Rates(new ArrayList<>(), new ArrayList<>());
+    Rates own = new Rates(new ArrayList<>(), new ArrayList<>());
+    // The speed of a shared machine drifts, so the two take turns.
+    for (int turn = 0; turn < TURNS; turn++) {
+      cluster.crash(B);
+      Process reference = receiveWalAsTheStandby();
+      try {
+        measure(plain);
+      } finally {
+        reference.destroyForcibly().waitFor();
+      }
+      cluster.regent("witness-wal", "enable").succeeded();
+      awaitRule("ANY 1 (w)");
+      measure(own);
+      cluster.processes().control(B).release();
+      cluster.awaitRedundant();
+      awaitRule("ANY 1 (b)");
+      cluster.regent("witness-wal", "disable").succeeded();
     }
-    cluster.regent("witness-wal", "enable").succeeded();
-    awaitRule("ANY 1 (w)");
-    double[] own = rates("witness");
+    double commits =
+        median("witness, commits a second", own.commits())
+            / median("pg_receivewal, commits a second", plain.commits());
+    double bulk =
+        median("witness, MB a second", own.megabytes())
+            / median("pg_receivewal, MB a second", plain.megabytes());
     SoftAssertions.assertSoftly(softly -> {
       softly.assertThat(median("ratio of latencies", ratios)).isLessThanOrEqualTo(1.1);
-      softly.assertThat(own[0] / plain[0]).as("commits").isGreaterThanOrEqualTo(0.7);
-      softly.assertThat(own[1] / plain[1]).as("bulk load").isGreaterThanOrEqualTo(0.7);
+      softly.assertThat(commits).as("commits").isGreaterThanOrEqualTo(0.7);
+      softly.assertThat(bulk).as("bulk load").isGreaterThanOrEqualTo(0.7);
     });
   }
 
@@ -102,24 +119,23 @@ class WitnessSpeedTest extends OrderedSteps {
     return times.stream().sorted().toList().get(times.size() / 2);
   }
 
-  private double[] rates(String name) throws SQLException {
-    List<Double> commits = new ArrayList<>();
-    List<Double> megabytes = new ArrayList<>();
+  private void measure(Rates rates) throws SQLException {
     for (int run = 0; run < RUNS; run++) {
-      commits.add(
-          500
-              / seconds(
-                  "DO $$ BEGIN FOR i IN 1..500 LOOP PERFORM (%s); COMMIT; END LOOP; END $$"
-                      .formatted(WRITE.formatted(500))));
-      megabytes.add(32 / seconds(WRITE.formatted(1 << 20) + " FROM generate_series(1, 32)"));
+      rates
+          .commits()
+          .add(
+              500
+                  / seconds(
+                      "DO $$ BEGIN FOR i IN 1..500 LOOP PERFORM (%s); COMMIT; END LOOP; END $$"
+                          .formatted(WRITE.formatted(500))));
+      rates
+          .megabytes()
+          .add(32 / seconds(WRITE.formatted(1 << 20) + " FROM generate_series(1, 32)"));
     }
-    return new double[] {
-      median(name + ", commits a second", commits), median(name + ", MB a second", megabytes)
-    };
   }
 
   private Process receiveWalAsTheStandby() throws IOException {
-    Path directory = Files.createDirectory(cluster.files(B).directory().resolve("received"));
+    Path directory = Files.createTempDirectory(cluster.files(B).directory(), "received");
     ProcessBuilder builder =
         new ProcessBuilder(
             cluster.processes().programs().directory().resolve("pg_receivewal").toString(),
