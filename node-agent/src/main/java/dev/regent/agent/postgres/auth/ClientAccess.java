@@ -17,6 +17,10 @@ public record ClientAccess(ServerContext server) {
    */
   public void open() throws JobFailed, IOException {
     SlotTakeover.catchUp(server, server.sql());
+    server.config().whileOpening(this::openWithBestRules);
+  }
+
+  private void openWithBestRules() throws JobFailed, IOException {
     HbaFile access = server.config().access();
     Optional<String> wrong = openWith(access.toOpenWith());
     if (wrong.isEmpty()) {

@@ -74,7 +74,7 @@ final class DirectoryFacts {
             && markers.isOpen()
             && (markers.cut().isEmpty() || status == PostgresStatus.PRIMARY);
     if (mayHaveChanged || !isServerUnchanged || !isOrdinary) {
-      markers = new Markers(cut(), directory.isIntact(), server.config().isOpen());
+      markers = new Markers(cut(), directory.isIntact(), server.config().admitsClients());
     }
     return markers;
   }

@@ -5,6 +5,7 @@ import dev.regent.agent.os.PostgresFiles;
 import dev.regent.agent.postgres.hba.HbaFile;
 import dev.regent.agent.postgres.hba.HbaRules;
 import dev.regent.agent.postgres.hba.HostAddresses;
+import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.agent.postgres.layout.RolePasswords;
@@ -44,6 +45,8 @@ public final class ConfigFiles {
 
   /** Unknown for a daemon that just came: it may have died between writing and reloading. */
   private boolean needsReload = true;
+
+  private volatile boolean isOpening;
 
   ConfigFiles(PostgresSettings settings, PostgresFiles files, HostAddresses addresses) {
     this.settings = settings;
@@ -163,6 +166,24 @@ public final class ConfigFiles {
 
   public boolean isOpen() {
     return access.isOpen();
+  }
+
+  /** Runs a step that may open {@code pg_hba.conf}, and that waits for the server to reload it. */
+  public void whileOpening(JobRunner.Step step) throws JobFailed, IOException {
+    isOpening = !isOpen();
+    try {
+      step.run();
+    } finally {
+      isOpening = false;
+    }
+  }
+
+  /**
+   * Returns whether the file is open and its reload is not pending. A pooler that resumed between
+   * the two would be refused, and would pass that error on to all its waiting clients.
+   */
+  public boolean admitsClients() {
+    return isOpen() && !isOpening;
   }
 
   /** The database is for {@code sync_replication_slots} of 17 and later; a receiver needs none. */

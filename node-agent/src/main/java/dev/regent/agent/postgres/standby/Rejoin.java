@@ -197,8 +197,10 @@ public record Rejoin(
     ConfigFiles config = server.config();
     directory.removeCut();
     config.writeDynamic(config.following(Optional.of(job.upstream())));
-    config.writeHba(job.readers());
-    server.reloadProven();
+    config.whileOpening(() -> {
+      config.writeHba(job.readers());
+      server.reloadProven();
+    });
     if (!job.readers()) {
       server.endClients();
     }
