@@ -140,22 +140,29 @@ final class RelayConnection {
   private Lsn sendTimeline(WalStream stream, Target target, WalPosition from)
       throws JobFailed, IOException {
     WalPosition flushed = from;
-    while (lineage.at(flushed.lsn()).equals(flushed) && !needsNewStore(flushed)) {
+    boolean continues = continuesAt(flushed);
+    while (continues) {
       confirm(stream, target, flushed);
       WalPosition sent = sendBatch(stream, target.cipher(), flushed);
       Flush flush = beginFlush(sent.lsn().bytesSince(flushed.lsn()));
       // With a backlog, the next batch is encrypted while the witness flushes this one.
-      while (stream.isBehind() && lineage.at(sent.lsn()).equals(sent) && !needsNewStore(sent)) {
+      while (stream.isBehind() && continuesAt(sent)) {
         WalPosition next = sendBatch(stream, target.cipher(), sent);
         await(flush);
         confirm(stream, target, sent);
         flush = beginFlush(next.lsn().bytesSince(sent.lsn()));
         sent = next;
       }
+      // This is decided while the witness flushes, so that it does not delay the confirmation.
+      continues = continuesAt(sent);
       await(flush);
       flushed = sent;
     }
     return lineage.clip(flushed).orElseThrow().lsn();
+  }
+
+  private boolean continuesAt(WalPosition position) {
+    return lineage.at(position.lsn()).equals(position) && !needsNewStore(position);
   }
 
   private void confirm(WalStream stream, Target target, WalPosition flushed) throws JobFailed {

@@ -17,6 +17,7 @@ import java.util.Optional;
 /** Answers the requests of one data node's connection. */
 final class StoreSession {
   private static final Duration ADMISSION = Duration.ofMillis(10);
+  private static final Duration EARLY_ADMISSION = Duration.ofMillis(8);
   private final WalStore store;
   private final StoreServer.Access access;
   private final Socket socket;
@@ -47,6 +48,10 @@ final class StoreSession {
         admit(request);
         answer(request);
         out.flush();
+        if (request == StoreWire.Request.FLUSH) {
+          // The primary is busy with the answer now, so a check that is due soon delays no commit.
+          admitIfOlderThan(EARLY_ADMISSION);
+        }
       }
     } catch (IOException failed) {
       out.writeUTF(Failure.describe(failed));
@@ -57,8 +62,12 @@ final class StoreSession {
   /** The commits of a busy writer share one check, because each check adds to their latency. */
   private void admit(StoreWire.Request request) throws IOException {
     boolean isCommit = request == StoreWire.Request.APPEND || request == StoreWire.Request.FLUSH;
+    admitIfOlderThan(isCommit ? ADMISSION : Duration.ZERO);
+  }
+
+  private void admitIfOlderThan(Duration age) throws IOException {
     long now = System.nanoTime();
-    if (!isCommit || now - admittedAt > ADMISSION.toNanos()) {
+    if (now - admittedAt >= age.toNanos()) {
       access.admit(socket);
       admittedAt = now;
     }
