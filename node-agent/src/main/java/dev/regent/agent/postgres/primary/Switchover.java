@@ -142,22 +142,7 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
       if (target.isPresent()) {
         requireTargetAble(target.get());
       }
-      boolean isLittleDirty = checkpointWhileMuchIsDirty();
-
-      // A target at the other site would not write the remaining segments to this site's archive.
-      if (archiver.drain(job) && target.isPresent() && !job.toOtherSite()) {
-        checkpointWhileMuchIsDirty();
-        archiver.pause(job);
-      }
-      SegmentPadding padding = new SegmentPadding(server);
-      if (!isForUpgrade(job) && padding.fill()) {
-        // A checkpoint near the end of a segment also creates the next one.
-        server.sql().runWithin(CHECKPOINT_LIMIT, "CHECKPOINT");
-        // A long restartpoint would still be writing during the promotion.
-        if (isLittleDirty && target.isPresent()) {
-          padding.prepare(target.get());
-        }
-      }
+      doShutdownWorkEarly(job, target, archiver);
       for (NodeId standby : receivers(job)) {
         requireTargetNear(new Job.StopForSwitchover(standby, job.bound(), job.immediateOnBound()));
       }
@@ -174,6 +159,27 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
       }
       archiver.resume();
       throw failed;
+    }
+  }
+
+  /** Writes and archives as much as possible while the primary still serves. */
+  private void doShutdownWorkEarly(
+      Job.StopForSwitchover job, Optional<Peer> target, ArchiverPause archiver)
+      throws JobFailed, IOException {
+    boolean isLittleDirty = checkpointWhileMuchIsDirty();
+    // A target at the other site would not write the remaining segments to this site's archive.
+    if (archiver.drain(job) && target.isPresent() && !job.toOtherSite()) {
+      checkpointWhileMuchIsDirty();
+      archiver.pause(job);
+    }
+    SegmentPadding padding = new SegmentPadding(server);
+    if (!isForUpgrade(job) && padding.fill()) {
+      // A checkpoint near the end of a segment also creates the next one.
+      server.sql().runWithin(CHECKPOINT_LIMIT, "CHECKPOINT");
+      // A long restartpoint would still be writing during the promotion.
+      if (isLittleDirty && target.isPresent()) {
+        padding.prepare(target.get());
+      }
     }
   }
 

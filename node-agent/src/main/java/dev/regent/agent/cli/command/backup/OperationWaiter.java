@@ -60,7 +60,7 @@ record OperationWaiter(OutcomeReporter outcome, String path) {
     if (own.isEmpty()) {
       return outcome.end(
           End.UNKNOWN,
-          "a later run has replaced the result, and no node has a record of it; see regent history");
+          "a later run has replaced the result, and no node remembers it; see regent history");
     }
     return own.flatMap(OperationResource::failure)
         .map(why -> outcome.end(End.FAILED, why))
