@@ -11,7 +11,6 @@ public record OperationResource(JsonObject json) {
    */
   public static Optional<OperationResource> read(
       ClusterClient first, ClusterClient all, String databasePath, ApiRevision accepted) {
-
     Optional<OperationResource> known =
         first.read(path(databasePath, accepted)).map(read -> new OperationResource(read.json()));
     if (known.filter(one -> one.failure().isEmpty()).isPresent()) {

@@ -8,7 +8,6 @@ import dev.regent.agent.postgres.TestCluster;
 import dev.regent.agent.postgres.TestNode;
 import dev.regent.agent.postgres.job.Waits;
 import dev.regent.agent.postgres.primary.ReservedTimelinesTest;
-import dev.regent.protocol.SyncRule;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,9 +24,7 @@ class ArchiverPauseTest {
     try (TestCluster cluster = new TestCluster("a", "b")) {
       TestNode a = cluster.get(0);
       Path archive = ReservedTimelinesTest.archiving(a, "on");
-      a.must(new Job.Start());
-      a.promote(2);
-      a.sync(SyncRule.NONE);
+      a.becomeFirstPrimary();
       Path away = Files.move(archive, archive.resolveSibling("away"));
 
       JobResult.Failed declined =

@@ -12,7 +12,6 @@ import dev.regent.agent.postgres.primary.ReservedTimelinesTest;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.wal.FlushPosition;
 import dev.regent.protocol.Lsn;
-import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.message.Remedy;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,9 +56,7 @@ class SegmentPaddingTest {
       TestNode a = cluster.get(0);
       TestNode b = cluster.get(1);
       Path archive = ReservedTimelinesTest.archiving(a, "on");
-      a.must(new Job.Start());
-      a.promote(2);
-      a.sync(SyncRule.NONE);
+      a.becomeFirstPrimary();
       b.follow(a, Remedy.NONE);
       ServerContext server = a.engine.server();
       SegmentPadding padding = new SegmentPadding(server);

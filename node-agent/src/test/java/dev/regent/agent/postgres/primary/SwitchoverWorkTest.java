@@ -61,9 +61,7 @@ class SwitchoverWorkTest {
       TestNode a = cluster.get(0);
       TestNode b = cluster.get(1);
       var _ = ReservedTimelinesTest.archiving(a, "on");
-      a.must(new Job.Start());
-      a.promote(2);
-      a.sync(SyncRule.NONE);
+      a.becomeFirstPrimary();
       b.follow(a, Remedy.NONE);
       AtomicLong beforeStop = new AtomicLong();
       Switchover.Drain probe =
