@@ -66,12 +66,22 @@ public record SegmentPadding(ServerContext server) {
    * {@link #fill}. A failure only makes the outage longer.
    */
   public void prepare(Peer standby) throws JobFailed, IOException {
-    // The restartpoint could remove segments that the standby will have to archive.
-    if (server
-        .sql()
-        .isTrue("SELECT count(*) > 0 FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready'")) {
-      return;
+    try {
+      // The restartpoint could remove segments that the standby will have to archive.
+      if (server
+          .sql()
+          .isTrue("SELECT count(*) = 0 FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready'")) {
+        requestRestartpoint(standby);
+      }
+    } catch (JobFailed.Sql failed) {
+      LOG.info(
+          "The switchover continues without a restartpoint on {}: {}",
+          standby.node(),
+          failed.getMessage());
     }
+  }
+
+  private void requestRestartpoint(Peer standby) throws JobFailed, IOException {
     Lsn written = server.lsn("pg_current_wal_flush_lsn()");
     try (SqlSession session = server.sessions().in(standby.endpoint(), "postgres")) {
       Waits.Condition replayed =
@@ -79,11 +89,6 @@ public record SegmentPadding(ServerContext server) {
       if (server.waits().until(replayed, STEP, STANDBY_LIMIT)) {
         session.runWithin(STANDBY_LIMIT, "CHECKPOINT");
       }
-    } catch (JobFailed.Sql failed) {
-      LOG.info(
-          "The restartpoint on {} did not finish before the switchover: {}",
-          standby.node(),
-          failed.getMessage());
     }
   }
 }

@@ -16,6 +16,7 @@ import dev.regent.protocol.message.Remedy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -77,17 +78,24 @@ class SegmentPaddingTest {
       padding.prepare(standby);
       assertThat(next).doesNotExist();
 
+      Path status = server.layout().wal().resolve("archive_status");
+      Files.setPosixFilePermissions(status, PosixFilePermissions.fromString("-wx------"));
+      padding.prepare(standby);
+      assertThat(next).as("while the backlog cannot be listed").doesNotExist();
+      Files.setPosixFilePermissions(status, PosixFilePermissions.fromString("rwx------"));
+
       Files.move(away, archive);
       a.query("SELECT pg_reload_conf()");
-      Waits.Condition archived =
-          () ->
-              server
-                  .sql()
-                  .isTrue("SELECT bool_and(name LIKE '%.done') FROM pg_ls_archive_statusdir()");
-      assertThat(server.waits().until(archived, Duration.ofMillis(20), TestNode.LIMIT)).isTrue();
+      awaitArchived(server);
       padding.prepare(standby);
       TestNode.await(() -> Files.exists(next), "the standby's next segment");
     }
+  }
+
+  private static void awaitArchived(ServerContext server) throws Exception {
+    String query = "SELECT bool_and(name LIKE '%.done') FROM pg_ls_archive_statusdir()";
+    Waits.Condition archived = () -> server.sql().isTrue(query);
+    assertThat(server.waits().until(archived, Duration.ofMillis(20), TestNode.LIMIT)).isTrue();
   }
 
   private static long insertPosition(ServerContext server) throws JobFailed {
