@@ -115,6 +115,7 @@ class ObservedSuccessTest {
 
     assertFails(run(line, "failed", later), "it was dropped");
     assertThat(run(line, "done", later).code()).isEqualTo(ExitCodes.OK);
+    assertThat(run(line, "done", later).out()).contains("and so did a later one");
     assertThat(run(line, "running", later).code()).isEqualTo(ExitCodes.NO_ANSWER);
   }
 

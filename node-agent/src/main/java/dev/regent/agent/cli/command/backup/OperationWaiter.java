@@ -60,7 +60,7 @@ record OperationWaiter(OutcomeReporter outcome, String path) {
     if (own.isEmpty()) {
       return outcome.end(
           End.UNKNOWN,
-          "a later run has replaced the result, and no node remembers it; see regent history");
+          "a later run has ended, and no node remembers this run's result; see regent history");
     }
     return own.flatMap(OperationResource::failure)
         .map(why -> outcome.end(End.FAILED, why))
@@ -68,7 +68,7 @@ record OperationWaiter(OutcomeReporter outcome, String path) {
             outcome.end(
                 End.DONE,
                 end == End.DONE
-                    ? message
+                    ? "this run succeeded, and so did a later one: " + message
                     : "this run succeeded, but a later one failed: " + message));
   }
 
