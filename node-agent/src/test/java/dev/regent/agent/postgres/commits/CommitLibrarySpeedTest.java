@@ -18,7 +18,8 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Tag("benchmark")
 @Isolated
 class CommitLibrarySpeedTest {
-  private static final int PAIRS = 21;
+  /** One comparison varies by about 8%, so the median of this many varies by about 1%. */
+  private static final int PAIRS = 101;
 
   @Test
   void theLibraryCostsAtMostTwoPercent() throws Exception {
