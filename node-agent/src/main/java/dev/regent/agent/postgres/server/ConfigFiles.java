@@ -168,7 +168,11 @@ public final class ConfigFiles {
     return access.isOpen();
   }
 
-  /** Runs a step that may open {@code pg_hba.conf}, and that waits for the server to reload it. */
+  /**
+   * Runs a step that may open {@code pg_hba.conf}, and that waits for the server to reload it. If
+   * the step fails, the file decides again, because a server that may admit clients must not stay
+   * reported as closed.
+   */
   public void whileOpening(JobRunner.Step step) throws JobFailed, IOException {
     isOpening = !isOpen();
     try {
