@@ -38,6 +38,8 @@ public final class Libc {
   /** A stopped process runs nothing, and SIGKILL still ends it. */
   public static final int SIGSTOP = 19;
 
+  public static final int SIGCONT = 18;
+
   private static final int MCL_CURRENT_ONFAULT = 5;
   private static final int MCL_FUTURE = 2;
 

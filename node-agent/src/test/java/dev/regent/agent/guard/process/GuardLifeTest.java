@@ -35,7 +35,6 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Tag("process")
 @Isolated
 class GuardLifeTest {
-  private static final int SIGCONT = 18;
   private static final Duration LEASE = Duration.ofSeconds(2);
 
   private final GuardedNode node = GuardedNode.create();
@@ -80,7 +79,7 @@ class GuardLifeTest {
     Checks.await("frozen", () -> ProcessStat.read(pid).get().state() == 'T');
     var promotion = CompletableFuture.supplyAsync(() -> guard.promote(token(1)));
     Checks.await("the deadline", () -> GuardedNode.CLOCK.now().isAtLeast(deadline));
-    Libc.kill(pid, SIGCONT);
+    Libc.kill(pid, Libc.SIGCONT);
 
     Checks.refused(promotion.get(5, TimeUnit.SECONDS), "not armed, or dead");
     node.awaitNoProcess();

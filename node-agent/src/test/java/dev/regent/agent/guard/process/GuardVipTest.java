@@ -32,7 +32,6 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Tag("process")
 @Isolated
 class GuardVipTest {
-  private static final int SIGCONT = 18;
   private static final String OURS = "regent-t0";
   private static final String NEIGHBOUR = "regent-t1";
   private static final String VIP = "192.0.2.77";
@@ -116,7 +115,7 @@ class GuardVipTest {
     try {
       Checks.await("its lifetime ends", LEASE.multipliedBy(3), () -> !address.isHere());
     } finally {
-      Libc.kill(pid, SIGCONT);
+      Libc.kill(pid, Libc.SIGCONT);
     }
   }
 

@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Test;
 
 @Tag("process")
 class OpeningTest {
-  private static final int SIGCONT = 18;
 
   @Test
   void aPrimaryIsNotReportedOpenBeforeItHasReloaded() throws Exception {
@@ -53,7 +52,7 @@ class OpeningTest {
       assertThat(early.postgres().status().answers()).isTrue();
       assertThat(early.acceptsClients()).isFalse();
     } finally {
-      server.processes().signalPostmaster(SIGCONT);
+      server.processes().signalPostmaster(Libc.SIGCONT);
     }
     opening.join();
     assertThat(node.observe().acceptsClients()).isTrue();

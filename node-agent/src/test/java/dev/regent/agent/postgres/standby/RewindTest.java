@@ -30,7 +30,6 @@ import org.junit.jupiter.api.Timeout;
 
 @Tag("process")
 class RewindTest {
-  private static final int SIGCONT = 18;
   private static final int SIGSTOP = 19;
   private static final long SIGINT_BIT = 1L << (Libc.SIGINT - 1);
 
@@ -203,7 +202,7 @@ class RewindTest {
     TestNode.await(() -> isAskedToStop(postmaster), "the stop began");
     worker.interrupt();
     StandbyTest.assertRefused(job.get(), "cancelled");
-    Libc.kill(postmaster, SIGCONT);
+    Libc.kill(postmaster, Libc.SIGCONT);
     TestNode.await(() -> processes.left().isEmpty(), "stopped");
   }
 
