@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 public final class Signals {
   public static final int TERMINATE = 15;
   public static final int INTERRUPT = 2;
-  private static final int CONTINUE = 18;
+
   private static final Duration KILL_LIMIT = Duration.ofSeconds(10);
 
   private Signals() {}
@@ -33,7 +33,7 @@ public final class Signals {
 
   /** SIGCONT. */
   public static void thaw(long process) {
-    Libc.kill(process, CONTINUE);
+    Libc.kill(process, Libc.SIGCONT);
   }
 
   /** The postmaster; empty when none runs. */

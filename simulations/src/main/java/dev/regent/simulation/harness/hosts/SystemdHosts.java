@@ -9,6 +9,7 @@ import dev.regent.simulation.harness.os.Shell;
 import dev.regent.simulation.harness.os.ShutdownHook;
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -260,7 +261,29 @@ public final class SystemdHosts implements Launcher {
   }
 
   private void awaitOff(NodeId node) {
-    Await.until(COMMAND_LIMIT, node + " is off", () -> !machine(node).isAlive());
+    Await.until(
+        COMMAND_LIMIT,
+        node + " is off",
+        () -> {
+          thawCommands(node);
+          return !machine(node).isAlive();
+        });
+  }
+
+  /**
+   * At the end of a shutdown, systemd stops all processes for a moment. If a command is still
+   * running, its nsenter then stops itself too. The machine cannot end until nsenter has continued
+   * and reaped that command.
+   */
+  private void thawCommands(NodeId node) {
+    Path members = group(node).resolve("shell/cgroup.procs");
+    try {
+      if (Files.exists(members)) {
+        Files.readAllLines(members).forEach(pid -> Signals.thaw(Long.parseLong(pid)));
+      }
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
   }
 
   @Override
