@@ -200,9 +200,10 @@ abstract class PoolerSpeedSteps extends PooledCluster {
     }
   }
 
+  /** The run has no time limit, because on a busy machine the 50 logins could use all of it. */
   private long rate(NodeId node, int port) {
     String command =
-        "pgbench -n -c 50 -T 5 -f <(echo 'SELECT 1') 'host=%s port=%d dbname=postgres user=app"
+        "pgbench -n -c 50 -t 1000 -f <(echo 'SELECT 1') 'host=%s port=%d dbname=postgres user=app"
                 .formatted(node, port)
             + " password=secret' | sed -n 's/^tps = \\([0-9]*\\).*/\\1/p'";
     return Long.parseLong(hosts.run(W, command).strip());
