@@ -5,10 +5,12 @@ import dev.regent.agent.postgres.backup.Catalog;
 import dev.regent.controller.http.backup.BackupListView;
 import dev.regent.controller.http.backup.BackupsView;
 import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.backup.RestorablePeriod;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /** The backups and restorable periods of one repository as the API shows them, oldest first. */
 record BackupListing(List<BackupListView.Item> backups, List<BackupsView.Period> periods) {
@@ -16,13 +18,17 @@ record BackupListing(List<BackupListView.Item> backups, List<BackupsView.Period>
 
   static BackupListing of(List<Catalog> earlier, Optional<Catalog> current, TimelineId timeline) {
     BackupListing listing = new BackupListing(new ArrayList<>(), new ArrayList<>());
-    earlier.forEach(catalog -> listing.add(catalog, catalog.newestTimeline()));
-    current.ifPresent(catalog -> listing.add(catalog, timeline));
+    earlier.forEach(
+        catalog -> listing.add(catalog, catalog.newestTimeline(), catalog::endedPeriods));
+    current.ifPresent(catalog -> listing.add(catalog, timeline, catalog::periods));
     listing.backups.subList(0, Math.max(0, listing.backups.size() - MAX_LISTED)).clear();
     return listing;
   }
 
-  private void add(Catalog catalog, TimelineId timeline) {
+  private void add(
+      Catalog catalog,
+      TimelineId timeline,
+      Function<TimelineId, List<RestorablePeriod>> restorable) {
     Set<Backup> usable = Set.copyOf(catalog.usableOn(timeline));
     for (Backup backup : catalog.backups()) {
       backups.add(
@@ -38,6 +44,6 @@ record BackupListing(List<BackupListView.Item> backups, List<BackupsView.Period>
               catalog.major(),
               backup.damaged()));
     }
-    catalog.periods(timeline).forEach(period -> periods.add(BackupsView.Period.of(period)));
+    restorable.apply(timeline).forEach(period -> periods.add(BackupsView.Period.of(period)));
   }
 }

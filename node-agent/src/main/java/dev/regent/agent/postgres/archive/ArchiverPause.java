@@ -56,7 +56,10 @@ public final class ArchiverPause {
     if (!ended && !job.immediateOnBound()) {
       throw behind();
     }
-    return !isDone(last) || server.waits().passed(start, QUICK);
+    boolean isSlow = !isDone(last) || server.waits().passed(start, QUICK);
+    // The segment that the shutdown archives needs such a commit too.
+    server.sql().runWithin(LIMIT, "SELECT txid_current()");
+    return isSlow;
   }
 
   private boolean isDone(String ready) throws JobFailed {

@@ -69,7 +69,7 @@ record ArchiveListing(List<WalArchive.Range> ranges, NavigableSet<TimelineId> hi
         !ranges.isEmpty()
             && ranges.getLast().timeline().equals(timeline)
             && ranges.getLast().last() + 1 >= segment;
-    long first = continues ? ranges.removeLast().first() : segment;
-    ranges.add(new WalArchive.Range(timeline, first, segment, archivedAt));
+    var one = new WalArchive.Range(timeline, segment, segment, Instant.EPOCH, archivedAt);
+    ranges.add(continues ? ranges.removeLast().followedBy(one) : one);
   }
 }

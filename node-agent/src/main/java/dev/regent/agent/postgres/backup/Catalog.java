@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres.backup;
 
+import dev.regent.agent.postgres.backup.WalArchive.Range;
 import dev.regent.agent.postgres.wal.TimelineHistory;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.SystemId;
@@ -16,6 +17,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * What a stanza holds for one database cluster between two major upgrades, and what can be restored
@@ -44,30 +46,46 @@ public record Catalog(
 
   /** The backups in a timeline's history whose own WAL is complete, oldest first. */
   public List<Backup> usableOn(TimelineId timeline) {
-    List<WalArchive.Range> runs = archive.runs(timeline);
+    List<Range> runs = archive.runs(timeline);
     return backupsOn(timeline).stream()
         .filter(backup -> runs.stream().anyMatch(run -> covers(run, backup)))
         .toList();
   }
 
-  private boolean covers(WalArchive.Range run, Backup backup) {
+  private boolean covers(Range run, Backup backup) {
     return run.first() <= archive.segmentOf(backup.start())
         && archive.segmentOf(new Lsn(backup.stop().value() - 1)) <= run.last();
   }
 
   /** The periods of a timeline's history that can be restored, oldest first. */
   public List<RestorablePeriod> periods(TimelineId timeline) {
+    return periods(timeline, Range::previousAt, Range::archivedAt);
+  }
+
+  /**
+   * Returns the periods of an archive that an upgrade has ended. Recovery recognizes a time only by
+   * a later commit, and the last segment has none from after it was archived. A period that cannot
+   * grow, here or before a gap, therefore ends one segment earlier.
+   */
+  public List<RestorablePeriod> endedPeriods(TimelineId timeline) {
+    return periods(timeline, Range::previousAt, Range::previousAt);
+  }
+
+  private List<RestorablePeriod> periods(
+      TimelineId timeline,
+      Function<Range, Instant> endBeforeGap,
+      Function<Range, Instant> lastEnd) {
     List<Backup> candidates = backupsOn(timeline);
-    List<WalArchive.Range> runs = archive.runs(timeline);
+    List<Range> runs = archive.runs(timeline);
     List<RestorablePeriod> periods = new ArrayList<>();
-    for (WalArchive.Range run : runs) {
+    for (Range run : runs) {
       List<Backup> covered = candidates.stream().filter(backup -> covers(run, backup)).toList();
       if (!covered.isEmpty()) {
-        Instant until = Collections.max(List.of(run.archivedAt(), covered.getLast().finished()));
+        boolean isLast = run.equals(runs.getLast());
+        Instant end = (isLast ? lastEnd : endBeforeGap).apply(run);
+        Instant until = Collections.max(List.of(end, covered.getLast().finished()));
         Optional<String> missing =
-            run.equals(runs.getLast())
-                ? Optional.empty()
-                : Optional.of(archive.name(timeline, run.last() + 1));
+            isLast ? Optional.empty() : Optional.of(archive.name(timeline, run.last() + 1));
         periods.add(new RestorablePeriod(covered.getFirst().finished(), until, missing));
       }
     }
@@ -76,7 +94,8 @@ public record Catalog(
 
   /** Chooses the newest backup from which a recovery reaches {@code target}. */
   public Backup backupFor(TimelineId timeline, Instant target) throws BackupFailed {
-    List<RestorablePeriod> periods = periods(timeline);
+    // A time within the last segment is not promised, but is worth trying.
+    List<RestorablePeriod> periods = periods(timeline, Range::archivedAt, Range::archivedAt);
     if (periods.isEmpty()) {
       throw new BackupFailed("the repository has no usable backup of this cluster's history");
     }
@@ -121,8 +140,8 @@ public record Catalog(
   /** The first segment that is missing between the start of a backup and the archive's end. */
   public Optional<String> firstMissing(TimelineId timeline, Backup backup) {
     long start = archive.segmentOf(backup.start());
-    List<WalArchive.Range> runs = archive.runs(timeline);
-    for (WalArchive.Range run : runs) {
+    List<Range> runs = archive.runs(timeline);
+    for (Range run : runs) {
       if (run.first() <= start && start <= run.last()) {
         return run.equals(runs.getLast()) && covers(run, backup)
             ? Optional.empty()
@@ -182,9 +201,7 @@ public record Catalog(
 
   /** The highest timeline that has a WAL segment. */
   public TimelineId newestTimeline() {
-    return archive.ranges().stream()
-        .map(WalArchive.Range::timeline)
-        .reduce(TimelineId.NONE, TimelineId::max);
+    return archive.ranges().stream().map(Range::timeline).reduce(TimelineId.NONE, TimelineId::max);
   }
 
   /** What the ledger records about a timeline's history. */

@@ -23,9 +23,18 @@ public record WalArchive(
   /**
    * Consecutive segments, numbered by their LSN divided by the segment size.
    *
+   * @param previousAt when the segment before the last was archived, or {@link Instant#EPOCH} if
+   *     there is only one
    * @param archivedAt when the last of them was archived
    */
-  public record Range(TimelineId timeline, long first, long last, Instant archivedAt) {}
+  public record Range(
+      TimelineId timeline, long first, long last, Instant previousAt, Instant archivedAt) {
+    /** Returns this range extended by the one that directly follows it. */
+    Range followedBy(Range next) {
+      Instant previous = next.first == next.last ? archivedAt : next.previousAt;
+      return new Range(next.timeline, first, next.last, previous, next.archivedAt);
+    }
+  }
 
   /** A timeline whose history file is missing appears to have no ancestors. */
   public TimelineHistory history(TimelineId timeline) {
@@ -40,8 +49,7 @@ public record WalArchive(
     List<Range> runs = new ArrayList<>();
     for (Range part : parts(timeline)) {
       boolean continues = !runs.isEmpty() && runs.getLast().last() + 1 == part.first();
-      long first = continues ? runs.removeLast().first() : part.first();
-      runs.add(new Range(part.timeline(), first, part.last(), part.archivedAt()));
+      runs.add(continues ? runs.removeLast().followedBy(part) : part);
     }
     return runs;
   }
@@ -67,6 +75,7 @@ public record WalArchive(
                 timeline,
                 Math.max(first, range.first()),
                 Math.min(last, range.last()),
+                range.previousAt(),
                 range.archivedAt()))
         .filter(range -> range.first() <= range.last())
         .sorted(Comparator.comparingLong(Range::first))

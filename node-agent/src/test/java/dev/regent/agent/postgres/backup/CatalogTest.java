@@ -57,7 +57,7 @@ class CatalogTest {
     Optional<String> missing = Optional.of("00000001000000000000000A");
 
     assertThat(catalog.periods(THREE))
-        .containsExactly(period(5, 9, missing), period(30, 40, Optional.empty()));
+        .containsExactly(period(5, 8, missing), period(30, 40, Optional.empty()));
     assertThat(catalog.firstMissing(THREE, FIRST)).isEqualTo(missing);
     assertThatThrownBy(() -> catalog.backupFor(THREE, minute(15)))
         .hasMessageContaining("in a gap of the archive, which lacks the WAL segment 00000001");
@@ -65,6 +65,14 @@ class CatalogTest {
         .hasMessageContaining("the earliest target is " + minute(5));
     assertThatThrownBy(() -> catalog.backupFor(THREE, minute(41)))
         .hasMessageContaining("after the end of the archive");
+  }
+
+  @Test
+  void theLastSegmentOfAnEndedArchiveIsTriedButNotPromised() throws BackupFailed {
+    Catalog catalog = catalog(range(ONE, 1, 19), range(THREE, 20, 20));
+
+    assertThat(catalog.endedPeriods(THREE)).containsExactly(period(5, 19, Optional.empty()));
+    assertThat(catalog.backupFor(THREE, minute(20))).isEqualTo(FIRST);
   }
 
   @Test
@@ -120,7 +128,8 @@ class CatalogTest {
 
     assertThat(listing.ranges())
         .containsExactly(
-            new Range(ONE, 254, 256, Instant.EPOCH), new Range(ONE, 259, 259, Instant.EPOCH));
+            new Range(ONE, 254, 256, Instant.EPOCH, Instant.EPOCH),
+            new Range(ONE, 259, 259, Instant.EPOCH, Instant.EPOCH));
     assertThat(listing.histories()).containsExactly(THREE);
   }
 
@@ -160,7 +169,8 @@ class CatalogTest {
   }
 
   private static Range range(TimelineId timeline, int first, int last) {
-    return new Range(timeline, first, last, minute(last));
+    return new Range(
+        timeline, first, last, first == last ? Instant.EPOCH : minute(last - 1), minute(last));
   }
 
   private static RestorablePeriod period(int from, int until, Optional<String> missing) {

@@ -7,14 +7,21 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import dev.regent.agent.engine.Job;
+import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.postgres.TestNode;
+import dev.regent.agent.postgres.backup.Catalog;
+import dev.regent.protocol.Lsn;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.restore.RestorePoint;
 import dev.regent.protocol.restore.RestoreTarget;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
@@ -140,6 +147,32 @@ class B6ArchiveFaultsTest {
     server.copy.returnTo(point, END, new TimelineId(2));
     server.copy.promote(new TimelineId(4));
     assertThat(server.rowsInCopy("postgres")).isEqualTo("100");
+  }
+
+  @Test
+  void theEndOfThePeriodBeforeAnUpgradeCanBeRestored() throws Exception {
+    server.backUp();
+    server.run(INSERT);
+    String drained = server.node.query("SELECT pg_walfile_name(pg_current_wal_insert_lsn())");
+    server.node.must(
+        new Job.StopForSwitchover(server.node.id, TestNode.LIMIT, false), JobResult.Stopped.class);
+    Instant drainedAt = Files.getLastModifiedTime(server.archived(drained)).toInstant();
+    Catalog catalog = server.tool.catalog();
+    TimelineId timeline = catalog.newestTimeline();
+    String last =
+        catalog.segmentName(
+            timeline, new Lsn(catalog.end(timeline).orElseThrow().lsn().value() - 1));
+    // A slow shutdown archives its segment long after the last commit.
+    Files.setLastModifiedTime(server.archived(last), FileTime.from(drainedAt.plusSeconds(30)));
+
+    Instant until = server.tool.catalog().endedPeriods(timeline).getLast().until();
+
+    // The repository lists whole seconds, so the listed end can be as late as the exact time.
+    for (Instant target : List.of(until, drainedAt)) {
+      server.restore(new RestoreTarget.Time(target));
+    }
+    assertThat(server.rowsInCopy("postgres")).isEqualTo("100");
+    assertThat(until).isEqualTo(drainedAt.truncatedTo(ChronoUnit.SECONDS));
   }
 
   @Test

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -92,6 +93,25 @@ class UpgradeWithBackupsTest extends OnlineUpgradeDeployment {
         hosts.attempt(A, "regent restore --accept --accept-data-loss --yes"),
         "cannot replace the live database");
     assertWhole(TO);
+  }
+
+  @Test
+  @Order(5)
+  void theListedEndOfEachEarlierVersionIsRestored() {
+    List<String> ends =
+        Pattern.compile("\"until\" *: *\"([^\"]+)")
+            .matcher(hosts.run(A, "regent backup list --json"))
+            .results()
+            .map(match -> match.group(1))
+            .distinct()
+            .limit(3)
+            .toList();
+
+    assertThat(ends).hasSize(3);
+    for (String end : ends) {
+      hosts.run(A, "regent restore --discard");
+      hosts.run(A, "regent restore --node b --to " + end);
+    }
   }
 
   private void assertTheFirstMomentIsRestored() {
