@@ -93,7 +93,7 @@ class SegmentPaddingTest {
   }
 
   private static void awaitArchived(ServerContext server) throws Exception {
-    String query = "SELECT bool_and(name LIKE '%.done') FROM pg_ls_archive_statusdir()";
+    final String query = "SELECT bool_and(name LIKE '%.done') FROM pg_ls_archive_statusdir()";
     Waits.Condition archived = () -> server.sql().isTrue(query);
     assertThat(server.waits().until(archived, Duration.ofMillis(20), TestNode.LIMIT)).isTrue();
   }
