@@ -1,12 +1,12 @@
 package dev.regent.agent.backup;
 
+import dev.regent.agent.postgres.archive.ArchiveFlush;
 import dev.regent.agent.postgres.backup.PgBackRest;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.job.Waits;
 import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.agent.postgres.layout.Versions;
 import dev.regent.agent.postgres.process.Tool;
-import dev.regent.agent.postgres.restore.ArchiveFlush;
 import dev.regent.agent.postgres.restore.RestoredCopy;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.sql.PlainSql;

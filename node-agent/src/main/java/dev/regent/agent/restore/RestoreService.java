@@ -1,10 +1,10 @@
 package dev.regent.agent.restore;
 
+import dev.regent.agent.postgres.archive.ArchiveFlush;
 import dev.regent.agent.postgres.backup.PgBackRest;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.job.Waits;
 import dev.regent.agent.postgres.layout.PostgresSettings;
-import dev.regent.agent.postgres.restore.ArchiveFlush;
 import dev.regent.agent.postgres.restore.RestoreSwap;
 import dev.regent.agent.postgres.restore.RestoredCopy;
 import dev.regent.agent.postgres.server.ServerContext;

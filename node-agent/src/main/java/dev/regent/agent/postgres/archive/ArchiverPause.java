@@ -47,17 +47,14 @@ public final class ArchiverPause {
       return false;
     }
     String failures = server.sql().value("SELECT failed_count FROM pg_stat_archiver");
-    // Recovery recognizes a time target only by a later commit, and none may follow an upgrade.
-    server.sql().runWithin(LIMIT, "SELECT txid_current()");
-    String last =
-        server.sql().valueWithin(LIMIT, "SELECT pg_walfile_name(pg_switch_wal()) || '.ready'");
+    String last = ArchiveFlush.switchWal(server.sql(), LIMIT) + ".ready";
     long start = server.waits().now();
     boolean ended = server.waits().until(() -> isDone(last) || hasFailed(failures), STEP, LIMIT);
     if (!ended && !job.immediateOnBound()) {
       throw behind();
     }
     boolean isSlow = !isDone(last) || server.waits().passed(start, QUICK);
-    // The segment that the shutdown archives needs such a commit too.
+    // If an upgrade ends this archive, recovery needs a later commit to recognize its last time.
     server.sql().runWithin(LIMIT, "SELECT txid_current()");
     return isSlow;
   }

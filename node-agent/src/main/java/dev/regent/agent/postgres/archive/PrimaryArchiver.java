@@ -48,10 +48,7 @@ record PrimaryArchiver(ServerContext server, SqlSession session) {
     if (!waiting.isEmpty()) {
       return await(waiting.getFirst(), failures) == Result.ARCHIVED;
     }
-    // PostgreSQL does not switch away from an empty segment.
-    session.run("SELECT txid_current()");
-    return await(session.value("SELECT pg_walfile_name(pg_switch_wal())"), failures)
-        == Result.ARCHIVED;
+    return await(ArchiveFlush.switchWal(session, LIMIT), failures) == Result.ARCHIVED;
   }
 
   private Result await(String name, long failures) throws JobFailed, IOException {

@@ -115,7 +115,7 @@ public record Catalog(
               .orElse("after the end of the archive");
       throw new BackupFailed(
           "%s is %s; the nearest earlier target is about %s"
-              .formatted(target, where, period.until()));
+              .formatted(target, where, endedPeriods(timeline).get(begun.size() - 1).until()));
     }
     return inOrderOfChoice(timeline).stream()
         .filter(backup -> !backup.finished().isAfter(target))

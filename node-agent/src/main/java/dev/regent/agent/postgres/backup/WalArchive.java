@@ -31,6 +31,10 @@ public record WalArchive(
       TimelineId timeline, long first, long last, Instant previousAt, Instant archivedAt) {
     /** Returns this range extended by the one that directly follows it. */
     Range followedBy(Range next) {
+      if (next.last == last) {
+        // A segment can be stored twice, with different compression.
+        return this;
+      }
       Instant previous = next.first == next.last ? archivedAt : next.previousAt;
       return new Range(next.timeline, first, next.last, previous, next.archivedAt);
     }

@@ -2,6 +2,7 @@ package dev.regent.agent.postgres.restore;
 
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.postgres.archive.ArchiveFlush;
 import dev.regent.agent.postgres.backup.BackupFailed;
 import dev.regent.agent.postgres.backup.PgBackRest;
 import dev.regent.agent.postgres.backup.Repository;

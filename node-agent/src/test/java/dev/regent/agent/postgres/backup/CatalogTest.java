@@ -60,11 +60,13 @@ class CatalogTest {
         .containsExactly(period(5, 8, missing), period(30, 40, Optional.empty()));
     assertThat(catalog.firstMissing(THREE, FIRST)).isEqualTo(missing);
     assertThatThrownBy(() -> catalog.backupFor(THREE, minute(15)))
-        .hasMessageContaining("in a gap of the archive, which lacks the WAL segment 00000001");
+        .hasMessageContaining("in a gap of the archive, which lacks the WAL segment 00000001")
+        .hasMessageEndingWith("about " + minute(8));
     assertThatThrownBy(() -> catalog.backupFor(THREE, minute(4)))
         .hasMessageContaining("the earliest target is " + minute(5));
     assertThatThrownBy(() -> catalog.backupFor(THREE, minute(41)))
-        .hasMessageContaining("after the end of the archive");
+        .hasMessageContaining("after the end of the archive")
+        .hasMessageEndingWith("about " + minute(39));
   }
 
   @Test
@@ -73,6 +75,11 @@ class CatalogTest {
 
     assertThat(catalog.endedPeriods(THREE)).containsExactly(period(5, 19, Optional.empty()));
     assertThat(catalog.backupFor(THREE, minute(20))).isEqualTo(FIRST);
+  }
+
+  @Test
+  void aSegmentThatIsStoredTwiceIsNotItsOwnPredecessor() {
+    assertThat(range(ONE, 1, 9).followedBy(range(ONE, 9, 9))).isEqualTo(range(ONE, 1, 9));
   }
 
   @Test

@@ -7,6 +7,7 @@ import dev.regent.agent.engine.Job;
 import dev.regent.agent.os.TestFiles;
 import dev.regent.agent.postgres.TestCluster;
 import dev.regent.agent.postgres.TestNode;
+import dev.regent.agent.postgres.archive.ArchiveFlush;
 import dev.regent.agent.postgres.backup.PgBackRest;
 import dev.regent.agent.postgres.backup.Repository;
 import dev.regent.agent.postgres.job.JobFailed;

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Tag("process")
 class RewindTest {
-  private static final int SIGSTOP = 19;
+
   private static final long SIGINT_BIT = 1L << (Libc.SIGINT - 1);
 
   @Test
@@ -69,7 +69,7 @@ class RewindTest {
             Long.parseLong(
                 b.query(
                     "SELECT pid FROM pg_stat_activity WHERE backend_type = '%s'".formatted(type))),
-            SIGSTOP);
+            Libc.SIGSTOP);
       }
       try (Connection admin = b.admin()) {
         admin.createStatement().execute("VACUUM FREEZE");
@@ -196,7 +196,7 @@ class RewindTest {
   private static void breakOffInTheStop(TestNode node, Job rewind) throws Exception {
     DataProcesses processes = new DataProcesses(Layout.of(node.settings));
     long postmaster = processes.postmaster().orElseThrow().pid();
-    Libc.kill(postmaster, SIGSTOP);
+    Libc.kill(postmaster, Libc.SIGSTOP);
     FutureTask<JobResult> job = new FutureTask<>(() -> node.run(rewind));
     Thread worker = Thread.ofVirtual().start(job);
     TestNode.await(() -> isAskedToStop(postmaster), "the stop began");

@@ -111,15 +111,23 @@ class UpgradeWithBackupsTest extends OnlineUpgradeDeployment {
     for (String end : ends) {
       hosts.run(A, "regent restore --discard");
       hosts.run(A, "regent restore --node b --to " + end);
+      assertTheCopyIsWhole();
     }
   }
 
   private void assertTheFirstMomentIsRestored() {
     hosts.run(A, "regent restore --node b --to " + moment);
-    String psql =
-        "psql -X -U postgres -h %s -p %d"
-            .formatted(hosts.address(B), port() + RestoredCopy.PORT_OFFSET);
-    assertThat(hosts.run(A, psql + " -Atc 'SHOW server_version'")).startsWith("13.");
-    assertThat(RealisticDatabase.on(hosts, A, psql).changesSince(before, CHANGING)).isEmpty();
+    assertThat(hosts.run(A, psqlOnCopy() + " -Atc 'SHOW server_version'")).startsWith("13.");
+    assertTheCopyIsWhole();
+  }
+
+  private void assertTheCopyIsWhole() {
+    assertThat(RealisticDatabase.on(hosts, A, psqlOnCopy()).changesSince(before, CHANGING))
+        .isEmpty();
+  }
+
+  private String psqlOnCopy() {
+    return "psql -X -U postgres -h %s -p %d"
+        .formatted(hosts.address(B), port() + RestoredCopy.PORT_OFFSET);
   }
 }

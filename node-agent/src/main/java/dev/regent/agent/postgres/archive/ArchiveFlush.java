@@ -1,4 +1,4 @@
-package dev.regent.agent.postgres.restore;
+package dev.regent.agent.postgres.archive;
 
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.job.Waits;
@@ -16,7 +16,7 @@ public final class ArchiveFlush {
    * Commits an empty transaction, because recovery recognizes a time target only by a later commit.
    * Then switches WAL, and returns the name of the finished segment.
    */
-  static String switchWal(SqlSession primary, Duration limit) throws JobFailed {
+  public static String switchWal(SqlSession primary, Duration limit) throws JobFailed {
     primary.runWithin(limit, "SELECT txid_current()");
     return primary.valueWithin(limit, "SELECT pg_walfile_name(pg_switch_wal())");
   }
