@@ -157,6 +157,8 @@ final class DataNode implements AutoCloseable {
     stopper.complete(new ServerStopper(engine, agent, this::lastReport, guard));
     var reportWanted = new AgentCommand.Input(new AgentInput.ReportWanted());
     pooler.ifPresent(service -> service.start(() -> agent.tell(reportWanted)));
+    var opened = new AgentCommand.Input(new AgentInput.Opened());
+    postgres().ifPresent(it -> it.server().config().onOpen(() -> agent.tell(opened)));
     return agent;
   }
 

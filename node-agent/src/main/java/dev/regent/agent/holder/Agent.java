@@ -98,6 +98,7 @@ public final class Agent {
       case AgentInput.Wake wake -> {}
       case AgentInput.ReportWanted wanted -> turn.reportSoon();
       case AgentInput.Observed observed -> Outcomes.observed(turn, observed);
+      case AgentInput.Opened _ -> Outcomes.openedDuringJob(turn);
       case AgentInput.JobEnded ended -> Outcomes.ended(turn, ended);
       case AgentInput.Armed armed -> LeaseHolder.armed(turn, armed);
       case AgentInput.Renewing answer -> DelegationRules.answered(turn, answer);

@@ -23,6 +23,9 @@ public sealed interface AgentInput {
   /** The result of a probe of PostgreSQL that started at {@code begun}. */
   record Observed(Observation observation, MonotonicTime begun) implements AgentInput {}
 
+  /** The running job has opened the server to new clients, and has not ended yet. */
+  record Opened() implements AgentInput {}
+
   /** The job with this number has ended. */
   record JobEnded(long number, JobResult result) implements AgentInput {}
 

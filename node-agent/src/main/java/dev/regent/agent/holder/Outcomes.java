@@ -124,7 +124,7 @@ final class Outcomes {
       case JobResult.Promoted promoted -> promoted(turn, promoted);
       case JobResult.SyncInForce sync -> {
         turn.become(turn.facts().with(new NodeReport.Sync(sync.revision(), sync.rule(), sync.x())));
-        if (running.job() instanceof Job.ApplySync apply && apply.opens()) {
+        if (opens(running.job())) {
           done(turn, new Job.Open());
           opened(turn);
         }
@@ -169,6 +169,18 @@ final class Outcomes {
     if (job instanceof Job.Ordered task) {
       turn.didTask(task.ordered());
     }
+  }
+
+  /** Lets the poolers log in while the job still confirms the synchronous rule. */
+  static void openedDuringJob(AgentTurn turn) {
+    if (turn.work().running().filter(running -> opens(running.job())).isPresent()) {
+      opened(turn);
+      turn.reportSoon();
+    }
+  }
+
+  private static boolean opens(Job job) {
+    return job instanceof Job.ApplySync apply && apply.opens();
   }
 
   /** Records the opening as if a probe had seen it, because the VIP and the poolers are waiting. */

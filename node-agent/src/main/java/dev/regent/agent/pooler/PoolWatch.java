@@ -35,6 +35,7 @@ final class PoolWatch {
   private AtomicBoolean probeSucceeded = new AtomicBoolean();
   private boolean hasLoggedIn;
   private boolean isOvercommitted;
+  private boolean expectsStop;
   private int probes;
   private volatile boolean isFailing;
   private volatile String lastAnswer = "no answer";
@@ -78,6 +79,11 @@ final class PoolWatch {
     nextProbe = now + Math.min(nextProbe - now, PROBE_INTERVAL.toNanos());
   }
 
+  /** Tells the following readings whether the server is about to stop. */
+  void expectStop(boolean expected) {
+    expectsStop = expected;
+  }
+
   void checkIfDue(PgBouncerProcess pgbouncer, PortSettings settings) throws IOException {
     if (System.nanoTime() - nextReading >= 0) {
       check(pgbouncer, settings);
@@ -90,7 +96,7 @@ final class PoolWatch {
     Share share = settings.share();
     int allowance = share.allowance(files.kind(), serversInUse);
     PoolLimits limits = PoolLimits.of(files.kind(), pools, allowance, share.poolSize());
-    pgbouncer.set(limits.settings());
+    pgbouncer.set(expectsStop ? limits.settingsBeforeStop() : limits.settings());
     load =
         new PoolerReport.Load(
             pools.stream().mapToInt(Pool::clients).sum(),

@@ -159,6 +159,7 @@ final class PortController implements AutoCloseable {
       attach(wanted);
     }
     PgBouncerProcess pgbouncer = process.orElseThrow();
+    pools.expectStop(routing.isSwitchingOver() && files.kind() != PoolerPort.READ);
     if (wanted.isPresent()) {
       waitingSince = OptionalLong.empty();
       serve(pgbouncer, wanted.get(), routing);

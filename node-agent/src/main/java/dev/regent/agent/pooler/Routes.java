@@ -23,6 +23,11 @@ interface Routes {
     return Optional.empty();
   }
 
+  /** Returns whether the primary is known to be preparing a planned stop. */
+  default boolean isSwitchingOver() {
+    return false;
+  }
+
   /** Returns whether there is recent news from a node. */
   boolean isHeard(NodeId node);
 

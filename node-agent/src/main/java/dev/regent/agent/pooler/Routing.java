@@ -37,7 +37,8 @@ record Routing(
     List<NodeReport> recent,
     Function<NodeId, NodeTags> tags,
     Optional<NodeId> holder,
-    boolean paused)
+    boolean paused,
+    boolean isSwitchingOver)
     implements Routes {
   private static final Duration SILENCE = Duration.ofSeconds(1);
 
@@ -58,7 +59,8 @@ record Routing(
             .toList(),
         state::tags,
         phase.leasable().flatMap(_ -> phase.lastHolder()).map(Session::node),
-        phase instanceof Phase.Paused);
+        phase instanceof Phase.Paused,
+        phase instanceof Phase.SwitchingOver);
   }
 
   /**

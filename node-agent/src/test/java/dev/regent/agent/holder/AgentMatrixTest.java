@@ -150,6 +150,7 @@ class AgentMatrixTest {
             new JobResult.Failed(ProblemCode.SQL_FAILED, "message", true),
             new JobResult.Failed(ProblemCode.SQL_FAILED, "message", false));
     results.forEach(result -> all.add(new AgentInput.JobEnded(1, result)));
+    all.add(new AgentInput.Opened());
     for (Message message : messages()) {
       all.add(new AgentInput.Received(Node.W, message));
     }

@@ -78,6 +78,19 @@ class R6PrimaryTest {
   }
 
   @Test
+  @DisplayName("R6: an opening is reported before its job ends, but not during another job")
+  void anOpeningIsReportedAtOnce() {
+    Node node = Node.serving();
+    node.told(12, new Desired.Serve(Node.T1, Node.TL2, SyncRule.NONE, SyncSet.ALONE, Node.END));
+    Node other = new Node().sees(PostgresStatus.PRIMARY).told(11, Node.serve(Node.T1)).leased();
+
+    assertThat(node.give(new AgentInput.Opened()).of(AgentEffect.Broadcast.class))
+        .singleElement()
+        .matches(sent -> sent.report().open() && sent.report().sync().isEmpty());
+    assertThat(other.give(new AgentInput.Opened()).report().open()).isFalse();
+  }
+
+  @Test
   @DisplayName("R6: k = 0 committed lets clients in at once")
   void aloneLetsClientsIn() {
     Node node = Node.serving();

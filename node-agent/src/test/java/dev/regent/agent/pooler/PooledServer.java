@@ -93,7 +93,13 @@ final class PooledServer implements PortController.Surroundings, AutoCloseable {
     List<NodeReport> recent = Stream.of(reports).map(TestReport::build).toList();
     routing =
         Optional.of(
-            new Routing(primary.id, recent, _ -> NodeTags.NONE, Optional.of(holder), false));
+            new Routing(primary.id, recent, _ -> NodeTags.NONE, Optional.of(holder), false, false));
+  }
+
+  void announceSwitchover() {
+    routing =
+        routing.map(
+            old -> new Routing(old.self(), old.recent(), old.tags(), old.holder(), false, true));
   }
 
   /** Pauses all ports, which closes their server connections. */

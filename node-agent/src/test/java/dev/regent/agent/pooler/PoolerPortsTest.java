@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -219,6 +220,36 @@ class PoolerPortsTest {
 
   @Test
   @Order(10)
+  void allIdleConnectionsButOneAreClosedBeforeASwitchoverPausesClients() throws Exception {
+    server.pause();
+    server.serve();
+    try (Connection client = server.connect(PoolerPort.TRANSACTION, "t1", "t1")) {
+      client.createStatement().execute("BEGIN");
+      burst(List.of("t1"), name -> name, name -> name);
+      client.createStatement().execute("COMMIT");
+      assertThat(recentBackends()).isGreaterThan(1);
+
+      server.announceSwitchover();
+
+      TestNode.await(() -> recentBackends() == 1, "a single backend");
+      assertThat(client.createStatement().execute("SELECT 1")).isTrue();
+    }
+  }
+
+  /** Counts the backends of t1, or returns 0 once the usual idle timeout of 30 s is near. */
+  private static int recentBackends() {
+    try {
+      return Integer.parseInt(
+          server.primary.query(
+              "SELECT CASE WHEN min(backend_start) > now() - interval '25 s' THEN count(*)"
+                  + " ELSE 0 END FROM pg_stat_activity WHERE usename = 't1'"));
+    } catch (SQLException failed) {
+      throw new AssertionError(failed);
+    }
+  }
+
+  @Test
+  @Order(11)
   void aNewDaemonPausesOnlyThePortsThatLeadToItsStoppedServer() throws Exception {
     server.hear(TestReport.primary(server.primary.id, 1), TestReport.standby(server.standby.id));
     server.awaitPorts(port ->

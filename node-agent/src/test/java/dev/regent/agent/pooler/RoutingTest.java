@@ -88,6 +88,7 @@ class RoutingTest {
         Stream.of(reports).map(TestReport::build).toList(),
         node -> node.equals(C) ? tagsOfC : NodeTags.NONE,
         holder,
-        paused);
+        paused,
+        false);
   }
 }

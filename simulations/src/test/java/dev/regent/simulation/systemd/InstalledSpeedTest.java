@@ -6,9 +6,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -17,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("installed-speed")
 class InstalledSpeedTest {
-  private static final int RUNS = 15;
+  private static final int RUNS = 31;
 
   /**
    * The medians of the outage through the VIP, and of what the pooler adds to that of a client that
@@ -26,6 +28,7 @@ class InstalledSpeedTest {
   private record Outages(Spread atVip, Spread addedByPooler) {}
 
   @Test
+  @Timeout(value = 40, unit = TimeUnit.MINUTES)
   void aSwitchoverTakesHalfTheTimeOfThePreviousRelease(@TempDir Path directory) throws IOException {
     Outages before =
         measure(Packages.previous(directory.resolve("source")), directory.resolve("previous"));

@@ -132,4 +132,14 @@ public record PoolLimits(
             "server_lifetime",
             pressure == Pressure.CLOSE_BUSY ? "0.1" : "3600"));
   }
+
+  /**
+   * Returns settings that also close idle connections, whose backends would otherwise all exit
+   * while the clients are paused. The minimum size stays, so that the pause interrupts no login.
+   */
+  public SortedMap<String, String> settingsBeforeStop() {
+    SortedMap<String, String> settings = settings();
+    settings.put("server_idle_timeout", "0.1");
+    return settings;
+  }
 }

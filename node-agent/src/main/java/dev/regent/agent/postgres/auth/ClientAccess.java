@@ -45,7 +45,7 @@ public record ClientAccess(ServerContext server) {
     Optional<String> error =
         HbaReloader.error(server.sql(), rules, server.config().access().text());
     if (error.isEmpty()) {
-      server.reloadSeen();
+      server.reloadSeen(server.config()::markOpen);
     }
     return error;
   }

@@ -332,16 +332,20 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
   /**
    * Ends the other WAL senders, because a fast shutdown would wait for that of a frozen standby. As
    * many synchronous standbys stay as the last commits need, since those cannot be canceled (S6).
+   * Pooled clients are already waiting, so the query avoids pg_stat_replication, which takes
+   * milliseconds to plan.
    */
   private void endOtherWalSenders(Job.StopForSwitchover job) throws JobFailed {
     Sql receivers = Sql.array(receivers(job));
     server
         .sql()
         .run(
-            "SELECT pg_terminate_backend(pid) FROM pg_stat_replication WHERE pid <>"
+            "WITH sender AS (SELECT pid, sync_priority, flush_lsn,"
+                + " (pg_stat_get_activity(pid)).application_name FROM pg_stat_get_wal_senders())"
+                + " SELECT pg_terminate_backend(pid) FROM sender WHERE pid <>"
                 + " pg_backend_pid() AND application_name <> 'regent_agent'"
                 + " AND application_name <> ALL (?) AND pid NOT IN (SELECT pid"
-                + " FROM pg_stat_replication WHERE sync_priority > 0"
+                + " FROM sender WHERE sync_priority > 0"
                 + " ORDER BY application_name = ANY (?) DESC, flush_lsn DESC NULLS LAST"
                 + " LIMIT substring(current_setting('synchronous_standby_names'), '[0-9]+')::int)",
             receivers,

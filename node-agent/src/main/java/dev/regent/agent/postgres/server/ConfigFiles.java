@@ -47,6 +47,7 @@ public final class ConfigFiles {
   private boolean needsReload = true;
 
   private volatile boolean isOpening;
+  private volatile Runnable openListener = () -> {};
 
   ConfigFiles(PostgresSettings settings, PostgresFiles files, HostAddresses addresses) {
     this.settings = settings;
@@ -182,9 +183,23 @@ public final class ConfigFiles {
     }
   }
 
+  /** Sets the listener of {@link #markOpen}, which must not block. */
+  public void onOpen(Runnable listener) {
+    openListener = listener;
+  }
+
   /**
-   * Returns whether the file is open and its reload is not pending. A pooler that resumed between
-   * the two would be refused, and would pass that error on to all its waiting clients.
+   * Ends an opening as soon as the postmaster has been signaled. It handles a pending SIGHUP before
+   * it accepts another connection (ServerLoop in postmaster.c).
+   */
+  public void markOpen() {
+    isOpening = false;
+    openListener.run();
+  }
+
+  /**
+   * Returns whether the file is open and its reload has been requested. A pooler that resumed
+   * between the two would be refused, and would pass that error on to all its waiting clients.
    */
   public boolean admitsClients() {
     return isOpen() && !isOpening;

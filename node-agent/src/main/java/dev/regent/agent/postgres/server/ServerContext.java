@@ -175,12 +175,18 @@ public record ServerContext(
   }
 
   /**
-   * Reloads and returns when no new backend can have the old settings or pg_hba any more: the held
-   * session has its SIGHUP, which the postmaster sends while it reloads, and it forks none before
-   * it is done. Other processes may have theirs a moment later.
+   * Reloads, and waits until the working session has the new settings. The postmaster signals that
+   * session during its own reload, and forks no backend before it has finished. Other processes may
+   * reload a moment later.
    */
   public void reloadSeen() throws JobFailed, IOException {
+    reloadSeen(() -> {});
+  }
+
+  /** Also runs {@code signaled} between the request and the wait. */
+  public void reloadSeen(Runnable signaled) throws JobFailed, IOException {
     String before = requestReload();
+    signaled.run();
 
     if (!waits.until(() -> sql().isTrue(LOADED_SINCE, before), SHORT_STEP, RELOAD_LIMIT)) {
       throw JobFailed.retry(
