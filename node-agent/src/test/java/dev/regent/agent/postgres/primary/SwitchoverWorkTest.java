@@ -9,6 +9,7 @@ import dev.regent.agent.os.PostgresFiles;
 import dev.regent.agent.postgres.TestCluster;
 import dev.regent.agent.postgres.TestNode;
 import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.process.Libc;
 import dev.regent.controller.task.WorkCounter;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.SyncRule;
@@ -78,6 +79,30 @@ class SwitchoverWorkTest {
 
       Lsn end = stopped.shutdownCheckpointEnd();
       assertThat(end.value() - beforeStop.get()).as("WAL of the shutdown").isLessThan(SEGMENT / 8);
+      b.await(view -> view.replayed().isAtLeast(end));
+    }
+  }
+
+  @Test
+  void theStopDoesNotWaitForAnotherStandbyThatIsFrozen() throws Exception {
+    try (TestCluster cluster = new TestCluster("a", "b", "c")) {
+      TestNode a = cluster.get(0);
+      TestNode b = cluster.get(1);
+      TestNode c = cluster.get(2);
+      a.becomeFirstPrimary();
+
+      b.follow(a, Remedy.NONE);
+      c.follow(a, Remedy.NONE);
+      long receiver = Long.parseLong(c.query("SELECT pid FROM pg_stat_wal_receiver"));
+      c.engine.server().processes().signal(receiver, Libc.SIGSTOP);
+
+      Lsn end = a.must(stopFor(b), JobResult.Stopped.class).shutdownCheckpointEnd();
+
+      assertThat(a.settings.logFile())
+          .content()
+          .contains("database system is shut down")
+          .doesNotContain("replication timeout");
+
       b.await(view -> view.replayed().isAtLeast(end));
     }
   }
