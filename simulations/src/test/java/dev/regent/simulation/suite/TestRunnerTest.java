@@ -16,7 +16,7 @@ class TestRunnerTest {
   private static final String PRELUDE =
       """
       set -euo pipefail
-      unset REGENT_TEST_RESULTS REGENT_TEST_JOBS
+      unset REGENT_TEST_RESULTS REGENT_TEST_JOBS REGENT_TEST_FIRST
       cd "$1"
       root=$PWD
       source "$0"
@@ -42,6 +42,14 @@ class TestRunnerTest {
             "heavy.1 has started", "light has started", "heavy.1 has passed", "heavy.2 has started")
         .containsSubsequence("heavy.2 has passed", "alone has started")
         .containsSubsequence("light has passed", "alone has started");
+  }
+
+  @Test
+  void namedSuitesAndSlicesStartFirst() throws IOException {
+    String table = "ab full 9 - - true\na full 1 - - true\nb full 5 - - true\nb full 2 - - true\n";
+
+    assertThat(run(table, "slices_in full | REGENT_TEST_FIRST='b.2 a' in_starting_order").lines())
+        .containsExactly("b.2 -", "a -", "ab -", "b.1 -");
   }
 
   @Test
