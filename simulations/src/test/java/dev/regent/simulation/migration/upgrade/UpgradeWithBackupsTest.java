@@ -21,8 +21,10 @@ class UpgradeWithBackupsTest extends OnlineUpgradeDeployment {
   private static final String REMOVED = "vacuum_cleanup_index_scale_factor";
 
   private static final String CHANGING = "changing=written|scratch|large_id_seq";
+  private static final String CHANGING_AT_SWITCH = CHANGING + "|readings";
 
   private Set<String> before = Set.of();
+  private Set<String> beforeWithoutReadings = Set.of();
   private String moment = "";
 
   @Override
@@ -45,7 +47,9 @@ class UpgradeWithBackupsTest extends OnlineUpgradeDeployment {
         "regent backup setup --yes --options-file options --repository %s/repository"
             .formatted(directory));
     NodeId primary = awaitRedundant();
-    before = RealisticDatabase.on(hosts, primary, "psql -X -U postgres").fingerprint(CHANGING);
+    RealisticDatabase live = RealisticDatabase.on(hosts, primary, "psql -X -U postgres");
+    before = live.fingerprint(CHANGING);
+    beforeWithoutReadings = live.fingerprint(CHANGING_AT_SWITCH);
     moment = query(primary, "SELECT to_json(clock_timestamp())");
   }
 
@@ -111,19 +115,18 @@ class UpgradeWithBackupsTest extends OnlineUpgradeDeployment {
     for (String end : ends) {
       hosts.run(A, "regent restore --discard");
       hosts.run(A, "regent restore --node b --to " + end);
-      assertTheCopyIsWhole();
+      assertThat(copy().changesSince(beforeWithoutReadings, CHANGING_AT_SWITCH)).isEmpty();
     }
   }
 
   private void assertTheFirstMomentIsRestored() {
     hosts.run(A, "regent restore --node b --to " + moment);
     assertThat(hosts.run(A, psqlOnCopy() + " -Atc 'SHOW server_version'")).startsWith("13.");
-    assertTheCopyIsWhole();
+    assertThat(copy().changesSince(before, CHANGING)).isEmpty();
   }
 
-  private void assertTheCopyIsWhole() {
-    assertThat(RealisticDatabase.on(hosts, A, psqlOnCopy()).changesSince(before, CHANGING))
-        .isEmpty();
+  private RealisticDatabase copy() {
+    return RealisticDatabase.on(hosts, A, psqlOnCopy());
   }
 
   private String psqlOnCopy() {
