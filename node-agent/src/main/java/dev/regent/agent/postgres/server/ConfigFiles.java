@@ -189,8 +189,8 @@ public final class ConfigFiles {
   }
 
   /**
-   * Ends an opening as soon as the postmaster has been signaled. It handles a pending SIGHUP before
-   * it accepts another connection (ServerLoop in postmaster.c).
+   * Ends an opening as soon as the postmaster has been signaled. The postmaster handles a pending
+   * SIGHUP before it accepts another connection (ServerLoop in postmaster.c).
    */
   public void markOpen() {
     isOpening = false;
