@@ -13,8 +13,9 @@ public final class ArchiveFlush {
   private ArchiveFlush() {}
 
   /**
-   * Commits an empty transaction, because recovery recognizes a time target only by a later commit.
-   * Then switches WAL, and returns the name of the finished segment.
+   * Commits an empty transaction, switches WAL, and returns the name of the finished segment.
+   * Recovery recognizes a time target only by a later commit, and PostgreSQL does not switch away
+   * from an empty segment.
    */
   public static String switchWal(SqlSession primary, Duration limit) throws JobFailed {
     primary.runWithin(limit, "SELECT txid_current()");
@@ -24,8 +25,13 @@ public final class ArchiveFlush {
   /** Switches WAL, and returns whether the finished segment was archived within the limit. */
   public static boolean run(SqlSession primary, Waits waits, Duration limit)
       throws JobFailed, IOException {
-    String waiting = "pg_wal/archive_status/" + switchWal(primary, limit) + ".ready";
-    return waits.until(
-        () -> primary.isTrue("SELECT (pg_stat_file(?, true)).size IS NULL", waiting), STEP, limit);
+    String last = switchWal(primary, limit);
+    return waits.until(() -> isArchived(primary, last), STEP, limit);
+  }
+
+  static boolean isArchived(SqlSession primary, String finishedSegment) throws JobFailed {
+    return primary.isTrue(
+        "SELECT size IS NULL FROM pg_stat_file(?, true)",
+        "pg_wal/archive_status/" + finishedSegment + ".ready");
   }
 }

@@ -47,22 +47,23 @@ public final class ArchiverPause {
       return false;
     }
     String failures = server.sql().value("SELECT failed_count FROM pg_stat_archiver");
-    String last = ArchiveFlush.switchWal(server.sql(), LIMIT) + ".ready";
+    String last = ArchiveFlush.switchWal(server.sql(), LIMIT);
     long start = server.waits().now();
-    boolean ended = server.waits().until(() -> isDone(last) || hasFailed(failures), STEP, LIMIT);
+    boolean ended =
+        server
+            .waits()
+            .until(
+                () -> ArchiveFlush.isArchived(server.sql(), last) || hasFailed(failures),
+                STEP,
+                LIMIT);
     if (!ended && !job.immediateOnBound()) {
       throw behind();
     }
-    boolean isSlow = !isDone(last) || server.waits().passed(start, QUICK);
+    boolean isSlow =
+        !ArchiveFlush.isArchived(server.sql(), last) || server.waits().passed(start, QUICK);
     // If an upgrade ends this archive, recovery needs a later commit to recognize its last time.
     server.sql().runWithin(LIMIT, "SELECT txid_current()");
     return isSlow;
-  }
-
-  private boolean isDone(String ready) throws JobFailed {
-    return server
-        .sql()
-        .isTrue("SELECT size IS NULL FROM pg_stat_file(?, true)", "pg_wal/archive_status/" + ready);
   }
 
   private boolean hasFailed(String failures) throws JobFailed {

@@ -48,7 +48,7 @@ record PrimaryArchiver(ServerContext server, SqlSession session) {
     if (!waiting.isEmpty()) {
       return await(waiting.getFirst(), failures) == Result.ARCHIVED;
     }
-    return await(ArchiveFlush.switchWal(session, LIMIT), failures) == Result.ARCHIVED;
+    return await(ArchiveFlush.switchWal(session, SqlSession.ANSWER), failures) == Result.ARCHIVED;
   }
 
   private Result await(String name, long failures) throws JobFailed, IOException {
