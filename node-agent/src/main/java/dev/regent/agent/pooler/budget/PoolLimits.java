@@ -22,6 +22,8 @@ import java.util.stream.IntStream;
 public record PoolLimits(
     int perDatabase, int perRole, int poolSize, int growthLimit, Pressure pressure) {
 
+  private static final String SHORT_TIMEOUT = "0.1";
+
   /** How hard PgBouncer has to work to free connections. */
   public enum Pressure {
     /** All pools fit at their full size. */
@@ -128,9 +130,9 @@ public record PoolLimits(
             "min_pool_size",
             pressure == Pressure.NONE ? "1" : "0",
             "server_idle_timeout",
-            pressure == Pressure.NONE ? "30" : "0.1",
+            pressure == Pressure.NONE ? "30" : SHORT_TIMEOUT,
             "server_lifetime",
-            pressure == Pressure.CLOSE_BUSY ? "0.1" : "3600"));
+            pressure == Pressure.CLOSE_BUSY ? SHORT_TIMEOUT : "3600"));
   }
 
   /**
@@ -139,7 +141,7 @@ public record PoolLimits(
    */
   public SortedMap<String, String> settingsBeforeStop() {
     SortedMap<String, String> settings = settings();
-    settings.put("server_idle_timeout", "0.1");
+    settings.put("server_idle_timeout", SHORT_TIMEOUT);
     return settings;
   }
 }
