@@ -153,8 +153,9 @@ final class RelayConnection {
         flush = beginFlush(next.lsn().bytesSince(sent.lsn()));
         sent = next;
       }
-      // This is decided while the witness flushes, so that it does not delay the confirmation.
+      // This is done while the witness flushes, so that it delays no commit.
       continues = continuesAt(sent);
+      target.cipher().drawNonce();
       await(flush);
       flushed = sent;
     }

@@ -34,6 +34,7 @@ final class WalCipher {
   private final Cipher cipher;
   private long gigabyte;
   private SecretKey key;
+  private Optional<byte[]> nextNonce = Optional.empty();
 
   WalCipher(SecretKey master, StoreId store) {
     this.store = store;
@@ -48,9 +49,19 @@ final class WalCipher {
     key = derive();
   }
 
+  /** Draws the next frame's nonce. A caller can do this early, while no commit waits for it. */
+  void drawNonce() {
+    if (nextNonce.isEmpty()) {
+      byte[] nonce = new byte[NONCE_BYTES];
+      random.nextBytes(nonce);
+      nextNonce = Optional.of(nonce);
+    }
+  }
+
   Frame encrypt(WalPosition start, ByteBuffer wal) {
-    byte[] nonce = new byte[NONCE_BYTES];
-    random.nextBytes(nonce);
+    drawNonce();
+    byte[] nonce = nextNonce.orElseThrow();
+    nextNonce = Optional.empty();
     byte[] sealed = Arrays.copyOf(nonce, wal.remaining() + Frame.CIPHER_OVERHEAD);
     try {
       prepare(Cipher.ENCRYPT_MODE, start, sealed)

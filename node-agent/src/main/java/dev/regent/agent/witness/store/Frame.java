@@ -3,6 +3,7 @@ package dev.regent.agent.witness.store;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.WalPosition;
 import java.io.DataInput;
+import java.io.DataOutput;
 import java.io.IOException;
 import java.io.StreamCorruptedException;
 import java.nio.ByteBuffer;
@@ -17,12 +18,20 @@ public final class Frame {
   public static final int CIPHER_OVERHEAD = 28;
 
   private static final int HEAD_BYTES = 20;
+
+  static final int MOST_BYTES = HEAD_BYTES + MOST_WAL_BYTES + CIPHER_OVERHEAD;
   private final WalPosition start;
   private final byte[] ciphertext;
+
+  /** The witness has no key, so it needs a checksum to find torn writes and damage. */
+  private final int checksum;
 
   public Frame(WalPosition start, byte[] ciphertext) {
     this.start = start;
     this.ciphertext = ciphertext;
+    CRC32C sum = new CRC32C();
+    sum.update(ciphertext);
+    this.checksum = (int) sum.getValue();
   }
 
   public WalPosition start() {
@@ -42,13 +51,21 @@ public final class Frame {
     return HEAD_BYTES + ciphertext.length;
   }
 
-  byte[] encode() {
-    return ByteBuffer.allocate(size())
+  void write(DataOutput out) throws IOException {
+    out.write(header());
+    out.write(ciphertext);
+  }
+
+  void write(ByteBuffer out) {
+    out.put(header()).put(ciphertext);
+  }
+
+  private byte[] header() {
+    return ByteBuffer.allocate(HEAD_BYTES)
         .putInt(start.timeline().number())
         .putLong(start.lsn().value())
-        .putInt(checksum())
+        .putInt(checksum)
         .putInt(ciphertext.length)
-        .put(ciphertext)
         .array();
   }
 
@@ -56,16 +73,9 @@ public final class Frame {
     WalPosition start = StoreWire.readPosition(in);
     int checksum = in.readInt();
     Frame frame = new Frame(start, StoreWire.readBytes(in, MOST_WAL_BYTES + CIPHER_OVERHEAD));
-    if (frame.checksum() != checksum || frame.ciphertext.length <= CIPHER_OVERHEAD) {
+    if (frame.checksum != checksum || frame.ciphertext.length <= CIPHER_OVERHEAD) {
       throw new StreamCorruptedException("the WAL at %s has a wrong checksum".formatted(start));
     }
     return frame;
-  }
-
-  /** The witness has no key, so it needs a checksum to find torn writes and damage. */
-  private int checksum() {
-    CRC32C sum = new CRC32C();
-    sum.update(ciphertext);
-    return (int) sum.getValue();
   }
 }

@@ -41,6 +41,7 @@ final class FrameLog implements Closeable {
   private final Path directory;
   private final List<FrameFile> files;
   private final FileChannel mark;
+  private final ByteBuffer buffer = ByteBuffer.allocateDirect(Frame.MOST_BYTES);
   private Contents contents;
   private long bytes;
   private boolean isDirty;
@@ -63,7 +64,7 @@ final class FrameLog implements Closeable {
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     Files.write(
         markOf(directory),
-        encodeMark(contents.extent()).array(),
+        encodeMark(contents.extent(), ByteBuffer.allocate(MARK_BYTES)).array(),
         StandardOpenOption.CREATE,
         StandardOpenOption.SYNC);
     GuardFiles.syncDirectory(directory.resolve(".."));
@@ -149,7 +150,7 @@ final class FrameLog implements Closeable {
       GuardFiles.syncDirectory(directory);
     }
     if (tail.isEmpty()) {
-      tail = Optional.of(new FrameWriter(files.getLast()));
+      tail = Optional.of(new FrameWriter(files.getLast(), buffer));
     }
     tail.get().append(frame);
     isDirty = true;
@@ -161,7 +162,7 @@ final class FrameLog implements Closeable {
   void flush() throws IOException {
     if (isDirty) {
       tail.orElseThrow().flush();
-      mark.write(encodeMark(contents.extent()), 0);
+      mark.write(encodeMark(contents.extent(), buffer.clear()), 0);
       isDirty = false;
     }
   }
@@ -231,9 +232,8 @@ final class FrameLog implements Closeable {
     return Path.of(directory + ".mark");
   }
 
-  private static ByteBuffer encodeMark(Extent extent) {
-    return ByteBuffer.allocate(MARK_BYTES)
-        .putLong(extent.id().value())
+  private static ByteBuffer encodeMark(Extent extent, ByteBuffer out) {
+    return out.putLong(extent.id().value())
         .putInt(extent.end().timeline().number())
         .putLong(extent.end().lsn().value())
         .flip();

@@ -8,6 +8,11 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.zip.CRC32C;
 
 /**
@@ -20,14 +25,25 @@ final class FrameWriter implements Closeable {
   private static final int PADDING_BYTES = 256 << 10;
   private static final int PAGE_BYTES = 4 << 10;
   private static final int SMALL_BYTES = 32 << 10;
+  private static final int EARLY_FLUSH_BYTES = 512 << 10;
+
+  /** Each store uses at most one of these threads at a time. */
+  private static final ExecutorService FLUSHERS =
+      Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("wal-store-flush").factory());
+
   private final Path path;
   private final FileChannel channel;
   private final CRC32C overwrittenSum = new CRC32C();
+  private final ByteBuffer encoded;
   private int overwrittenBytes;
   private long end;
   private long size;
+  private long unflushedBytes;
+  private Future<?> earlyFlush = CompletableFuture.completedFuture(true);
 
-  FrameWriter(FrameFile file) throws IOException {
+  /** The buffer must hold the largest frame. A direct one saves a copy. */
+  FrameWriter(FrameFile file, ByteBuffer buffer) throws IOException {
+    this.encoded = buffer;
     this.path = file.path();
     this.channel = FileChannel.open(path, StandardOpenOption.WRITE);
     this.end = file.bytes();
@@ -35,41 +51,71 @@ final class FrameWriter implements Closeable {
   }
 
   void append(Frame frame) throws IOException {
-    byte[] encoded = frame.encode();
-    if (end + encoded.length <= size) {
+    frame.write(encoded.clear());
+    encoded.flip();
+    if (end + frame.size() <= size) {
       overwrittenSum.update(encoded);
-      overwrittenBytes += encoded.length;
+      overwrittenBytes += frame.size();
     } else {
       // This write would restore the size of a file that has been truncated.
       requireUnchanged();
       overwrittenSum.reset();
       overwrittenBytes = 0;
-      size = end + encoded.length;
-      if (encoded.length < SMALL_BYTES) {
+      size = end + frame.size();
+      if (frame.size() < SMALL_BYTES) {
         pad();
       }
     }
-    write(encoded, end);
-    end += encoded.length;
+    write(encoded.rewind(), end);
+    end += frame.size();
+    unflushedBytes += frame.size();
+    if (unflushedBytes >= EARLY_FLUSH_BYTES && earlyFlush.isDone()) {
+      beginEarlyFlush();
+    }
   }
 
-  private void write(byte[] bytes, long position) throws IOException {
-    for (ByteBuffer left = ByteBuffer.wrap(bytes); left.hasRemaining(); ) {
+  /** Lets the disk write the start of a large batch while the rest is being received. */
+  private void beginEarlyFlush() throws IOException {
+    awaitEarlyFlush();
+    unflushedBytes = 0;
+    earlyFlush =
+        FLUSHERS.submit(() -> {
+          channel.force(false);
+          return true;
+        });
+  }
+
+  /** Linux reports a failed write only once, so a later flush does not make up for this result. */
+  private void awaitEarlyFlush() throws IOException {
+    try {
+      earlyFlush.get();
+    } catch (ExecutionException failed) {
+      throw new IOException("cannot flush %s: %s".formatted(path, failed.getMessage()), failed);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new IOException("the flush of %s was interrupted".formatted(path), interrupted);
+    }
+  }
+
+  private void write(ByteBuffer left, long position) throws IOException {
+    while (left.hasRemaining()) {
       channel.write(left, position + left.position());
     }
   }
 
   /** Writes page by page, because the kernel may cache and flush one large write as a unit. */
   private void pad() throws IOException {
-    byte[] page = new byte[PAGE_BYTES];
+    ByteBuffer page = ByteBuffer.allocate(PAGE_BYTES);
     for (int padded = 0; padded < PADDING_BYTES; padded += PAGE_BYTES) {
-      write(page, size);
+      write(page.clear(), size);
       size += PAGE_BYTES;
     }
   }
 
   void flush() throws IOException {
     channel.force(false);
+    awaitEarlyFlush();
+    unflushedBytes = 0;
   }
 
   /**
@@ -100,6 +146,8 @@ final class FrameWriter implements Closeable {
 
   @Override
   public void close() throws IOException {
-    channel.close();
+    try (channel) {
+      awaitEarlyFlush();
+    }
   }
 }

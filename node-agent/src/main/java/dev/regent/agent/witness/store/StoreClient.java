@@ -22,8 +22,12 @@ import javax.net.ssl.SSLSocketFactory;
 
 /** A data node's connection to the witness's store. */
 public final class StoreClient implements Closeable {
-  private static final int CONNECT_MILLIS = 2_000;
-  private static final int ANSWER_MILLIS = 10_000;
+  private static final Duration CONNECT = Duration.ofSeconds(2);
+  private static final Duration ANSWER = Duration.ofSeconds(10);
+
+  /** Holds more than a whole frame, whose header would otherwise take a TLS record of its own. */
+  private static final int OUTPUT_BYTES = 2 * Frame.MOST_WAL_BYTES;
+
   private final Socket plain;
   private final DataInputStream in;
   private final DataOutputStream out;
@@ -31,17 +35,16 @@ public final class StoreClient implements Closeable {
   private StoreClient(Socket plain, Socket used) throws IOException {
     this.plain = plain;
     this.in = new DataInputStream(new BufferedInputStream(used.getInputStream()));
-    this.out = new DataOutputStream(new BufferedOutputStream(used.getOutputStream()));
+    this.out = new DataOutputStream(new BufferedOutputStream(used.getOutputStream(), OUTPUT_BYTES));
   }
 
   public static StoreClient connect(
       Endpoint endpoint, DatabaseName database, Optional<SSLSocketFactory> tls) throws IOException {
     NativeCiphers.useInThisThread();
-    Socket plain = new Socket();
+    StoreSocket plain = new StoreSocket(ANSWER);
     try {
       plain.setTcpNoDelay(true);
-      plain.setSoTimeout(ANSWER_MILLIS);
-      plain.connect(new InetSocketAddress(endpoint.host(), endpoint.port()), CONNECT_MILLIS);
+      plain.connectWithin(CONNECT, new InetSocketAddress(endpoint.host(), endpoint.port()));
       StoreClient client =
           new StoreClient(
               plain,
@@ -81,7 +84,7 @@ public final class StoreClient implements Closeable {
 
   public void append(Frame frame) throws IOException {
     out.write(StoreWire.Request.APPEND.letter());
-    out.write(frame.encode());
+    frame.write(out);
   }
 
   /** Asks the witness to flush all frames. It may delete WAL before {@code needed}. */

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.Deque;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.stream.Stream;
@@ -18,8 +19,8 @@ import org.slf4j.LoggerFactory;
 public final class StoreServer implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(StoreServer.class);
   private static final int MOST_CONNECTIONS = 16;
-  private static final int SILENCE_MILLIS = 15_000;
-  private final ServerSocket listener = new ServerSocket();
+  private static final Duration SILENCE = Duration.ofSeconds(15);
+  private final ServerSocket listener = StoreSocket.listener(SILENCE);
   private final Deque<Socket> strangers = new ConcurrentLinkedDeque<>();
   private final Deque<Socket> admitted = new ConcurrentLinkedDeque<>();
   private final WalStore store;
@@ -84,7 +85,7 @@ public final class StoreServer implements Closeable {
   private void serve(Socket plain) {
     NativeCiphers.useInThisThread();
     try (plain) {
-      plain.setSoTimeout(SILENCE_MILLIS);
+
       plain.setTcpNoDelay(true);
       Socket socket = access.secure(plain);
       access.admit(socket);

@@ -44,18 +44,21 @@ final class StoreSession {
             "this port keeps the WAL of %s; choose another with --port".formatted(database));
       }
       for (int letter = in.read(); letter >= 0; letter = in.read()) {
-        StoreWire.Request request = StoreWire.Request.of(letter);
-        admit(request);
-        answer(request);
-        out.flush();
-        if (request == StoreWire.Request.FLUSH) {
-          // The primary is busy with the answer now, so a check that is due soon delays no commit.
-          admitIfOlderThan(EARLY_ADMISSION);
-        }
+        handle(StoreWire.Request.of(letter));
       }
     } catch (IOException failed) {
       out.writeUTF(Failure.describe(failed));
       out.flush();
+    }
+  }
+
+  private void handle(StoreWire.Request request) throws IOException {
+    admit(request);
+    answer(request);
+    out.flush();
+    if (request == StoreWire.Request.FLUSH) {
+      // The primary is busy with the answer now, so a check that is due soon delays no commit.
+      admitIfOlderThan(EARLY_ADMISSION);
     }
   }
 
@@ -92,7 +95,7 @@ final class StoreSession {
             new Lsn(in.readLong()),
             frame -> {
               succeed().writeBoolean(true);
-              out.write(frame.encode());
+              frame.write(out);
             });
         succeed().writeBoolean(false);
       }

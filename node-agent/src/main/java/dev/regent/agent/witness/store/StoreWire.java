@@ -29,12 +29,14 @@ final class StoreWire {
     SEAL,
     READ;
 
+    private static final Request[] ALL = values();
+
     int letter() {
       return name().charAt(0);
     }
 
     static Request of(int letter) throws IOException {
-      for (Request request : values()) {
+      for (Request request : ALL) {
         if (request.letter() == letter) {
           return request;
         }
