@@ -72,7 +72,7 @@ final class StoreSocket extends Socket {
 
   private InputStream timed(InputStream blocking) {
     return new FilterInputStream(blocking) {
-      /** The buffer asks after a partial read, and a true answer would cost a system call. */
+      // The buffer asks after a partial read, and a true answer would cost a system call.
       @Override
       public int available() {
         return 0;
