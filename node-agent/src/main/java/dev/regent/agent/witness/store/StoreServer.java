@@ -23,6 +23,8 @@ public final class StoreServer implements Closeable {
   private final ServerSocket listener = StoreSocket.listener(SILENCE);
   private final Deque<Socket> strangers = new ConcurrentLinkedDeque<>();
   private final Deque<Socket> admitted = new ConcurrentLinkedDeque<>();
+  private final Thread acceptor =
+      Thread.ofPlatform().daemon().name("wal-store-port").unstarted(this::accept);
   private final WalStore store;
   private final Access access;
 
@@ -53,7 +55,7 @@ public final class StoreServer implements Closeable {
       throw new IOException(
           "cannot listen on %s: %s".formatted(endpoint, taken.getMessage()), taken);
     }
-    Thread.ofPlatform().daemon().name("wal-store-port").start(server::accept);
+    server.acceptor.start();
     return server;
   }
 
@@ -101,10 +103,20 @@ public final class StoreServer implements Closeable {
     }
   }
 
+  /** The port stays in use, and a connection can still arrive, until the call to accept returns. */
+  private void awaitAcceptor() {
+    try {
+      acceptor.join();
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
   @Override
   public void close() throws IOException {
     try (store) {
       listener.close();
+      awaitAcceptor();
       for (Socket socket : Stream.concat(strangers.stream(), admitted.stream()).toList()) {
         socket.close();
       }
