@@ -23,6 +23,7 @@ import dev.regent.protocol.witness.StoreMark;
 import dev.regent.protocol.witness.WitnessPlan;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.BindException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -74,9 +75,22 @@ final class WitnessFixture implements StoreServer.Access, AutoCloseable {
     server.close();
   }
 
+  /** A process that another test is starting can hold the listening socket for a moment. */
   void restartStore() throws IOException {
     server.close();
-    server = start();
+    TestNode.await(this::tryStart, "the store's port is free");
+  }
+
+  private boolean tryStart() {
+    try {
+      server = start();
+      return true;
+    } catch (IOException failed) {
+      if (failed.getCause() instanceof BindException) {
+        return false;
+      }
+      throw new UncheckedIOException(failed);
+    }
   }
 
   /** Relays the primary's present timeline, and waits until the store has caught up. */

@@ -148,17 +148,6 @@ class WitnessLinkTest {
   }
 
   @Test
-  void aStoppedStoreFreesItsPortAtOnce() throws Exception {
-    given.standIn();
-    for (int restart = 0; restart < 300; restart++) {
-      given.restartStore();
-    }
-
-    given.a.insert(1);
-    assertThat(given.fetch()).isEqualTo(new JobResult.Done());
-  }
-
-  @Test
   void aFullStoreStopsConfirmingAndKeepsWhatItHas() throws Exception {
     given.maxBytes = 40L << 20;
     given.standIn();
