@@ -26,6 +26,7 @@ final class FrameWriter implements Closeable {
   private static final int PAGE_BYTES = 4 << 10;
   private static final int SMALL_BYTES = 32 << 10;
   private static final int EARLY_FLUSH_BYTES = 512 << 10;
+  private static final Future<?> NO_FLUSH = CompletableFuture.completedFuture(true);
 
   /** Each store uses at most one of these threads at a time. */
   private static final ExecutorService FLUSHERS =
@@ -39,7 +40,7 @@ final class FrameWriter implements Closeable {
   private long end;
   private long size;
   private long unflushedBytes;
-  private Future<?> earlyFlush = CompletableFuture.completedFuture(true);
+  private Future<?> earlyFlush = NO_FLUSH;
 
   /** The buffer must hold the largest frame. A direct one saves a copy. */
   FrameWriter(FrameFile file, ByteBuffer buffer) throws IOException {
@@ -85,12 +86,17 @@ final class FrameWriter implements Closeable {
         });
   }
 
-  /** Linux reports a failed write only once, so a later flush does not make up for this result. */
+  /**
+   * Reports a failure once, as Linux does. A later flush does not make up for it, so the caller
+   * must abandon the store.
+   */
   private void awaitEarlyFlush() throws IOException {
     try {
       earlyFlush.get();
     } catch (ExecutionException failed) {
-      throw new IOException("cannot flush %s: %s".formatted(path, failed.getMessage()), failed);
+      Throwable cause = earlyFlush.exceptionNow();
+      earlyFlush = NO_FLUSH;
+      throw new IOException("cannot flush %s: %s".formatted(path, cause.getMessage()), failed);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new IOException("the flush of %s was interrupted".formatted(path), interrupted);
@@ -113,8 +119,11 @@ final class FrameWriter implements Closeable {
   }
 
   void flush() throws IOException {
-    channel.force(false);
-    awaitEarlyFlush();
+    try {
+      channel.force(false);
+    } finally {
+      awaitEarlyFlush();
+    }
     unflushedBytes = 0;
   }
 
