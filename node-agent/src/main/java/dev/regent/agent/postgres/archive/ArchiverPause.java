@@ -50,20 +50,18 @@ public final class ArchiverPause {
     String last = ArchiveFlush.switchWal(server.sql(), LIMIT);
     long start = server.waits().now();
     boolean ended =
-        server
-            .waits()
-            .until(
-                () -> ArchiveFlush.isArchived(server.sql(), last) || hasFailed(failures),
-                STEP,
-                LIMIT);
+        server.waits().until(() -> isArchived(last) || hasFailed(failures), STEP, LIMIT);
     if (!ended && !job.immediateOnBound()) {
       throw behind();
     }
-    boolean isSlow =
-        !ArchiveFlush.isArchived(server.sql(), last) || server.waits().passed(start, QUICK);
+    boolean isSlow = !isArchived(last) || server.waits().passed(start, QUICK);
     // If an upgrade ends this archive, recovery needs a later commit to recognize its last time.
     server.sql().runWithin(LIMIT, "SELECT txid_current()");
     return isSlow;
+  }
+
+  private boolean isArchived(String segment) throws JobFailed {
+    return ArchiveFlush.isArchived(server.sql(), segment);
   }
 
   private boolean hasFailed(String failures) throws JobFailed {

@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import org.postgresql.copy.CopyDual;
 
@@ -27,10 +28,10 @@ final class WalStream implements AutoCloseable {
 
   private static final Duration BACKLOG = Duration.ofMillis(3);
   private static final int STATUS_BYTES = 34;
-  private static final long EPOCH_MILLIS = Instant.parse("2000-01-01T00:00:00Z").toEpochMilli();
+  private static final Instant EPOCH = Instant.parse("2000-01-01T00:00:00Z");
   private final SqlSession session;
   private final CopyDual copy;
-  private long sentAtMicros;
+  private Instant sentAt = EPOCH;
   private boolean isBehind;
   private Optional<byte[]> peeked = Optional.empty();
 
@@ -69,7 +70,7 @@ final class WalStream implements AutoCloseable {
       }
       Lsn start = new Lsn(message.getLong());
       Lsn available = new Lsn(message.getLong());
-      sentAtMicros = message.getLong();
+      sentAt = EPOCH.plus(message.getLong(), ChronoUnit.MICROS);
       if (!start.equals(expected)) {
         throw new IOException(
             "PostgreSQL sent WAL from %s instead of %s".formatted(start, expected));
@@ -87,7 +88,7 @@ final class WalStream implements AutoCloseable {
    */
   boolean hasNext() throws JobFailed {
     try {
-      if (peeked.isEmpty() && nowMicros() - sentAtMicros > BACKLOG.toMillis() * 1_000) {
+      if (peeked.isEmpty() && sentAt.plus(BACKLOG).isBefore(Instant.now())) {
         peeked = Optional.ofNullable(copy.readFromCopy(false));
       }
       return peeked.isPresent();
@@ -109,18 +110,13 @@ final class WalStream implements AutoCloseable {
             .putLong(flushed.value())
             .putLong(flushed.value())
             .putLong(0)
-            .putLong(nowMicros());
+            .putLong(EPOCH.until(Instant.now(), ChronoUnit.MICROS));
     try {
       copy.writeToCopy(status.array(), 0, STATUS_BYTES);
       copy.flushCopy();
     } catch (SQLException failed) {
       throw SqlSession.failure("confirm WAL", failed);
     }
-  }
-
-  /** Returns the time as the replication protocol counts it. */
-  private static long nowMicros() {
-    return (System.currentTimeMillis() - EPOCH_MILLIS) * 1_000;
   }
 
   @Override

@@ -14,6 +14,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
@@ -26,16 +27,18 @@ public final class StoreClient implements Closeable {
   private static final Duration ANSWER = Duration.ofSeconds(10);
 
   /** Holds more than a whole frame, whose header would otherwise take a TLS record of its own. */
-  private static final int OUTPUT_BYTES = 2 * Frame.MOST_WAL_BYTES;
+  private static final int WRITER_BUFFER_BYTES = 2 * Frame.MOST_WAL_BYTES;
 
   private final Socket plain;
   private final DataInputStream in;
-  private final DataOutputStream out;
+  private final OutputStream unbuffered;
+  private DataOutputStream out;
 
   private StoreClient(Socket plain, Socket used) throws IOException {
     this.plain = plain;
     this.in = new DataInputStream(new BufferedInputStream(used.getInputStream()));
-    this.out = new DataOutputStream(new BufferedOutputStream(used.getOutputStream(), OUTPUT_BYTES));
+    this.unbuffered = used.getOutputStream();
+    this.out = new DataOutputStream(new BufferedOutputStream(unbuffered));
   }
 
   public static StoreClient connect(
@@ -80,6 +83,7 @@ public final class StoreClient implements Closeable {
     out.write(StoreWire.Request.BEGIN.letter());
     contents.write(out);
     reply();
+    out = new DataOutputStream(new BufferedOutputStream(unbuffered, WRITER_BUFFER_BYTES));
   }
 
   public void append(Frame frame) throws IOException {

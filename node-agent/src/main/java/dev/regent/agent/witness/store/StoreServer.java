@@ -87,7 +87,6 @@ public final class StoreServer implements Closeable {
   private void serve(Socket plain) {
     NativeCiphers.useInThisThread();
     try (plain) {
-
       plain.setTcpNoDelay(true);
       Socket socket = access.secure(plain);
       access.admit(socket);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Runs alone, because a process that another test starts briefly inherits the listening socket. */
+/** Runs alone, because a process that another test starts may briefly hold the listening socket. */
 @Isolated
 @Tag("witness-wal")
 class StoreServerTest implements StoreServer.Access {
