@@ -12,6 +12,15 @@
     name: "{{ regent_postgresql_packages }}"
   when: regent_is_data_node and ansible_facts.os_family == 'RedHat'
 
+# The apt module does not install what a package file recommends.
+- name: Install NSS, which speeds up WAL on the witness, on Debian and Ubuntu
+  ansible.builtin.apt:
+    name: libnss3
+    cache_valid_time: 86400
+  register: regent_nss
+  changed_when: regent_nss.stdout is defined
+  when: ansible_facts.os_family == 'Debian'
+
 - name: Copy Regent's package
   ansible.builtin.copy:
     src: "{{ regent_package }}"
