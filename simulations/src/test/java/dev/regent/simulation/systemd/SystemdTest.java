@@ -34,7 +34,7 @@ class SystemdTest extends ObservedCluster {
     boot("systemd", DATA_NODES, directory);
   }
 
-  /** The machines have no network access, so their image already contains PostgreSQL. */
+  /** The machines have no network access, so their image contains all that apt would fetch. */
   @Test
   @Order(1)
   void pageInstallsPostgreSql() {

@@ -30,7 +30,7 @@ record HostImage(Path root, PostgresBinaries programs, Path file) {
   private static final Path KEPT = Path.of("/var/cache/regent/debian");
   private static final String TOOL = "debootstrap";
   private static final String WITH_SYSTEMD =
-      "systemd-sysv,dbus,libpam-systemd,sudo,iproute2,procps,postgresql,pgbackrest";
+      "systemd-sysv,dbus,libpam-systemd,sudo,iproute2,procps,postgresql,pgbackrest,libnss3";
   private static final Duration LIMIT = Duration.ofMinutes(20);
 
   /** Those that there can be trees of. */
@@ -49,57 +49,50 @@ record HostImage(Path root, PostgresBinaries programs, Path file) {
       return Optional.empty();
     }
     Installation wanted = site.installation().get();
-    Path root = KEPT.resolve(wanted.debian());
-    provide(root, wanted.debian().equals(BEFORE) ? "bookworm" : "trixie", "postgresql", site.say());
+    Path root = provide(wanted.debian(), "postgresql", site.say());
     return Optional.of(new HostImage(root, programs(root), wanted.file()));
   }
 
   /** Returns the files of a Debian machine with systemd, PostgreSQL and pgBackRest. */
   static Path withSystemd(String release, Consumer<String> say) throws IOException {
-    Path root = KEPT.resolve(release + "-pgbackrest");
-    provide(root, release.equals(BEFORE) ? "bookworm" : "trixie", WITH_SYSTEMD, say);
-    return root;
+    return provide(release, WITH_SYSTEMD, say);
   }
 
   /** Returns the same for the newest release, with PgBouncer and psycopg added. */
   static Path withPgBouncer(Consumer<String> say) throws IOException {
-    Path root = KEPT.resolve(NEWEST + "-pgbouncer");
-    provide(root, "trixie", WITH_SYSTEMD + ",pgbouncer,python3-psycopg", say);
-    return root;
+    return provide(NEWEST, WITH_SYSTEMD + ",pgbouncer,python3-psycopg", say);
   }
 
   /** Returns the files of a Debian 13 container that has PostgreSQL, TimescaleDB and repmgr. */
   static Path forContainers(Consumer<String> say) throws IOException {
-    Path root = KEPT.resolve(NEWEST + "-containers");
-    provide(root, "trixie", "postgresql-17,postgresql-17-timescaledb,postgresql-17-repmgr", say);
-    return root;
+    return provide(NEWEST, "postgresql-17,postgresql-17-timescaledb,postgresql-17-repmgr", say);
   }
 
   /** Returns the files of Debian 13 with PostgreSQL, Patroni, etcd, proxies and other tools. */
   static Path withPatroni(Consumer<String> say) throws IOException {
-    Path root = KEPT.resolve(NEWEST + "-patroni-proxies");
     String packages =
         "iproute2,procps,curl,postgresql,patroni,python3-etcd,etcd-server,"
             + "vip-manager2,check-patroni,prometheus,haproxy,keepalived,pgbouncer";
-    provide(root, "trixie", packages, say);
-    return root;
+    return provide(NEWEST, packages, say);
   }
 
   /** Returns the files of a Debian 13 machine that also has Ansible, SSH, rpm and firewalld. */
   static Path withAdministrationTools(Consumer<String> say) throws IOException {
-    Path root = KEPT.resolve(NEWEST + "-administration");
     String packages =
         "systemd-sysv,dbus,libpam-systemd,iproute2,procps,postgresql,ansible-core,python3-apt,"
-            + "python3-cffi-backend,openssh-server,rpm,firewalld";
-    provide(root, "trixie", packages, say);
-    return root;
+            + "python3-cffi-backend,openssh-server,rpm,firewalld,libnss3";
+    return provide(NEWEST, packages, say);
   }
 
-  /** Builds a missing image, or waits for the process that is building it. */
-  private static void provide(Path root, String suite, String packages, Consumer<String> say)
+  /**
+   * Builds a missing image, or waits for the process that is building it. Its name depends on its
+   * packages, so that a changed list takes effect.
+   */
+  private static Path provide(String release, String packages, Consumer<String> say)
       throws IOException {
+    Path root = KEPT.resolve("%s-%08x".formatted(release, packages.hashCode()));
     if (Files.exists(root)) {
-      return;
+      return root;
     }
     if (!Shell.has(TOOL)) {
       throw new CannotStart("%s is missing; install it: apt-get install %s".formatted(TOOL, TOOL));
@@ -109,9 +102,10 @@ record HostImage(Path root, PostgresBinaries programs, Path file) {
             FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         var _ = channel.lock()) {
       if (!Files.exists(root)) {
-        build(root, suite, packages, say);
+        build(root, release.equals(BEFORE) ? "bookworm" : "trixie", packages, say);
       }
     }
+    return root;
   }
 
   /** Builds the image under another name first, so that an existing one is complete. */
