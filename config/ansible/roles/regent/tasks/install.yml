@@ -18,8 +18,16 @@
     name: libnss3
     cache_valid_time: 86400
   register: regent_nss
-  changed_when: regent_nss.stdout is defined
+  changed_when: regent_nss.stdout is defined and regent_nss.msg is not defined
+  failed_when: false
   when: ansible_facts.os_family == 'Debian'
+
+- name: Warn that NSS could not be installed
+  ansible.builtin.debug:
+    msg: >-
+      Could not install libnss3: {{ regent_nss.msg }}.
+      Regent works without it, but encrypts WAL for the witness more slowly.
+  when: regent_nss.msg is defined
 
 - name: Copy Regent's package
   ansible.builtin.copy:

@@ -99,7 +99,9 @@ class AnsibleTest extends PackagedCluster {
     String output = hosts.run(CONTROL, PLAY + "site.yml -v");
 
     assertThat(hosts.run(W, "regent status")).contains("a is the primary, redundant");
-    assertThat(output).doesNotContainPattern("(data|witness)-[\\w-]{20,}");
+    assertThat(output)
+        .contains("Could not install libnss3")
+        .doesNotContainPattern("(data|witness)-[\\w-]{20,}");
     MEMBERS.forEach(node -> hosts.run(node, "test ! -e /run/regent-ansible"));
   }
 

@@ -80,7 +80,7 @@ record HostImage(Path root, PostgresBinaries programs, Path file) {
   static Path withAdministrationTools(Consumer<String> say) throws IOException {
     String packages =
         "systemd-sysv,dbus,libpam-systemd,iproute2,procps,postgresql,ansible-core,python3-apt,"
-            + "python3-cffi-backend,openssh-server,rpm,firewalld,libnss3";
+            + "python3-cffi-backend,openssh-server,rpm,firewalld";
     return provide(NEWEST, packages, say);
   }
 
