@@ -1,5 +1,6 @@
 package dev.regent.agent.witness.store;
 
+import dev.regent.agent.process.Failure;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -94,9 +95,9 @@ final class FrameWriter implements Closeable {
     try {
       earlyFlush.get();
     } catch (ExecutionException failed) {
-      Throwable cause = earlyFlush.exceptionNow();
       earlyFlush = NO_FLUSH;
-      throw new IOException("cannot flush %s: %s".formatted(path, cause.getMessage()), failed);
+      throw new IOException(
+          "cannot flush %s: %s".formatted(path, Failure.describe(failed)), failed);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new IOException("the flush of %s was interrupted".formatted(path), interrupted);
