@@ -74,10 +74,19 @@ final class GrantDecision {
         .filter(node -> asynchronous || view.state().sync().contains(node))
         .filter(node -> waited.compareTo(patience(view, revoked, node)) < 0)
         .flatMap(node -> view.fresh(node).stream())
-        .filter(Candidates::isFit)
+        .filter(report -> Candidates.isFit(report) || isRestartingTarget(revoked, report))
         .anyMatch(report ->
             answers.stream().noneMatch(a -> a.session().equals(report.session()))
                 || WitnessView.isFetching(view.state(), report));
+  }
+
+  /** PostgreSQL 12 must restart to disconnect its WAL receiver, so its answer is still to come. */
+  private static boolean isRestartingTarget(Phase.Revoked revoked, NodeReport report) {
+    return revoked.preferred().equals(Optional.of(report.session().node()))
+        && switch (report.postgres().status()) {
+          case DYING, STOPPED, STARTING -> true;
+          case ABSENT, STANDBY, PRIMARY, STALLED, UNRESPONSIVE -> false;
+        };
   }
 
   /**

@@ -12,6 +12,7 @@ import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.event.GrantReason;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.RevokeReason;
+import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.state.Phase;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -20,6 +21,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @DisplayName("S2: the choice among equal candidates, and what the grant says of it")
 class S2ChoiceTest {
@@ -182,6 +185,21 @@ class S2ChoiceTest {
         .isEqualTo(hold(Reason.WAITING_FOR_CANDIDATES));
     assertThat(granted(chosen(suspect, Duration.ZERO).decide()).holder()).isEqualTo(Given.ON_B);
     assertThat(granted(chosen(WAIT, outOfTouch).decide()).holder()).isEqualTo(Given.ON_B);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"DYING", "STOPPED", "STARTING"})
+  @DisplayName("S2: the leader waits for a restarting server only if it is the requested target")
+  void aRestartingTargetIsWaitedFor(PostgresStatus status) {
+    ReportBuilder restarting = ReportBuilder.standby(Given.C).status(status);
+    Phase toC = preferring(Given.C, false);
+    Duration suspect = bAnswered(toC, WAIT).build().lease().suspectTime();
+    assertThat(bAnswered(toC, suspect.minusMillis(1)).report(restarting).decide())
+        .isEqualTo(hold(Reason.WAITING_FOR_CANDIDATES));
+    assertThat(granted(bAnswered(toC, suspect).report(restarting).decide()).holder())
+        .isEqualTo(Given.ON_B);
+    ViewBuilder failover = bAnswered(Given.revoked(), Duration.ZERO).report(restarting);
+    assertThat(granted(failover.decide()).holder()).isEqualTo(Given.ON_B);
   }
 
   @Test
