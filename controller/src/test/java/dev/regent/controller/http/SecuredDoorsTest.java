@@ -44,8 +44,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Every route of a secured cell, asked without a right, with none that counts, and with less. */
+@Isolated("a health check must be answered in time, even while the JVM is cold")
 class SecuredDoorsTest {
   private static final String DATABASE = "/api/v1/databases/orders";
   private static final String SOMEBODY = "an HTTP client, with the ";
