@@ -82,7 +82,7 @@ final class GrantDecision {
 
   /** PostgreSQL 12 must restart to disconnect its WAL receiver, so its answer is still to come. */
   private static boolean isRestartingTarget(Phase.Revoked revoked, NodeReport report) {
-    return revoked.preferred().equals(Optional.of(report.session().node()))
+    return revoked.prefers(report.session().node())
         && switch (report.postgres().status()) {
           case DYING, STOPPED, STARTING -> true;
           case ABSENT, STANDBY, PRIMARY, STALLED, UNRESPONSIVE -> false;
@@ -95,7 +95,7 @@ final class GrantDecision {
    */
   private static Duration patience(RoleView view, Phase.Revoked revoked, NodeId node) {
     boolean isChosen =
-        revoked.preferred().equals(Optional.of(node))
+        revoked.prefers(node)
             && view.observations()
                 .report(node)
                 .filter(report -> report.isWithin(view.election().electionTimeout(), view.now()))
@@ -191,7 +191,7 @@ final class GrantDecision {
     Optional<NodeReport> best = avoidingFailed(view, revoked, answers);
     Optional<NodeReport> wanted =
         candidates.stream()
-            .filter(report -> revoked.preferred().equals(Optional.of(report.session().node())))
+            .filter(report -> revoked.prefers(report.session().node()))
             .filter(report ->
                 revoked.acceptDataLoss()
                     || best.filter(
@@ -256,7 +256,7 @@ final class GrantDecision {
     if (revoked.acceptDataLoss()) {
       return GrantReason.DATA_LOSS_ACCEPTED;
     }
-    if (revoked.preferred().equals(Optional.of(chosen.session().node()))) {
+    if (revoked.prefers(chosen.session().node())) {
       return GrantReason.CHOSEN;
     }
     if (Candidates.isLastPromoted(view, chosen)) {

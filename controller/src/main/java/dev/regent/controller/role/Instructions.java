@@ -69,7 +69,7 @@ public final class Instructions {
    */
   private static boolean isSuccessor(DatabaseState state, Phase.Revoked revoked, NodeId node) {
     return revoked.reason() == RevokeReason.SWITCHOVER
-        ? revoked.preferred().equals(Optional.of(node))
+        ? revoked.prefers(node)
         : revoked.reason() == RevokeReason.POSTGRES_DOWN
             && !state.sync().isAlone()
             && state.sync().members().equals(List.of(node));

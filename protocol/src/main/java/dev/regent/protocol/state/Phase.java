@@ -61,7 +61,11 @@ public sealed interface Phase {
       Optional<NodeId> preferred,
       boolean fenced,
       boolean acceptDataLoss)
-      implements Phase {}
+      implements Phase {
+    public boolean prefers(NodeId node) {
+      return preferred.equals(Optional.of(node));
+    }
+  }
 
   /** No automatic role change; guards are disarmed (H6). */
   record Paused(Optional<NodeId> primary) implements Phase {}
