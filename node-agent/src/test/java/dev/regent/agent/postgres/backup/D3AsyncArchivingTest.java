@@ -92,9 +92,11 @@ class D3AsyncArchivingTest {
           return Files.notExists(kept);
         },
         "the kept files are archived");
-    assertThat(pair.tool.text(pair.tool.command("repo-ls", "--recurse")))
-        .contains(inherited)
-        .doesNotContain(abandoned);
+    // Names are compared whole, because b may archive its last segment with the suffix .partial.
+    String listing = pair.tool.text(pair.tool.command("repo-ls", "--recurse"));
+    assertThat(listing.split("[-/]", -1))
+        .containsAll(inherited)
+        .doesNotContainAnyElementsOf(abandoned);
     assertThat(pair.live.layout().archiveReceipts())
         .content()
         .contains(inherited)
