@@ -108,7 +108,9 @@ final class PoolWatch {
     }
     long end = System.nanoTime();
     isOvercommitted = !pgbouncer.isPaused() && limits.isOvercommitted(pools, allowance);
-    Duration usual = load.clients() > 0 ? WITH_CLIENTS : WITHOUT_CLIENTS;
+    // The connections of clients that have left can fill a port, which must then react as quickly.
+    boolean isCrowded = limits.growthLimit() < share.poolSize();
+    Duration usual = load.clients() > 0 || isCrowded ? WITH_CLIENTS : WITHOUT_CLIENTS;
     Duration interval = isOvercommitted ? WHILE_OVERCOMMITTED : usual;
     nextReading = end + Math.max(interval.toNanos(), rest(end - start));
   }

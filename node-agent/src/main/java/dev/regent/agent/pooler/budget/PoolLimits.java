@@ -1,13 +1,13 @@
 package dev.regent.agent.pooler.budget;
 
 import dev.regent.protocol.pooler.PoolerPort;
-import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.ToIntBiFunction;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -38,12 +38,10 @@ public record PoolLimits(
 
   /** Returns the limits with the largest pool size, up to {@code fullSize}, at which all fit. */
   public static PoolLimits of(PoolerPort port, List<Pool> pools, int allowance, int fullSize) {
-    int perDatabase = groupLimit(pools, Pool::database, allowance);
-    int perRole = groupLimit(pools, Pool::role, allowance);
+
     // Without pressure, PgBouncer keeps one connection even for a pool whose clients are idle.
     if (pools.stream().mapToInt(pool -> Math.max(1, pool.demand(fullSize))).sum() <= allowance) {
-      return new PoolLimits(
-          perDatabase, perRole, fullSize, growthLimit(pools, allowance, fullSize), Pressure.NONE);
+      return atSize(pools, allowance, fullSize, Pressure.NONE);
     }
     // A smaller pool size takes no connection away from a session.
     int size =
@@ -57,12 +55,18 @@ public record PoolLimits(
     boolean isUnfair =
         pools.stream()
             .anyMatch(pool -> pool.servers() > size || (pool.waiting() > 0 && pool.servers() == 0));
+    return atSize(
+        pools, allowance, size, isFull && isUnfair ? Pressure.CLOSE_BUSY : Pressure.CLOSE_IDLE);
+  }
+
+  private static PoolLimits atSize(List<Pool> pools, int allowance, int size, Pressure pressure) {
+    int growthLimit = growthLimit(pools, allowance, size);
     return new PoolLimits(
-        perDatabase,
-        perRole,
+        groupLimit(pools, Pool::database, allowance, growthLimit),
+        groupLimit(pools, Pool::role, allowance, growthLimit),
         size,
-        growthLimit(pools, allowance, size),
-        isFull && isUnfair ? Pressure.CLOSE_BUSY : Pressure.CLOSE_IDLE);
+        growthLimit,
+        pressure);
   }
 
   /**
@@ -81,17 +85,23 @@ public record PoolLimits(
    * Returns what the largest database or role has, plus the free connections. With the whole
    * allowance as its limit, a burst would add that many to those of the others before the next
    * reading. A port that is exactly full has room for one more, so that a lookup is not locked out.
+   *
+   * <p>A new database or role gets the same limit. What a pool without clients has left over beyond
+   * the growth limit therefore does not raise it.
    */
-  private static int groupLimit(List<Pool> pools, Function<Pool, String> group, int allowance) {
-    IntSummaryStatistics sizes =
+  private static int groupLimit(
+      List<Pool> pools, Function<Pool, String> group, int allowance, int growthLimit) {
+    ToIntFunction<Pool> counted =
+        pool -> pool.clients() > 0 ? pool.servers() : Math.min(pool.servers(), growthLimit);
+    int largest =
         pools.stream()
-            .collect(Collectors.groupingBy(group, Collectors.summingInt(Pool::servers)))
+            .collect(Collectors.groupingBy(group, Collectors.summingInt(counted)))
             .values()
             .stream()
-            .mapToInt(Integer::intValue)
-            .summaryStatistics();
-    long free = sizes.getSum() > allowance ? 0 : Math.max(1, allowance - sizes.getSum());
-    return (int) Math.min(allowance, Math.max(0, sizes.getMax()) + free);
+            .reduce(0, Math::max);
+    int inUse = pools.stream().mapToInt(Pool::servers).sum();
+    int free = inUse > allowance ? 0 : Math.max(1, allowance - inUse);
+    return Math.min(allowance, largest + free);
   }
 
   private static int largestSize(

@@ -65,6 +65,25 @@ class PoolLimitsTest {
   }
 
   @Test
+  void connectionsThatClientsHaveLeftBehindAreNotGrantedAgainToANewTenant() {
+    assertThat(limitsOfAFullPort(0).settings())
+        .containsEntry("max_db_connections", "2")
+        .containsEntry("max_user_connections", "2");
+    assertThat(limitsOfAFullPort(1).settings())
+        .containsEntry("max_db_connections", "14")
+        .containsEntry("max_user_connections", "14");
+  }
+
+  private static PoolLimits limitsOfAFullPort(int clientsPerTenant) {
+    List<Pool> pools =
+        IntStream.range(0, 8)
+            .mapToObj(
+                i -> new Pool("t" + i, "t" + i, false, clientsPerTenant, 0, 0, i == 0 ? 13 : 1, 0))
+            .toList();
+    return PoolLimits.of(TRANSACTION, pools, 20, 13);
+  }
+
+  @Test
   void quietPoolsCannotAllTakeTheSameFreeConnections() {
     List<Pool> pools = List.of(pool(11, 0), pool(1, 0), pool(1, 0), pool(0, 0));
 
