@@ -111,6 +111,14 @@ final class ArchivingPair implements BeforeEachCallback, AfterEachCallback {
     return names;
   }
 
+  /** Returns the names in the repository, those of WAL files without their checksums. */
+  List<String> storedNames() throws BackupFailed {
+    return tool.text(tool.command("repo-ls", "--recurse"))
+        .lines()
+        .map(path -> path.replaceAll("^.*/|-\\p{XDigit}{40}.*", ""))
+        .toList();
+  }
+
   void resumeArchiving() throws SQLException {
     run("ALTER SYSTEM RESET archive_command");
     a.must(new Job.Reload(a.next()));

@@ -92,11 +92,11 @@ class D3AsyncArchivingTest {
           return Files.notExists(kept);
         },
         "the kept files are archived");
-    // Names are compared whole, because b may archive its last segment with the suffix .partial.
-    String listing = pair.tool.text(pair.tool.command("repo-ls", "--recurse"));
-    assertThat(listing.split("[-/]", -1))
+    // Node b may archive the segment in which it was promoted, with the suffix .partial.
+    assertThat(pair.storedNames())
         .containsAll(inherited)
-        .doesNotContainAnyElementsOf(abandoned);
+        .doesNotContain(abandoned.getFirst())
+        .noneMatch(name -> name.startsWith(abandoned.getLast()));
     assertThat(pair.live.layout().archiveReceipts())
         .content()
         .contains(inherited)
