@@ -349,8 +349,8 @@
           <forkCount>1</forkCount>
           <reuseForks>true</reuseForks>
           <trimStackTrace>false</trimStackTrace>
-          <!-- A test that hangs fails, and says where: nobody waits for it for hours. -->
-          <forkedProcessTimeoutInSeconds>3600</forkedProcessTimeoutInSeconds>
+          <!-- This ends a test JVM that hangs. It exceeds the longest @Timeout, that of LifeTest. -->
+          <forkedProcessTimeoutInSeconds>6000</forkedProcessTimeoutInSeconds>
           <properties>
             <configurationParameters>
               junit.jupiter.execution.timeout.default = 15 m
