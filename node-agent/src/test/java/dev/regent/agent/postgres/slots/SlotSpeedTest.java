@@ -19,11 +19,11 @@ import org.junit.jupiter.api.Test;
 @Tag("benchmark")
 class SlotSpeedTest {
   private static final int SWITCHOVERS = 21;
-  private static final Duration NOISE = Duration.ofMillis(50);
+  private static final Duration LIMIT_WITHOUT_SLOTS = Duration.ofMillis(50);
 
   @Test
   void threeLogicalSlotsCostAtMostAFifthOfASecond() throws Exception {
-    assertAddsAtMost(NOISE, 0);
+    assertAddsAtMost(LIMIT_WITHOUT_SLOTS, 0);
     assertAddsAtMost(Duration.ofMillis(200), 3);
   }
 
