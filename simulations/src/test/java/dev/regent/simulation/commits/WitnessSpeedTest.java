@@ -33,26 +33,27 @@ class WitnessSpeedTest extends OrderedSteps {
   private static final NodeId A = new NodeId("a");
   private static final NodeId B = new NodeId("b");
   private static final int RUNS = 7;
-  private static final int TURNS = 3;
+  private static final int WARM_UP_TURNS = 3;
+  private static final String RELAY = "regent";
+  private static final String REFERENCE = "regent_repl";
   private static final String WRITE =
       "SELECT pg_logical_emit_message(true, 'load', repeat('x', %d))";
   private NewMachines cluster;
   private Sql sql;
 
-  private record Rates(List<Double> commits, List<Double> megabytes) {}
-
   @Override
-  protected void start(Path directory) throws IOException {
+  protected void start(Path directory) throws IOException, SQLException {
     cluster = closeLater(new NewMachines(directory));
     cluster.setUp("--database=demo");
     cluster.awaitRedundant();
+    sql = closeLater(cluster.connect(A));
+    sql.run("SET synchronous_commit = on");
   }
 
   @Test
   @Order(1)
   void aSilentStandbyStallsCommitsBriefly() throws Exception {
-    sql = closeLater(cluster.connect(A));
-    sql.run("SET synchronous_commit = on");
+
     cluster.regent("witness-wal", "enable").succeeded();
     List<Double> stalls = new ArrayList<>();
     for (int run = 0; run < RUNS; run++) {
@@ -68,7 +69,7 @@ class WitnessSpeedTest extends OrderedSteps {
 
   @Test
   @Order(2)
-  void latencyAndRateAreCloseToThoseWithoutIt() throws Exception {
+  void latencyIsCloseToThatWithoutIt() throws Exception {
     List<Double> ratios = new ArrayList<>();
     for (int run = 0; run < RUNS; run++) {
       cluster.regent("witness-wal", "enable").succeeded();
@@ -76,37 +77,34 @@ class WitnessSpeedTest extends OrderedSteps {
       cluster.regent("witness-wal", "disable").succeeded();
       ratios.add(with / latency());
     }
+    assertThat(median("ratio of latencies", ratios)).isLessThanOrEqualTo(1.1);
+  }
+
+  @Test
+  @Order(3)
+  void ratesAreCloseToThoseOfPgReceivewal() throws Exception {
+    cluster.regent("witness-wal", "enable", "--max-size=4GB").succeeded();
     cluster.regent("set-mode", "--mode=protection").succeeded();
-    Rates plain = new Rates(new ArrayList<>(), new ArrayList<>());
-    Rates own = new Rates(new ArrayList<>(), new ArrayList<>());
-    // The speed of a shared machine drifts, so the two take turns.
-    for (int turn = 0; turn < TURNS; turn++) {
-      cluster.crash(B);
-      Process reference = receiveWalAsTheStandby();
-      try {
-        measure(plain);
-      } finally {
-        reference.destroyForcibly().waitFor();
-      }
-      cluster.regent("witness-wal", "enable").succeeded();
-      awaitRule("ANY 1 (w)");
-      measure(own);
-      cluster.processes().control(B).release();
-      cluster.awaitRedundant();
-      awaitRule("ANY 1 (b)");
-      cluster.regent("witness-wal", "disable").succeeded();
+    cluster.crash(B);
+    awaitRule("ANY 1 (w)");
+    Process reference = receiveWalAsTheWitness();
+    try {
+      double bulk =
+          compare("MB", 32, WRITE.formatted(1 << 20) + " FROM generate_series(1, 32)", 21);
+      double commits =
+          compare(
+              "commits",
+              250,
+              "DO $$ BEGIN FOR i IN 1..250 LOOP PERFORM (%s); COMMIT; END LOOP; END $$"
+                  .formatted(WRITE.formatted(500)),
+              201);
+      SoftAssertions.assertSoftly(softly -> {
+        softly.assertThat(commits).as("commits").isGreaterThanOrEqualTo(0.7);
+        softly.assertThat(bulk).as("bulk load").isGreaterThanOrEqualTo(0.7);
+      });
+    } finally {
+      reference.destroyForcibly().waitFor();
     }
-    double commits =
-        median("witness, commits a second", own.commits())
-            / median("pg_receivewal, commits a second", plain.commits());
-    double bulk =
-        median("witness, MB a second", own.megabytes())
-            / median("pg_receivewal, MB a second", plain.megabytes());
-    SoftAssertions.assertSoftly(softly -> {
-      softly.assertThat(median("ratio of latencies", ratios)).isLessThanOrEqualTo(1.1);
-      softly.assertThat(commits).as("commits").isGreaterThanOrEqualTo(0.7);
-      softly.assertThat(bulk).as("bulk load").isGreaterThanOrEqualTo(0.7);
-    });
   }
 
   /** Returns the median time of a commit, at about 100 commits a second. */
@@ -119,29 +117,63 @@ class WitnessSpeedTest extends OrderedSteps {
     return times.stream().sorted().toList().get(times.size() / 2);
   }
 
-  private void measure(Rates rates) throws SQLException {
-    for (int run = 0; run < RUNS; run++) {
-      rates
-          .commits()
-          .add(
-              500
-                  / seconds(
-                      "DO $$ BEGIN FOR i IN 1..500 LOOP PERFORM (%s); COMMIT; END LOOP; END $$"
-                          .formatted(WRITE.formatted(500))));
-      rates
-          .megabytes()
-          .add(32 / seconds(WRITE.formatted(1 << 20) + " FROM generate_series(1, 32)"));
+  /**
+   * Returns the ratio of the rates. The speed of a shared machine drifts, so the two take turns.
+   */
+  private double compare(String unit, int amount, String statement, int turns) throws Exception {
+    List<Double> witness = new ArrayList<>();
+    List<Double> reference = new ArrayList<>();
+    List<Double> ratios = new ArrayList<>();
+    for (int turn = -WARM_UP_TURNS; turn < turns; turn++) {
+      double own = amount / secondsWithout(REFERENCE, statement);
+      double other = amount / secondsWithout(RELAY, statement);
+      if (turn >= 0) {
+        witness.add(own);
+        reference.add(other);
+        ratios.add(own / other);
+      }
+    }
+    median("witness, %s a second".formatted(unit), witness);
+    median("pg_receivewal, %s a second".formatted(unit), reference);
+    return median("ratio of %s a second".formatted(unit), ratios);
+  }
+
+  /** Freezes this role's WAL sender, so that the statement waits for the other receiver. */
+  private double secondsWithout(String role, String statement) throws Exception {
+    Await.until(
+        LIMIT,
+        "both receivers have all WAL",
+        () ->
+            senders("count(*)", "sync_state = 'quorum' AND flush_lsn = pg_current_wal_flush_lsn()")
+                == 2);
+    long sender = senders("pid", "usename = '%s'".formatted(role));
+    Signals.freeze(sender);
+    try {
+      return seconds(statement);
+    } finally {
+      Signals.thaw(sender);
     }
   }
 
-  private Process receiveWalAsTheStandby() throws IOException {
+  private long senders(String column, String condition) {
+    try {
+      return Long.parseLong(
+          sql.value(
+              "SELECT %s FROM pg_stat_replication WHERE application_name = 'w' AND %s"
+                  .formatted(column, condition)));
+    } catch (SQLException failed) {
+      throw new AssertionError(failed);
+    }
+  }
+
+  private Process receiveWalAsTheWitness() throws IOException {
     Path directory = Files.createTempDirectory(cluster.files(B).directory(), "received");
     ProcessBuilder builder =
         new ProcessBuilder(
             cluster.processes().programs().directory().resolve("pg_receivewal").toString(),
             "--synchronous",
             "--directory=" + directory,
-            "--dbname=user=regent_repl application_name=b host=" + NewMachines.address(A));
+            "--dbname=user=regent_repl application_name=w host=" + NewMachines.address(A));
     builder
         .environment()
         .put(
@@ -171,7 +203,9 @@ class WitnessSpeedTest extends OrderedSteps {
 
   private static double median(String name, List<Double> values) {
     List<Double> sorted = values.stream().sorted().toList();
-    System.out.printf("%s: %s%n", name, sorted.stream().map("%.2f"::formatted).toList());
-    return sorted.get(sorted.size() / 2);
+    double median = sorted.get(sorted.size() / 2);
+    System.out.printf(
+        "%s: %.3f of %s%n", name, median, sorted.stream().map("%.2f"::formatted).toList());
+    return median;
   }
 }
