@@ -94,7 +94,6 @@ public final class DemoCommand implements SubCommand {
       return show(options, cell, screen);
     } finally {
       ending.close();
-      end(cell, urls);
     }
   }
 

@@ -162,7 +162,6 @@ final class SyncTrace implements AutoCloseable {
   @Override
   public void close() {
     ending.close();
-    remove();
   }
 
   private void remove() {

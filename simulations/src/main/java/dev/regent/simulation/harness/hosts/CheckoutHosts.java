@@ -209,6 +209,5 @@ public final class CheckoutHosts implements Launcher {
   @Override
   public void close() {
     hook.close();
-    Network.remove(network.topology().id());
   }
 }

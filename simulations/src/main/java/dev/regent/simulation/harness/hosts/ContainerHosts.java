@@ -122,6 +122,5 @@ public final class ContainerHosts implements Launcher {
   @Override
   public void close() {
     hook.close();
-    remove();
   }
 }

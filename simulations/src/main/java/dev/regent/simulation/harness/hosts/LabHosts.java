@@ -80,7 +80,6 @@ public final class LabHosts {
           () -> work.apply(stage));
     } finally {
       ending.close();
-      stage.end();
     }
   }
 

@@ -344,7 +344,6 @@ public final class SystemdHosts implements Launcher {
   @Override
   public void close() {
     hook.close();
-    remove();
     Disks.unmount(directory);
   }
 }

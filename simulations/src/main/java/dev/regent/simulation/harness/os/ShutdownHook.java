@@ -2,18 +2,26 @@ package dev.regent.simulation.harness.os;
 
 import java.util.concurrent.CountDownLatch;
 
-/** Ends the cell when this process is told to end: Ctrl-C or SIGTERM. */
+/** Runs a cleanup when it is closed, and when this process gets SIGINT or SIGTERM before that. */
 public final class ShutdownHook implements AutoCloseable {
+  static final String THREAD = "ending";
+  private final Runnable cleanup;
   private final Thread hook;
 
-  private ShutdownHook(Thread hook) {
-    this.hook = hook;
+  private ShutdownHook(Runnable cleanup) {
+    this.cleanup = cleanup;
+    this.hook = new Thread(this::cleanUp, THREAD);
   }
 
-  public static ShutdownHook watch(Runnable end) {
-    Thread hook = new Thread(end, "ending");
-    Runtime.getRuntime().addShutdownHook(hook);
-    return new ShutdownHook(hook);
+  /** After a signal, the cleanup may run twice, but never in two threads at once. */
+  public static ShutdownHook watch(Runnable cleanup) {
+    ShutdownHook watch = new ShutdownHook(cleanup);
+    Runtime.getRuntime().addShutdownHook(watch.hook);
+    return watch;
+  }
+
+  private synchronized void cleanUp() {
+    cleanup.run();
   }
 
   /** Waits for ever: only a signal ends it. */
@@ -25,13 +33,21 @@ public final class ShutdownHook implements AutoCloseable {
     }
   }
 
-  /** The cell is ended in another way. */
+  /** The hook stays until the cleanup has finished, so that a signal cannot cut it short. */
   @Override
   public void close() {
     try {
+      cleanUp();
+    } finally {
+      removeHook();
+    }
+  }
+
+  private void removeHook() {
+    try {
       Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException alreadyEnding) {
-      // Then the hook does it, and nothing is left to do here.
+      // The JVM is shutting down, and has already started the hook.
     }
   }
 }
