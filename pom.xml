@@ -29,6 +29,8 @@
     <regent.suffix/>
     <!-- Most test JVMs end before the optimizing compiler repays its CPU time. -->
     <regent.test.jit>-XX:TieredStopAtLevel=1</regent.test.jit>
+    <!-- This ends a test JVM that hangs. The slices of LifeTest raise it above their @Timeout. -->
+    <regent.test.seconds>3600</regent.test.seconds>
     <!-- Each slice of .ci/suites takes the tests of one package tree, and has reports of its own. -->
     <regent.tests>dev</regent.tests>
     <regent.reports>${project.build.directory}/surefire-reports</regent.reports>
@@ -349,8 +351,7 @@
           <forkCount>1</forkCount>
           <reuseForks>true</reuseForks>
           <trimStackTrace>false</trimStackTrace>
-          <!-- This ends a test JVM that hangs. It exceeds the longest @Timeout, that of LifeTest. -->
-          <forkedProcessTimeoutInSeconds>6000</forkedProcessTimeoutInSeconds>
+          <forkedProcessTimeoutInSeconds>${regent.test.seconds}</forkedProcessTimeoutInSeconds>
           <properties>
             <configurationParameters>
               junit.jupiter.execution.timeout.default = 15 m
