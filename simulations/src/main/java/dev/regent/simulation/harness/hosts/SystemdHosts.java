@@ -338,12 +338,12 @@ public final class SystemdHosts implements Launcher {
   private void remove() {
     Network.remove(network.topology().id());
     removeGroups(groups);
+    Disks.unmount(directory);
   }
 
   /** Switches all machines off and removes the network. The caller deletes the disks. */
   @Override
   public void close() {
     hook.close();
-    Disks.unmount(directory);
   }
 }
