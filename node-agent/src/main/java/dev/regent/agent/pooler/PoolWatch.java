@@ -109,8 +109,8 @@ final class PoolWatch {
     long end = System.nanoTime();
     isOvercommitted = !pgbouncer.isPaused() && limits.isOvercommitted(pools, allowance);
     // The connections of clients that have left can fill a port, which must then react as quickly.
-    boolean isCrowded = limits.growthLimit() < share.poolSize();
-    Duration usual = load.clients() > 0 || isCrowded ? WITH_CLIENTS : WITHOUT_CLIENTS;
+    boolean limitsGrowth = limits.growthLimit() < share.poolSize();
+    Duration usual = load.clients() > 0 || limitsGrowth ? WITH_CLIENTS : WITHOUT_CLIENTS;
     Duration interval = isOvercommitted ? WHILE_OVERCOMMITTED : usual;
     nextReading = end + Math.max(interval.toNanos(), rest(end - start));
   }

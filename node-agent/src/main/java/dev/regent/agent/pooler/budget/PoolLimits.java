@@ -38,7 +38,6 @@ public record PoolLimits(
 
   /** Returns the limits with the largest pool size, up to {@code fullSize}, at which all fit. */
   public static PoolLimits of(PoolerPort port, List<Pool> pools, int allowance, int fullSize) {
-
     // Without pressure, PgBouncer keeps one connection even for a pool whose clients are idle.
     if (pools.stream().mapToInt(pool -> Math.max(1, pool.demand(fullSize))).sum() <= allowance) {
       return atSize(pools, allowance, fullSize, Pressure.NONE);
