@@ -186,6 +186,11 @@ public final class MemberTls {
     return versioned(engine);
   }
 
+  /** Returns the keys that are valid now. */
+  public ClusterSecurity security() {
+    return security.get();
+  }
+
   public MemberKey own() {
     return identity.key();
   }

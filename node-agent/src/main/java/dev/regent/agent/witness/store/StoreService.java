@@ -10,7 +10,6 @@ import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.FormationId;
-import dev.regent.protocol.Member;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.witness.WitnessPlan;
@@ -19,6 +18,7 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -31,6 +31,7 @@ public final class StoreService implements StoreServer.Access {
   private final Node node;
   private final VoterView view;
   private final Consumer<Optional<String>> warning;
+  private final StoreAdmission admission = new StoreAdmission();
   private Optional<Running> running = Optional.empty();
   private Optional<String> problem = Optional.empty();
   private volatile long maxBytes;
@@ -134,11 +135,10 @@ public final class StoreService implements StoreServer.Access {
   @Override
   public void admit(Socket secured) throws IOException {
     if (secured instanceof SSLSocket socket
-        && node.tls()
-            .flatMap(tls -> tls.caller(socket.getSession()))
-            .flatMap(caller -> state().flatMap(state -> state.member(caller)))
-            .flatMap(Member::copy)
-            .isEmpty()) {
+        && !admission.admits(
+            socket,
+            node.tls().orElseThrow().security(),
+            state().flatMap(DatabaseState::members).orElse(List.of()))) {
       throw new IOException("the caller is not a data node of " + node.database());
     }
   }
