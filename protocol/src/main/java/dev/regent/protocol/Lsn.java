@@ -23,6 +23,17 @@ public record Lsn(long value) implements Comparable<Lsn> {
     return new Lsn((high << 32) | low);
   }
 
+  // The generated method is slow without the optimizing compiler, and relayed commits wait for it.
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Lsn that && value == that.value;
+  }
+
+  @Override
+  public int hashCode() {
+    return Long.hashCode(value);
+  }
+
   @Override
   public int compareTo(Lsn other) {
     return Long.compareUnsigned(value, other.value);

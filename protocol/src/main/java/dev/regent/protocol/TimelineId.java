@@ -20,6 +20,17 @@ public record TimelineId(int number) implements Comparable<TimelineId> {
     return new TimelineId(number + UNSEEN);
   }
 
+  // The generated method is slow without the optimizing compiler, and relayed commits wait for it.
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof TimelineId that && number == that.number;
+  }
+
+  @Override
+  public int hashCode() {
+    return number;
+  }
+
   @Override
   public int compareTo(TimelineId other) {
     return Integer.compare(number, other.number);

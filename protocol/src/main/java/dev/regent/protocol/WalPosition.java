@@ -9,6 +9,19 @@ public record WalPosition(TimelineId timeline, Lsn lsn) implements Comparable<Wa
   private static final Comparator<WalPosition> ORDER =
       Comparator.comparing(WalPosition::timeline).thenComparing(WalPosition::lsn);
 
+  // The generated method is slow without the optimizing compiler, and relayed commits wait for it.
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof WalPosition that
+        && lsn.equals(that.lsn)
+        && timeline.equals(that.timeline);
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * timeline.hashCode() + lsn.hashCode();
+  }
+
   @Override
   public int compareTo(WalPosition other) {
     return ORDER.compare(this, other);

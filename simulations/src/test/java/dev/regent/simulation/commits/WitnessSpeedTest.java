@@ -2,6 +2,7 @@ package dev.regent.simulation.commits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.agent.postgres.layout.RolePasswords;
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.backup.NewMachines;
 import dev.regent.simulation.demo.ArchivedClasses;
@@ -34,8 +35,8 @@ class WitnessSpeedTest extends OrderedSteps {
   private static final NodeId B = new NodeId("b");
   private static final int RUNS = 7;
   private static final int WARM_UP_TURNS = 3;
-  private static final String RELAY = "regent";
-  private static final String REFERENCE = "regent_repl";
+  private static final String RELAY = RolePasswords.SUPERUSER_ROLE;
+  private static final String REFERENCE = RolePasswords.REPLICATION_ROLE;
   private static final String WRITE =
       "SELECT pg_logical_emit_message(true, 'load', repeat('x', %d))";
   private NewMachines cluster;
@@ -53,7 +54,6 @@ class WitnessSpeedTest extends OrderedSteps {
   @Test
   @Order(1)
   void aSilentStandbyStallsCommitsBriefly() throws Exception {
-
     cluster.regent("witness-wal", "enable").succeeded();
     List<Double> stalls = new ArrayList<>();
     for (int run = 0; run < RUNS; run++) {
@@ -173,12 +173,14 @@ class WitnessSpeedTest extends OrderedSteps {
             cluster.processes().programs().directory().resolve("pg_receivewal").toString(),
             "--synchronous",
             "--directory=" + directory,
-            "--dbname=user=regent_repl application_name=w host=" + NewMachines.address(A));
+            "--dbname=user=%s application_name=w host=%s"
+                .formatted(REFERENCE, NewMachines.address(A)));
     builder
         .environment()
         .put(
             "PGPASSWORD",
-            Files.readString(cluster.files(A).state().resolve("secrets/regent_repl.password"))
+            Files.readString(
+                    cluster.files(A).state().resolve("secrets/%s.password".formatted(REFERENCE)))
                 .strip());
     return builder.redirectError(ProcessBuilder.Redirect.INHERIT).start();
   }

@@ -50,6 +50,8 @@ final class RelayConnection {
 
   private record Flush(long bytes, long startNanos) {}
 
+  private record Progress(WalPosition flushed, boolean continues) {}
+
   private record Target(StoreId id, WalCipher cipher, WalPosition from) {}
 
   RelayConnection(ServerContext server, Relay relay, StoreClient store)
@@ -139,27 +141,38 @@ final class RelayConnection {
 
   private Lsn sendTimeline(WalStream stream, Target target, WalPosition from)
       throws JobFailed, IOException {
-    WalPosition flushed = from;
-    boolean continues = continuesAt(flushed);
-    while (continues) {
-      confirm(stream, target, flushed);
-      WalPosition sent = sendBatch(stream, target.cipher(), flushed);
-      Flush flush = beginFlush(sent.lsn().bytesSince(flushed.lsn()));
-      // With a backlog, the next batch is encrypted while the witness flushes this one.
-      while (stream.isBehind() && continuesAt(sent)) {
-        WalPosition next = sendBatch(stream, target.cipher(), sent);
-        await(flush);
-        confirm(stream, target, sent);
-        flush = beginFlush(next.lsn().bytesSince(sent.lsn()));
-        sent = next;
-      }
-      // This is done while the witness flushes, so that it delays no commit.
-      continues = continuesAt(sent);
-      target.cipher().drawNonce();
-      await(flush);
-      flushed = sent;
+    Progress progress = new Progress(from, continuesAt(from));
+    if (progress.continues()) {
+      confirm(stream, target, from);
     }
-    return lineage.clip(flushed).orElseThrow().lsn();
+    while (progress.continues()) {
+      progress = sendAndConfirm(stream, target, progress.flushed());
+    }
+    return lineage.clip(progress.flushed()).orElseThrow().lsn();
+  }
+
+  private Progress sendAndConfirm(WalStream stream, Target target, WalPosition from)
+      throws JobFailed, IOException {
+    WalPosition sent = sendBatch(stream, target.cipher(), from);
+    Flush flush = beginFlush(sent.lsn().bytesSince(from.lsn()));
+    // With a backlog, the next batch is encrypted while the witness flushes this one.
+    while (stream.isBehind() && continuesAt(sent)) {
+      WalPosition next = sendBatch(stream, target.cipher(), sent);
+      await(flush);
+      confirm(stream, target, sent);
+      flush = beginFlush(next.lsn().bytesSince(sent.lsn()));
+      sent = next;
+    }
+    // This is done while the witness flushes, so that it delays no commit.
+    boolean continues = continuesAt(sent);
+    target.cipher().prepareFor(sent);
+    Receipt receipt = store.awaitFlush();
+    long endNanos = System.nanoTime();
+    if (continues) {
+      confirm(stream, target, sent);
+    }
+    measure(flush, receipt, endNanos);
+    return new Progress(sent, continues);
   }
 
   private boolean continuesAt(WalPosition position) {
@@ -180,7 +193,7 @@ final class RelayConnection {
     WalPosition sent = from;
     do {
       ByteBuffer wal = stream.next(sent.lsn());
-      if (sent.equals(from) && !stream.isBehind() && wal.hasRemaining() && relay.isUnneeded()) {
+      if (relay.isUnneeded() && sent.equals(from) && !stream.isBehind() && wal.hasRemaining()) {
         Waits.pause(GATHERING);
       }
 
@@ -196,15 +209,20 @@ final class RelayConnection {
   }
 
   private Flush beginFlush(long bytes) throws IOException {
-    Flush flush = new Flush(bytes, server.waits().now());
+    Flush flush = new Flush(bytes, System.nanoTime());
     store.beginFlush(segmentStart(relay.needed()));
     return flush;
   }
 
   private Receipt await(Flush flush) throws IOException {
     Receipt receipt = store.awaitFlush();
-    relay.meter().flushed(receipt, flush.bytes(), flush.startNanos(), server.waits().now());
+    measure(flush, receipt, System.nanoTime());
     return receipt;
+  }
+
+  private void measure(Flush flush, Receipt receipt, long endNanos) {
+    Duration took = Duration.ofNanos(endNanos - flush.startNanos());
+    relay.meter().flushed(receipt, flush.bytes(), took, server.waits().now());
   }
 
   private Lsn segmentStart(Lsn lsn) {

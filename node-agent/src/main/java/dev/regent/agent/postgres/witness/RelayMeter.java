@@ -27,11 +27,11 @@ final class RelayMeter {
     activeAt = nanos;
   }
 
-  synchronized void flushed(Receipt next, long bytes, long startNanos, long endNanos) {
+  synchronized void flushed(Receipt next, long bytes, Duration took, long endNanos) {
     receipt = Optional.of(next);
     activeAt = endNanos;
     if (bytes <= SMALL_BYTES) {
-      add(roundTrips, Duration.ofNanos(endNanos - startNanos).minus(next.flushTime()));
+      add(roundTrips, took.minus(next.flushTime()));
     }
     if (bytes > 0) {
       add(flushTimes, next.flushTime());

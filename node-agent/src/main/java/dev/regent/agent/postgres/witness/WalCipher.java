@@ -3,6 +3,7 @@ package dev.regent.agent.postgres.witness;
 import dev.regent.agent.os.RawText;
 import dev.regent.agent.witness.store.Contents;
 import dev.regent.agent.witness.store.Frame;
+import dev.regent.agent.witness.store.NativeCiphers;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.witness.StoreId;
@@ -26,22 +27,26 @@ import javax.crypto.spec.SecretKeySpec;
  * machine without the NSS library, AES-GCM would be four times slower.
  */
 final class WalCipher {
+  static final int LARGE_BYTES = 6 << 10;
   private static final int NONCE_BYTES = 12;
   private static final int GIGABYTE_SHIFT = 30;
   private final SecureRandom random = new SecureRandom();
   private final StoreId store;
   private final Mac derivation;
-  private final Cipher cipher;
+  private final Cipher small;
+  private final Cipher large;
   private long gigabyte;
   private SecretKey key;
-  private Optional<byte[]> nextNonce = Optional.empty();
+  private final byte[] nonce = new byte[NONCE_BYTES];
+  private Optional<WalPosition> preparedFor = Optional.empty();
 
   WalCipher(SecretKey master, StoreId store) {
     this.store = store;
     try {
       derivation = Mac.getInstance("HmacSHA256");
       derivation.init(master);
-      cipher = Cipher.getInstance("ChaCha20-Poly1305");
+      small = NativeCiphers.forSmallFrames();
+      large = NativeCiphers.forLargeFrames();
     } catch (GeneralSecurityException impossible) {
       throw new IllegalStateException(
           "every Java platform has ChaCha20-Poly1305 and HMAC", impossible);
@@ -49,28 +54,35 @@ final class WalCipher {
     key = derive();
   }
 
-  /** Draws the next frame's nonce. A caller can do this early, while no commit waits for it. */
-  void drawNonce() {
-    if (nextNonce.isEmpty()) {
-      byte[] nonce = new byte[NONCE_BYTES];
-      random.nextBytes(nonce);
-      nextNonce = Optional.of(nonce);
+  /**
+   * Draws a nonce and initializes the cipher for a small frame that begins here. A caller can do
+   * this early, while no commit waits for it.
+   */
+  void prepareFor(WalPosition start) {
+    beginEncryption(small, start);
+    preparedFor = Optional.of(start);
+  }
+
+  private void beginEncryption(Cipher cipher, WalPosition start) {
+    random.nextBytes(nonce);
+    try {
+      prepare(cipher, Cipher.ENCRYPT_MODE, start, nonce);
+    } catch (GeneralSecurityException impossible) {
+      throw new IllegalStateException("ChaCha20-Poly1305 refused a nonce", impossible);
     }
   }
 
   Frame encrypt(WalPosition start, ByteBuffer wal) {
-    drawNonce();
-    byte[] nonce = nextNonce.orElseThrow();
-    nextNonce = Optional.empty();
+    boolean isLarge = wal.remaining() >= LARGE_BYTES;
+    Cipher cipher = isLarge ? large : small;
+    if (isLarge || !preparedFor.equals(Optional.of(start))) {
+      beginEncryption(cipher, start);
+    }
+    preparedFor = Optional.empty();
     byte[] sealed = Arrays.copyOf(nonce, wal.remaining() + Frame.CIPHER_OVERHEAD);
     try {
-      prepare(Cipher.ENCRYPT_MODE, start, sealed)
-          .doFinal(
-              wal.array(),
-              wal.arrayOffset() + wal.position(),
-              wal.remaining(),
-              sealed,
-              NONCE_BYTES);
+      cipher.doFinal(
+          wal.array(), wal.arrayOffset() + wal.position(), wal.remaining(), sealed, NONCE_BYTES);
     } catch (GeneralSecurityException impossible) {
       throw new IllegalStateException("ChaCha20-Poly1305 refused to encrypt", impossible);
     }
@@ -80,11 +92,12 @@ final class WalCipher {
   /** Returns nothing if the frame was altered, or was made with another key. */
   Optional<byte[]> decrypt(Frame frame) {
     byte[] sealed = frame.ciphertext();
+    Cipher cipher = sealed.length >= LARGE_BYTES ? large : small;
     try {
       return sealed.length < Frame.CIPHER_OVERHEAD
           ? Optional.empty()
           : Optional.of(
-              prepare(Cipher.DECRYPT_MODE, frame.start(), sealed)
+              prepare(cipher, Cipher.DECRYPT_MODE, frame.start(), sealed)
                   .doFinal(sealed, NONCE_BYTES, sealed.length - NONCE_BYTES));
     } catch (GeneralSecurityException altered) {
       return Optional.empty();
@@ -108,8 +121,9 @@ final class WalCipher {
     }
   }
 
-  private Cipher prepare(int mode, WalPosition start, byte[] sealed)
+  private Cipher prepare(Cipher cipher, int mode, WalPosition start, byte[] sealed)
       throws GeneralSecurityException {
+    preparedFor = Optional.empty();
     if (start.lsn().value() >>> GIGABYTE_SHIFT != gigabyte) {
       gigabyte = start.lsn().value() >>> GIGABYTE_SHIFT;
       key = derive();

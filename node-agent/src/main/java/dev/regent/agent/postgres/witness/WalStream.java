@@ -11,7 +11,6 @@ import java.nio.ByteBuffer;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import org.postgresql.copy.CopyDual;
 
@@ -26,12 +25,12 @@ final class WalStream implements AutoCloseable {
    */
   private static final Duration TIMEOUT = Duration.ofSeconds(4);
 
-  private static final Duration BACKLOG = Duration.ofMillis(3);
+  private static final long BACKLOG_MICROS = 3_000;
   private static final int STATUS_BYTES = 34;
-  private static final Instant EPOCH = Instant.parse("2000-01-01T00:00:00Z");
+  private static final long EPOCH_MILLIS = Instant.parse("2000-01-01T00:00:00Z").toEpochMilli();
   private final SqlSession session;
   private final CopyDual copy;
-  private Instant sentAt = EPOCH;
+  private long sentAtMicros;
   private boolean isBehind;
   private Optional<byte[]> peeked = Optional.empty();
 
@@ -70,7 +69,7 @@ final class WalStream implements AutoCloseable {
       }
       Lsn start = new Lsn(message.getLong());
       Lsn available = new Lsn(message.getLong());
-      sentAt = EPOCH.plus(message.getLong(), ChronoUnit.MICROS);
+      sentAtMicros = message.getLong();
       if (!start.equals(expected)) {
         throw new IOException(
             "PostgreSQL sent WAL from %s instead of %s".formatted(start, expected));
@@ -88,7 +87,7 @@ final class WalStream implements AutoCloseable {
    */
   boolean hasNext() throws JobFailed {
     try {
-      if (peeked.isEmpty() && sentAt.plus(BACKLOG).isBefore(Instant.now())) {
+      if (peeked.isEmpty() && timestamp() - sentAtMicros > BACKLOG_MICROS) {
         peeked = Optional.ofNullable(copy.readFromCopy(false));
       }
       return peeked.isPresent();
@@ -110,13 +109,18 @@ final class WalStream implements AutoCloseable {
             .putLong(flushed.value())
             .putLong(flushed.value())
             .putLong(0)
-            .putLong(EPOCH.until(Instant.now(), ChronoUnit.MICROS));
+            .putLong(timestamp());
     try {
       copy.writeToCopy(status.array(), 0, STATUS_BYTES);
       copy.flushCopy();
     } catch (SQLException failed) {
       throw SqlSession.failure("confirm WAL", failed);
     }
+  }
+
+  /** Returns the time as the replication protocol counts it, in microseconds since 2000. */
+  private static long timestamp() {
+    return (System.currentTimeMillis() - EPOCH_MILLIS) * 1_000;
   }
 
   @Override

@@ -179,7 +179,7 @@ final class FrameLog implements Closeable {
     }
   }
 
-  private boolean hasFileBefore(Lsn needed) {
+  boolean hasFileBefore(Lsn needed) {
     return files.size() > 1 && needed.isAtLeast(files.get(1).start().lsn());
   }
 

@@ -23,7 +23,7 @@ import java.util.zip.CRC32C;
  * that extends the file is therefore followed by zeros, which the next frames overwrite.
  */
 final class FrameWriter implements Closeable {
-  private static final int PADDING_BYTES = 256 << 10;
+  private static final int PADDING_BYTES = 1 << 20;
   private static final int PAGE_BYTES = 4 << 10;
   private static final int SMALL_BYTES = 32 << 10;
   private static final int EARLY_FLUSH_BYTES = 512 << 10;

@@ -130,7 +130,9 @@ public final class WalStore implements Closeable {
     long start = System.nanoTime();
     change(FrameLog::flush);
     Duration took = Duration.ofNanos(System.nanoTime() - start);
-    change(one -> one.dropBefore(needed));
+    if (usable().hasFileBefore(needed)) {
+      change(one -> one.dropBefore(needed));
+    }
     measureRoom();
     return new Receipt(usable().bytes(), room, took);
   }
