@@ -143,7 +143,7 @@ public final class SystemdHosts implements Launcher {
       throws IOException {
     SystemdHosts hosts = new SystemdHosts(topology, directory, image);
     try {
-      hosts.remove();
+      hosts.removeMachines();
       hosts.network.build();
       for (Host host : topology.nodes()) {
         hosts.makeDisk(new NodeId(host.name()));
@@ -335,9 +335,14 @@ public final class SystemdHosts implements Launcher {
         () -> Shell.run(List.of("sh", "-c", remove, top.toString())).isEmpty());
   }
 
-  private void remove() {
+  /** Leaves the disks alone, because a test may mount them before the machines boot. */
+  private void removeMachines() {
     Network.remove(network.topology().id());
     removeGroups(groups);
+  }
+
+  private void remove() {
+    removeMachines();
     Disks.unmount(directory);
   }
 
