@@ -52,6 +52,23 @@ class NativeCiphersTest {
         .hasMessageContaining("cannot have");
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, (6 << 10) - 1, 6 << 10, Frame.MOST_WAL_BYTES})
+  void theCiphersForFramesAgreeAndRejectAlteredFrames(int bytes) throws Exception {
+    byte[] plain = new byte[bytes];
+    new Random(bytes).nextBytes(plain);
+    byte[] sealed = begin(inNewThread(() -> {}), Cipher.ENCRYPT_MODE, 0, 1).doFinal(plain);
+    byte[] altered = sealed.clone();
+    altered[0] ^= 1;
+
+    for (Cipher cipher : List.of(NativeCiphers.forSmallFrames(), NativeCiphers.forLargeFrames())) {
+      assertThat(begin(cipher, Cipher.ENCRYPT_MODE, 0, 1).doFinal(plain)).isEqualTo(sealed);
+      assertRefused(begin(cipher, Cipher.DECRYPT_MODE, 0, 1), altered);
+      assertRefused(begin(cipher, Cipher.DECRYPT_MODE, 0, 2), sealed);
+      assertThat(begin(cipher, Cipher.DECRYPT_MODE, 0, 1).doFinal(sealed)).isEqualTo(plain);
+    }
+  }
+
   @Test
   void framesUseTheProvidersOfTheJdk() throws Exception {
     assertThat(NativeCiphers.forSmallFrames().getProvider().getName()).isEqualTo("SunJCE");
