@@ -8,8 +8,16 @@ public final class Main {
 
   public static void main(String[] arguments) {
     Terminal terminal = Terminal.ofProcess();
-    int code = new CommandLine(SubCommands.all()).run(List.of(arguments), terminal);
-    terminal.out().flush();
-    System.exit(code);
+    int code = 1;
+    try {
+      code = new CommandLine(SubCommands.all()).run(List.of(arguments), terminal);
+    } catch (RuntimeException | Error unexpected) {
+      terminal.err().println("regent: exiting after an unexpected error; please report it:");
+      unexpected.printStackTrace(terminal.err());
+    } finally {
+      terminal.out().flush();
+      // Without this, Akka's threads would keep a daemon alive whose start has failed halfway.
+      System.exit(code);
+    }
   }
 }
