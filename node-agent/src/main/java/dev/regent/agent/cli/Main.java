@@ -11,7 +11,8 @@ public final class Main {
     int code = 1;
     try {
       code = new CommandLine(SubCommands.all()).run(List.of(arguments), terminal);
-    } catch (RuntimeException | Error unexpected) {
+    } catch (Throwable unexpected) {
+      // Akka's Scala code also throws checked exceptions that it does not declare.
       terminal.err().println("regent: exiting after an unexpected error; please report it:");
       unexpected.printStackTrace(terminal.err());
     } finally {

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,7 +31,7 @@ class MainTest {
 
     @Override
     public String usage() {
-      return "regent fail exception|error";
+      return "regent fail exception|error|timeout";
     }
 
     @Override
@@ -39,12 +40,21 @@ class MainTest {
       if (arguments.contains("error")) {
         throw new LinkageError("the test's error");
       }
+      if (arguments.contains("timeout")) {
+        throwUndeclared(new TimeoutException("the test's timeout"));
+      }
       throw new IllegalStateException("the test's exception");
+    }
+
+    // The cast hides a checked exception from the compiler, which Scala code does not need to do.
+    @SuppressWarnings("unchecked")
+    private static <T extends Exception> void throwUndeclared(Exception checked) throws T {
+      throw (T) checked;
     }
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"exception", "error"})
+  @ValueSource(strings = {"exception", "error", "timeout"})
   void exitsWhenACommandFailsUnexpectedly(String kind) throws IOException, InterruptedException {
     Path services = Files.createDirectories(directory.resolve("META-INF/services"));
     Files.writeString(services.resolve(SubCommand.class.getName()), FailingCommand.class.getName());
