@@ -79,6 +79,23 @@ class TestRunnerTest {
         .containsExactly("a", "b", "b", "b", "b", "b", "c", "b", "b");
   }
 
+  @Test
+  void frequentSlicesTakeTurnsInTheMinutesThatTheRotationLeaves() throws IOException {
+    String table =
+        """
+        short rotation 1  - - true
+        long  rotation 10 - - true
+        a     frequent 5  - - true
+        b     frequent 5  - - true
+        c     frequent 2  - - true
+        """;
+
+    assertThat(run(table, "slices_fitting 8 short 0").lines()).containsExactly("a", "c");
+    assertThat(run(table, "slices_fitting 8 short 1").lines()).containsExactly("b", "c");
+    assertThat(run(table, "slices_fitting 13 short 5").lines()).containsExactly("c", "a", "b");
+    assertThat(run(table, "slices_fitting 8 long 0")).isEmpty();
+  }
+
   private String run(String table, String script) throws IOException {
     Files.writeString(Files.createDirectories(directory.resolve(".ci")).resolve("suites"), table);
     String functions = OrderedSteps.ROOT.resolve(".ci/testing").toString();
