@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.regent.protocol.NodeId;
+import dev.regent.simulation.harness.hosts.SystemdHosts;
 import dev.regent.simulation.harness.os.Await;
 import dev.regent.simulation.suite.RealisticDatabase;
 import java.time.Duration;
@@ -18,6 +19,9 @@ import java.util.stream.Collectors;
 /** Checks what Regent says about the cluster against what happens and what PostgreSQL contains. */
 final class Facts {
   private static final String CHANGING = "changing=writes";
+  private static final String FAILED_START =
+      "journalctl -q -o cat -u regent | grep -E -m 1 -C 60"
+          + " 'start operation timed out|exiting after an unexpected error'";
 
   private final Cluster cluster;
   private final Commits commits;
@@ -64,6 +68,15 @@ final class Facts {
       }
       assertContents(
           "the server on " + node, cluster.server(node, Cluster.PORT), moment, Instant::now);
+    }
+  }
+
+  /** No client notices a failed start, because systemd starts the daemon again. */
+  void assertNoStartHasFailed(SystemdHosts hosts) {
+    for (NodeId node : cluster.nodes()) {
+      assertThat(hosts.attempt(node, FAILED_START).output())
+          .as("the journal around a failed start on %s", node)
+          .isEmpty();
     }
   }
 

@@ -72,6 +72,7 @@ final class Life implements AutoCloseable {
     step.action().run(this);
     assertThat(overlap).as("the fault that the step has not injected").isEmpty();
     clients.awaitWrites();
+    facts.assertNoStartHasFailed(hosts);
   }
 
   void check() {

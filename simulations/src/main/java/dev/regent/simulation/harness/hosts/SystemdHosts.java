@@ -20,7 +20,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -87,6 +90,13 @@ public final class SystemdHosts implements Launcher {
       RemainAfterExit=yes
       ExecStop=ip link set eth0 down
       """;
+
+  private static final Duration SLOW_BOOT = Duration.ofMinutes(2);
+
+  /** Makes a daemon that is still starting write the stacks of its threads to the journal. */
+  private static final String DUMP_THREADS =
+      "[ $(systemctl show -P SubState regent) != start ]"
+          + " || kill -QUIT $(systemctl show -P MainPID regent)";
 
   private static final int VOLUME_MEGABYTES = 8192;
 
@@ -210,7 +220,13 @@ public final class SystemdHosts implements Launcher {
     if (!Files.exists(scope)) {
       throw new CannotStart("%s did not boot: %s".formatted(node, Files.readString(console(node))));
     }
-    await(node, "systemctl is-system-running | grep -qxE 'running|degraded'");
+    Executor later = CompletableFuture.delayedExecutor(SLOW_BOOT.toSeconds(), TimeUnit.SECONDS);
+    var dump = CompletableFuture.runAsync(() -> run(node, DUMP_THREADS), later);
+    try {
+      await(node, "systemctl is-system-running | grep -qxE 'running|degraded'");
+    } finally {
+      dump.cancel(false);
+    }
   }
 
   /** Reboots these machines at the same time, each with an orderly shutdown. */
@@ -302,8 +318,13 @@ public final class SystemdHosts implements Launcher {
 
   @Override
   public String recentLogs(NodeId node) {
-    return attempt(node, "journalctl -q -o cat -u regent -n 60; tail -n 20 /var/log/regent/*.log")
-        .output();
+    String command =
+        """
+        journalctl -q -o cat -u regent | sed -n '/^Full thread dump/,/^JNI global refs/p'
+        journalctl -q -o cat -u regent -n 60
+        tail -n 20 /var/log/regent/*.log
+        """;
+    return attempt(node, command).output();
   }
 
   @Override
