@@ -5,6 +5,8 @@ import dev.regent.controller.task.Periodic;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Tells the supervisor that the voters' threads work, not only that there is a process: one whose
@@ -12,9 +14,16 @@ import java.util.function.Supplier;
  */
 record SupervisorHeartbeat(Supervisor supervisor, Supplier<Executor> voters) {
 
-  /** Says that the node is ready, and from then on, on a thread that ends with the JVM, more. */
+  private static final Logger LOG = LoggerFactory.getLogger(SupervisorHeartbeat.class);
+
+  /** Reports that the node is ready, and then sends signs of life until the JVM exits. */
   void start() {
-    supervisor.ready();
+    if (!supervisor.ready()) {
+      LOG.error(
+          "Cannot tell systemd that the daemon is ready, so systemd will restart it."
+              + " Check that the service can reach the socket {}.",
+          supervisor.address());
+    }
     supervisor
         .patience()
         .ifPresent(patience -> Periodic.start("signs-of-life", patience.dividedBy(4), this::one));

@@ -7,12 +7,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Who started this process and waits for word of it: systemd, by the protocol of sd_notify(3).
+ * The service manager that started this process, which is notified as sd_notify(3) describes.
  *
- * <p><b>Failure modes.</b> Without a supervisor, and with one that is gone, nothing is said.
- *
- * @param address of its socket
- * @param patience after how long without a sign of life it ends this process; empty: never
+ * @param address the address of its socket
+ * @param patience how long it waits for a sign of life before it ends this process, if it ever does
  */
 public record Supervisor(String address, Optional<Duration> patience) {
   private static final String SOCKET = "NOTIFY_SOCKET";
@@ -35,20 +33,20 @@ public record Supervisor(String address, Optional<Duration> patience) {
         .map(address -> new Supervisor(address, patience));
   }
 
-  /** Says that the start is over and all is in place. */
-  public void ready() {
-    say("READY=1");
+  /** Reports that the start is complete, and returns whether the message could be sent. */
+  public boolean ready() {
+    return say("READY=1");
   }
 
-  /** Says that this process still does its work. */
+  /** Sends a sign of life. If it is lost, the next one takes its place. */
   public void alive() {
-    say("WATCHDOG=1");
+    boolean _ = say("WATCHDOG=1");
   }
 
-  private void say(String state) {
+  private boolean say(String state) {
     // A name that is no path begins with a zero byte, which the environment cannot hold.
     String name = address.startsWith("@") ? '\0' + address.substring(1) : address;
-    boolean _ = Libc.send(bytes(name), bytes(state));
+    return Libc.send(bytes(name), bytes(state));
   }
 
   private static byte[] bytes(String text) {

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,16 +41,16 @@ class SupervisorTest {
     assertThat(listener.inputReader().readLine()).isEqualTo("listens");
 
     Supervisor supervisor = Supervisor.of(Map.of("NOTIFY_SOCKET", socket)).orElseThrow();
-    supervisor.ready();
+    assertThat(supervisor.ready()).isTrue();
     supervisor.alive();
 
     assertThat(listener.inputReader().lines()).containsExactly("READY=1", "WATCHDOG=1");
   }
 
   @Test
-  void mayBeGone() {
-    Supervisor.of(Map.of("NOTIFY_SOCKET", directory.resolve("nobody").toString()))
-        .orElseThrow()
-        .ready();
+  void reportsThatNobodyListens() {
+    Supervisor gone = new Supervisor(directory.resolve("nobody").toString(), Optional.empty());
+
+    assertThat(gone.ready()).isFalse();
   }
 }
