@@ -14,7 +14,7 @@ public final class Main {
     } catch (Throwable unexpected) {
       // Akka's Scala code also throws checked exceptions that it does not declare.
       terminal.err().println("regent: exiting after an unexpected error; please report it:");
-      unexpected.printStackTrace(terminal.err());
+      unexpected.printStackTrace(terminal.escaping().err());
     } finally {
       terminal.out().flush();
       // Without this, Akka's threads would keep a daemon alive whose start has failed halfway.

@@ -43,7 +43,7 @@ class MainTest {
       if (arguments.contains("timeout")) {
         throwUndeclared(new TimeoutException("the test's timeout"));
       }
-      throw new IllegalStateException("the test's exception");
+      throw new IllegalStateException("the test's exception\033[2J");
     }
 
     // The cast hides a checked exception from the compiler, which Scala code does not need to do.
@@ -69,7 +69,10 @@ class MainTest {
     try {
       assertThat(process.waitFor(Duration.ofSeconds(30))).as("the process has exited").isTrue();
       assertThat(process.exitValue()).isEqualTo(1);
-      assertThat(errors).content().contains("the test's " + kind, "FailingCommand.run");
+      assertThat(errors)
+          .content()
+          .contains("the test's " + kind, "FailingCommand.run")
+          .doesNotContain("\033");
     } finally {
       process.destroyForcibly();
     }
