@@ -26,8 +26,11 @@ public record DiskFiller(Path file) {
       while (true) {
         out.write(chunk);
       }
-    } catch (IOException full) {
-      // As wanted.
+    } catch (IOException failed) {
+      // PostgreSQL may have freed a little space since, but not more than this file has taken.
+      if (file.resolveSibling(".").toFile().getUsableSpace() > file.toFile().length()) {
+        throw new DrillFailed("cannot fill the disk: " + failed.getMessage(), failed);
+      }
     }
   }
 
