@@ -1,5 +1,7 @@
 package dev.regent.agent.postgres.witness;
 
+import static java.util.concurrent.TimeUnit.MICROSECONDS;
+
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.server.Sessions;
 import dev.regent.agent.postgres.sql.SqlSession;
@@ -25,7 +27,7 @@ final class WalStream implements AutoCloseable {
    */
   private static final Duration TIMEOUT = Duration.ofSeconds(4);
 
-  private static final long BACKLOG_MICROS = 3_000;
+  private static final Duration BACKLOG = Duration.ofMillis(3);
   private static final int STATUS_BYTES = 34;
   private static final long EPOCH_MILLIS = Instant.parse("2000-01-01T00:00:00Z").toEpochMilli();
   private final SqlSession session;
@@ -87,7 +89,7 @@ final class WalStream implements AutoCloseable {
    */
   boolean hasNext() throws JobFailed {
     try {
-      if (peeked.isEmpty() && timestamp() - sentAtMicros > BACKLOG_MICROS) {
+      if (peeked.isEmpty() && timestamp() - sentAtMicros > MICROSECONDS.convert(BACKLOG)) {
         peeked = Optional.ofNullable(copy.readFromCopy(false));
       }
       return peeked.isPresent();
