@@ -44,6 +44,16 @@ class TestRunnerTest {
         .containsSubsequence("light has passed", "alone has started");
   }
 
+  /** A version that a package build fetches later would be tested without its commit library. */
+  @Test
+  void theRunnerFetchesTheSameVersionsOfPostgresqlAsThePackageBuild() throws IOException {
+    String versions = run("", "echo ${postgresql_versions[*]}");
+
+    assertThat(Files.readAllLines(OrderedSteps.ROOT.resolve("node-agent/src/package/build")))
+        .filteredOn(line -> line.contains("postgresql_versions="))
+        .containsExactly("readonly postgresql_versions=(" + versions + ")");
+  }
+
   @Test
   void namedSuitesAndSlicesStartFirst() throws IOException {
     String table = "ab full 9 - - true\na full 1 - - true\nb full 5 - - true\nb full 2 - - true\n";
