@@ -82,7 +82,7 @@ public final class NativeCiphers extends Provider {
     try {
       Provider nss = named("SunPKCS11").configure(CONFIGURATION);
       Provider direct = new NativeCiphers();
-      // The provider offers its cipher only to such threads, even when it is asked by name.
+      // Even when it is asked by name, the provider serves only threads that have made this call.
       useInThisThread();
       ByteBuffer expected = encryptSample(STANDARD);
       if (!expected.equals(encryptSample(nss)) || !expected.equals(encryptSample(direct))) {
