@@ -22,7 +22,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The operator's two views of the cluster: what Regent says, and what PostgreSQL says. */
-record Cluster(SystemdHosts hosts, String password) {
+record Cluster(SystemdHosts hosts, StatusApi api, String password) {
   static final int PORT = 5432;
 
   /** An exit code of psql. */
@@ -43,19 +43,11 @@ record Cluster(SystemdHosts hosts, String password) {
     return awaitStatus("a primary", status -> status.path("phase").asText().equals("primary"));
   }
 
-  /**
-   * The daemon answers this command itself. If it is slow, the invalid option keeps a JVM from
-   * starting.
-   */
   JsonNode awaitStatus(String what, Predicate<JsonNode> wanted) {
     return Await.result(
         WAIT_LIMIT,
-        "regent status shows " + what,
-        () ->
-            parse(
-                hosts
-                    .attempt(W, "JAVA_TOOL_OPTIONS=-Xnone regent status --json 2>/dev/null")
-                    .output()),
+        "the status shows " + what,
+        api::read,
         status -> status.path("quorum").asBoolean() && wanted.test(status));
   }
 

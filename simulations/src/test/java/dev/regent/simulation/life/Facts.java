@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.regent.protocol.NodeId;
-import dev.regent.simulation.harness.hosts.SystemdHosts;
 import dev.regent.simulation.harness.os.Await;
 import dev.regent.simulation.suite.RealisticDatabase;
 import java.time.Duration;
@@ -58,6 +57,9 @@ final class Facts {
   void assertEveryNodeIsComplete() {
     Instant moment = Instant.now();
     NodeId primary = cluster.primary();
+    assertThat(cluster.json("status").path("primary").asText())
+        .as("the primary according to regent status")
+        .isEqualTo(primary.name());
     String position = cluster.query(primary, "SELECT pg_current_wal_flush_lsn()");
     for (NodeId node : cluster.dataNodes()) {
       if (!node.equals(primary)) {
@@ -72,9 +74,9 @@ final class Facts {
   }
 
   /** No client notices a failed start, because systemd starts the daemon again. */
-  void assertNoStartHasFailed(SystemdHosts hosts) {
+  void assertNoStartHasFailed() {
     for (NodeId node : cluster.nodes()) {
-      assertThat(hosts.attempt(node, FAILED_START).output())
+      assertThat(cluster.hosts().attempt(node, FAILED_START).output())
           .as("the journal around a failed start on %s", node)
           .isEmpty();
     }

@@ -45,7 +45,7 @@ final class Life implements AutoCloseable {
   Life(Machines machines) {
     this.machines = machines;
     this.hosts = machines.hosts();
-    this.cluster = new Cluster(hosts, machines.password());
+    this.cluster = new Cluster(hosts, new StatusApi(hosts), machines.password());
     cluster.awaitStatus("the first backup", status -> !status.at("/backups/periods").isEmpty());
     this.webhook =
         CompletableFuture.supplyAsync(
@@ -72,7 +72,6 @@ final class Life implements AutoCloseable {
     step.action().run(this);
     assertThat(overlap).as("the fault that the step has not injected").isEmpty();
     clients.awaitWrites();
-    facts.assertNoStartHasFailed(hosts);
   }
 
   void check() {
@@ -81,8 +80,12 @@ final class Life implements AutoCloseable {
     facts.assertRestoresAListedMoment(random);
   }
 
-  /** Checks that the loss of the primary is survived and announced, and that no row is missing. */
+  /**
+   * Checks that no daemon has failed to start, that the loss of the primary is survived and
+   * announced, and that no row is missing.
+   */
   void checkFailover() {
+    facts.assertNoStartHasFailed();
     facts.assertSurvivesTheLossOfThePrimary();
     cluster.awaitRest();
     String promotion = "-timeline-" + cluster.status().required("timeline");

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.StreamSupport;
 import javax.net.ssl.HttpsURLConnection;
@@ -28,6 +29,7 @@ public final class HttpNodes {
   private static final int CONNECT_MILLIS = 300;
   private static final int SILENT_MILLIS = 1500;
   private static final int READ_MILLIS = 1000;
+  private static final int HISTORY_ENTRIES = 100;
 
   /** A command is answered when it is committed, or after 5 s. */
   private static final int COMMAND_MILLIS = 10_000;
@@ -35,6 +37,7 @@ public final class HttpNodes {
   private final List<URI> nodes;
   private final String database;
   private final Tls tls;
+  private final Map<URI, List<String>> histories = new ConcurrentHashMap<>();
 
   public HttpNodes(ClusterPlan plan) {
     this(plan.urls(), ClusterPlan.DATABASE, new NodeKeys(plan)::way);
@@ -56,21 +59,25 @@ public final class HttpNodes {
     return get(node, "/api/v1/databases").isPresent();
   }
 
-  /** The leader's own word if it can be had: only it hears all nodes. */
   public Optional<ClusterStatus> status() {
-    Optional<ClusterStatus> best = Optional.empty();
+    return statusJson().map(HttpNodes::status);
+  }
+
+  /**
+   * Returns the answer of a node that has a quorum. The leader is preferred, because only it hears
+   * from all nodes.
+   */
+  public Optional<JsonNode> statusJson() {
+    Optional<JsonNode> first = Optional.empty();
     for (URI node : nodes) {
       Optional<JsonNode> answer =
           get(node, database).filter(json -> json.path("quorum").asBoolean());
-      if (answer.isPresent()) {
-        ClusterStatus status = status(answer.get());
-        if (isLeaders(answer.get())) {
-          return Optional.of(status);
-        }
-        best = best.isEmpty() ? Optional.of(status) : best;
+      if (answer.filter(HttpNodes::isLeaders).isPresent()) {
+        return answer;
       }
+      first = first.isPresent() ? first : answer;
     }
-    return best;
+    return first;
   }
 
   private static boolean isLeaders(JsonNode json) {
@@ -148,10 +155,22 @@ public final class HttpNodes {
     return counts;
   }
 
-  /** A line for each transition, oldest first. */
+  /**
+   * Returns a line for each recent transition, oldest first. Tests poll this, so the older entries
+   * are read again only when the newest one has changed.
+   */
   public List<String> history(URI node) {
+    List<String> lines = histories.getOrDefault(node, List.of());
+    if (lines.isEmpty() || !history(node, 1).contains(lines.getLast())) {
+      lines = history(node, HISTORY_ENTRIES);
+      histories.put(node, lines);
+    }
+    return lines;
+  }
+
+  private List<String> history(URI node, int limit) {
     List<String> lines = new ArrayList<>();
-    get(node, database + "/history?limit=100")
+    get(node, database + "/history?limit=" + limit)
         .orElse(MissingNode.getInstance())
         .path("entries")
         .forEach(entry ->
@@ -164,7 +183,7 @@ public final class HttpNodes {
                         entry.path("event").asText(),
                         entry.path("node").asText("-"),
                         entry.path("why").asText())));
-    return lines;
+    return List.copyOf(lines);
   }
 
   private Optional<JsonNode> get(URI node, String path) {
