@@ -180,7 +180,7 @@ public final class BackedUpCluster implements AutoCloseable {
   }
 
   public void awaitTrue(String query) {
-    Await.until(
+    Await.untilSlowly(
         LIMIT,
         query,
         () -> {
@@ -193,7 +193,7 @@ public final class BackedUpCluster implements AutoCloseable {
   }
 
   public void awaitRedundant() {
-    Await.until(
+    Await.untilSlowly(
         LIMIT, "redundant", () -> cluster.status().filter(ClusterStatus::redundant).isPresent());
   }
 

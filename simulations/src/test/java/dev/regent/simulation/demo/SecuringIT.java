@@ -260,7 +260,7 @@ class SecuringIT {
   }
 
   private void awaitAnswer(NodeId node, String question, String wanted) {
-    Await.until(
+    Await.untilSlowly(
         LIMIT,
         "%s on %s".formatted(question, node),
         () -> {

@@ -201,9 +201,10 @@ class UpgradeTest {
     grown.startBeside(NEW, command);
     try (Probes probes = Probes.start(places(grown), writers++)) {
       order(cell, "add-node", Map.of("node", NEW.name(), "vote", true), "voters-settled");
-      Await.until(LIMIT, "redundant", () -> isRedundant(grown));
+      Await.untilSlowly(LIMIT, "redundant", () -> isRedundant(grown));
       assertThat(grown.switchover(NEW).isAccepted()).isTrue();
-      Await.until(LIMIT, NEW + " serves", () -> primary(grown).equals(NEW) && isRedundant(grown));
+      Await.untilSlowly(
+          LIMIT, NEW + " serves", () -> primary(grown).equals(NEW) && isRedundant(grown));
       order(grown, "remove-node", Map.of("node", old.name()), "node-removed");
       probes.stop();
       promised.add(probes.acknowledged());
@@ -215,7 +216,7 @@ class UpgradeTest {
   private static void order(
       LocalCluster cell, String command, Map<String, Object> fields, String end) {
     Await.until(LIMIT, command, () -> cell.ask(WITNESS, command, fields).isAccepted());
-    Await.until(
+    Await.untilSlowly(
         LIMIT, end, () -> cell.history(WITNESS).stream().anyMatch(line -> line.contains(end)));
   }
 
@@ -227,7 +228,7 @@ class UpgradeTest {
   private void restart(LocalCluster cell, NodeId node, DaemonCommand command) {
     try (Probes probes = Probes.start(places(cell), writers++)) {
       cell.restart(node, command);
-      Await.until(LIMIT, node + " answers", () -> cell.control(node).isAnswering());
+      Await.untilSlowly(LIMIT, node + " answers", () -> cell.control(node).isAnswering());
       RedundancyWatch.awaitCalm(cell, LIMIT);
       probes.stop();
       promised.add(probes.acknowledged());

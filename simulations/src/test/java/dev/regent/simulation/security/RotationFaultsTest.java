@@ -93,7 +93,8 @@ class RotationFaultsTest extends OrderedSteps {
     cluster.processes().control(victim).release();
 
     order.join();
-    Await.until(LIMIT, "new secrets on all nodes", () -> Collections.disjoint(secrets(), before));
+    Await.untilSlowly(
+        LIMIT, "new secrets on all nodes", () -> Collections.disjoint(secrets(), before));
     Await.result(
         LIMIT,
         "the rotation ends",

@@ -286,7 +286,7 @@ abstract class PooledCluster extends PackagedCluster {
     NodeId primary = awaitServing();
     query(primary, "DELETE FROM load");
     writers.awaitCommits();
-    Await.until(
+    Await.untilSlowly(
         Launcher.WAIT_LIMIT,
         "every client writes",
         () -> {

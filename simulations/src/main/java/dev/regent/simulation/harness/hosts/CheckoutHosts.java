@@ -55,15 +55,18 @@ public final class CheckoutHosts implements Launcher {
       mount -t tmpfs -o mode=755 tmpfs /run
       mount -t tmpfs -o mode=1777 tmpfs /dev/shm
       install -d -o postgres /run/postgresql
+      # Debian's /usr/bin/psql is a Perl script, which takes longer than most queries.
+      for psql in /usr/lib/postgresql/*/bin/psql; do [ ! -x "$psql" ] || ln -sf "$psql" bin; done
       mkdir -p %1$s keepalived
       mount --bind . %1$s
       [ ! -e /etc/keepalived/keepalived.config-opts ] || cp /etc/keepalived/*-opts keepalived
       [ ! -d /etc/keepalived ] || mount --bind keepalived /etc/keepalived
       exec %2$s bash -c '
+        mkfifo /run/silent
         : >/run/booted
         while :; do
           [ ! -e %3$s ] || regent node >>daemon.log 2>&1
-          sleep 0.2
+          read -t 0.2 <>/run/silent # pauses without starting a process
         done'
       """
           .formatted(DISK, ENVIRONMENT, ENABLED);

@@ -8,79 +8,99 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Looks again and again until something is so: the cell is other processes, which cannot call. */
+/**
+ * Polls for a condition in other processes, which cannot notify this one.
+ *
+ * <p>The usual pace suits cheap checks, short-lived states and measurements. A request, a query or
+ * a command takes CPU time from the cluster, so a lasting state is awaited slowly.
+ */
 public final class Await {
   private static final Duration PACE = Duration.ofMillis(20);
   private static final Duration SLOW_PACE = Duration.ofMillis(250);
-
   private static final Duration SLOWEST_PACE = Duration.ofSeconds(1);
 
   private Await() {}
 
-  /** Until it is so, or the limit is over; gives whether it is. */
+  /** Returns whether the condition became true within the limit. */
   public static boolean holds(Duration limit, BooleanSupplier condition) {
-    MonotonicTime end = ProbeClock.now().plus(limit);
-    while (!condition.getAsBoolean()) {
-      if (ProbeClock.now().isAtLeast(end) || Thread.currentThread().isInterrupted()) {
-        return false;
-      }
-      LockSupport.parkNanos(PACE.toNanos());
-    }
-    return true;
+    return poll(limit, PACE, PACE, condition::getAsBoolean, holds -> holds);
   }
 
-  /**
-   * Until there is one.
-   *
-   * @throws DrillFailed when the limit is over, with the text of what was missing
-   */
+  /** Does the same as {@link #holds} at a slow pace. */
+  public static boolean holdsSlowly(Duration limit, BooleanSupplier condition) {
+    return poll(limit, SLOW_PACE, SLOWEST_PACE, condition::getAsBoolean, holds -> holds);
+  }
+
+  /** Waits until the condition is true, and throws {@link DrillFailed} after the limit. */
+  public static void until(Duration limit, String what, BooleanSupplier condition) {
+    if (!holds(limit, condition)) {
+      throw timeout(limit, what);
+    }
+  }
+
+  /** Does the same as {@link #until} at a slow pace. */
+  public static void untilSlowly(Duration limit, String what, BooleanSupplier condition) {
+    if (!holdsSlowly(limit, condition)) {
+      throw timeout(limit, what);
+    }
+  }
+
+  /** Waits until the source has a value, and throws {@link DrillFailed} after the limit. */
   public static <T> T some(Duration limit, String what, Supplier<Optional<T>> source) {
-    MonotonicTime end = ProbeClock.now().plus(limit);
-    while (true) {
-      Optional<T> found = source.get();
-      if (found.isPresent()) {
-        return found.get();
-      }
-      if (ProbeClock.now().isAtLeast(end) || Thread.currentThread().isInterrupted()) {
-        throw new DrillFailed("not within %d s: %s".formatted(limit.toSeconds(), what));
-      }
-      LockSupport.parkNanos(PACE.toNanos());
-    }
+    return poll(limit, PACE, PACE, source, Optional::isPresent)
+        .orElseThrow(() -> timeout(limit, what));
   }
 
   /**
-   * Repeats an expensive attempt, with pauses, until its result is the wanted one.
+   * Repeats an attempt at a slow pace until its result is the wanted one.
    *
    * @throws DrillFailed with the last result, when the limit is over
    */
   public static <T> T result(
       Duration limit, String what, Supplier<T> attempt, Predicate<T> wanted) {
+    record Attempt<T>(T result, boolean isWanted) {}
+    Attempt<T> last =
+        poll(
+            limit,
+            SLOW_PACE,
+            SLOWEST_PACE,
+            () -> {
+              T result = attempt.get();
+              return new Attempt<>(result, wanted.test(result));
+            },
+            Attempt::isWanted);
+    if (!last.isWanted()) {
+      throw timeout(limit, "%s; the last result was: %s".formatted(what, last.result()));
+    }
+    return last.result();
+  }
+
+  /** Returns the last result. Each pause is as long as the attempt before it, within bounds. */
+  private static <T> T poll(
+      Duration limit,
+      Duration shortestPause,
+      Duration longestPause,
+      Supplier<T> attempt,
+      Predicate<T> wanted) {
     MonotonicTime end = ProbeClock.now().plus(limit);
     while (true) {
       MonotonicTime start = ProbeClock.now();
       T result = attempt.get();
-      if (wanted.test(result)) {
+      if (wanted.test(result)
+          || ProbeClock.now().isAtLeast(end)
+          || Thread.currentThread().isInterrupted()) {
         return result;
       }
-      if (ProbeClock.now().isAtLeast(end) || Thread.currentThread().isInterrupted()) {
-        throw new DrillFailed(
-            "not within %d s: %s; the last result was: %s"
-                .formatted(limit.toSeconds(), what, result));
-      }
-      // An attempt that starts a JVM must leave CPU time for what it waits for.
-      long took = ProbeClock.now().since(start).toMillis();
-      pass(Duration.ofMillis(Math.clamp(took, SLOW_PACE.toMillis(), SLOWEST_PACE.toMillis())));
+      long took = ProbeClock.now().since(start).toNanos();
+      LockSupport.parkNanos(Math.clamp(took, shortestPause.toNanos(), longestPause.toNanos()));
     }
   }
 
-  /** Until it is so; fails otherwise. */
-  public static void until(Duration limit, String what, BooleanSupplier condition) {
-    if (!holds(limit, condition)) {
-      throw new DrillFailed("not within %d s: %s".formatted(limit.toSeconds(), what));
-    }
+  private static DrillFailed timeout(Duration limit, String what) {
+    return new DrillFailed("not within %d s: %s".formatted(limit.toSeconds(), what));
   }
 
-  /** Until that thread has ended, or this one is interrupted. */
+  /** Waits until that thread has ended, or this one is interrupted. */
   public static void ended(Thread thread) {
     try {
       thread.join();
@@ -89,7 +109,7 @@ public final class Await {
     }
   }
 
-  /** Lets time pass: for faults that last, and for watching that nothing happens. */
+  /** Lets time pass, for a fault that lasts or to observe that nothing happens. */
   public static void pass(Duration duration) {
     var _ = holds(duration, () -> false);
   }

@@ -73,7 +73,7 @@ class FailedSwitchTest {
     cluster.awaitRedundant();
     for (Server server : cluster.cluster().servers()) {
       String data = server.dataDirectory().toString();
-      Await.until(
+      Await.untilSlowly(
           LIMIT,
           "the upgrade is cleaned up",
           () ->
