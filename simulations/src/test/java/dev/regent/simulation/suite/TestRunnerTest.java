@@ -97,13 +97,15 @@ class TestRunnerTest {
         long  rotation 10 - - true
         a     frequent 5  - - true
         b     frequent 5  - - true
-        c     frequent 2  - - true
+        c     frequent 2  - /c/ true
         """;
 
     assertThat(run(table, "slices_fitting 8 short 0").lines()).containsExactly("a", "c");
     assertThat(run(table, "slices_fitting 8 short 1").lines()).containsExactly("b", "c");
     assertThat(run(table, "slices_fitting 13 short 5").lines()).containsExactly("c", "a", "b");
-    assertThat(run(table, "slices_fitting 8 long 0")).isEmpty();
+    assertThat(run(table, "slices_fitting 8 long 0 <<<src/a-b/A.java")).isEmpty();
+    assertThat(run(table, "slices_fitting 8 long 0 <<<src/c/C.java")).isEqualTo("c");
+    assertThat(run(table, "slices_fitting 7 short 0 <<<src/c/C.java")).isEqualTo("c");
   }
 
   private String run(String table, String script) throws IOException {
