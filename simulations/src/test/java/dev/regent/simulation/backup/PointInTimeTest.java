@@ -139,8 +139,7 @@ class PointInTimeTest {
     } finally {
       Signals.thaw(archiver);
     }
-    Await.untilSlowly(
-        LIMIT, "the first one is ready", () -> client.status("stage").equals("ready"));
+    Await.until(LIMIT, "the first one is ready", () -> client.status("stage").equals("ready"));
     assertThat(client.inCopy(COUNT)).isEqualTo("2");
     client.restore("--discard");
   }
@@ -186,7 +185,7 @@ class PointInTimeTest {
 
     String again =
         "SELECT pg_postmaster_start_time() > '%s' AND pg_is_wal_replay_paused()".formatted(started);
-    Await.untilSlowly(
+    Await.until(
         LIMIT, "it is restored again", () -> client.tryInCopy(again).orElse("").equals("t"));
     assertThat(client.inCopy(COUNT)).isEqualTo("3");
   }
@@ -202,8 +201,7 @@ class PointInTimeTest {
       cluster
           .regent("hba", "set", "" + Files.writeString(directory.resolve("rules"), rules))
           .succeeded();
-      Await.untilSlowly(
-          LIMIT, method, () -> client.copyAdmits("analyst") == method.equals("trust"));
+      Await.until(LIMIT, method, () -> client.copyAdmits("analyst") == method.equals("trust"));
     }
   }
 
@@ -233,7 +231,7 @@ class PointInTimeTest {
     }
     assertThat(cluster.value("SHOW work_mem")).isEqualTo("9MB");
     Await.until(LIMIT, "the old one is kept", () -> client.siblings("kept_restore_").size() == 1);
-    Await.untilSlowly(
+    Await.until(
         LIMIT,
         "a backup follows the restore",
         () -> cluster.regent("history").out().matches("(?s).*backup-finished.*restore-switch.*"));
@@ -302,8 +300,7 @@ class PointInTimeTest {
   @Test
   @Order(13)
   void aTargetInAGapIsRefused() throws Exception {
-    Await.untilSlowly(
-        LIMIT, "no other backup runs", () -> cluster.regent("backup", "now").code() == 0);
+    Await.until(LIMIT, "no other backup runs", () -> cluster.regent("backup", "now").code() == 0);
     String segment =
         cluster.value("SELECT pg_walfile_name(pg_switch_wal()) FROM (SELECT txid_current()) t");
     cluster.run("INSERT INTO orders VALUES (200)");

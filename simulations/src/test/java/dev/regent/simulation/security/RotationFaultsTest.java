@@ -93,8 +93,7 @@ class RotationFaultsTest extends OrderedSteps {
     cluster.processes().control(victim).release();
 
     order.join();
-    Await.untilSlowly(
-        LIMIT, "new secrets on all nodes", () -> Collections.disjoint(secrets(), before));
+    Await.until(LIMIT, "new secrets on all nodes", () -> Collections.disjoint(secrets(), before));
     Await.result(
         LIMIT,
         "the rotation ends",

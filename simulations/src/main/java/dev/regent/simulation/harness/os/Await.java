@@ -11,24 +11,30 @@ import java.util.function.Supplier;
 /**
  * Polls for a condition in other processes, which cannot notify this one.
  *
- * <p>The usual pace suits cheap checks, short-lived states and measurements. A request, a query or
- * a command takes CPU time from the cluster, so a lasting state is awaited slowly.
+ * <p>The fast pace suits cheap checks, short-lived states and measurements. A request, a query or a
+ * command takes CPU time from the cluster, so a lasting state is awaited slowly.
  */
 public final class Await {
-  private static final Duration PACE = Duration.ofMillis(20);
-  private static final Duration SLOW_PACE = Duration.ofMillis(250);
-  private static final Duration SLOWEST_PACE = Duration.ofSeconds(1);
+  private static final Pace FAST = new Pace(Duration.ofMillis(20), Duration.ofMillis(20));
+  private static final Pace SLOW = new Pace(Duration.ofMillis(250), Duration.ofSeconds(1));
+
+  /** Each pause is as long as the attempt before it, within these bounds. */
+  private record Pace(Duration shortest, Duration longest) {
+    void pauseAfter(Duration attempt) {
+      LockSupport.parkNanos(Math.clamp(attempt.toNanos(), shortest.toNanos(), longest.toNanos()));
+    }
+  }
 
   private Await() {}
 
   /** Returns whether the condition became true within the limit. */
   public static boolean holds(Duration limit, BooleanSupplier condition) {
-    return poll(limit, PACE, PACE, condition::getAsBoolean, holds -> holds);
+    return poll(limit, FAST, condition::getAsBoolean, holds -> holds);
   }
 
   /** Does the same as {@link #holds} at a slow pace. */
   public static boolean holdsSlowly(Duration limit, BooleanSupplier condition) {
-    return poll(limit, SLOW_PACE, SLOWEST_PACE, condition::getAsBoolean, holds -> holds);
+    return poll(limit, SLOW, condition::getAsBoolean, holds -> holds);
   }
 
   /** Waits until the condition is true, and throws {@link DrillFailed} after the limit. */
@@ -47,8 +53,7 @@ public final class Await {
 
   /** Waits until the source has a value, and throws {@link DrillFailed} after the limit. */
   public static <T> T some(Duration limit, String what, Supplier<Optional<T>> source) {
-    return poll(limit, PACE, PACE, source, Optional::isPresent)
-        .orElseThrow(() -> timeout(limit, what));
+    return poll(limit, FAST, source, Optional::isPresent).orElseThrow(() -> timeout(limit, what));
   }
 
   /**
@@ -62,8 +67,7 @@ public final class Await {
     Attempt<T> last =
         poll(
             limit,
-            SLOW_PACE,
-            SLOWEST_PACE,
+            SLOW,
             () -> {
               T result = attempt.get();
               return new Attempt<>(result, wanted.test(result));
@@ -75,13 +79,8 @@ public final class Await {
     return last.result();
   }
 
-  /** Returns the last result. Each pause is as long as the attempt before it, within bounds. */
-  private static <T> T poll(
-      Duration limit,
-      Duration shortestPause,
-      Duration longestPause,
-      Supplier<T> attempt,
-      Predicate<T> wanted) {
+  /** Returns the last result, whether or not it is the wanted one. */
+  private static <T> T poll(Duration limit, Pace pace, Supplier<T> attempt, Predicate<T> wanted) {
     MonotonicTime end = ProbeClock.now().plus(limit);
     while (true) {
       MonotonicTime start = ProbeClock.now();
@@ -91,8 +90,7 @@ public final class Await {
           || Thread.currentThread().isInterrupted()) {
         return result;
       }
-      long took = ProbeClock.now().since(start).toNanos();
-      LockSupport.parkNanos(Math.clamp(took, shortestPause.toNanos(), longestPause.toNanos()));
+      pace.pauseAfter(ProbeClock.now().since(start));
     }
   }
 
