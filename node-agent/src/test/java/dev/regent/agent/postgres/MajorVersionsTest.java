@@ -21,9 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * What a database goes through in its life, on every major version of PostgreSQL that is here. CI
- * names those that have to be with {@code -Dregent.postgresql.majors=12,13,15,17,18}; one that
- * could not be had is skipped, and counted as that.
+ * Tests the life of a database on each major version of PostgreSQL that is installed. The property
+ * {@code regent.postgresql.majors} names the versions instead, and a missing one counts as skipped.
  */
 @Tag("process")
 @Tag("versions")

@@ -180,7 +180,7 @@ public final class BackedUpCluster implements AutoCloseable {
   }
 
   public void awaitTrue(String query) {
-    Await.untilSlowly(
+    Await.until(
         LIMIT,
         query,
         () -> {
@@ -193,7 +193,7 @@ public final class BackedUpCluster implements AutoCloseable {
   }
 
   public void awaitRedundant() {
-    Await.untilSlowly(
+    Await.until(
         LIMIT, "redundant", () -> cluster.status().filter(ClusterStatus::redundant).isPresent());
   }
 

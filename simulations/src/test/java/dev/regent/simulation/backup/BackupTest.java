@@ -178,7 +178,7 @@ class BackupTest {
     assertThat(waiting.join().succeeded()).contains("is complete");
     assertThat(backedUp.primary()).isNotEqualTo(old);
     assertThat(backedUp.regent("history").succeeded()).doesNotContain("backup-failed");
-    Await.untilSlowly(LIMIT, "one unbroken period", () -> periods() == 1);
+    Await.until(LIMIT, "one unbroken period", () -> periods() == 1);
     cluster.control(old.node()).release();
     backedUp.awaitRedundant();
   }
@@ -206,8 +206,7 @@ class BackupTest {
     }
 
     backedUp.switchWal();
-    Await.untilSlowly(
-        LIMIT, "no backlog", () -> !backedUp.regent("status").out().contains("unarchived"));
+    Await.until(LIMIT, "no backlog", () -> !backedUp.regent("status").out().contains("unarchived"));
     backedUp.awaitArchived();
     assertThat(files(backedUp.repository())).anyMatch(file -> ("" + file).contains(only + "-"));
     assertThat(backedUp.regent("backup", "list").succeeded()).doesNotContain("the WAL segment");
@@ -218,12 +217,11 @@ class BackupTest {
   @Order(8)
   void theScheduleOrdersBackupsByItself() {
     backedUp.regent("backup", "setup", "--every", "1min", "--retention", "3d").succeeded();
-    Await.untilSlowly(
+    Await.until(
         LIMIT,
         "a scheduled backup",
         () -> backedUp.regent("history").out().contains("asked by the schedule"));
-    Await.untilSlowly(
-        LIMIT, "its end", () -> !backedUp.regent("status").out().contains("is running"));
+    Await.until(LIMIT, "its end", () -> !backedUp.regent("status").out().contains("is running"));
 
     assertThat(backedUp.regent("backup", "setup", "--every", "1d").succeeded())
         .contains("every 1d, a full one every 7d, and a retention of 3d");
@@ -243,7 +241,7 @@ class BackupTest {
 
     assertThat(backedUp.regent("backup", "list").succeeded()).contains("the WAL segment " + lost);
     awaitStatus("problem: the archive lacks the WAL segment " + lost);
-    Await.untilSlowly(LIMIT, "a backup", () -> backedUp.regent("backup", "now").code() == 0);
+    Await.until(LIMIT, "a backup", () -> backedUp.regent("backup", "now").code() == 0);
     awaitStatus("to the present");
     assertThat(periods()).isEqualTo(2);
     assertThat(metrics()).containsPattern("regent_backup_archive_gaps\\S+ 1\n");
@@ -313,7 +311,7 @@ class BackupTest {
   }
 
   private void awaitRemoval(String segment, Server standby) {
-    Await.untilSlowly(
+    Await.until(
         LIMIT,
         "the removal of " + segment,
         () -> {
@@ -356,7 +354,7 @@ class BackupTest {
   }
 
   private void awaitStatus(String text) {
-    Await.holdsSlowly(LIMIT, () -> backedUp.regent("status").out().contains(text));
+    Await.holds(LIMIT, () -> backedUp.regent("status").out().contains(text));
     assertThat(backedUp.regent("status").out()).contains(text);
   }
 

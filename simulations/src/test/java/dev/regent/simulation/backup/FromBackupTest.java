@@ -161,7 +161,7 @@ class FromBackupTest {
       rebuilt.regent("settings", "set", "maintenance_work_mem=71MB").succeeded();
       assertThat(rebuilt.regent("settings", "show").succeeded()).contains("17MB", "71MB");
 
-      Await.untilSlowly(
+      Await.until(
           BackedUpCluster.LIMIT,
           "a new backup",
           () -> rebuilt.regent("history").out().contains("backup-finished"));
@@ -197,7 +197,7 @@ class FromBackupTest {
       rebuilt.awaitRedundant();
 
       assertThat(rebuilt.value(NewMachines.B, NOTES)).isEqualTo("backup,early");
-      Await.untilSlowly(
+      Await.until(
           BackedUpCluster.LIMIT,
           "a new backup",
           () -> rebuilt.regent("history").out().contains("backup-finished"));

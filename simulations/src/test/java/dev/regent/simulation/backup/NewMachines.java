@@ -115,8 +115,7 @@ public final class NewMachines implements AutoCloseable {
   /** Waits until a standby is synchronous and all three nodes vote. */
   public void awaitRedundant() {
     var _ =
-        Await.holdsSlowly(
-            BackedUpCluster.LIMIT, () -> regent("status").out().contains(", redundant"));
+        Await.holds(BackedUpCluster.LIMIT, () -> regent("status").out().contains(", redundant"));
     assertThat(regent("status").out())
         .as(() -> regent("history").out() + log(W))
         .contains("a is the primary, redundant");

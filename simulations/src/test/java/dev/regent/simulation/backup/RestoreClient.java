@@ -72,7 +72,7 @@ record RestoreClient(BackedUpCluster cluster) {
 
   /** Returns whether every data node comes to give this answer. */
   boolean everywhere(String query, String expected) {
-    return Await.holdsSlowly(
+    return Await.holds(
         LIMIT,
         () ->
             cluster.cluster().servers().stream()
@@ -125,7 +125,7 @@ record RestoreClient(BackedUpCluster cluster) {
 
   void killStandby() {
     Signals.killNode(cluster.cluster(), Scene.of(cluster.cluster()).standby().node());
-    Await.untilSlowly(
+    Await.until(
         LIMIT,
         "the standby no longer reports",
         () -> cluster.regent("status").out().contains("not reporting"));

@@ -106,15 +106,14 @@ class RestoreFaultsTest {
 
     awaitOutcomeWithout(victim, role, step);
     cluster.cluster().control(victim).release();
-    Await.untilSlowly(
-        LIMIT, "it has ended", () -> client.status("stage").matches("-|ready|failed"));
+    Await.until(LIMIT, "it has ended", () -> client.status("stage").matches("-|ready|failed"));
     cluster.awaitRedundant();
     verify(role, step);
   }
 
   /** Only the restored primary is waited for, until a standby has followed it. */
   private void awaitOutcomeWithout(NodeId victim, Victim role, String step) {
-    Await.untilSlowly(
+    Await.until(
         LIMIT,
         "a primary serves without " + victim,
         () -> {
@@ -141,8 +140,7 @@ class RestoreFaultsTest {
         .filteredOn(server -> client.answers(server, "SELECT pg_is_in_recovery()", "f"))
         .hasSize(1);
     if (stage.equals("ready")) {
-      Await.untilSlowly(
-          LIMIT, "the copy", () -> client.tryInCopy(ROWS).orElse("").equals("before"));
+      Await.until(LIMIT, "the copy", () -> client.tryInCopy(ROWS).orElse("").equals("before"));
     }
     if (!stage.equals("-")) {
       client.restore("--discard");

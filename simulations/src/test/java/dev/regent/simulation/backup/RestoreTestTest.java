@@ -67,8 +67,7 @@ class RestoreTestTest {
     cluster.regent("backup", "test", "--every=1s").succeeded();
     Await.until(BackedUpCluster.LIMIT, "a test is ordered", () -> status().contains("running on"));
     cluster.regent("backup", "test", "--every=never").succeeded();
-    Await.untilSlowly(
-        BackedUpCluster.LIMIT, "the test ends", () -> !status().contains("running on"));
+    Await.until(BackedUpCluster.LIMIT, "the test ends", () -> !status().contains("running on"));
 
     assertThat(status()).containsPattern("passed .*; a restore takes about \\d");
     assertThat(cluster.regent("history").succeeded()).contains("restore-test-passed");

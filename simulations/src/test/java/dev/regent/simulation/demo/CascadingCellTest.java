@@ -89,7 +89,7 @@ class CascadingCellTest {
   }
 
   private static void awaitRedundant(LocalCluster cell) {
-    Await.untilSlowly(
+    Await.until(
         LIMIT, "redundant", () -> cell.status().filter(ClusterStatus::redundant).isPresent());
   }
 
@@ -100,7 +100,7 @@ class CascadingCellTest {
   private static void awaitSource(LocalCluster cell, NodeId node, NodeId source) {
     Endpoint from = server(cell, source).endpoint();
     String streaming = "streaming %s:%d ".formatted(from.host(), from.port());
-    Await.untilSlowly(
+    Await.until(
         LIMIT, node + " streams from " + source, () -> receiver(cell, node).startsWith(streaming));
   }
 

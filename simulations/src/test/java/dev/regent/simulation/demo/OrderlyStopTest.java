@@ -232,7 +232,7 @@ class OrderlyStopTest {
   }
 
   private static void awaitRedundant(LocalCluster cluster) {
-    Await.untilSlowly(
+    Await.until(
         LIMIT,
         "all nodes answer",
         () -> cluster.nodes().stream().allMatch(node -> cluster.control(node).isAnswering()));

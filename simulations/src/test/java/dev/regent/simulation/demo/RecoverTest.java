@@ -117,7 +117,7 @@ class RecoverTest {
     assertThat(regent(B, "recover", CONFIRMED).succeeded()).contains("already the only voter");
     cluster.control(B).release();
 
-    Await.untilSlowly(LIMIT, "b is writable", () -> isWritable(B));
+    Await.until(LIMIT, "b is writable", () -> isWritable(B));
     write(B, "INSERT INTO kept VALUES ('recovered')");
     assertThat(notes(B)).isEqualTo("before,recovered");
     assertThat(
@@ -165,7 +165,7 @@ class RecoverTest {
 
     Signals.killNode(cluster, B);
 
-    Await.untilSlowly(LIMIT, "a is writable", () -> isWritable(A));
+    Await.until(LIMIT, "a is writable", () -> isWritable(A));
     assertThat(notes(A)).isEqualTo("before,recovered,returned");
     assertThat(value(A, "SHOW work_mem")).isEqualTo("17MB");
   }
@@ -174,7 +174,7 @@ class RecoverTest {
   private void add(String... options) {
     String[] dryRun =
         Stream.concat(Stream.of(options), Stream.of("--dry-run")).toArray(String[]::new);
-    Await.untilSlowly(LIMIT, "the node is known", () -> regent(B, "add-node", dryRun).code() == 0);
+    Await.until(LIMIT, "the node is known", () -> regent(B, "add-node", dryRun).code() == 0);
     regent(B, "add-node", options).succeeded();
   }
 

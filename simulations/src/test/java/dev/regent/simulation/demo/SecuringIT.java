@@ -260,7 +260,7 @@ class SecuringIT {
   }
 
   private void awaitAnswer(NodeId node, String question, String wanted) {
-    Await.untilSlowly(
+    Await.until(
         LIMIT,
         "%s on %s".formatted(question, node),
         () -> {

@@ -201,10 +201,9 @@ class UpgradeTest {
     grown.startBeside(NEW, command);
     try (Probes probes = Probes.start(places(grown), writers++)) {
       order(cell, "add-node", Map.of("node", NEW.name(), "vote", true), "voters-settled");
-      Await.untilSlowly(LIMIT, "redundant", () -> isRedundant(grown));
+      Await.until(LIMIT, "redundant", () -> isRedundant(grown));
       assertThat(grown.switchover(NEW).isAccepted()).isTrue();
-      Await.untilSlowly(
-          LIMIT, NEW + " serves", () -> primary(grown).equals(NEW) && isRedundant(grown));
+      Await.until(LIMIT, NEW + " serves", () -> primary(grown).equals(NEW) && isRedundant(grown));
       order(grown, "remove-node", Map.of("node", old.name()), "node-removed");
       probes.stop();
       promised.add(probes.acknowledged());
@@ -216,7 +215,7 @@ class UpgradeTest {
   private static void order(
       LocalCluster cell, String command, Map<String, Object> fields, String end) {
     Await.until(LIMIT, command, () -> cell.ask(WITNESS, command, fields).isAccepted());
-    Await.untilSlowly(
+    Await.until(
         LIMIT, end, () -> cell.history(WITNESS).stream().anyMatch(line -> line.contains(end)));
   }
 
@@ -228,7 +227,7 @@ class UpgradeTest {
   private void restart(LocalCluster cell, NodeId node, DaemonCommand command) {
     try (Probes probes = Probes.start(places(cell), writers++)) {
       cell.restart(node, command);
-      Await.untilSlowly(LIMIT, node + " answers", () -> cell.control(node).isAnswering());
+      Await.until(LIMIT, node + " answers", () -> cell.control(node).isAnswering());
       RedundancyWatch.awaitCalm(cell, LIMIT);
       probes.stop();
       promised.add(probes.acknowledged());

@@ -286,7 +286,7 @@ abstract class PooledCluster extends PackagedCluster {
     NodeId primary = awaitServing();
     query(primary, "DELETE FROM load");
     writers.awaitCommits();
-    Await.untilSlowly(
+    Await.until(
         Launcher.WAIT_LIMIT,
         "every client writes",
         () -> {

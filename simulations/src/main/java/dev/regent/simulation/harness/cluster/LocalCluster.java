@@ -182,8 +182,7 @@ public final class LocalCluster implements ManagedCluster, AutoCloseable {
    * @throws CannotStart when it takes too long
    */
   public void awaitReady() {
-    if (!Await.holdsSlowly(
-        READY_LIMIT, () -> status().filter(ClusterStatus::redundant).isPresent())) {
+    if (!Await.holds(READY_LIMIT, () -> status().filter(ClusterStatus::redundant).isPresent())) {
       throw new CannotStart(
           "the cluster is not ready within %d s: %s; the daemons' logs are %s"
               .formatted(

@@ -11,8 +11,8 @@ import java.util.function.Supplier;
 /**
  * Polls for a condition in other processes, which cannot notify this one.
  *
- * <p>The fast pace suits cheap checks, short-lived states and measurements. A request, a query or a
- * command takes CPU time from the cluster, so a lasting state is awaited slowly.
+ * <p>The pace is fast, so that a test acts on a state as soon as it is reported. A slower pace
+ * would give a premature report the time to become true.
  */
 public final class Await {
   private static final Pace FAST = new Pace(Duration.ofMillis(20), Duration.ofMillis(20));
@@ -32,21 +32,9 @@ public final class Await {
     return poll(limit, FAST, condition::getAsBoolean, holds -> holds);
   }
 
-  /** Does the same as {@link #holds} at a slow pace. */
-  public static boolean holdsSlowly(Duration limit, BooleanSupplier condition) {
-    return poll(limit, SLOW, condition::getAsBoolean, holds -> holds);
-  }
-
   /** Waits until the condition is true, and throws {@link DrillFailed} after the limit. */
   public static void until(Duration limit, String what, BooleanSupplier condition) {
     if (!holds(limit, condition)) {
-      throw timeout(limit, what);
-    }
-  }
-
-  /** Does the same as {@link #until} at a slow pace. */
-  public static void untilSlowly(Duration limit, String what, BooleanSupplier condition) {
-    if (!holdsSlowly(limit, condition)) {
       throw timeout(limit, what);
     }
   }
@@ -57,7 +45,7 @@ public final class Await {
   }
 
   /**
-   * Repeats an attempt at a slow pace until its result is the wanted one.
+   * Repeats an expensive attempt at a slow pace until its result is the wanted one.
    *
    * @throws DrillFailed with the last result, when the limit is over
    */

@@ -73,7 +73,7 @@ class FailedSwitchTest {
     cluster.awaitRedundant();
     for (Server server : cluster.cluster().servers()) {
       String data = server.dataDirectory().toString();
-      Await.untilSlowly(
+      Await.until(
           LIMIT,
           "the upgrade is cleaned up",
           () ->

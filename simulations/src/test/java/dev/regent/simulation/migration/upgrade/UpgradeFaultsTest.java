@@ -70,7 +70,7 @@ class UpgradeFaultsTest extends UpgradeDeployment {
     hosts.start(primary, "upgrade", upgradeCommand(VERSIONS.get(index + 1)) + " --yes --no-wait");
     Await.until(Launcher.WAIT_LIMIT, step, () -> count(survivor, step) > steps);
     Signals.killNode(cluster, victim);
-    assertThat(Await.holdsSlowly(Launcher.WAIT_LIMIT, () -> ends(survivor) > ends))
+    assertThat(Await.holds(Launcher.WAIT_LIMIT, () -> ends(survivor) > ends))
         .withFailMessage(() -> "the upgrade does not end: " + cluster.history(survivor))
         .isTrue();
     awaitWrite();
