@@ -18,7 +18,6 @@ import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.postgres.wal.FlushPosition;
 import dev.regent.agent.postgres.wal.ShutdownCheckpoint;
 import dev.regent.agent.postgres.wal.WalFiles;
-import dev.regent.agent.sql.Sql;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.report.ProblemCode;
@@ -147,8 +146,14 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
         requireTargetNear(new Job.StopForSwitchover(standby, job.bound(), job.immediateOnBound()));
       }
       try (SwitchoverSlots slots = new SwitchoverSlots(server, target)) {
+        boolean endsClients = job.drainsCopy() || slots.isWanted();
+        // Pooled clients wait from the pause on, so a query that would end nobody is left out.
+        boolean endsSenders = endsClients || otherSenders(job).exist();
         pausePoolers(job);
-        turnAway(job, job.drainsCopy() || slots.isWanted());
+        turnAway(endsClients);
+        if (endsSenders) {
+          otherSenders(job).end();
+        }
         slots.send();
       }
       return Optional.of(new WalFiles(server.layout().wal(), segmentBytes));
@@ -185,6 +190,10 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
 
   private boolean isForUpgrade(Job.StopForSwitchover job) {
     return job.target().equals(server.settings().node());
+  }
+
+  private OtherWalSenders otherSenders(Job.StopForSwitchover job) throws JobFailed {
+    return new OtherWalSenders(server.sql(), receivers(job));
   }
 
   /** Returns who must receive the last WAL. Cascading standbys get it through these. */
@@ -242,8 +251,7 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
   }
 
   /** Unless {@code endsClients} is set, open sessions work on until the shutdown ends them. */
-  private void turnAway(Job.StopForSwitchover job, boolean endsClients)
-      throws JobFailed, IOException {
+  private void turnAway(boolean endsClients) throws JobFailed, IOException {
     try {
       if (endsClients) {
         server.close();
@@ -257,7 +265,6 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
       pgbouncers.cancelPause();
       throw stillOpen;
     }
-    endOtherWalSenders(job);
   }
 
   /**
@@ -327,29 +334,6 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
             "SELECT coalesce(pg_size_pretty(max(pg_current_wal_flush_lsn() - replay_lsn)),"
                 + " 'unknown') FROM pg_stat_replication WHERE application_name = ?",
             job.target());
-  }
-
-  /**
-   * Ends the other WAL senders, because a fast shutdown would wait for that of a frozen standby. As
-   * many synchronous standbys stay as the last commits need, since those cannot be canceled (S6).
-   * Pooled clients are already waiting, so the query avoids pg_stat_replication, which takes
-   * milliseconds to plan.
-   */
-  private void endOtherWalSenders(Job.StopForSwitchover job) throws JobFailed {
-    Sql receivers = Sql.array(receivers(job));
-    server
-        .sql()
-        .run(
-            "WITH sender AS (SELECT pid, sync_priority, flush_lsn,"
-                + " (pg_stat_get_activity(pid)).application_name FROM pg_stat_get_wal_senders())"
-                + " SELECT pg_terminate_backend(pid) FROM sender WHERE pid <>"
-                + " pg_backend_pid() AND application_name <> 'regent_agent'"
-                + " AND application_name <> ALL (?) AND pid NOT IN (SELECT pid"
-                + " FROM sender WHERE sync_priority > 0"
-                + " ORDER BY application_name = ANY (?) DESC, flush_lsn DESC NULLS LAST"
-                + " LIMIT substring(current_setting('synchronous_standby_names'), '[0-9]+')::int)",
-            receivers,
-            receivers);
   }
 
   private JobFailed boundReached(Job.StopForSwitchover job) {

@@ -1,0 +1,40 @@
+package dev.regent.agent.postgres.primary;
+
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.sql.SqlSession;
+import dev.regent.agent.sql.Sql;
+import dev.regent.protocol.NodeId;
+import java.util.List;
+
+/**
+ * The WAL senders that a switchover ends, because a fast shutdown would wait for that of a frozen
+ * standby. As many synchronous standbys stay as the last commits need, since those commits cannot
+ * be canceled (S6).
+ *
+ * @param receivers the standbys that must receive the last WAL
+ */
+record OtherWalSenders(SqlSession session, List<NodeId> receivers) {
+  boolean exist() throws JobFailed {
+    return session.isTrue("SELECT EXISTS (?)", pids());
+  }
+
+  void end() throws JobFailed {
+    session.run("SELECT pg_terminate_backend(pid) FROM (?) other", pids());
+  }
+
+  /** Avoids pg_stat_replication, which takes milliseconds to plan. */
+  private Sql pids() {
+    Sql names = Sql.array(receivers);
+    return Sql.of(
+        "WITH sender AS (SELECT pid, sync_priority, flush_lsn,"
+            + " (pg_stat_get_activity(pid)).application_name FROM pg_stat_get_wal_senders())"
+            + " SELECT pid FROM sender WHERE pid <> pg_backend_pid()"
+            + " AND application_name <> 'regent_agent'"
+            + " AND application_name <> ALL (?) AND pid NOT IN (SELECT pid"
+            + " FROM sender WHERE sync_priority > 0"
+            + " ORDER BY application_name = ANY (?) DESC, flush_lsn DESC NULLS LAST"
+            + " LIMIT substring(current_setting('synchronous_standby_names'), '[0-9]+')::int)",
+        names,
+        names);
+  }
+}
