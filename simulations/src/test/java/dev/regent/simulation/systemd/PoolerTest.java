@@ -61,6 +61,7 @@ class PoolerTest extends PooledCluster {
     assertThat(hosts.run(A, "ps -o user:20= -C pgbouncer").lines())
         .hasSize(3)
         .containsOnly("regent-pooler");
+    assertThat(hosts.run(A, "ps -o nice:1= -C pgbouncer").lines()).containsOnly("-5");
   }
 
   @Test
