@@ -1,10 +1,13 @@
 package dev.regent.controller.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.Invariants;
+import java.io.IOException;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -16,6 +19,22 @@ class HttpServerTest {
     try (RunningServer server = new RunningServer()) {
       assertThat(HttpServer.warmUp(server.kit.system(), server.access, server.options))
           .succeedsWithin(Duration.ofMinutes(1));
+    }
+  }
+
+  /** The command line relies on this while it waits for a change. */
+  @Test
+  void anHttp10ClientCanKeepItsConnection() throws IOException {
+    try (RunningServer server = new RunningServer();
+        Socket socket = new Socket(server.address.host(), server.address.port())) {
+      String read = "GET /api/v1/databases HTTP/1.0\r\n";
+      socket
+          .getOutputStream()
+          .write((read + "Connection: keep-alive\r\n\r\n" + read + "\r\n").getBytes(UTF_8));
+
+      String responses = new String(socket.getInputStream().readAllBytes(), UTF_8);
+
+      assertThat(responses).containsSubsequence("200 OK", "Content-Length: ", "200 OK");
     }
   }
 

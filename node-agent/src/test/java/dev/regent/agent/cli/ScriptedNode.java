@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.SSLContext;
@@ -29,6 +30,7 @@ public final class ScriptedNode implements AutoCloseable {
   private final Map<String, Deque<Answer>> answers = new ConcurrentHashMap<>();
   private final List<String> requests = new ArrayList<>();
   private final List<String> passes = new ArrayList<>();
+  private final Set<InetSocketAddress> clients = ConcurrentHashMap.newKeySet();
 
   /** A code and a body; code 0 breaks the connection off. */
   record Answer(int code, String body) {}
@@ -67,6 +69,11 @@ public final class ScriptedNode implements AutoCloseable {
   /** What those who asked showed of themselves. */
   public synchronized List<String> passes() {
     return List.copyOf(passes);
+  }
+
+  /** Returns how many connections have carried a request. */
+  public int connections() {
+    return clients.size();
   }
 
   /** The last answer of a path stays. */
@@ -138,6 +145,7 @@ public final class ScriptedNode implements AutoCloseable {
       requests.add(request + " " + body);
       passes.add(String.valueOf(exchange.getRequestHeaders().getFirst("Authorization")));
     }
+    clients.add(exchange.getRemoteAddress());
     Answer answer = next(request);
     if (answer.code() != 0) {
       byte[] bytes = answer.body().getBytes(StandardCharsets.UTF_8);

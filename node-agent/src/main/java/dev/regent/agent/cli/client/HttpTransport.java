@@ -1,5 +1,6 @@
 package dev.regent.agent.cli.client;
 
+import dev.regent.agent.cli.client.IdleConnections.Connection;
 import dev.regent.agent.process.Failure;
 import dev.regent.config.settings.NodeSettings;
 import java.io.ByteArrayOutputStream;
@@ -8,6 +9,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -20,13 +22,13 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
- * Asks one node, by HTTP 1.0: one question, one answer, the end of the connection.
+ * Sends HTTP 1.0 requests to single nodes.
  *
- * <p>Over a plain socket, since the program is started anew for each command: {@code
- * HttpURLConnection} first looks into every jar for other protocols, and {@code HttpClient} takes
- * half a second.
+ * <p>It uses plain sockets, because every command starts a new JVM. There, {@code
+ * HttpURLConnection} first searches every jar for other protocols, and {@code HttpClient} takes
+ * half a second to start.
  */
-public final class HttpTransport {
+public final class HttpTransport implements AutoCloseable {
   private static final int CONNECT_MILLIS = 1_000;
 
   /** A read is asked again elsewhere, so a frozen node must not be waited for. */
@@ -44,22 +46,40 @@ public final class HttpTransport {
   /** A node as the local configuration describes it, and sockets that accept only its key. */
   record Way(NodeSettings node, SSLSocketFactory sockets) {}
 
+  private record Request(
+      URI node, String head, String body, int patienceMillis, boolean keepAlive) {}
+
   private final Map<URI, Way> ways;
   private final Optional<String> token;
+  private final IdleConnections idle;
 
-  private HttpTransport(Map<URI, Way> ways, Optional<String> token) {
+  private HttpTransport(Map<URI, Way> ways, Optional<String> token, boolean keepsConnections) {
     this.ways = Map.copyOf(ways);
     this.token = token;
+    this.idle = new IdleConnections(keepsConnections);
   }
 
   /** For nodes of an open cell, and whatever stands before them. */
   public static HttpTransport open() {
-    return new HttpTransport(Map.of(), Optional.empty());
+    return new HttpTransport(Map.of(), Optional.empty(), false);
   }
 
   /** For the nodes of a secured cell, see {@link Credentials}. */
   static HttpTransport secured(Map<URI, Way> ways, Optional<String> token) {
-    return new HttpTransport(ways, token);
+    return new HttpTransport(ways, token, false);
+  }
+
+  /**
+   * Returns a transport that reuses the connections of its reads, and that must be closed. A
+   * command polls during a role change, and a TLS handshake for each read would prolong the outage.
+   */
+  public HttpTransport keepingConnections() {
+    return new HttpTransport(ways, token, true);
+  }
+
+  @Override
+  public void close() {
+    idle.close();
   }
 
   /** In a secured cell it speaks to the nodes alone whose keys it knows. */
@@ -73,41 +93,86 @@ public final class HttpTransport {
   }
 
   public NodeReply get(URI node, String path) {
-    return ask(node, "GET %s HTTP/1.0\r\n".formatted(path), "", READ_MILLIS);
+    boolean keep = idle.isOpen();
+    String head = "GET %s HTTP/1.0\r\n%s".formatted(path, keep ? "Connection: keep-alive\r\n" : "");
+    Request request = new Request(node, head, "", READ_MILLIS, keep);
+    return idle.take(node).flatMap(old -> askAgain(old, request)).orElseGet(() -> ask(request));
   }
 
+  /** A command always gets a new connection, because it cannot be repeated if an old one fails. */
   NodeReply post(URI node, String path, String json) {
     String head =
         "POST %s HTTP/1.0\r\nContent-Type: application/json\r\nContent-Length: %d\r\n"
             .formatted(path, json.getBytes(StandardCharsets.UTF_8).length);
-    return ask(node, head, json, COMMAND_MILLIS);
+    return ask(new Request(node, head, json, COMMAND_MILLIS, false));
   }
 
-  private NodeReply ask(URI node, String question, String body, int patience) {
-    try (Socket plain = new Socket()) {
-      Socket socket;
-      try {
-        plain.connect(new InetSocketAddress(node.getHost(), node.getPort()), CONNECT_MILLIS);
-        plain.setSoTimeout(patience);
-        socket = node.getScheme().equals("https") ? encrypted(plain, node) : plain;
-      } catch (IOException failed) {
-        return new NodeReply.Unreachable(node, Failure.describe(failed));
+  /** Returns nothing if the connection is broken, as it is after a restart of the node. */
+  private Optional<NodeReply> askAgain(Connection connection, Request request) {
+    try {
+      return Optional.of(exchange(connection, request));
+    } catch (SocketTimeoutException silent) {
+      return Optional.of(new NodeReply.Silent(request.node(), Failure.describe(silent)));
+    } catch (IOException broken) {
+      return Optional.empty();
+    }
+  }
+
+  private NodeReply ask(Request request) {
+    URI node = request.node();
+    Socket plain = new Socket();
+    Connection connection = new Connection(plain, plain);
+    try {
+      plain.connect(new InetSocketAddress(node.getHost(), node.getPort()), CONNECT_MILLIS);
+      plain.setSoTimeout(request.patienceMillis());
+      if (node.getScheme().equals("https")) {
+        connection = new Connection(plain, encrypted(plain, node));
       }
-      String head = "%sHost: %s\r\n%s\r\n".formatted(question, node.getAuthority(), pass(node));
-      OutputStream out = socket.getOutputStream();
-      out.write((head + body).getBytes(StandardCharsets.UTF_8));
-      out.flush();
-      return answer(node, response(socket.getInputStream(), patience));
+    } catch (IOException failed) {
+      connection.close();
+      return new NodeReply.Unreachable(node, Failure.describe(failed));
+    }
+    try {
+      return exchange(connection, request);
     } catch (IOException failed) {
       return new NodeReply.Silent(node, Failure.describe(failed));
     }
   }
 
-  /** Reads to the end of the connection, within a limit on the size and on the total time. */
-  private static byte[] response(InputStream in, int patienceMillis) throws IOException {
-    long deadline = System.nanoTime() + Duration.ofMillis(patienceMillis).multipliedBy(5).toNanos();
+  /** Sends the request, and then keeps or closes the connection. */
+  private NodeReply exchange(Connection connection, Request request) throws IOException {
+    URI node = request.node();
+    boolean isReusable = false;
+    try {
+      String head =
+          "%sHost: %s\r\n%s\r\n".formatted(request.head(), node.getAuthority(), pass(node));
+      OutputStream out = connection.socket().getOutputStream();
+      out.write((head + request.body()).getBytes(StandardCharsets.UTF_8));
+      out.flush();
+      byte[] response = response(connection.socket().getInputStream(), request);
+      NodeReply reply = answer(node, response);
+      isReusable =
+          request.keepAlive() && announcedSize(response).equals(Optional.of(response.length));
+      return reply;
+    } finally {
+      if (isReusable) {
+        idle.offer(node, connection);
+      } else {
+        connection.close();
+      }
+    }
+  }
+
+  /**
+   * Reads to the end of the connection, or to the announced length if the connection may stay open.
+   * The size and the total time are limited.
+   */
+  private static byte[] response(InputStream in, Request request) throws IOException {
+    long deadline =
+        System.nanoTime() + Duration.ofMillis(request.patienceMillis()).multipliedBy(5).toNanos();
     ByteArrayOutputStream all = new ByteArrayOutputStream();
     byte[] buffer = new byte[8192];
+    Optional<Integer> size = Optional.empty();
     for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
       if (all.size() + count > MAX_RESPONSE_MB << 20) {
         throw new IOException("the response exceeds the limit of %d MB".formatted(MAX_RESPONSE_MB));
@@ -116,8 +181,24 @@ public final class HttpTransport {
         throw new IOException("the response arrives too slowly");
       }
       all.write(buffer, 0, count);
+      if (request.keepAlive() && size.isEmpty() && all.size() - count < MAX_HEADER_BYTES) {
+        size = announcedSize(all.toByteArray());
+      }
+      if (size.isPresent() && all.size() >= size.get()) {
+        break;
+      }
     }
     return all.toByteArray();
+  }
+
+  /** Returns the size of the whole response, if its header is complete and gives a length. */
+  private static Optional<Integer> announcedSize(byte[] start) {
+    String text =
+        new String(start, 0, Math.min(start.length, MAX_HEADER_BYTES), StandardCharsets.ISO_8859_1);
+    int end = text.indexOf("\r\n\r\n");
+    return end < 0
+        ? Optional.empty()
+        : length(text.substring(0, end).split("\r\n", -1)).map(body -> end + 4 + body);
   }
 
   /** The token is for nodes alone that have proven their key. */

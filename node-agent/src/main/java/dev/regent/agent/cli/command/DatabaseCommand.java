@@ -4,6 +4,7 @@ import dev.regent.agent.cli.ExitCodes;
 import dev.regent.agent.cli.Terminal;
 import dev.regent.agent.cli.client.ClusterClient;
 import dev.regent.agent.cli.client.DatabaseSelection;
+import dev.regent.agent.cli.client.HttpTransport;
 import dev.regent.agent.cli.client.JsonObject;
 import dev.regent.agent.cli.client.NodeAddresses;
 import dev.regent.agent.cli.syntax.Arguments;
@@ -79,8 +80,11 @@ public abstract class DatabaseCommand extends ParsedCommand {
   private int resolve(Arguments arguments, Terminal terminal) {
     return switch (nodes(arguments, terminal)) {
       case NodeAddresses.Found.Bad bad -> usageError(bad.message(), terminal);
-      case NodeAddresses.Found.Good good ->
-          choose(new Request(arguments, new ClusterClient(good.http(), good.nodes()), terminal));
+      case NodeAddresses.Found.Good good -> {
+        try (HttpTransport http = good.http().keepingConnections()) {
+          yield choose(new Request(arguments, new ClusterClient(http, good.nodes()), terminal));
+        }
+      }
     };
   }
 
