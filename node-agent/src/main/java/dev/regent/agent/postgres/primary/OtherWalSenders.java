@@ -14,21 +14,15 @@ import java.util.List;
  * @param receivers the standbys that must receive the last WAL
  */
 record OtherWalSenders(SqlSession session, List<NodeId> receivers) {
-  boolean exist() throws JobFailed {
-    return session.isTrue("SELECT EXISTS (?)", pids());
-  }
-
+  /**
+   * Pooled clients are already waiting, so this avoids the slow planning of pg_stat_replication.
+   */
   void end() throws JobFailed {
-    session.run("SELECT pg_terminate_backend(pid) FROM (?) other", pids());
-  }
-
-  /** Avoids pg_stat_replication, which takes milliseconds to plan. */
-  private Sql pids() {
     Sql names = Sql.array(receivers);
-    return Sql.of(
+    session.run(
         "WITH sender AS (SELECT pid, sync_priority, flush_lsn,"
             + " (pg_stat_get_activity(pid)).application_name FROM pg_stat_get_wal_senders())"
-            + " SELECT pid FROM sender WHERE pid <> pg_backend_pid()"
+            + " SELECT pg_terminate_backend(pid) FROM sender WHERE pid <> pg_backend_pid()"
             + " AND application_name <> 'regent_agent'"
             + " AND application_name <> ALL (?) AND pid NOT IN (SELECT pid"
             + " FROM sender WHERE sync_priority > 0"

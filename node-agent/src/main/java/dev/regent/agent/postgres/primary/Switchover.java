@@ -146,14 +146,9 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
         requireTargetNear(new Job.StopForSwitchover(standby, job.bound(), job.immediateOnBound()));
       }
       try (SwitchoverSlots slots = new SwitchoverSlots(server, target)) {
-        boolean endsClients = job.drainsCopy() || slots.isWanted();
-        // Pooled clients wait from the pause on, so a query that would end nobody is left out.
-        boolean endsSenders = endsClients || otherSenders(job).exist();
         pausePoolers(job);
-        turnAway(endsClients);
-        if (endsSenders) {
-          otherSenders(job).end();
-        }
+        turnAway(job.drainsCopy() || slots.isWanted());
+        new OtherWalSenders(server.sql(), receivers(job)).end();
         slots.send();
       }
       return Optional.of(new WalFiles(server.layout().wal(), segmentBytes));
@@ -190,10 +185,6 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
 
   private boolean isForUpgrade(Job.StopForSwitchover job) {
     return job.target().equals(server.settings().node());
-  }
-
-  private OtherWalSenders otherSenders(Job.StopForSwitchover job) throws JobFailed {
-    return new OtherWalSenders(server.sql(), receivers(job));
   }
 
   /** Returns who must receive the last WAL. Cascading standbys get it through these. */
