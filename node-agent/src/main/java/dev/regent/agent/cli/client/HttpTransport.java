@@ -3,20 +3,17 @@ package dev.regent.agent.cli.client;
 import dev.regent.agent.cli.client.IdleConnections.Connection;
 import dev.regent.agent.process.Failure;
 import dev.regent.config.settings.NodeSettings;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
+import java.net.ProtocolException;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
@@ -36,12 +33,6 @@ public final class HttpTransport implements AutoCloseable {
 
   /** Longer than a node waits for a command's commit. */
   private static final int COMMAND_MILLIS = 20_000;
-
-  /** Several times the largest response of a node, and small enough for the command's heap. */
-  static final int MAX_RESPONSE_MB = 4;
-
-  private static final int MAX_HEADER_BYTES = 64 * 1024;
-  private static final String LENGTH = "content-length:";
 
   /** A node as the local configuration describes it, and sockets that accept only its key. */
   record Way(NodeSettings node, SSLSocketFactory sockets) {}
@@ -111,8 +102,8 @@ public final class HttpTransport implements AutoCloseable {
   private Optional<NodeReply> askAgain(Connection connection, Request request) {
     try {
       return Optional.of(exchange(connection, request));
-    } catch (SocketTimeoutException silent) {
-      return Optional.of(new NodeReply.Silent(request.node(), Failure.describe(silent)));
+    } catch (SocketTimeoutException | ProtocolException unusable) {
+      return Optional.of(new NodeReply.Silent(request.node(), Failure.describe(unusable)));
     } catch (IOException broken) {
       return Optional.empty();
     }
@@ -131,6 +122,9 @@ public final class HttpTransport implements AutoCloseable {
     } catch (IOException failed) {
       connection.close();
       return new NodeReply.Unreachable(node, Failure.describe(failed));
+    } catch (RuntimeException unexpected) {
+      connection.close();
+      throw unexpected;
     }
     try {
       return exchange(connection, request);
@@ -149,11 +143,11 @@ public final class HttpTransport implements AutoCloseable {
       OutputStream out = connection.socket().getOutputStream();
       out.write((head + request.body()).getBytes(StandardCharsets.UTF_8));
       out.flush();
-      byte[] response = response(connection.socket().getInputStream(), request);
-      NodeReply reply = answer(node, response);
-      isReusable =
-          request.keepAlive() && announcedSize(response).equals(Optional.of(response.length));
-      return reply;
+      Duration limit = Duration.ofMillis(request.patienceMillis()).multipliedBy(5);
+      Response response =
+          Response.read(connection.socket().getInputStream(), request.keepAlive(), limit);
+      isReusable = request.keepAlive() && response.hasAnnouncedLength();
+      return new NodeReply.Answered(node, response.code(), response.body());
     } finally {
       if (isReusable) {
         idle.offer(node, connection);
@@ -161,44 +155,6 @@ public final class HttpTransport implements AutoCloseable {
         connection.close();
       }
     }
-  }
-
-  /**
-   * Reads to the end of the connection, or to the announced length if the connection may stay open.
-   * The size and the total time are limited.
-   */
-  private static byte[] response(InputStream in, Request request) throws IOException {
-    long deadline =
-        System.nanoTime() + Duration.ofMillis(request.patienceMillis()).multipliedBy(5).toNanos();
-    ByteArrayOutputStream all = new ByteArrayOutputStream();
-    byte[] buffer = new byte[8192];
-    Optional<Integer> size = Optional.empty();
-    for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
-      if (all.size() + count > MAX_RESPONSE_MB << 20) {
-        throw new IOException("the response exceeds the limit of %d MB".formatted(MAX_RESPONSE_MB));
-      }
-      if (System.nanoTime() - deadline > 0) {
-        throw new IOException("the response arrives too slowly");
-      }
-      all.write(buffer, 0, count);
-      if (request.keepAlive() && size.isEmpty() && all.size() - count < MAX_HEADER_BYTES) {
-        size = announcedSize(all.toByteArray());
-      }
-      if (size.isPresent() && all.size() >= size.get()) {
-        break;
-      }
-    }
-    return all.toByteArray();
-  }
-
-  /** Returns the size of the whole response, if its header is complete and gives a length. */
-  private static Optional<Integer> announcedSize(byte[] start) {
-    String text =
-        new String(start, 0, Math.min(start.length, MAX_HEADER_BYTES), StandardCharsets.ISO_8859_1);
-    int end = text.indexOf("\r\n\r\n");
-    return end < 0
-        ? Optional.empty()
-        : length(text.substring(0, end).split("\r\n", -1)).map(body -> end + 4 + body);
   }
 
   /** The token is for nodes alone that have proven their key. */
@@ -222,40 +178,5 @@ public final class HttpTransport implements AutoCloseable {
     }
     socket.startHandshake();
     return socket;
-  }
-
-  private static NodeReply answer(URI node, byte[] bytes) throws IOException {
-    // One char for each byte: so places in the text are places in the bytes.
-    String text = new String(bytes, StandardCharsets.ISO_8859_1);
-    int end = text.indexOf("\r\n\r\n");
-    if (end < 0 || end > MAX_HEADER_BYTES || !text.startsWith("HTTP/1.")) {
-      throw new IOException(
-          bytes.length == 0 ? "the node closed the connection" : "the response is not HTTP");
-    }
-    String[] lines = text.substring(0, end).split("\r\n", -1);
-    int start = end + 4;
-    if (bytes.length - start < length(lines).orElse(0)) {
-      throw new IOException("the response is incomplete");
-    }
-    String body = new String(bytes, start, bytes.length - start, StandardCharsets.UTF_8);
-    return new NodeReply.Answered(node, code(lines[0]), body);
-  }
-
-  private static int code(String statusLine) throws IOException {
-    String[] words = statusLine.split(" ", 3);
-    if (words.length < 2 || !words[1].matches("[1-5][0-9]{2}")) {
-      throw new IOException("the response is not HTTP");
-    }
-    return Integer.parseInt(words[1]);
-  }
-
-  /** What the node says that it sends. */
-  private static Optional<Integer> length(String... lines) {
-    return Stream.of(lines)
-        .filter(line -> line.toLowerCase(Locale.ROOT).startsWith(LENGTH))
-        .map(line -> line.substring(LENGTH.length()).strip())
-        .filter(length -> length.matches("[0-9]{1,9}"))
-        .map(Integer::valueOf)
-        .findFirst();
   }
 }

@@ -51,6 +51,18 @@ class KeptConnectionsTest {
   }
 
   @Test
+  void aReadIsNotRepeatedIfItsResponseIsTooLarge() {
+    String tooLarge = "x".repeat(Response.MAX_RESPONSE_MB << 20);
+    node.on("GET /a", 200, "first").on("GET /a", 200, tooLarge).on("GET /a", 200, "third");
+    var _ = http.get(address, "/a");
+
+    assertThat(http.get(address, "/a"))
+        .isInstanceOfSatisfying(
+            NodeReply.Silent.class, reply -> assertThat(reply.toString()).contains("exceeds"));
+    assertThat(node.connections()).isEqualTo(1);
+  }
+
+  @Test
   void aCommandIsSentOnceAndOnANewConnection() {
     node.on("GET /a", 200, "first").on("POST /a", 0, "").on("POST /a", 200, "again");
     var _ = http.get(address, "/a");
