@@ -54,7 +54,7 @@ public record Layout(Path data, Path run, PostgresFiles files) {
     return postmasterPid(data);
   }
 
-  static Path postmasterPid(Path directory) {
+  public static Path postmasterPid(Path directory) {
     return directory.resolve("postmaster.pid");
   }
 

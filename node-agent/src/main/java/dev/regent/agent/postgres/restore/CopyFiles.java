@@ -55,6 +55,8 @@ record CopyFiles(Layout live, String name) {
   void restore(PgBackRest tool, Backup backup, Map<String, Path> mapped)
       throws JobFailed, IOException, BackupFailed {
     SideServer.kill(files(), directory());
+    // A killed server leaves this file behind, and pgBackRest would refuse the directory.
+    files().deleteUnsynced(Layout.postmasterPid(directory()));
     files().delete(targetNote());
     boolean isReusable =
         files().exists(directory().resolve("PG_VERSION"))
