@@ -62,9 +62,7 @@ record Response(int code, String body, boolean hasAnnouncedLength) {
       }
     }
     if (header.isEmpty()) {
-      throw all.size() == 0
-          ? new EOFException("the node closed the connection")
-          : new ProtocolException(NOT_HTTP);
+      throw new EOFException(all.size() == 0 ? "the node closed the connection" : NOT_HTTP);
     }
     return of(header.get(), all.toByteArray());
   }
