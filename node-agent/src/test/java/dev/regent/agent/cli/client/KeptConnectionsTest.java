@@ -17,6 +17,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class KeptConnectionsTest {
+  private static final String EMPTY_RESPONSE = "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n";
+
   @AutoClose private final ScriptedNode node = new ScriptedNode();
   @AutoClose private final HttpTransport http = HttpTransport.open().keepingConnections();
   private final URI address = URI.create(node.url());
@@ -51,6 +53,28 @@ class KeptConnectionsTest {
   }
 
   @Test
+  void aReadIsRepeatedIfTheKeptConnectionEndsWithinTheHeader() throws IOException {
+    try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      server.setSoTimeout(10_000);
+      URI own = URI.create("http://127.0.0.1:" + server.getLocalPort());
+      var first = startRead(own);
+      try (Socket kept = server.accept()) {
+        send(kept, EMPTY_RESPONSE);
+        var _ = first.join();
+        send(kept, "HTTP/1.1 200 OK\r\nContent-");
+        kept.shutdownOutput();
+
+        var second = startRead(own);
+
+        try (Socket fresh = server.accept()) {
+          send(fresh, EMPTY_RESPONSE);
+          assertThat(second.join()).isEqualTo(new NodeReply.Answered(own, 200, ""));
+        }
+      }
+    }
+  }
+
+  @Test
   void aReadIsNotRepeatedIfItsResponseIsTooLarge() {
     String tooLarge = "x".repeat(Response.MAX_RESPONSE_MB << 20);
     node.on("GET /a", 200, "first").on("GET /a", 200, tooLarge).on("GET /a", 200, "third");
@@ -76,13 +100,10 @@ class KeptConnectionsTest {
   void closingEndsTheKeptConnection() throws IOException {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       URI own = URI.create("http://127.0.0.1:" + server.getLocalPort());
-      var reply =
-          CompletableFuture.supplyAsync(() -> http.get(own, "/a"), Thread::startVirtualThread);
+      var reply = startRead(own);
       try (Socket client = server.accept()) {
         client.setSoTimeout(10_000);
-        client
-            .getOutputStream()
-            .write("HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+        send(client, EMPTY_RESPONSE);
         assertThat(reply.join()).isEqualTo(new NodeReply.Answered(own, 200, ""));
 
         http.close();
@@ -91,5 +112,13 @@ class KeptConnectionsTest {
             .contains("Connection: keep-alive");
       }
     }
+  }
+
+  private CompletableFuture<NodeReply> startRead(URI server) {
+    return CompletableFuture.supplyAsync(() -> http.get(server, "/a"), Thread::startVirtualThread);
+  }
+
+  private static void send(Socket client, String text) throws IOException {
+    client.getOutputStream().write(text.getBytes(StandardCharsets.UTF_8));
   }
 }
