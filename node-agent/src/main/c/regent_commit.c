@@ -2,13 +2,18 @@
  * Keeps a commit waiting for the synchronous standby when its backend is canceled or terminated.
  *
  * PostgreSQL ends that wait on SIGINT or SIGTERM. The rows then become visible and the client is
- * told of success, although a failover would discard them. This library blocks both signals from
+ * told of success, although a failover would discard them. This library defers both signals from
  * before the commit record until after the wait (rule S6 of docs/internals/safety.md). It never
- * blocks SIGQUIT, so fencing and immediate shutdowns work as before.
+ * defers SIGQUIT, so fencing and immediate shutdowns work as before.
+ *
+ * A signal mask would cover only one thread, and extensions such as PL/Java start others. Handlers
+ * belong to the whole process, so the library replaces them. It does so anew for each commit,
+ * because background workers and extensions install their own handlers at any time.
  */
 #include "postgres.h"
 
 #include <signal.h>
+#include <stdatomic.h>
 #include <unistd.h>
 
 #include "access/xact.h"
@@ -18,9 +23,12 @@
 #endif
 #include "fmgr.h"
 #include "miscadmin.h"
+#include "pgstat.h"
 #include "replication/logicalworker.h"
 #include "replication/syncrep.h"
+#include "storage/latch.h"
 #include "storage/pmsignal.h"
+#include "storage/proc.h"
 #include "tcop/pquery.h"
 #include "tcop/utility.h"
 #include "utils/guc.h"
@@ -29,24 +37,39 @@ PG_MODULE_MAGIC;
 PGDLLEXPORT void _PG_init(void);
 
 static bool enabled = true;
-static bool blocked;
-static sigset_t interrupts, previous_mask;
+static atomic_bool deferring, arrived[NSIG];
+static struct sigaction deferral, own_cancel_handler, own_terminate_handler;
 static ProcessUtility_hook_type next_utility;
+static emit_log_hook_type next_message;
 
-static void block_interrupts(void) {
-  if (blocked || !enabled || synchronous_commit <= SYNCHRONOUS_COMMIT_LOCAL_FLUSH) return;
-  sigprocmask(SIG_BLOCK, &interrupts, &previous_mask);
-  blocked = true;
+static void deliver(int number) {
+  if (atomic_exchange(&arrived[number], false)) raise(number);
+}
+
+static void on_signal(int number) {
+  arrived[number] = true;
+  /* On another thread, this handler can still be running when the commit ends. */
+  if (!deferring) deliver(number);
+}
+
+static void defer_interrupts(void) {
+  if (deferring || !enabled || synchronous_commit <= SYNCHRONOUS_COMMIT_LOCAL_FLUSH) return;
+  deferring = true;
+  sigaction(SIGINT, &deferral, &own_cancel_handler);
+  sigaction(SIGTERM, &deferral, &own_terminate_handler);
   /* A cancel that has already arrived aborts the transaction before its commit record exists. */
   CHECK_FOR_INTERRUPTS();
 }
 
-static void unblock_interrupts(void) {
-  if (!blocked) return;
+static void deliver_interrupts(void) {
+  if (!deferring) return;
   /* The postmaster's death has ended the wait, so a subscription must not confirm the commit. */
   if (ProcDiePending && !PostmasterIsAliveInternal()) _exit(2);
-  blocked = false;
-  sigprocmask(SIG_SETMASK, &previous_mask, NULL);
+  sigaction(SIGINT, &own_cancel_handler, NULL);
+  sigaction(SIGTERM, &own_terminate_handler, NULL);
+  deferring = false;
+  deliver(SIGINT);
+  deliver(SIGTERM);
   /*
    * The cancel must still stop a procedure that goes on. If the client's statement has finished,
    * it would only turn success into an error, for example when the duration is logged.
@@ -54,12 +77,32 @@ static void unblock_interrupts(void) {
   if (MyProcPort != NULL && ActivePortal == NULL) QueryCancelPending = false;
 }
 
+/*
+ * An interrupt can get past the deferral if its handler had already begun on another thread, or if
+ * an extension sets PostgreSQL's flags directly. PostgreSQL logs a warning before it leaves the
+ * queue of waiting commits, so the wait is finished here, and the warning is then untrue.
+ */
+static void on_message(ErrorData *message) {
+  if (deferring && message->elevel == WARNING && MyProc->syncRepState == SYNC_REP_WAITING) {
+    while (MyProc->syncRepState == SYNC_REP_WAITING) {
+      int events = WaitLatch(MyLatch, WL_LATCH_SET | WL_POSTMASTER_DEATH, -1, WAIT_EVENT_SYNC_REP);
+      if (events & WL_POSTMASTER_DEATH) _exit(2);
+      ResetLatch(MyLatch);
+    }
+    message->output_to_server = message->output_to_client = false;
+    /* PostgreSQL has already forgotten the cancel. */
+    if (!ProcDiePending) arrived[SIGINT] = true;
+  } else if (next_message != NULL) {
+    next_message(message);
+  }
+}
+
 /* A starting subscription confirms all that recovery replayed, so a standby must have that. */
 static void await_recovered_commits(void) {
   static bool confirmed;
   if (confirmed) return;
-  block_interrupts();
-  if (!blocked) return;
+  defer_interrupts();
+  if (!deferring) return;
   HOLD_INTERRUPTS();
   SyncRepWaitForLSN(GetXLogReplayRecPtr(NULL), false);
   RESUME_INTERRUPTS();
@@ -74,14 +117,14 @@ static void on_transaction(XactEvent event, void *argument) {
                       errmsg("terminating connection because the postmaster has exited")));
     if (IsLogicalWorker()) await_recovered_commits();
     if (event == XACT_EVENT_PRE_PREPARE || TransactionIdIsValid(GetTopTransactionIdIfAny()))
-      block_interrupts();
+      defer_interrupts();
   } else if (event == XACT_EVENT_COMMIT || event == XACT_EVENT_PREPARE ||
              event == XACT_EVENT_ABORT) {
-    unblock_interrupts();
+    deliver_interrupts();
   }
 }
 
-/* The second phase waits inside its statement. The end of that statement's transaction unblocks. */
+/* The second phase waits inside its statement. The end of its transaction delivers the signals. */
 static void on_utility(PlannedStmt *plan, const char *text,
 #if PG_VERSION_NUM >= 140000
                        bool read_only_tree,
@@ -97,7 +140,7 @@ static void on_utility(PlannedStmt *plan, const char *text,
   if (IsA(plan->utilityStmt, TransactionStmt) && !IsTransactionBlock()) {
     TransactionStmtKind kind = ((TransactionStmt *)plan->utilityStmt)->kind;
     if (kind == TRANS_STMT_COMMIT_PREPARED || kind == TRANS_STMT_ROLLBACK_PREPARED)
-      block_interrupts();
+      defer_interrupts();
   }
 #if PG_VERSION_NUM >= 140000
   next_utility(plan, text, read_only_tree, context, parameters, environment, receiver, completion);
@@ -110,10 +153,13 @@ void _PG_init(void) {
   DefineCustomBoolVariable("regent.protect_commits",
                            "Keeps a canceled commit waiting for the synchronous standby.", NULL,
                            &enabled, true, PGC_SIGHUP, 0, NULL, NULL, NULL);
-  sigemptyset(&interrupts);
-  sigaddset(&interrupts, SIGINT);
-  sigaddset(&interrupts, SIGTERM);
+  deferral.sa_handler = on_signal;
+  /* Go's runtime requires SA_ONSTACK of every handler that can run on one of its threads. */
+  deferral.sa_flags = SA_RESTART | SA_ONSTACK;
+  sigemptyset(&deferral.sa_mask);
   RegisterXactCallback(on_transaction, NULL);
   next_utility = ProcessUtility_hook ? ProcessUtility_hook : standard_ProcessUtility;
   ProcessUtility_hook = on_utility;
+  next_message = emit_log_hook;
+  emit_log_hook = on_message;
 }

@@ -34,6 +34,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class S6CanceledCommitTest {
   private static final String INSERT = "INSERT INTO rows VALUES (1)";
   private static final String PREPARED = "BEGIN; " + INSERT + "; PREPARE TRANSACTION 'x'";
+  private static final String GOES_ON =
+      "DO 'BEGIN " + INSERT + "; COMMIT; PERFORM pg_sleep(30); END'";
   private static final String COUNT = "SELECT count(*) FROM rows";
 
   static List<Path> programs() {
@@ -67,6 +69,12 @@ class S6CanceledCommitTest {
           interruptEachKindOfCommit(a, client.createStatement());
         }
       }
+      ThreadsExtension.install(a);
+      try (Connection client = a.client()) {
+        client.createStatement().execute("SELECT public.start_thread()");
+        interruptEachKindOfCommit(a, client.createStatement());
+      }
+      aHandlerThatIsLateOnAnotherThreadDoesNotEndTheWait(a);
       aCancelJustBeforeTheCommitAbortsIt(a);
       aShutdownEndsTheWait(a);
     }
@@ -91,12 +99,24 @@ class S6CanceledCommitTest {
     }
     assertThat(interrupt(a, "cancel", client::executeBatch)).as("pipeline").isEqualTo("success, 2");
 
-    // A second phase that fails must not leave the signals blocked.
+    // A second phase that fails must not leave the signals deferred.
     assertThatThrownBy(() -> client.execute("COMMIT PREPARED 'y'")).hasMessageContaining("exist");
-    String goesOn = "DO 'BEGIN " + INSERT + "; COMMIT; PERFORM pg_sleep(30); END'";
-    assertThat(interrupt(a, "cancel", () -> client.execute(goesOn))).isEqualTo("57014, 1");
+    assertThat(interrupt(a, "cancel", () -> client.execute(GOES_ON))).isEqualTo("57014, 1");
 
-    assertThat(interrupt(a, "terminate", () -> client.execute(goesOn))).isEqualTo("57P01, 1");
+    assertThat(interrupt(a, "terminate", () -> client.execute(GOES_ON))).isEqualTo("57P01, 1");
+  }
+
+  private static void aHandlerThatIsLateOnAnotherThreadDoesNotEndTheWait(TestNode a)
+      throws Exception {
+    try (Connection connection = a.client()) {
+      Statement client = connection.createStatement();
+      a.sync(SyncRule.BLOCK);
+      client.execute("SELECT public.cancel_during_next_wait()");
+      Future<?> result = Nodes.startWaiting(a, () -> client.execute(GOES_ON));
+
+      assertThat(release(a, result)).isEqualTo("57014, 1");
+      assertThat(a.settings.logFile()).content().doesNotContain("canceling wait for synchronous");
+    }
   }
 
   /** Returns the client's result and the number of rows, once the wait has been released. */
@@ -104,7 +124,10 @@ class S6CanceledCommitTest {
     a.sync(SyncRule.BLOCK);
     Future<?> result = Nodes.startWaiting(a, commit);
     a.query("SELECT pg_%s_backend(pid) %s".formatted(how, Nodes.WAITING));
+    return release(a, result);
+  }
 
+  private static String release(TestNode a, Future<?> result) throws Exception {
     assertThat(a.query(COUNT)).as("visible rows").isEqualTo("0");
     assertThat(a.query("SELECT count(*) " + Nodes.WAITING)).as("waiting commits").isEqualTo("1");
 
