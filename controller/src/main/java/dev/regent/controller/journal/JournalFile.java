@@ -1,6 +1,7 @@
 package dev.regent.controller.journal;
 
 import dev.regent.config.load.TextFile;
+import dev.regent.files.Directories;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -10,9 +11,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 
 /** The journal's file and its place on disk, claimed by this process through a lock beside it. */
 final class JournalFile {
@@ -34,7 +34,7 @@ final class JournalFile {
   static JournalFile claim(Path given) {
     Path path = given.toAbsolutePath().normalize();
     try {
-      makeDirectories(path.getParent());
+      Directories.createPrivate(Objects.requireNonNull(path.toAbsolutePath().getParent()));
       return new JournalFile(path, lock(path));
     } catch (IOException e) {
       throw new JournalRefused(
@@ -63,26 +63,6 @@ final class JournalFile {
       return lock != null;
     } catch (OverlappingFileLockException e) {
       return false;
-    }
-  }
-
-  /** A directory's entry is lost with the power unless its parent is synced too. */
-  private static void makeDirectories(@Nullable Path directory) throws IOException {
-    if (directory == null || Files.isDirectory(directory)) {
-      return;
-    }
-    makeDirectories(directory.getParent());
-    Files.createDirectory(
-        directory,
-        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-    sync(directory.getParent());
-  }
-
-  private static void sync(@Nullable Path any) throws IOException {
-    if (any != null) {
-      try (FileChannel channel = FileChannel.open(any, StandardOpenOption.READ)) {
-        channel.force(true);
-      }
     }
   }
 
@@ -129,8 +109,10 @@ final class JournalFile {
 
   /** Makes the file and its entry in the directory durable. */
   void sync() throws IOException {
-    sync(path);
-    sync(path.getParent());
+    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+      channel.force(true);
+    }
+    Directories.syncParentOf(path);
   }
 
   /** How much room is left, for a person. */

@@ -1,10 +1,11 @@
 package dev.regent.controller.journal;
 
+import dev.regent.files.AtomicFile;
+import dev.regent.files.Durability;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,13 +43,14 @@ final class SqliteLibrary {
     }
   }
 
-  /** Another release's is replaced, never changed: a process may have it in memory. */
+  /**
+   * Replaces the file instead of changing it, because a process may have it mapped. Every start
+   * compares the content, so it need not be durable.
+   */
   private static void place(byte[] library, Path file) throws IOException {
     if (Files.isRegularFile(file) && Arrays.equals(Files.readAllBytes(file), library)) {
       return;
     }
-    Path draft = file.resolveSibling(file.getFileName() + ".new");
-    Files.write(draft, library);
-    Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    AtomicFile.of(file).write(library, Durability.UNSYNCED);
   }
 }

@@ -54,9 +54,7 @@ public record Authority(MemberKey key) {
 
   /** Puts it into that directory, for its owner alone. */
   public void write(Path secrets) throws IOException {
-    try (Keytool keytool = Keytool.beside(secrets.resolve(FILE))) {
-      keytool.keep(secrets.resolve(FILE), key.text());
-    }
+    Keytool.keep(secrets.resolve(FILE), key.text());
   }
 
   /** What clients trust, in PEM; nothing in it is secret. */
@@ -80,7 +78,7 @@ public record Authority(MemberKey key) {
       try (Keytool keytool = Keytool.beside(file)) {
         keytool.put(Map.of(ALIAS, key));
         List<String> more = List.of("-signer", ALIAS, "-ext", "eku=clientAuth");
-        keytool.keep(file, head(names) + keytool.generate(role, more).text());
+        Keytool.keep(file, head(names) + keytool.generate(role, more).text());
       }
     }
   }
@@ -106,7 +104,7 @@ public record Authority(MemberKey key) {
       // libpq before 15 ignores a certificate's addresses, but it reads the common name if there is
       // no DNS name. An IPv6 address cannot be a DNS name.
       String subject = names.getFirst().contains(":") ? names.getFirst() : "PostgreSQL";
-      keytool.keep(file, head(names) + keytool.generate(subject, more).text());
+      Keytool.keep(file, head(names) + keytool.generate(subject, more).text());
     }
   }
 
@@ -140,7 +138,7 @@ public record Authority(MemberKey key) {
                   "" + days),
               extensions(names));
       X509Certificate issued = Pem.certificates(said).getFirst();
-      keytool.keep(file, head(names) + Pem.text(issued));
+      Keytool.keep(file, head(names) + Pem.text(issued));
       return new KeyWithChain(node.secret(), List.of(issued));
     }
   }

@@ -19,7 +19,7 @@ public final class KeyMaker {
   public static void make(Path file, NodeId node) throws IOException {
     if (!Files.exists(file)) {
       try (Keytool keytool = Keytool.beside(file)) {
-        keytool.keep(file, keytool.generate(node.name(), List.of()).text());
+        Keytool.keep(file, keytool.generate(node.name(), List.of()).text());
       }
     }
   }
@@ -39,7 +39,7 @@ public final class KeyMaker {
     if (key.startsTooEarly()) {
       Path real = file.toRealPath();
       try (Keytool keytool = Keytool.beside(real)) {
-        keytool.keep(real, keytool.signAgain(key, extensions).text());
+        Keytool.keep(real, keytool.signAgain(key, extensions).text());
       }
     }
     return key.startsTooEarly();

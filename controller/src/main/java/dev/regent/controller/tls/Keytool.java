@@ -1,13 +1,13 @@
 package dev.regent.controller.tls;
 
 import dev.regent.controller.os.ChildJvm;
+import dev.regent.files.AtomicFile;
+import dev.regent.files.Durability;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -142,18 +142,14 @@ record Keytool(Path directory) implements AutoCloseable {
     return said;
   }
 
-  /** Puts a file in its place, whole, for the owner of its directory alone. */
-  void keep(Path file, String text) throws IOException {
-    Path draft =
-        Files.writeString(
-            directory.resolve("draft"),
-            text,
-            StandardOpenOption.CREATE_NEW,
-            StandardOpenOption.SYNC);
-    Files.setPosixFilePermissions(draft, PosixFilePermissions.fromString("rw-------"));
-    // The daemon need not run as whoever gives this command.
-    Files.setOwner(draft, Files.getOwner(Objects.requireNonNull(directory.getParent())));
-    Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+  /**
+   * Writes a key file durably. Only the owner of its directory can read it, because the daemon may
+   * run as another user than the command that makes the key.
+   */
+  static void keep(Path file, String text) throws IOException {
+    AtomicFile.secret(file)
+        .ownedBy(Files.getOwner(Objects.requireNonNull(file.toAbsolutePath().getParent())))
+        .write(text, Durability.DURABLE);
   }
 
   @Override

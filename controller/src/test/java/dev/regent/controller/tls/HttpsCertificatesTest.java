@@ -133,7 +133,7 @@ class HttpsCertificatesTest {
       keytool.run(
           List.of("-selfcert", "-alias", "old", "-J-Duser.timezone=Asia/Tokyo"), Keytool.FOR_EVER);
       String old = keytool.run(List.of("-exportcert", "-rfc", "-alias", "old"), List.of());
-      keytool.keep(file, new MemberKey(key.secret(), Pem.certificates(old).getFirst()).text());
+      Keytool.keep(file, new MemberKey(key.secret(), Pem.certificates(old).getFirst()).text());
     }
     return key;
   }

@@ -119,7 +119,6 @@ public final class Adopter implements Takeover {
       sql.rows("ALTER SYSTEM RESET " + SYNCHRONOUS);
     }
     reload();
-    Files.createDirectories(guard.session().resolveSibling("."));
     guard.storePaused(true);
     adoption.own();
     if (server.unit().isPresent()) {

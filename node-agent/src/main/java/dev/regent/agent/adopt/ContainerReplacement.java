@@ -12,6 +12,8 @@ import dev.regent.agent.process.Libc;
 import dev.regent.agent.process.ProcessStat;
 import dev.regent.agent.process.Processes;
 import dev.regent.agent.sql.Quote;
+import dev.regent.files.AtomicFile;
+import dev.regent.files.Durability;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -152,10 +154,8 @@ public final class ContainerReplacement {
     // A setting that the new container cannot take ends this here, before the stop.
     var _ = sockets(next);
     sql.rows("CHECKPOINT");
-    Files.createDirectories(description.resolveSibling("."));
-    // Only its owner reads such a file: a container's variables are often passwords.
-    Path draft = Files.createTempFile(description.resolveSibling("."), "container", ".json");
-    Files.move(Files.writeString(draft, old.inspect("{{json .}}")), description);
+    // A container's variables are often passwords.
+    AtomicFile.secret(description).create(old.inspect("{{json .}}"), Durability.DURABLE);
   }
 
   private void makeNext() throws IOException {

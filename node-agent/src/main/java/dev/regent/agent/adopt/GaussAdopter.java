@@ -3,7 +3,6 @@ package dev.regent.agent.adopt;
 import dev.regent.agent.guard.GuardFiles;
 import dev.regent.agent.opengauss.GaussAdoption;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +28,6 @@ record GaussAdopter(GaussAdoption server, GuardFiles guard) implements Takeover 
 
   @Override
   public void adopt() throws IOException {
-    Files.createDirectories(guard.session().resolveSibling("."));
     guard.storePaused(true);
     server.own();
   }

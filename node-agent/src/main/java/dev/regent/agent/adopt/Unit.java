@@ -1,6 +1,9 @@
 package dev.regent.agent.adopt;
 
 import dev.regent.agent.process.Commands;
+import dev.regent.files.AtomicFile;
+import dev.regent.files.Directories;
+import dev.regent.files.Durability;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -63,14 +66,14 @@ record Unit(String name, Path directory) {
 
   /** In force when this returns. */
   void yieldTo(Path data) throws IOException {
-    Files.createDirectories(dropIn().resolveSibling("."));
-    Files.writeString(dropIn(), condition(data));
+    AtomicFile.of(dropIn()).write(condition(data), Durability.DURABLE);
     reload();
   }
 
   /** Starts the server again as before Regent. */
   void takeBack() throws IOException {
     if (Files.deleteIfExists(dropIn())) {
+      Directories.syncParentOf(dropIn());
       reload();
     }
   }

@@ -1,9 +1,10 @@
 package dev.regent.agent.daemon;
 
 import dev.regent.agent.actor.InstructionStore;
-import dev.regent.controller.journal.PrivateFiles;
 import dev.regent.controller.serialization.Shape;
 import dev.regent.controller.serialization.WireFormat;
+import dev.regent.files.AtomicFile;
+import dev.regent.files.Durability;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Format;
 import dev.regent.protocol.NodeId;
@@ -13,7 +14,6 @@ import dev.regent.protocol.message.Instruction;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -88,12 +88,7 @@ final class InstructionFile implements InstructionStore {
   }
 
   private void write(Path target, Instruction instruction) throws IOException {
-    Path draft = target.resolveSibling(target.getFileName() + ".new");
-    // Another user may still have a draft of an older release open.
-    Files.deleteIfExists(draft);
-    Files.write(
-        PrivateFiles.create(draft),
-        WireFormat.encode(new Envelope(database, Optional.empty(), self, self, instruction)));
-    Files.move(draft, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    Envelope envelope = new Envelope(database, Optional.empty(), self, self, instruction);
+    AtomicFile.secret(target).write(WireFormat.encode(envelope), Durability.UNSYNCED);
   }
 }

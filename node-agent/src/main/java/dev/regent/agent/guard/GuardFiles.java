@@ -1,14 +1,13 @@
 package dev.regent.agent.guard;
 
+import dev.regent.files.AtomicFile;
+import dev.regent.files.Durability;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 
-/** Where a guard's files are, and how those that must last are written. */
+/** The locations of a guard's files. */
 public record GuardFiles(GuardSettings settings) {
   /** The longest path of a Unix socket, without its closing zero (unix(7)). */
   private static final int MAX_SOCKET_BYTES = 107;
@@ -62,32 +61,7 @@ public record GuardFiles(GuardSettings settings) {
 
   /** When this returns, the flag is on disk. */
   public void storePaused(boolean is) throws IOException {
-    write(paused(), is ? "paused\n" : "not paused\n");
-  }
-
-  /**
-   * Replaces a file's content; when this returns, it is on disk, the old or the new, never half.
-   */
-  public static void write(Path file, String content) throws IOException {
-    Path draft = file.resolveSibling(file.getFileName() + ".new");
-    Files.writeString(draft, content);
-    force(draft, StandardOpenOption.WRITE);
-    Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    Path parent = file.getParent();
-    if (parent != null) {
-      syncDirectory(parent);
-    }
-  }
-
-  /** Makes the changes to a directory of the daemon's own durable. */
-  public static void syncDirectory(Path directory) throws IOException {
-    force(directory, StandardOpenOption.READ);
-  }
-
-  private static void force(Path file, StandardOpenOption mode) throws IOException {
-    try (FileChannel channel = FileChannel.open(file, mode)) {
-      channel.force(true);
-    }
+    AtomicFile.of(paused()).write(is ? "paused\n" : "not paused\n", Durability.DURABLE);
   }
 
   /** Where the socket is in a guard's run directory. */

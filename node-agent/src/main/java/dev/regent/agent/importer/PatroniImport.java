@@ -3,11 +3,13 @@ package dev.regent.agent.importer;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.check.ValueFormats;
+import dev.regent.files.AtomicFile;
+import dev.regent.files.Directories;
+import dev.regent.files.Durability;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -130,15 +132,13 @@ public final class PatroniImport {
         throw new Unreadable(file + " already exists; choose another directory with --out");
       }
     }
-    Files.createDirectories(directory);
-    // Only the owner can enter a temporary directory, so no other user sees a file's first mode.
+    Directories.create(directory);
     Path draft = Files.createTempDirectory(directory, ".import");
     try {
       for (Output output : outputs) {
-        Path file = Files.writeString(draft.resolve(output.name()), output.text());
-        if (output.isPrivate()) {
-          Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
-        }
+        Path file = draft.resolve(output.name());
+        (output.isPrivate() ? AtomicFile.secret(file) : AtomicFile.of(file))
+            .create(output.text(), Durability.DURABLE);
       }
       for (Output node : outputs.subList(1, outputs.size())) {
         requireValid(draft, node.name());
@@ -147,6 +147,7 @@ public final class PatroniImport {
       for (Output output : outputs) {
         written.add(Files.move(draft.resolve(output.name()), directory.resolve(output.name())));
       }
+      Directories.syncParentOf(written.getFirst());
       return written;
     } finally {
       delete(draft);

@@ -1,7 +1,7 @@
 package dev.regent.agent.process;
 
+import dev.regent.files.Directories;
 import java.io.IOException;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
@@ -30,14 +30,7 @@ public final class TraversableDirectories {
     if (parent != null) {
       make(parent);
     }
-    try {
-      Files.createDirectory(directory);
-    } catch (FileAlreadyExistsException meanwhile) {
-      if (!Files.isDirectory(directory)) {
-        throw meanwhile;
-      }
-    }
-    open(directory);
+    open(Directories.create(directory));
   }
 
   /** The same for a directory of Regent's own: it is opened also when it was there. */

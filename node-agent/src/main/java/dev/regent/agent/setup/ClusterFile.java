@@ -5,11 +5,12 @@ import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.ClusterSettings;
 import dev.regent.config.settings.NodeRole;
+import dev.regent.files.AtomicFile;
+import dev.regent.files.Durability;
 import dev.regent.protocol.DatabaseName;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -98,12 +99,8 @@ record ClusterFile(Path place, String text) {
     }
   }
 
-  /** Puts it in its place, whole. */
+  /** Replaces the file durably, and keeps its owner, group and mode. */
   void write() throws IOException {
-    Path draft = place.resolveSibling("." + place.getFileName() + ".new");
-    Files.writeString(draft, text);
-    Files.setPosixFilePermissions(draft, Files.getPosixFilePermissions(place));
-    Files.setOwner(draft, Files.getOwner(place));
-    Files.move(draft, place, StandardCopyOption.ATOMIC_MOVE);
+    AtomicFile.like(place, place).write(text, Durability.DURABLE);
   }
 }

@@ -7,6 +7,7 @@ import dev.regent.config.settings.NodeRole;
 import dev.regent.config.settings.check.IpAddresses;
 import dev.regent.controller.tls.KeyMaker;
 import dev.regent.controller.tls.MemberKey;
+import dev.regent.files.Directories;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Invariants;
 import dev.regent.protocol.NodeId;
@@ -80,7 +81,7 @@ public record MachineDefaults(NodeId name, Optional<Path> programs, Optional<Pat
   /** Gives its key, which is made where there is none; that takes a second, or many. */
   MemberKey key(Path state) throws IOException {
     Path file = state.resolve(MemberKey.FILE);
-    Files.createDirectories(state);
+    Directories.create(state);
     KeyMaker.make(file, name);
     return MemberKey.read(file);
   }

@@ -19,6 +19,9 @@ import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.timing.Profile;
 import dev.regent.config.trust.TrustFile;
 import dev.regent.controller.tls.Authority;
+import dev.regent.files.AtomicFile;
+import dev.regent.files.Directories;
+import dev.regent.files.Durability;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
@@ -26,9 +29,6 @@ import dev.regent.protocol.ProtectionMode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,9 +38,9 @@ import java.util.Optional;
 /**
  * What setting up writes on a machine.
  *
- * <p><b>Guarantees.</b> No file of Regent's that is there is changed. The node's own file comes
- * last, and is there only while all others are: the service starts by it. What cannot work is taken
- * back.
+ * <p><b>Guarantees.</b> No existing file of Regent's is changed. The service starts only if the
+ * node's own file exists, so that file is written after all others are on disk, and removed first.
+ * A setup that cannot work is undone.
  *
  * @param node the node's own file; the shared one lies beside it
  * @param state the state directory
@@ -52,9 +52,6 @@ public record SetupFiles(Path node, Path state, Path root, List<DistributionClus
 
   /** The socket directory of Debian's, Ubuntu's and Red Hat's packages, below the root. */
   private static final String SOCKETS = "var/run/postgresql";
-
-  private static final FileAttribute<?> OWN_DIRECTORY = rights("rwx------");
-  private static final FileAttribute<?> OWN_FILE = rights("rw-------");
 
   /** What a data node's own file says of its PostgreSQL. */
   public record Server(Path programs, Path dataDirectory, long memoryBytes) {
@@ -87,10 +84,6 @@ public record SetupFiles(Path node, Path state, Path root, List<DistributionClus
     }
   }
 
-  private static FileAttribute<?> rights(String text) {
-    return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(text));
-  }
-
   /** The same, in place of these servers. */
   public SetupFiles displacing(List<DistributionCluster> others) {
     return new SetupFiles(node, state, root, others);
@@ -106,8 +99,7 @@ public record SetupFiles(Path node, Path state, Path root, List<DistributionClus
 
   /** An invited machine is a node only according to this list. */
   void writeTrustList(String text) throws IOException {
-    Files.writeString(trustList(), text, StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
-    Files.setPosixFilePermissions(trustList(), PosixFilePermissions.fromString("rw-r--r--"));
+    AtomicFile.readable(trustList()).create(text, Durability.DURABLE);
   }
 
   private Path secrets() {
@@ -148,16 +140,15 @@ public record SetupFiles(Path node, Path state, Path root, List<DistributionClus
       for (DistributionCluster other : displaced) {
         other.switchOff();
       }
-      Files.createDirectories(node.toAbsolutePath().getParent());
-      Files.createDirectories(state);
+      Directories.create(state);
       if (offer.passwords().isPresent()) {
         write(offer.passwords().get());
       }
       if (offer.authority().isPresent()) {
         offer.authority().get().write(secrets());
       }
-      Files.writeString(shared(offer.fileName()), offer.fileText(), StandardOpenOption.CREATE_NEW);
-      Files.writeString(node, text(self, offer, server), StandardOpenOption.CREATE_NEW);
+      AtomicFile.of(shared(offer.fileName())).create(offer.fileText(), Durability.DURABLE);
+      AtomicFile.of(node).create(text(self, offer, server), Durability.DURABLE);
       List<String> problems = problems(offer.running());
       if (!problems.isEmpty()) {
         undo();
@@ -170,12 +161,12 @@ public record SetupFiles(Path node, Path state, Path root, List<DistributionClus
   }
 
   private void write(RolePasswords passwords) throws IOException {
-    Files.createDirectory(secrets(), OWN_DIRECTORY);
+    Directories.createPrivate(secrets());
     List<String> byRole =
         List.of(passwords.superuser(), passwords.replication(), passwords.rewind());
     for (int i = 0; i < ROLES.size(); i++) {
-      Path file = Files.createFile(secrets().resolve(ROLES.get(i) + ".password"), OWN_FILE);
-      Files.writeString(file, byRole.get(i) + "\n");
+      AtomicFile.secret(secrets().resolve(ROLES.get(i) + ".password"))
+          .create(byRole.get(i) + "\n", Durability.DURABLE);
     }
   }
 
@@ -209,7 +200,9 @@ public record SetupFiles(Path node, Path state, Path root, List<DistributionClus
 
   /** Takes back what {@link #write} did. The key stays: another try has the same one. */
   void undo() throws IOException {
-    Files.deleteIfExists(node);
+    if (Files.deleteIfExists(node)) {
+      Directories.syncParentOf(node);
+    }
     Files.deleteIfExists(trustList());
     Files.deleteIfExists(shared(CLUSTER));
     Files.deleteIfExists(shared(CELL));

@@ -8,11 +8,13 @@ import dev.regent.config.settings.NodeSettings;
 import dev.regent.controller.tls.Authority;
 import dev.regent.controller.tls.KeyMaker;
 import dev.regent.controller.tls.MemberKey;
+import dev.regent.files.AtomicFile;
+import dev.regent.files.Directories;
+import dev.regent.files.Durability;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 
 /**
  * A node of an open cell, whose files are to be those of a secured one. Its daemon reads them at
@@ -62,8 +64,7 @@ final class UnsecuredNode implements JoinClient.Part {
   @Override
   public String prepare(Offer offer) {
     try {
-      Files.copy(
-          file, before, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.COPY_ATTRIBUTES);
+      AtomicFile.like(file, before).write(Files.readAllBytes(file), Durability.DURABLE);
       try {
         write(offer);
         return JoinConnection.READY;
@@ -80,7 +81,7 @@ final class UnsecuredNode implements JoinClient.Part {
     if (offer.authority().isPresent()) {
       Authority authority = offer.authority().get();
       if (!Files.exists(secrets().resolve(Authority.FILE))) {
-        authority.write(Files.createDirectories(secrets()));
+        authority.write(Directories.create(secrets()));
         hasWrittenAuthority = true;
       } else if (!Authority.read(secrets()).key().digest().equals(authority.key().digest())) {
         throw new IOException(
@@ -99,7 +100,7 @@ final class UnsecuredNode implements JoinClient.Part {
 
   @Override
   public void undo() throws IOException {
-    Files.move(before, file, StandardCopyOption.ATOMIC_MOVE);
+    Directories.rename(before, file);
     if (hasWrittenAuthority) {
       Files.delete(secrets().resolve(Authority.FILE));
     }

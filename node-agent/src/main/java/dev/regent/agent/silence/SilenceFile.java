@@ -1,14 +1,14 @@
 package dev.regent.agent.silence;
 
 import dev.regent.config.load.TextFile;
-import dev.regent.controller.journal.PrivateFiles;
+import dev.regent.files.AtomicFile;
+import dev.regent.files.Durability;
 import dev.regent.protocol.report.SilenceSummary.Silence;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -104,11 +105,9 @@ public final class SilenceFile {
               .formatted(
                   one.endedAt().toEpochMilli(), one.millis(), one.postgres(), one.cutShort()));
     }
-    Path draft = file.resolveSibling(file.getFileName() + ".new");
+    String text = lines.stream().map(line -> line + "\n").collect(Collectors.joining());
     try {
-      Files.deleteIfExists(draft);
-      Files.write(PrivateFiles.create(draft), lines);
-      Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+      AtomicFile.secret(file).write(text, Durability.UNSYNCED);
     } catch (IOException e) {
       LOG.warn("The recent silences could not be saved in {}: {}", file, TextFile.reason(e));
     }

@@ -1,9 +1,10 @@
 package dev.regent.agent.trust;
 
-import dev.regent.agent.guard.DurableFile;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.trust.TrustEntry;
 import dev.regent.controller.http.security.NodeRequest;
+import dev.regent.files.AtomicFile;
+import dev.regent.files.Durability;
 import dev.regent.protocol.KeyDigest;
 import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeId;
@@ -90,7 +91,7 @@ final class Departures {
             .<TrustEntry>map(node -> new TrustEntry.Removal(node, true))
             .toList());
     if (!now.equals(before)) {
-      DurableFile.write(file, String.join("\n", now), DurableFile.PUBLIC);
+      AtomicFile.readable(file).write(String.join("\n", now), Durability.DURABLE);
     }
     known = Optional.of(now);
   }

@@ -1,19 +1,16 @@
 package dev.regent.agent.trust;
 
-import dev.regent.agent.guard.GuardFiles;
 import dev.regent.config.trust.TrustEntry;
 import dev.regent.config.trust.TrustList;
 import dev.regent.controller.tls.KeyMaker;
 import dev.regent.controller.tls.MemberKey;
 import dev.regent.controller.tls.MemberTls;
+import dev.regent.files.Directories;
 import dev.regent.protocol.KeyDigest;
 import dev.regent.protocol.NodeId;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,8 +51,7 @@ record KeyRotation(TrustStore store, ListExchange exchange, MemberTls tls, Path 
       if (!next(self).equals(Optional.of(key.digest())) || !isKnownToRunningNodes()) {
         return Optional.of(key.digest());
       }
-      Files.move(staged, file, StandardCopyOption.ATOMIC_MOVE);
-      GuardFiles.syncDirectory(Objects.requireNonNull(file.getParent()));
+      Directories.rename(staged, file);
     }
     daemon.useKey(key);
     LOG.info("This node's key is now {}", key.digest());

@@ -1,6 +1,5 @@
 package dev.regent.agent.trust;
 
-import dev.regent.agent.guard.DurableFile;
 import dev.regent.agent.os.Account;
 import dev.regent.agent.os.PathControl;
 import dev.regent.agent.os.Volumes;
@@ -11,6 +10,8 @@ import dev.regent.config.trust.RotationStage;
 import dev.regent.controller.http.security.LoginLinks;
 import dev.regent.controller.http.security.NodeJson;
 import dev.regent.controller.tls.Authority;
+import dev.regent.files.AtomicFile;
+import dev.regent.files.Durability;
 import dev.regent.protocol.KeyDigest;
 import dev.regent.protocol.text.Secrets;
 import java.io.IOException;
@@ -104,7 +105,6 @@ public record RotationFile(SecretFiles files) {
             .distinct()
             .limit(FORMER_PASSWORDS)
             .toList();
-    Files.createDirectories(directory());
     write(new Content(secrets, RotationStage.KEYS, Optional.of(change), former));
   }
 
@@ -130,7 +130,7 @@ public record RotationFile(SecretFiles files) {
    * Every stage writes every file, so a read-only one stops the rotation before anything changes.
    */
   private static void replace(String file, String text) throws IOException {
-    DurableFile.write(Path.of(file).toRealPath(), text, DurableFile.SECRET);
+    AtomicFile.secret(Path.of(file).toRealPath()).write(text, Durability.DURABLE);
   }
 
   /** Returns the secrets that the files hold now. */
@@ -161,7 +161,7 @@ public record RotationFile(SecretFiles files) {
   }
 
   private void write(Content content) throws IOException {
-    DurableFile.write(file(), NodeJson.write(content), DurableFile.SECRET);
+    AtomicFile.secret(file()).write(NodeJson.write(content), Durability.DURABLE);
   }
 
   /** Root must not write where PostgreSQL's user could put a link. */

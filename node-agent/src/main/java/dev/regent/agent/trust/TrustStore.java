@@ -1,6 +1,5 @@
 package dev.regent.agent.trust;
 
-import dev.regent.agent.guard.DurableFile;
 import dev.regent.agent.process.Failure;
 import dev.regent.config.settings.ClusterSecurity;
 import dev.regent.config.settings.ClusterSettings;
@@ -11,6 +10,8 @@ import dev.regent.config.trust.TrustList;
 import dev.regent.config.trust.TrustOverlay;
 import dev.regent.controller.http.security.NodeJson;
 import dev.regent.controller.http.security.NodeRequest;
+import dev.regent.files.AtomicFile;
+import dev.regent.files.Durability;
 import dev.regent.protocol.NodeId;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -129,7 +130,7 @@ public final class TrustStore implements Supplier<ClusterSettings> {
     if (!isDataNode()
         && isNewest
         && relayed().filter(kept -> kept.text().equals(signed.text())).isEmpty()) {
-      DurableFile.write(relayFile, NodeJson.write(signed), DurableFile.SECRET);
+      AtomicFile.secret(relayFile).write(NodeJson.write(signed), Durability.DURABLE);
     }
     store(list.merge(verified.get()));
   }
@@ -146,7 +147,7 @@ public final class TrustStore implements Supplier<ClusterSettings> {
   private void store(TrustList next) throws IOException {
     if (!next.equals(list)) {
       ClusterSettings result = applied(next);
-      DurableFile.write(file, next.text(), DurableFile.PUBLIC);
+      AtomicFile.readable(file).write(next.text(), Durability.DURABLE);
       settings = result;
       list = next;
       listener.run();

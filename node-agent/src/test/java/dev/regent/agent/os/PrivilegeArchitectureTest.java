@@ -41,7 +41,6 @@ class PrivilegeArchitectureTest {
           "StoreService",
           "WalStore",
           "Diagnostics",
-          "DurableFile",
           "KeyRotation",
           "RotationFile",
           "TrustStore",
@@ -155,7 +154,7 @@ class PrivilegeArchitectureTest {
 
   private static boolean touchesFiles(JavaAccess<?> access) {
     return is(access, "Files|FileInputStream|FileOutputStream|FileReader|FileWriter", ".*")
-        || is(access, "RandomAccessFile|Passage", ".*")
+        || is(access, "RandomAccessFile|Passage|AtomicFile|Directories", ".*")
         || is(access, "FileChannel", "open")
         || is(access, "Path", "toRealPath")
         || is(access, "Redirect", "to|appendTo|from")

@@ -51,11 +51,14 @@ class SecuringFilesTest {
     }
     // The first machine writes last.
     for (String unable : List.of("a", "b")) {
-      Path obstacle = Files.createDirectory(file(unable, ".cell.conf.new"));
+      Path node = file(unable, "node.conf");
+      String own = Files.readString(node);
+      // The file becomes invalid once the section exists, so the check after the writes fails.
+      Files.writeString(node, own + "\nregent.self = ${?regent.cell.security.postgres-tls}\n");
       assertThatThrownBy(this::enable).hasMessageContaining("still unsecured");
       assertOpen();
       assertThat(NODES).noneMatch(this::hasAuthority);
-      Files.delete(obstacle);
+      Files.writeString(node, own);
     }
     enable();
 

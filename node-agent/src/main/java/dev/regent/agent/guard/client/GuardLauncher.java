@@ -5,6 +5,7 @@ import dev.regent.agent.guard.GuardFiles;
 import dev.regent.agent.guard.GuardSettings;
 import dev.regent.agent.process.Killer;
 import dev.regent.agent.process.TraversableDirectories;
+import dev.regent.files.Directories;
 import dev.regent.protocol.Session;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -71,7 +72,7 @@ public final class GuardLauncher {
 
   private GuardClient attach() throws IOException {
     TraversableDirectories.makeOwn(files.settings().runDirectory());
-    Files.createDirectories(files.settings().stateDirectory());
+    Directories.create(files.settings().stateDirectory());
     Optional<GuardClient> living = living();
     if (living.isEmpty()) {
       end("it does not answer");

@@ -1,6 +1,7 @@
 package dev.regent.agent.guard.process;
 
-import dev.regent.agent.guard.GuardFiles;
+import dev.regent.files.AtomicFile;
+import dev.regent.files.Durability;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Session;
 import java.io.IOException;
@@ -22,7 +23,7 @@ final class SessionStore {
   /** A session above all before it; on disk when this returns. */
   Session next(NodeId node, Instant now, long random) throws IOException {
     long start = Math.max(stored() + 1, now.toEpochMilli());
-    GuardFiles.write(file, start + "\n");
+    AtomicFile.of(file).write(start + "\n", Durability.DURABLE);
     return new Session(node, start, random);
   }
 

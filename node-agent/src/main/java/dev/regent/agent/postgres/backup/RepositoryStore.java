@@ -1,7 +1,8 @@
 package dev.regent.agent.postgres.backup;
 
-import dev.regent.agent.guard.DurableFile;
 import dev.regent.agent.process.Failure;
+import dev.regent.files.AtomicFile;
+import dev.regent.files.Durability;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -72,7 +73,7 @@ public final class RepositoryStore {
 
   private synchronized void write(Path file, Repository repository) throws BackupFailed {
     try {
-      DurableFile.write(file, repository.stored(), DurableFile.SECRET);
+      AtomicFile.secret(file).write(repository.stored(), Durability.DURABLE);
     } catch (IOException failed) {
       throw new BackupFailed(Failure.describe(failed), failed);
     }

@@ -1,8 +1,10 @@
 package dev.regent.agent.postgres.layout;
 
-import dev.regent.agent.guard.GuardFiles;
 import dev.regent.config.settings.PostgresTls;
 import dev.regent.controller.tls.Authority;
+import dev.regent.files.AtomicFile;
+import dev.regent.files.Directories;
+import dev.regent.files.Durability;
 import dev.regent.protocol.Endpoint;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,8 +33,8 @@ public record ServerSecurity(
 
   /** The server's key and certificate in PEM; the last ones if new ones cannot be issued. */
   public String issueCertificate() throws IOException {
-    Path kept = Files.createDirectories(state).resolve(CERTIFICATE);
-    GuardFiles.write(rootCertificate(), authorities.certificates());
+    Path kept = Directories.create(state).resolve(CERTIFICATE);
+    AtomicFile.of(rootCertificate()).write(authorities.certificates(), Durability.DURABLE);
     try {
       requireCurrentCertificate();
     } catch (IOException failed) {

@@ -1,11 +1,12 @@
 package dev.regent.agent.postgres.settings;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.regent.agent.guard.DurableFile;
 import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.agent.postgres.layout.ServerSecurity;
 import dev.regent.controller.role.SettingsRules;
 import dev.regent.controller.tls.Authority;
+import dev.regent.files.AtomicFile;
+import dev.regent.files.Durability;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.ServerSettings;
@@ -147,7 +148,7 @@ public final class SignedSettings {
     }
     Content next = content(number, told.orElseThrow());
     String json = new String(mapper.writeValueAsBytes(next), StandardCharsets.UTF_8);
-    DurableFile.write(file, json, DurableFile.SECRET);
+    AtomicFile.secret(file).write(json, Durability.DURABLE);
     return Optional.of(next);
   }
 

@@ -1,9 +1,10 @@
 package dev.regent.agent.witness.store;
 
-import dev.regent.agent.guard.DurableFile;
-import dev.regent.agent.guard.GuardFiles;
 import dev.regent.agent.witness.core.Extent;
 import dev.regent.agent.witness.core.StoreRules;
+import dev.regent.files.AtomicFile;
+import dev.regent.files.Directories;
+import dev.regent.files.Durability;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.witness.StoreId;
@@ -67,7 +68,7 @@ final class FrameLog implements Closeable {
         encodeMark(contents.extent(), ByteBuffer.allocate(MARK_BYTES)).array(),
         StandardOpenOption.CREATE,
         StandardOpenOption.SYNC);
-    GuardFiles.syncDirectory(directory.resolve(".."));
+    Directories.syncParentOf(directory);
     writeDescription(directory, contents);
     return new FrameLog(directory, contents, new ArrayList<>());
   }
@@ -147,7 +148,7 @@ final class FrameLog implements Closeable {
       closeTail();
       files.add(new FrameFile(directory, frame.start(), 0));
       Files.createFile(files.getLast().path());
-      GuardFiles.syncDirectory(directory);
+      Directories.syncParentOf(files.getLast().path());
     }
     if (tail.isEmpty()) {
       tail = Optional.of(new FrameWriter(files.getLast(), buffer));
@@ -208,10 +209,8 @@ final class FrameLog implements Closeable {
     DataOutputStream out = new DataOutputStream(encoded);
     out.writeInt(StoreWire.GREETING);
     contents.write(out);
-    DurableFile.write(
-        directory.resolve(DESCRIPTION),
-        Base64.getEncoder().encodeToString(encoded.toByteArray()),
-        DurableFile.SECRET);
+    AtomicFile.secret(directory.resolve(DESCRIPTION))
+        .write(Base64.getEncoder().encodeToString(encoded.toByteArray()), Durability.DURABLE);
   }
 
   private static Contents readDescription(Path directory) throws IOException {

@@ -7,6 +7,7 @@ import dev.regent.controller.actor.voter.VoterView;
 import dev.regent.controller.task.Periodic;
 import dev.regent.controller.tls.MemberTls;
 import dev.regent.controller.voter.VoterState;
+import dev.regent.files.Directories;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.FormationId;
@@ -98,7 +99,7 @@ public final class StoreService implements StoreServer.Access {
                 && one.server().isListening())
         .isEmpty()) {
       stop();
-      Files.createDirectories(Objects.requireNonNull(node.directory().getParent()));
+      Directories.create(Objects.requireNonNull(node.directory().getParent()));
       WalStore store = new WalStore(node.directory(), state.formation(), () -> maxBytes);
       running =
           Optional.of(

@@ -2,10 +2,11 @@ package dev.regent.agent.witness.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.regent.agent.guard.DurableFile;
 import dev.regent.agent.process.Failure;
 import dev.regent.agent.witness.core.Extent;
 import dev.regent.agent.witness.core.Seal;
+import dev.regent.files.AtomicFile;
+import dev.regent.files.Durability;
 import dev.regent.protocol.FormationId;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.Revision;
@@ -252,8 +253,8 @@ public final class WalStore implements Closeable {
   }
 
   private void writeSeal(Seal next) throws IOException {
-    DurableFile.write(
-        sealOf(directory), formation.hash() + " " + next.revision(), DurableFile.SECRET);
+    AtomicFile.secret(sealOf(directory))
+        .write(formation.hash() + " " + next.revision(), Durability.DURABLE);
   }
 
   /** The seal of another formation says nothing about this one's tokens. */

@@ -19,6 +19,7 @@ import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.ClusterSettings;
 import dev.regent.config.settings.local.LocalSettings;
 import dev.regent.controller.tls.Authority;
+import dev.regent.files.Directories;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -97,7 +98,7 @@ public final class SecurityCommand extends ParsedCommand {
           "a witness does not hold the certificate authority; run the command on a data node");
     }
     if (arguments.has(CREATE.name()) && !Files.exists(secrets.resolve(Authority.FILE))) {
-      Authority.make(Files.createDirectories(secrets)).write(secrets);
+      Authority.make(Directories.create(secrets)).write(secrets);
     }
     terminal
         .out()
