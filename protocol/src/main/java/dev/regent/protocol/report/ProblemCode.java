@@ -52,6 +52,7 @@ public enum ProblemCode {
   PG_WALDUMP_FAILED("pg_waldump-failed"),
   PG_WALDUMP_TIMEOUT("pg_waldump-timeout"),
   PRE_PROMOTE("pre-promote"),
+  PRIMARY_LOST_WAL("primary-lost-wal"),
   PROCESSES_LEFT("processes-left"),
   PROGRAM_FAILED("program-failed"),
   PROGRAM_TIMEOUT("program-timeout"),
