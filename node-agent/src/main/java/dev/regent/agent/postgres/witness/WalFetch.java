@@ -10,7 +10,6 @@ import dev.regent.agent.witness.core.Lineage;
 import dev.regent.agent.witness.core.StoreRules;
 import dev.regent.agent.witness.store.Contents;
 import dev.regent.agent.witness.store.Frame;
-import dev.regent.agent.witness.store.StoreClient;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.WalPosition;
 import java.io.IOException;
@@ -21,11 +20,11 @@ import org.slf4j.LoggerFactory;
  * Gives a standby the WAL that only the witness has (N5). All of it is verified before any of it is
  * put into pg_wal, and PostgreSQL's replay position is the proof that there was no gap.
  */
-record WalFetch(ServerContext server, StoreClient store, Starter starter) {
+record WalFetch(ServerContext server, StoreConnection store, Starter starter) {
   private static final Logger LOG = LoggerFactory.getLogger(WalFetch.class);
 
   void run(Job.FetchWal job, StoreKeys keys) throws JobFailed, IOException {
-    Contents contents = store.seal(job.revision());
+    Contents contents = store.client().seal(job.revision());
     if (!StoreRules.isCounted(contents.extent(), job.store())) {
       throw new IOException("its store has been replaced or rolled back");
     }
@@ -66,10 +65,11 @@ record WalFetch(ServerContext server, StoreClient store, Starter starter) {
 
   private void download(FetchedSegments segments, Lsn from, WalPosition end, WalCipher cipher)
       throws IOException {
-    store.read(from);
+    store.client().read(from);
     Lsn next = from;
     while (!next.isAtLeast(end.lsn())) {
-      Frame frame = store.next().orElseThrow(() -> new IOException("its WAL ends before " + end));
+      Frame frame =
+          store.client().next().orElseThrow(() -> new IOException("its WAL ends before " + end));
       byte[] wal =
           cipher
               .decrypt(frame)

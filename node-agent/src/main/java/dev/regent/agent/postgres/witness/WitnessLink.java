@@ -53,7 +53,7 @@ public final class WitnessLink {
 
   /** Every failure is retried, because the witness may come back or be repaired. */
   public void fetch(Job.FetchWal job, Starter starter) throws JobFailed {
-    try (StoreClient store = connect(job.witness())) {
+    try (var store = new StoreConnection(this, job.witness())) {
       new WalFetch(server, store, starter).run(job, keys);
     } catch (IOException failed) {
       throw JobFailed.retry(
