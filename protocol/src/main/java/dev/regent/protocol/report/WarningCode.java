@@ -5,6 +5,7 @@ package dev.regent.protocol.report;
  * explains each. Reports carry the text, as for a {@link ProblemCode}.
  */
 public enum WarningCode {
+  ANCHOR_RESTART("anchor-restart"),
   ARCHIVING("archiving"),
   ASYNCHRONOUS_COMMITS("asynchronous-commits"),
   BACKUP("backup"),
