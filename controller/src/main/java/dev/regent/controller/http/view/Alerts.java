@@ -74,7 +74,8 @@ record Alerts(VoterState voter, Quorum quorum, List<NodeView> nodes, List<String
           .flatMap(one -> one.timeLeft().stream())
           .anyMatch(left -> left.compareTo(URGENT_TIME_LEFT) < 0);
     }
-    return NodeReport.Warning.impairment(alert.code()).isPresent()
+    return (NodeReport.Warning.impairment(alert.code()).isPresent()
+            || alert.code().equals(WarningCode.NAME_TAKEN.text()))
         && nodes.stream()
             .anyMatch(node -> isPrimary(node) && alert.node().equals(Optional.of(node.node())));
   }

@@ -5,6 +5,7 @@ import dev.regent.agent.postgres.layout.OtherDataNodes;
 import dev.regent.agent.postgres.layout.PostgresSettings.Peer;
 import dev.regent.agent.postgres.recovery.Starter;
 import dev.regent.agent.postgres.recovery.WalReceiverStop;
+import dev.regent.agent.postgres.sql.NodeSenders;
 import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.sql.Sql;
 import dev.regent.protocol.Lsn;
@@ -102,8 +103,9 @@ final class StatusQuery {
                     + "application_name||' '||state||' '||flush_lsn||' '"
                     + "||coalesce(replay_lsn, '0/0'), ',')"
                     + " FROM pg_stat_replication"
-                    + " WHERE application_name = ANY (?)),'') END",
-                Sql.array(receivers));
+                    + " WHERE application_name = ANY (?) AND ?),'') END",
+                Sql.array(receivers),
+                NodeSenders.IS_NODE);
     return Sql.of(
         "SELECT r.rec,"
             + " CASE WHEN r.rec THEN pg_last_wal_receive_lsn() ELSE pg_current_wal_flush_lsn() END,"

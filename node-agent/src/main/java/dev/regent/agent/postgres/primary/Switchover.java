@@ -14,6 +14,7 @@ import dev.regent.agent.postgres.server.ControlFile;
 import dev.regent.agent.postgres.server.FastShutdown;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.slots.SwitchoverSlots;
+import dev.regent.agent.postgres.sql.NodeSenders;
 import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.postgres.wal.FlushPosition;
 import dev.regent.agent.postgres.wal.ShutdownCheckpoint;
@@ -193,7 +194,9 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
       return List.of(job.target());
     }
     List<List<String>> connected =
-        server.sql().rows("SELECT application_name FROM pg_stat_replication");
+        server
+            .sql()
+            .rows("SELECT application_name FROM pg_stat_replication WHERE ?", NodeSenders.IS_NODE);
     return server.peers().now().stream()
         .map(Peer::node)
         .filter(node -> connected.contains(List.of(node.name())))
@@ -293,9 +296,10 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
                 .sql()
                 .isTrue(
                     "SELECT count(*) > 0 FROM pg_stat_replication"
-                        + " WHERE application_name = ? AND flush_lsn >= ?",
+                        + " WHERE application_name = ? AND flush_lsn >= ? AND ?",
                     job.target(),
-                    written);
+                    written,
+                    NodeSenders.IS_NODE);
     if (!server.waits().until(confirmed, STEP, ANSWER)) {
       throw JobFailed.retry(
           ProblemCode.TARGET_SILENT,
@@ -311,11 +315,12 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
         .isTrue(
             "SELECT count(*) > 0 FROM pg_stat_replication WHERE application_name = ?"
                 + " AND state = 'streaming' AND pg_current_wal_flush_lsn() - flush_lsn < ?"
-                + " AND (pg_current_wal_flush_lsn() - replay_lsn < ? OR replay_lag < ?)",
+                + " AND (pg_current_wal_flush_lsn() - replay_lsn < ? OR replay_lag < ?) AND ?",
             job.target(),
             LAG_MAX_BYTES,
             LAG_MAX_BYTES,
-            job.bound().toMillis() + " ms");
+            job.bound().toMillis() + " ms",
+            NodeSenders.IS_NODE);
   }
 
   private String lag(Job.StopForSwitchover job) throws JobFailed {
@@ -323,8 +328,9 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
         .sql()
         .value(
             "SELECT coalesce(pg_size_pretty(max(pg_current_wal_flush_lsn() - replay_lsn)),"
-                + " 'unknown') FROM pg_stat_replication WHERE application_name = ?",
-            job.target());
+                + " 'unknown') FROM pg_stat_replication WHERE application_name = ? AND ?",
+            job.target(),
+            NodeSenders.IS_NODE);
   }
 
   private JobFailed boundReached(Job.StopForSwitchover job) {

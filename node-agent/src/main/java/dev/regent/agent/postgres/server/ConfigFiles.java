@@ -1,6 +1,7 @@
 package dev.regent.agent.postgres.server;
 
 import dev.regent.agent.engine.Job.Upstream;
+import dev.regent.agent.engine.ReplicationClient;
 import dev.regent.agent.os.PostgresFiles;
 import dev.regent.agent.postgres.hba.HbaFile;
 import dev.regent.agent.postgres.hba.HbaRules;
@@ -208,14 +209,16 @@ public final class ConfigFiles {
   /** The database is for {@code sync_replication_slots} of 17 and later; a receiver needs none. */
   private String streaming(Upstream upstream) {
     return "%s dbname=postgres options=%s"
-        .formatted(conninfo(upstream), Quote.conninfo(RegentSettings.ofWalSender(settings)));
+        .formatted(
+            conninfo(upstream, ReplicationClient.WAL_RECEIVER),
+            Quote.conninfo(RegentSettings.ofWalSender(settings)));
   }
 
-  /** A connection string for a peer; the password is in the passfile. */
-  public String conninfo(Upstream upstream) {
+  /** Returns a connection string for replication. The password is in the passfile. */
+  public String conninfo(Upstream upstream, ReplicationClient client) {
     return conninfo(upstream, RolePasswords.REPLICATION_ROLE)
         + " application_name="
-        + settings.node();
+        + client.nameOn(settings.node());
   }
 
   public String conninfo(Upstream upstream, String role) {

@@ -47,7 +47,9 @@ public final class WalSenderLimit {
   /** The same for a standby's WAL receiver, unless that is connected already. */
   public static void makeRoomFor(SqlSession upstream, NodeId standby) throws JobFailed {
     if (upstream.isTrue(
-        "SELECT count(*) = 0 FROM pg_stat_replication WHERE application_name = ?", standby)) {
+        "SELECT count(*) = 0 FROM pg_stat_replication WHERE application_name = ? AND ?",
+        standby,
+        NodeSenders.IS_NODE)) {
       makeRoom(upstream, 1);
     }
   }

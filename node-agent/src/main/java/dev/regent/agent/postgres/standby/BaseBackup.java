@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres.standby;
 
+import dev.regent.agent.engine.ReplicationClient;
 import dev.regent.agent.os.Volumes;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.Layout;
@@ -169,7 +170,8 @@ record BaseBackup(ServerContext server, DataDirectory directory) {
     List<String> command = new ArrayList<>();
     command.add(server.settings().program("pg_basebackup"));
     command.add("--pgdata=" + side);
-    command.add("--dbname=" + server.config().conninfo(upstream.upstream()));
+    command.add(
+        "--dbname=" + server.config().conninfo(upstream.upstream(), ReplicationClient.BASE_BACKUP));
     command.addAll(List.of("--checkpoint=fast", "--wal-method=stream", "--no-password"));
     for (UpstreamServer.Tablespace tablespace : sizes.tablespaces()) {
       Path origin = origin(tablespace);

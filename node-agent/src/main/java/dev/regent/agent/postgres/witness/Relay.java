@@ -3,6 +3,7 @@ package dev.regent.agent.postgres.witness;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.job.Waits;
 import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.postgres.sql.NodeSenders;
 import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.sql.Sql;
 import dev.regent.agent.witness.core.StandbyWatch;
@@ -202,8 +203,9 @@ final class Relay implements AutoCloseable {
         session.rows(
             "SELECT pg_current_wal_flush_lsn(), application_name, flush_lsn FROM (SELECT) one"
                 + " LEFT JOIN pg_stat_replication ON application_name = ANY (?) AND "
-                + "flush_lsn IS NOT NULL",
-            Sql.array(current.keptFor()));
+                + "flush_lsn IS NOT NULL AND ?",
+            Sql.array(current.keptFor()),
+            NodeSenders.IS_NODE);
     Map<NodeId, Lsn> flushed =
         rows.stream()
             .filter(row -> !row.get(1).isEmpty())

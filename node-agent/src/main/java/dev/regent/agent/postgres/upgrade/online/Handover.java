@@ -5,6 +5,7 @@ import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.job.Waits;
 import dev.regent.agent.postgres.primary.Switchover;
 import dev.regent.agent.postgres.server.ControlFile;
+import dev.regent.agent.postgres.sql.NodeSenders;
 import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.postgres.upgrade.PrimaryChecks;
 import dev.regent.agent.process.Failure;
@@ -220,7 +221,9 @@ final class Handover implements Switchover.Drain, AutoCloseable {
     Waits.Condition allFlushed =
         () -> {
           own.rows(
-                  "SELECT application_name FROM pg_stat_replication WHERE flush_lsn >= ?", position)
+                  "SELECT application_name FROM pg_stat_replication WHERE flush_lsn >= ? AND ?",
+                  position,
+                  NodeSenders.IS_NODE)
               .forEach(row -> missing.remove(row.getFirst()));
           return missing.isEmpty();
         };

@@ -1,0 +1,21 @@
+package dev.regent.agent.engine;
+
+import dev.regent.protocol.NodeId;
+
+/**
+ * The programs with which a standby's node streams WAL. PostgreSQL lets any of them confirm commits
+ * if its {@code application_name} is that of a synchronous standby. Only the WAL receiver writes to
+ * the directory that a failover would promote, so only it has the node's name (S7).
+ */
+public enum ReplicationClient {
+  WAL_RECEIVER,
+  BASE_BACKUP;
+
+  /** Returns the {@code application_name}. A node's name cannot contain a period. */
+  public String nameOn(NodeId node) {
+    return switch (this) {
+      case WAL_RECEIVER -> node.name();
+      case BASE_BACKUP -> node.name() + ".base_backup";
+    };
+  }
+}
