@@ -3,11 +3,8 @@ package dev.regent.controller.role;
 import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.controller.role.view.Backlog;
 import dev.regent.controller.role.view.RoleView;
-import dev.regent.controller.role.witness.WitnessView;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.NodeId;
-import dev.regent.protocol.ProtectionMode;
-import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.event.LedgerEvent;
@@ -16,12 +13,11 @@ import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.ModeOrder;
 import dev.regent.protocol.state.Promotion;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Determines which nodes may become the primary, and which of them is best (S2). */
+/** Judges and ranks single nodes. {@link Succession} says which of them can take over (S2). */
 final class Candidates {
   private Candidates() {}
 
@@ -81,44 +77,6 @@ final class Candidates {
 
   private static int priority(RoleView view, NodeId node) {
     return view.settings().dataNode(node).map(DataNodeSettings::priority).orElse(0);
-  }
-
-  /**
-   * Returns whether another node appears able to take over now (R5). This affects the speed of a
-   * failover, not its safety.
-   */
-  static boolean isAnybodyFit(RoleView view, NodeId holder) {
-    SyncSet sync = view.state().sync();
-    boolean asynchronous = view.state().mode() == ProtectionMode.PERFORMANCE;
-    if (!asynchronous && sync.isAlone()) {
-      return false;
-    }
-    List<NodeReport> fit = fit(view, holder);
-    if (WitnessView.of(view).filter(WitnessView::canAnswer).isPresent()) {
-      return !fit.isEmpty() && fit.size() + 1 >= sync.answersNeeded();
-    }
-    return asynchronous
-        ? fit.stream().anyMatch(report -> isNearEnough(view, report))
-        : fit.size() >= sync.answersNeeded();
-  }
-
-  private static List<NodeReport> fit(RoleView view, NodeId holder) {
-    boolean asynchronous = view.state().mode() == ProtectionMode.PERFORMANCE;
-    return view.dataNodes().stream()
-        .filter(node -> !node.equals(holder))
-        .filter(node ->
-            asynchronous ? view.state().tags(node).mayLead() : view.state().sync().contains(node))
-        .flatMap(node -> view.fresh(node).stream())
-        .filter(report -> isFit(report) && isOurs(report, view.state()))
-        .toList();
-  }
-
-  /**
-   * Returns whether a node that could take over would replay its WAL within {@code limit} (R5).
-   * This affects the speed of a failover, not its safety.
-   */
-  static boolean isAnybodyQuick(RoleView view, NodeId holder, Duration limit) {
-    return fit(view, holder).stream().anyMatch(report -> Backlog.takesAtMost(limit, report));
   }
 
   /**

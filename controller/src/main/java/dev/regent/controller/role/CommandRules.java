@@ -139,10 +139,11 @@ public final class CommandRules {
   private static boolean isShortOfAnswers(RoleView view, NodeId holder) {
     return view.state().mode() != ProtectionMode.PERFORMANCE
         && !view.state().sync().isAlone()
-        && !Candidates.isAnybodyFit(view, holder);
+        && !Succession.isPossible(view, holder);
   }
 
-  private static Optional<NodeId> fittest(RoleView view, NodeId holder) {
+  /** Returns the best target of a switchover, if any standby is ready for one. */
+  static Optional<NodeId> fittest(RoleView view, NodeId holder) {
     List<NodeReport> fit =
         view.dataNodes().stream()
             .filter(node -> !node.equals(holder) && unfit(view, node, holder).isEmpty())
@@ -251,8 +252,7 @@ public final class CommandRules {
     boolean safe =
         failover.acceptDataLoss()
             || view.state().phase() instanceof Phase.Revoked
-            || Candidates.isAnybodyFit(
-                view, view.state().phase().lastHolder().orElseThrow().node());
+            || Succession.isPossible(view, view.state().phase().lastHolder().orElseThrow().node());
     if (!safe) {
       return refuse(
           Kind.UNFIT,

@@ -126,7 +126,7 @@ public final class FailoverDecision {
         granted.inPlace()
             && first.isPositive()
             && view.now().since(view.leaderMemory().phaseSince()).compareTo(first) > 0;
-    return over && Candidates.isAnybodyFit(view, granted.holder().node())
+    return over && Succession.isPossible(view, granted.holder().node())
         ? Optional.of(RevokeReason.POSTGRES_DOWN)
         : Optional.empty();
   }
@@ -146,8 +146,8 @@ public final class FailoverDecision {
     boolean restartFirst =
         reason == RevokeReason.POSTGRES_DOWN
             && (timings.restartFirst().isPositive()
-                || !Candidates.isAnybodyQuick(view, holder, timings.restartDeadline()));
-    boolean replaceable = !restartFirst && Candidates.isAnybodyFit(view, holder);
+                || !Succession.isPossibleWithin(view, holder, timings.restartDeadline()));
+    boolean replaceable = !restartFirst && Succession.isPossible(view, holder);
     if (replaceable) {
       return revoke(primary.token(), reason);
     }

@@ -38,7 +38,7 @@ public final class FenceRules {
         && !revoked.fenced()
         && hasListened
         && !isHeard
-        && Candidates.isAnybodyFit(view, holder);
+        && Succession.isPossible(view, holder);
   }
 
   /**

@@ -5,15 +5,12 @@ import dev.regent.controller.role.view.RoleView;
 import dev.regent.controller.role.witness.WitnessView;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProtectionMode;
-import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.event.GrantReason;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.report.NodeReport;
-import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.state.Phase;
 import dev.regent.protocol.upgrade.Upgrade;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -42,7 +39,9 @@ final class GrantDecision {
         || UpgradeDecision.waitsForSource(view, revoked, answers)) {
       return new RoleDecision.Hold(Reason.WAITING_FOR_CANDIDATES);
     }
-    return choose(view, revoked, answers);
+    return FetchWait.isWorthwhile(view, revoked, answers)
+        ? new RoleDecision.Hold(Reason.WAITING_FOR_WITNESS_WAL)
+        : choose(view, revoked, answers);
   }
 
   /**
@@ -50,17 +49,13 @@ final class GrantDecision {
    * disconnected its WAL receiver (S2).
    */
   private static List<NodeReport> answers(RoleView view, LeaderMemory.ReportRound round) {
-    return view.dataNodes().stream()
-        .filter(node -> !RestoreDecision.isUndoing(view.state(), node))
-        .flatMap(node -> view.fresh(node).stream())
+    return Succession.running(view).stream()
         .filter(report ->
             report
                 .cut()
                 .filter(cut ->
                     cut.request() == round.number() && cut.revision().equals(round.revision()))
                 .isPresent())
-        .filter(Candidates::isFit)
-        .filter(report -> Candidates.isOurs(report, view.state()))
         .toList();
   }
 
@@ -69,9 +64,9 @@ final class GrantDecision {
       RoleView view, Phase.Revoked revoked, List<NodeReport> answers) {
     LeaderMemory.ReportRound round = view.leaderMemory().round().orElseThrow();
     Duration waited = view.now().since(round.startedAt());
-    boolean asynchronous = view.state().mode() == ProtectionMode.PERFORMANCE;
+    boolean anyNode = view.state().mode() == ProtectionMode.PERFORMANCE || revoked.acceptDataLoss();
     return view.dataNodes().stream()
-        .filter(node -> asynchronous || view.state().sync().contains(node))
+        .filter(node -> anyNode || view.state().sync().contains(node))
         .filter(node -> waited.compareTo(patience(view, revoked, node)) < 0)
         .flatMap(node -> view.fresh(node).stream())
         .filter(report -> Candidates.isFit(report) || isRestartingTarget(revoked, report))
@@ -126,69 +121,20 @@ final class GrantDecision {
             possiblyLost(view, revoked, chosen)));
   }
 
-  /**
-   * Returns the candidates (S2). The last promoted node is always one. Members of S are candidates
-   * once enough of them have answered, because until then each might lack a write that another
-   * confirmed.
-   */
+  /** Returns the candidates (S2). An accepted loss makes every node that has answered one (S3). */
   static List<NodeReport> candidates(
       RoleView view, Phase.Revoked revoked, List<NodeReport> answers) {
-    if (revoked.acceptDataLoss()) {
-      return answers;
-    }
-    if (view.state().lastPromoted().isEmpty()) {
-      return neverPromoted(view, revoked, answers).stream()
-          .filter(report -> SiteRules.hasAll(view, report) && !SiteRules.isAbandoned(view, report))
-          .toList();
-    }
-    if (view.state().mode() == ProtectionMode.PERFORMANCE) {
-      return answers.stream()
-          .filter(report ->
-              view.state().tags(report.session().node()).mayLead()
-                  && (Candidates.isLastPromoted(view, report)
-                      || Candidates.isNearEnough(view, report)))
-          .toList();
-    }
-    SyncSet sync = view.state().sync();
-    List<NodeReport> members =
-        answers.stream().filter(report -> sync.contains(report.session().node())).toList();
-    boolean enough = !sync.isAlone() && members.size() >= sync.answersNeeded();
-    List<NodeReport> candidates = new ArrayList<>(enough ? members : List.of());
-    candidates.addAll(WitnessView.candidates(view.state(), answers, members));
-    answers.stream()
-        .filter(report -> Candidates.isLastPromoted(view, report))
-        .filter(report -> !candidates.contains(report))
-        .forEach(candidates::add);
-    return List.copyOf(candidates);
-  }
-
-  /**
-   * Returns the candidates after a first grant that ended before its promotion was committed. The
-   * holder of that grant was ahead of all others, and no write has been acknowledged since (S4), so
-   * it needs no other answer. The other nodes are candidates once every node with data has
-   * answered, as for the first grant itself (L6).
-   */
-  private static List<NodeReport> neverPromoted(
-      RoleView view, Phase.Revoked revoked, List<NodeReport> answers) {
-    boolean complete =
-        view.dataNodes().stream()
-            .map(view::fresh)
-            .allMatch(report -> report.filter(r -> isAnswerOrEmpty(r, answers)).isPresent());
-    NodeId first = revoked.holder().node();
-    return complete
+    return revoked.acceptDataLoss()
         ? answers
-        : answers.stream().filter(report -> report.session().node().equals(first)).toList();
-  }
-
-  private static boolean isAnswerOrEmpty(NodeReport report, List<NodeReport> answers) {
-    return report.postgres().status() == PostgresStatus.ABSENT || answers.contains(report);
+        : Succession.candidates(view, revoked.holder().node(), answers);
   }
 
   /** Returns the requested target if no candidate is ahead of it, and otherwise the best one. */
   private static Optional<NodeReport> preferred(
       RoleView view, Phase.Revoked revoked, List<NodeReport> answers) {
     List<NodeReport> candidates = candidates(view, revoked, answers);
-    Optional<NodeReport> best = avoidingFailed(view, revoked, answers);
+    Optional<NodeReport> best =
+        withoutLoss(view, revoked, answers).or(() -> avoidingFailed(view, revoked, answers));
     Optional<NodeReport> wanted =
         candidates.stream()
             .filter(report -> revoked.prefers(report.session().node()))
@@ -199,6 +145,16 @@ final class GrantDecision {
                         .isPresent())
             .findFirst();
     return wanted.or(() -> best);
+  }
+
+  /** An accepted loss only widens the choice, so a successor that loses nothing comes first. */
+  private static Optional<NodeReport> withoutLoss(
+      RoleView view, Phase.Revoked revoked, List<NodeReport> answers) {
+    List<NodeReport> others =
+        answers.stream()
+            .filter(report -> revoked.acceptDataLoss() && !isHolder(report, revoked))
+            .toList();
+    return Candidates.best(view, Succession.candidates(view, revoked.holder().node(), others));
   }
 
   /**

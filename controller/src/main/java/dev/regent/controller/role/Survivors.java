@@ -1,7 +1,6 @@
 package dev.regent.controller.role;
 
 import dev.regent.controller.role.view.RoleView;
-import dev.regent.controller.role.witness.WitnessView;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.state.Phase;
@@ -21,22 +20,11 @@ public final class Survivors {
         || view.state().isSwitchingToRestore()) {
       return List.of();
     }
-    List<NodeReport> running =
-        view.dataNodes().stream()
-            .flatMap(node -> view.fresh(node).stream())
-            .filter(Candidates::isFit)
-            .filter(report -> Candidates.isOurs(report, view.state()))
-            .toList();
-    return GrantDecision.candidates(view, revoked, running).isEmpty()
-            && running.stream().noneMatch(report -> isFetching(view, report))
+    List<NodeReport> running = Succession.running(view);
+    // An operator must not be advised to accept a loss that the witness's WAL is about to prevent.
+    boolean isFetching = FetchWait.fetching(view).findAny().isPresent();
+    return GrantDecision.candidates(view, revoked, running).isEmpty() && !isFetching
         ? running.stream().map(report -> report.session().node()).toList()
         : List.of();
-  }
-
-  /**
-   * An operator must not be advised to accept a loss that the witness's WAL is about to prevent.
-   */
-  private static boolean isFetching(RoleView view, NodeReport report) {
-    return WitnessView.isFetching(view.state(), report) && report.problem().isEmpty();
   }
 }

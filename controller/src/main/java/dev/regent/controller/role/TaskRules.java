@@ -101,7 +101,7 @@ final class TaskRules {
   }
 
   private static Optional<Verdict> restart(RoleView view, NodeId node, NodeId primary) {
-    return node.equals(primary) && Candidates.isAnybodyFit(view, primary)
+    return node.equals(primary) && CommandRules.fittest(view, primary).isPresent()
         ? refuse(
             Kind.CONFLICT,
             node

@@ -49,6 +49,6 @@ final class UnattendedPrimary {
     return view.now().isAtLeast(since.plus(downed ? GRACE : GRACE.multipliedBy(2)))
         && !view.contacts().isEmpty()
         && isUnattended(view)
-        && Candidates.isAnybodyFit(view, holder);
+        && Succession.isPossible(view, holder);
   }
 }

@@ -11,6 +11,7 @@ import dev.regent.protocol.witness.StoreMark;
 import dev.regent.protocol.witness.WitnessPlan;
 import dev.regent.protocol.witness.WitnessWal;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -58,6 +59,45 @@ class N4WitnessTest {
         .containsExactly(Given.B);
   }
 
+  @Test
+  void anOperatorsFailoverWaitsForTheFetchAlthoughTheOldPrimaryIsBack() {
+    for (boolean acceptsLoss : List.of(false, true)) {
+      assertThat(ordered(acceptsLoss).report(answer(Given.B, 400)).decide()).isEqualTo(WAIT);
+      assertThat(granted(ordered(acceptsLoss).report(answer(Given.B, 500).fetched(STORE))))
+          .contains(Given.B);
+    }
+  }
+
+  @Test
+  void aFailedFetchLosesCommitsOnlyIfTheOperatorHasAcceptedThat() {
+    ReportBuilder failed = answer(Given.B, 400).failingWith("witness-fetch");
+
+    assertThat(granted(ordered(false).report(failed))).contains(Given.A);
+    assertThat(granted(ordered(true).report(failed))).contains(Given.B);
+  }
+
+  @Test
+  void aNodeThatNeverGetsItsInstructionIsAwaitedOnlyForTheSuspectTime() {
+    ReportBuilder deaf = ReportBuilder.standby(Given.B).at(Given.at(Given.TL2, 400));
+
+    assertThat(ordered(false).report(deaf).asked(Duration.ofSeconds(1)).decide()).isEqualTo(WAIT);
+    assertThat(granted(ordered(false).report(deaf).asked(Duration.ofSeconds(10))))
+        .contains(Given.A);
+  }
+
+  @Test
+  void anAcceptedLossPrefersTheNodeThatLosesNothing() {
+    ReportBuilder diverged = answer(Given.C, 400).at(Given.at(Given.TL3, 450));
+
+    assertThat(granted(ordered(true).report(diverged).report(answer(Given.B, 500).fetched(STORE))))
+        .contains(Given.B);
+  }
+
+  /** An operator has revoked a, which has already answered. */
+  private static ViewBuilder ordered(boolean acceptsLoss) {
+    return revoked(RevokeReason.OPERATOR, acceptsLoss, Given.W).report(answer(Given.A, 500));
+  }
+
   private static Optional<NodeId> granted(ViewBuilder view) {
     return view.decide() instanceof RoleDecision.Propose(LedgerEvent.PrimaryGranted grant)
         ? Optional.of(grant.holder().node())
@@ -71,15 +111,14 @@ class N4WitnessTest {
   }
 
   private static ViewBuilder revoked(NodeId... members) {
+    return revoked(RevokeReason.SILENT, false, members);
+  }
+
+  private static ViewBuilder revoked(RevokeReason reason, boolean acceptsLoss, NodeId... members) {
     var store = new StoreMark(STORE, Given.at(Given.TL2, 400));
     return ViewBuilder.in(
             new Phase.Revoked(
-                Given.T1,
-                Given.session(Given.A),
-                RevokeReason.SILENT,
-                Optional.empty(),
-                false,
-                false))
+                Given.T1, Given.session(Given.A), reason, Optional.empty(), false, acceptsLoss))
         .dataNodes(Given.A, Given.B, Given.C)
         .sync(Given.sync(1, members))
         .witness(new WitnessWal(new WitnessPlan(Given.W, 7483, 1L << 30), true, Optional.of(store)))

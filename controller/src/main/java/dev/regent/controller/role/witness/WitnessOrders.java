@@ -41,15 +41,26 @@ public final class WitnessOrders {
         && (state.mode().isSynchronous() || state.wantedMode().isSynchronous());
   }
 
-  /** Returns whether the node needs the witness's WAL to become a candidate (N5). */
+  /**
+   * Returns whether the node fetches the witness's WAL now (N5). It does so even if an operator has
+   * accepted a loss, so that no more is lost than necessary.
+   */
   static boolean fetches(DatabaseState state, NodeId node) {
-    return state.countedWitness().isPresent()
-        && state.phase() instanceof Phase.Revoked revoked
-        && !revoked.acceptDataLoss()
+    return state.phase() instanceof Phase.Revoked revoked
         && !state.isSwitchingToRestore()
         && state.upgradeIn(Upgrade.Stage.SWITCHING).isEmpty()
-        && !state.isLastPromoted(node)
+        && (wouldFetch(state, node)
+            || (revoked.acceptDataLoss() && revoked.prefers(node) && mayLackWal(state, node)));
+  }
+
+  /** Returns whether the node needs the witness's WAL to become a candidate in a failover. */
+  public static boolean wouldFetch(DatabaseState state, NodeId node) {
+    return mayLackWal(state, node)
         && (state.sync().contains(node) || (state.tags(node).mayLead() && !state.isLeaving(node)));
+  }
+
+  private static boolean mayLackWal(DatabaseState state, NodeId node) {
+    return state.countedWitness().isPresent() && !state.isLastPromoted(node);
   }
 
   private static WitnessOrder order(DatabaseState state, WitnessWal witness, NodeId node) {

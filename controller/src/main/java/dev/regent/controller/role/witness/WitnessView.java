@@ -8,7 +8,6 @@ import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.witness.RelayReport;
 import dev.regent.protocol.witness.StoreMark;
 import dev.regent.protocol.witness.WitnessWal;
-import java.util.List;
 import java.util.Optional;
 
 /** What the leader knows about a witness that keeps WAL. */
@@ -70,31 +69,13 @@ public record WitnessView(RoleView view, WitnessWal witness) {
   }
 
   /** Returns whether the report's node has sealed the store that S names, and has its WAL (N5). */
-  private static boolean hasFetched(DatabaseState state, NodeReport report) {
+  public static boolean hasFetched(DatabaseState state, NodeReport report) {
     return state
         .countedWitness()
         .flatMap(WitnessWal::store)
         .filter(
             store -> report.cut().flatMap(NodeReport.Cut::fetched).equals(Optional.of(store.id())))
         .isPresent();
-  }
-
-  /**
-   * Returns the candidates while S has the witness (N4). The witness answers through the nodes that
-   * have fetched its WAL, and such a node must not be behind any member that has answered.
-   */
-  public static List<NodeReport> candidates(
-      DatabaseState state, List<NodeReport> answers, List<NodeReport> members) {
-    if (members.size() + 1 < state.sync().answersNeeded()) {
-      return List.of();
-    }
-    return answers.stream()
-        .filter(report -> hasFetched(state, report))
-        .filter(report ->
-            members.stream()
-                .allMatch(
-                    member -> report.postgres().rank().compareTo(member.postgres().rank()) >= 0))
-        .toList();
   }
 
   private Optional<RelayReport> relay() {

@@ -1,0 +1,54 @@
+package dev.regent.controller.role;
+
+import dev.regent.controller.role.view.RoleView;
+import dev.regent.controller.role.witness.WitnessView;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.event.RevokeReason;
+import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.state.Phase;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Decides whether a failover waits for a node that is fetching the witness's WAL (N4). */
+final class FetchWait {
+  private FetchWait() {}
+
+  /**
+   * Returns whether an operator's failover waits. Otherwise the old primary would be granted again,
+   * or an accepted loss would discard commits that the witness has. The wait ends when the fetch
+   * fails, or when its node is silent or has not received its Instruction within the suspect time.
+   */
+  static boolean isWorthwhile(RoleView view, Phase.Revoked revoked, List<NodeReport> answers) {
+    if (revoked.reason() != RevokeReason.OPERATOR
+        || Succession.candidates(view, revoked.holder().node(), answers).stream()
+            .anyMatch(report -> isWanted(revoked, report))) {
+      return false;
+    }
+    Duration waited = view.now().since(view.leaderMemory().round().orElseThrow().startedAt());
+    boolean isEarly = waited.compareTo(view.lease().patience()) < 0;
+    return fetching(view)
+        .anyMatch(report -> isWanted(revoked, report) && (isEarly || hasBegun(view, report)));
+  }
+
+  /** Returns the nodes that are fetching or about to. A fetch may restart the node's server. */
+  static Stream<NodeReport> fetching(RoleView view) {
+    return view.dataNodes().stream()
+        .flatMap(node -> view.fresh(node).stream())
+        .filter(report -> WitnessView.isFetching(view.state(), report))
+        .filter(report -> Candidates.isFit(report) || hasBegun(view, report))
+        .filter(report ->
+            report.problem().filter(one -> one.revision().equals(view.revision())).isEmpty());
+  }
+
+  private static boolean hasBegun(RoleView view, NodeReport report) {
+    return report.directoryIntact()
+        && report.cut().filter(cut -> cut.revision().equals(view.revision())).isPresent();
+  }
+
+  /** Returns whether the operator asked for this node, or for any node but the old primary. */
+  private static boolean isWanted(Phase.Revoked revoked, NodeReport report) {
+    NodeId node = report.session().node();
+    return revoked.preferred().map(node::equals).orElse(!node.equals(revoked.holder().node()));
+  }
+}
