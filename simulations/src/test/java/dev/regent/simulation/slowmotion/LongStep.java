@@ -1,0 +1,38 @@
+package dev.regent.simulation.slowmotion;
+
+import java.time.Duration;
+
+/** A step that takes minutes or hours on a large database, and the file access that slows it. */
+enum LongStep {
+  /** Only the WAL sender that reads the tables is slow, so the backup keeps streaming WAL. */
+  BASE_BACKUP("walsender", "/base/"),
+  REWIND("pg_rewind", "/base/"),
+  CRASH_RECOVERY("startup", "/pg_wal/0"),
+  REPLAY("startup", "/pg_wal/0"),
+  CHECKPOINT("checkpointer", "/base/"),
+  FETCH("java", "/pg_wal/xlogtemp"),
+  ARCHIVING("archive-push", "/pg_wal/0"),
+  BACKUP("pgbackrest", "/data/base/"),
+  RESTORE("pgbackrest", ".regent_restore/base/");
+
+  private final String process;
+  private final String path;
+
+  LongStep(String process, String path) {
+    this.process = process;
+    this.path = path;
+  }
+
+  SlowFiles.Rule rule() {
+    // pgBackRest reads a whole segment in a few calls.
+    return new SlowFiles.Rule(Duration.ofMillis(this == ARCHIVING ? 10_000 : 200), process, path);
+  }
+
+  /** Returns whether the standby streams during this step, and has every acknowledged commit. */
+  boolean hasStreamingStandby() {
+    return switch (this) {
+      case BASE_BACKUP, REWIND, CRASH_RECOVERY, FETCH -> false;
+      case REPLAY, CHECKPOINT, ARCHIVING, BACKUP, RESTORE -> true;
+    };
+  }
+}
