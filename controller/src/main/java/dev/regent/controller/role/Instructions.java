@@ -7,7 +7,11 @@ import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.Session;
 import dev.regent.protocol.SyncRule;
+import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.event.GrantReason;
+import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.RevokeReason;
+import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.message.Desired;
 import dev.regent.protocol.message.Remedy;
 import dev.regent.protocol.state.DatabaseState;
@@ -17,11 +21,25 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Derives a node's whole desired state from the committed state alone, so that equal revisions give
+ * Derives a node's whole desired state from the committed entry alone, so that equal revisions give
  * equal instructions (L5).
  */
 public final class Instructions {
   private Instructions() {}
+
+  /**
+   * Returns the desired state of the session's node after a committed entry. If an operator has
+   * accepted a loss for this grant, the node need not have all the WAL that it once wrote (D4).
+   */
+  public static Desired desired(Entry entry, Session session) {
+    Desired desired = desired(entry.state(), session, entry.revision());
+    boolean isLossAccepted =
+        entry.event() instanceof LedgerEvent.PrimaryGranted granted
+            && granted.reason() == GrantReason.DATA_LOSS_ACCEPTED;
+    return isLossAccepted && desired instanceof Desired.Lead lead
+        ? new Desired.Lead(lead.token(), lead.timeline(), lead.rule())
+        : desired;
+  }
 
   /** Returns the desired state of the session's node. */
   public static Desired desired(DatabaseState state, Session session, Revision revision) {
@@ -38,7 +56,8 @@ public final class Instructions {
           bootstrapping.node().equals(node) ? new Desired.Bootstrap() : new Desired.Observe();
       case Phase.Granted granted ->
           granted.holder().equals(session)
-              ? new Desired.Lead(granted.token(), granted.timeline(), initial(state))
+              ? new Desired.Lead(
+                  granted.token(), granted.timeline(), initial(state), ownTimeline(state, node))
               : new Desired.Stand();
       case Phase.Primary primary ->
           primary.holder().equals(session)
@@ -130,6 +149,11 @@ public final class Instructions {
    */
   private static SyncRule initial(DatabaseState state) {
     return state.mode() == ProtectionMode.PERFORMANCE ? SyncRule.NONE : SyncRule.BLOCK;
+  }
+
+  /** Returns the timeline of the last committed promotion, if that was this node's (D4). */
+  private static Optional<TimelineId> ownTimeline(DatabaseState state, NodeId node) {
+    return state.lastPromoted().filter(last -> last.node().equals(node)).map(Promotion::timeline);
   }
 
   private static Desired serve(DatabaseState state, Phase.Primary primary) {

@@ -195,7 +195,7 @@ final class Leader {
             leading.term(),
             entry.state().voters(),
             entry.state().unnamedTtl(),
-            Instructions.desired(entry.state(), session, entry.revision()),
+            Instructions.desired(entry, session),
             entry.state().members(),
             Instructions.task(entry.state(), session.node()),
             entry.state().serverSettings(),

@@ -6,7 +6,11 @@ import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.Session;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.SyncSet;
+import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.event.GrantReason;
+import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.RevokeReason;
+import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.message.Desired;
 import dev.regent.protocol.message.Remedy;
 import dev.regent.protocol.state.DatabaseState;
@@ -85,6 +89,28 @@ class L5InstructionTest {
           .as(reason.name())
           .isEqualTo(new Desired.Stand(Optional.of(true).filter(_ -> closes)));
     }
+  }
+
+  @Test
+  @DisplayName("D4: only the last primary must have all its WAL, and not after an accepted loss")
+  void onlyTheLastPrimaryIsToldItsTimeline() {
+    assertThat(ownTimeline(Given.restarting(), GrantReason.LAST_PROMOTED)).contains(Given.TL2);
+    assertThat(ownTimeline(Given.restarting(), GrantReason.DATA_LOSS_ACCEPTED)).isEmpty();
+    assertThat(ownTimeline(Given.granted(), GrantReason.BEST_CANDIDATE)).isEmpty();
+  }
+
+  private static Optional<TimelineId> ownTimeline(Phase.Granted granted, GrantReason reason) {
+    Entry entry =
+        new Entry(
+            Given.REVISION,
+            Given.revision(3, 16),
+            new LedgerEvent.PrimaryGranted(
+                granted.holder(), Given.SYSTEM, granted.timeline(), reason, List.of(), 0),
+            Given.state(granted),
+            Given.WALL,
+            Optional.empty(),
+            Optional.empty());
+    return ((Desired.Lead) Instructions.desired(entry, granted.holder())).ownTimeline();
   }
 
   @Test

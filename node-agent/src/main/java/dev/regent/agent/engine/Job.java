@@ -63,8 +63,14 @@ public sealed interface Job {
    *
    * @param through a standby of that primary to stream from, whenever that is of use; what is
    *     compared, rewound and copied is the primary's all the same
+   * @param toOtherSite whether the primary belongs to the other site's cluster
    */
-  record Follow(Upstream upstream, Remedy remedy, boolean readers, Optional<Upstream> through)
+  record Follow(
+      Upstream upstream,
+      Remedy remedy,
+      boolean readers,
+      Optional<Upstream> through,
+      boolean toOtherSite)
       implements Job {
 
     /** Returns whether the other job differs at most in its remedy. */
@@ -77,6 +83,11 @@ public sealed interface Job {
     @Override
     public List<Upstream> sources() {
       return Stream.concat(Stream.of(upstream), through.stream()).toList();
+    }
+
+    /** Follows a primary of this site. */
+    public Follow(Upstream upstream, Remedy remedy, boolean readers, Optional<Upstream> through) {
+      this(upstream, remedy, readers, through, false);
     }
 
     /** Straight from the primary. */
@@ -95,8 +106,16 @@ public sealed interface Job {
    * Promotes in recovery through the guard, closed to clients, under a rule that acknowledges
    * nothing in the synchronous modes (S4), onto exactly {@code timeline} (S5). Returns {@link
    * JobResult.Promoted}. Already promoted onto that timeline under that token: the same result.
+   *
+   * @param ownTimeline the timeline that this node wrote as the last primary, if it was that (D4)
    */
-  record Promote(Token token, TimelineId timeline, SyncRule initial) implements Job {}
+  record Promote(
+      Token token, TimelineId timeline, SyncRule initial, Optional<TimelineId> ownTimeline)
+      implements Job {
+    public Promote(Token token, TimelineId timeline, SyncRule initial) {
+      this(token, timeline, initial, Optional.empty());
+    }
+  }
 
   /**
    * Puts a synchronous rule in force for every backend (S1) and reads x after that. Returns {@link

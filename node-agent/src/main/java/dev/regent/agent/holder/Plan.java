@@ -164,7 +164,8 @@ final class Plan {
   }
 
   private static Optional<Job> promotion(Desired.Lead lead) {
-    return Optional.of(new Job.Promote(lead.token(), lead.timeline(), lead.rule()));
+    return Optional.of(
+        new Job.Promote(lead.token(), lead.timeline(), lead.rule(), lead.ownTimeline()));
   }
 
   private static boolean isPromoted(AgentTurn turn, Desired.Lead lead) {
@@ -390,6 +391,7 @@ final class Plan {
         upstream,
         follow.remedy(),
         follow.readers(),
-        follow.through().flatMap(node -> standby(turn, node, upstream)));
+        follow.through().flatMap(node -> standby(turn, node, upstream)),
+        turn.setup().database().dataNode(primary.node()).isEmpty());
   }
 }

@@ -46,8 +46,19 @@ public sealed interface Desired {
    * Take the lease under {@code token}, then promote onto {@code timeline}, closed to clients.
    *
    * @param rule while promoting: acknowledges nothing in the synchronous modes (S4)
+   * @param ownTimeline present if this node was the last primary, and must therefore still have all
+   *     the WAL of this timeline (D4). Older releases ignore it.
    */
-  record Lead(Token token, TimelineId timeline, SyncRule rule) implements Holding {}
+  record Lead(
+      Token token,
+      TimelineId timeline,
+      SyncRule rule,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<TimelineId> ownTimeline)
+      implements Holding {
+    public Lead(Token token, TimelineId timeline, SyncRule rule) {
+      this(token, timeline, rule, Optional.empty());
+    }
+  }
 
   /**
    * Be the primary, under {@code rule}.

@@ -6,6 +6,7 @@ import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.health.NodeHealth;
 import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.report.ProblemCode;
 import dev.regent.protocol.report.WarningCode;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;
@@ -59,6 +60,9 @@ record Alerts(VoterState voter, Quorum quorum, List<NodeView> nodes, List<String
   }
 
   private boolean isCritical(AlertView alert) {
+    if (alert.code().equals(ProblemCode.PRIMARY_LOST_WAL.text())) {
+      return true;
+    }
     Optional<NodeHealth> health =
         alert
             .node()

@@ -11,6 +11,7 @@ import dev.regent.agent.postgres.server.ConfigFiles;
 import dev.regent.agent.postgres.server.DataDirectory;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.slots.SlotTakeover;
+import dev.regent.agent.postgres.wal.ContinuedTimelines;
 import dev.regent.agent.postgres.wal.FlushPosition;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.TimelineId;
@@ -18,6 +19,8 @@ import dev.regent.protocol.report.ProblemCode;
 import dev.regent.protocol.text.DurationFormat;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * Promotes through the guard, onto exactly the timeline that the ledger reserved (S5).
@@ -45,7 +48,11 @@ public record PromotionJob(ServerContext server, DataDirectory directory, SyncCo
       SlotTakeover.forPromotion(server).disconnectConsumers();
       new Replay(server).finish();
       ReservedTimelines reserved = new ReservedTimelines(server);
-      reserved.reserve(FlushPosition.identify(server.sql()).timeline(), job.timeline());
+      TimelineId current = FlushPosition.identify(server.sql()).timeline();
+      if (job.ownTimeline().equals(Optional.of(current))) {
+        new ContinuedTimelines(server.layout()).add(Set.of(job.timeline()));
+      }
+      reserved.reserve(current, job.timeline());
       try {
         promote(job);
       } catch (JobFailed aborted) {
