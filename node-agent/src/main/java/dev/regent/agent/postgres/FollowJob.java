@@ -5,8 +5,10 @@ import dev.regent.agent.postgres.archive.BacklogArchiver;
 import dev.regent.agent.postgres.commits.SubscriptionGaps;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.job.Waits;
+import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.standby.Cascading;
 import dev.regent.agent.postgres.standby.Rejoin;
+import dev.regent.agent.postgres.standby.StallWatch;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -22,12 +24,22 @@ final class FollowJob {
   private final BacklogArchiver backlog;
   private final SubscriptionGaps subscriptions;
   private final Cascading cascading;
+  private final StallWatch stalls;
   private Optional<Job.Follow> lastSuccess = Optional.empty();
 
-  FollowJob(BacklogArchiver backlog, SubscriptionGaps subscriptions, Cascading cascading) {
+  FollowJob(
+      ServerContext server,
+      BacklogArchiver backlog,
+      SubscriptionGaps subscriptions,
+      Cascading cascading) {
     this.backlog = backlog;
     this.subscriptions = subscriptions;
     this.cascading = cascading;
+    this.stalls = new StallWatch(server);
+  }
+
+  StallWatch stalls() {
+    return stalls;
   }
 
   void run(Job.Follow job, Rejoin rejoin) throws JobFailed, IOException {
@@ -38,7 +50,7 @@ final class FollowJob {
     }
     rejoin.server().peers().follow(job.upstream().node());
     backlog.follow(job.upstream().endpoint());
-    rejoin.follow(job);
+    rejoin.follow(job, stalls);
     subscriptions.following();
     cascading.followed(job);
     lastSuccess = Optional.of(job);

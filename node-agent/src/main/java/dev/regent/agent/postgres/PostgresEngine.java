@@ -122,9 +122,10 @@ public final class PostgresEngine implements ManagedEngine {
     this.cascading = new Cascading(server, directory);
     this.unarchived = new UnarchivedWal(server);
     this.backlog = new BacklogArchiver(server, unarchived);
-    this.following = new FollowJob(backlog, subscriptions, cascading);
     this.judge = new SettingsValidator(server, rules);
     this.checks = new PeriodicChecks(server, logins, checks(logins, rules));
+    this.following = new FollowJob(server, backlog, subscriptions, cascading);
+    checks.add(following.stalls());
     this.starts = new SlowStartWatch(server);
     this.needs = new StandbyReadiness(server);
     server.guard().onPostgresGone(this::changed);

@@ -77,7 +77,7 @@ public final class Waits {
     private static final Duration LONGEST = Duration.ofMillis(100);
     private static final int SHARE = 50;
 
-    Duration stepAfter(Duration waited) {
+    public Duration stepAfter(Duration waited) {
       Duration grown = Duration.ofNanos(Math.min(waited.toNanos() / SHARE, LONGEST.toNanos()));
       return grown.compareTo(step) > 0 ? grown : step;
     }

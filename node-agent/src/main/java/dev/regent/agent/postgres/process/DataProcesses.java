@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The processes of the data directory, as the guard counts them too (V4). */
 public record DataProcesses(Layout layout) {
@@ -129,10 +130,17 @@ public record DataProcesses(Layout layout) {
    * server does not answer yet, and in the middle of a record. Empty when there is none.
    */
   public Optional<Long> recoveryWork() {
+    return startupProcesses().map(ProcessUsage::of).max(Long::compare);
+  }
+
+  /** Returns the startup process and the programs that it runs. */
+  public List<Long> recovering() {
+    return startupProcesses().flatMap(pid -> WorkWatch.withDescendants(pid).stream()).toList();
+  }
+
+  private Stream<Long> startupProcesses() {
     return left().stream()
-        .filter(pid -> ProcessStat.commandLine(pid).filter(DataProcesses::recovers).isPresent())
-        .map(ProcessUsage::of)
-        .max(Long::compare);
+        .filter(pid -> ProcessStat.commandLine(pid).filter(DataProcesses::recovers).isPresent());
   }
 
   private static boolean recovers(String title) {

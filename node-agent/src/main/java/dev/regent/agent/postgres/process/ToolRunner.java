@@ -6,6 +6,7 @@ import dev.regent.agent.os.Login;
 import dev.regent.agent.os.OpenFile;
 import dev.regent.agent.os.PostgresFiles;
 import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.job.Waits;
 import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.agent.postgres.layout.Versions;
@@ -75,13 +76,29 @@ public final class ToolRunner {
   /** The same with text on standard input, for what must not be in argv. */
   public String run(Tool tool, List<String> command, String input, Duration limit)
       throws JobFailed, IOException {
+    return runUntil(tool, command, input, within(tool, limit));
+  }
+
+  /** Runs a program for as long as it works, and ends it if it does nothing for the patience. */
+  public String runWhileWorking(Tool tool, List<String> command, Duration patience)
+      throws JobFailed, IOException {
+    return runUntil(tool, command, "", process -> awaitWhileWorking(tool, process, patience));
+  }
+
+  /** Waits for the end of a program, or fails. */
+  private interface Ending {
+    void await(Process process) throws JobFailed, InterruptedException;
+  }
+
+  private String runUntil(Tool tool, List<String> command, String input, Ending ending)
+      throws JobFailed, IOException {
     Path output = output(tool);
     Process process = start(command, output);
     // No process survives a power loss, so the note need not either.
     files.replaceIfDifferent(
         layout.helperPid(), process.pid() + " " + startTime(process.pid()) + "\n");
     try {
-      return finish(tool, process, input, limit);
+      return finish(tool, process, input, ending);
     } finally {
       files.deleteUnsynced(layout.helperPid());
     }
@@ -90,10 +107,10 @@ public final class ToolRunner {
   /** The same beside the job that runs, for a program that changes no file and ends by itself. */
   public String runBeside(Tool tool, List<String> command, String input, Duration limit)
       throws JobFailed, IOException {
-    return finish(tool, start(command, output(tool)), input, limit);
+    return finish(tool, start(command, output(tool)), input, within(tool, limit));
   }
 
-  private String finish(Tool tool, Process process, String input, Duration limit)
+  private String finish(Tool tool, Process process, String input, Ending ending)
       throws JobFailed, IOException {
     try {
       try (var stdin = process.getOutputStream()) {
@@ -101,7 +118,10 @@ public final class ToolRunner {
       } catch (IOException closedEarly) {
         // It ended before reading everything: its exit code and output say why.
       }
-      await(tool, process, limit);
+      ending.await(process);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw JobFailed.retry(ProblemCode.CANCELLED, tool.name() + " was cancelled");
     } finally {
       Libc.killGroup(process.pid());
     }
@@ -182,15 +202,25 @@ public final class ToolRunner {
     return builder.redirectErrorStream(true);
   }
 
-  private static void await(Tool tool, Process process, Duration limit) throws JobFailed {
-    try {
+  private static Ending within(Tool tool, Duration limit) {
+    return process -> {
       if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
         throw JobFailed.retry(
             tool.timeout(), tool.name() + " did not end within " + DurationFormat.of(limit));
       }
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw JobFailed.retry(ProblemCode.CANCELLED, tool.name() + " was cancelled");
+    };
+  }
+
+  private static void awaitWhileWorking(Tool tool, Process process, Duration patience)
+      throws JobFailed, InterruptedException {
+    WorkWatch work =
+        new WorkWatch(
+            new Waits(System::nanoTime), () -> WorkWatch.withDescendants(process.pid()), patience);
+    while (!process.waitFor(1, TimeUnit.SECONDS)) {
+      if (work.hasStalled()) {
+        throw JobFailed.retry(
+            tool.timeout(), tool.name() + " made no progress for " + DurationFormat.of(patience));
+      }
     }
   }
 

@@ -6,6 +6,7 @@ import dev.regent.agent.postgres.commits.CommitLibrary;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.job.Waits;
 import dev.regent.agent.postgres.layout.Layout;
+import dev.regent.agent.postgres.process.WorkWatch;
 import dev.regent.agent.postgres.server.ConfigFiles;
 import dev.regent.agent.postgres.server.DataDirectory;
 import dev.regent.agent.postgres.server.RegentSettings;
@@ -157,18 +158,16 @@ public record Starter(ServerContext server, DataDirectory directory, SyncControl
 
   private void awaitAnswer(long deaths) throws JobFailed, IOException {
     long start = server.waits().now();
-    boolean answers =
-        server
-            .waits()
-            .whileAdvancing(
-                () -> isAnswering(start, deaths),
-                () -> server.processes().recoveryWork().orElse(0L),
-                RECOVERING);
-    if (!answers) {
-      throw JobFailed.retry(
-          ProblemCode.START_TIMEOUT,
-          "PostgreSQL does not answer, and recovery has made no progress for %s: %s"
-              .formatted(DurationFormat.of(RECOVERING.patience()), logTail()));
+    WorkWatch work =
+        new WorkWatch(server.waits(), server.processes()::recovering, RECOVERING.patience());
+    while (!isAnswering(start, deaths)) {
+      if (work.hasStalled()) {
+        throw JobFailed.retry(
+            ProblemCode.START_TIMEOUT,
+            "PostgreSQL does not answer, and recovery has made no progress for %s: %s"
+                .formatted(DurationFormat.of(RECOVERING.patience()), logTail()));
+      }
+      Waits.pause(RECOVERING.stepAfter(Duration.ofNanos(server.waits().now() - start)));
     }
   }
 

@@ -23,6 +23,9 @@ public final class IdleSlots {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final int MOST_NAMED = 10;
 
+  /** Regent's slot for a data node begins like this. Dropping it may cost that node a new copy. */
+  private static final String NODE_SLOT = "regent_";
+
   private final Waits waits;
   private final Warnings warnings;
   private Map<Slot, Long> since = Map.of();
@@ -67,24 +70,38 @@ public final class IdleSlots {
   public void update(List<Slot> inactive) {
     Map<Slot, Long> next = new HashMap<>();
     List<String> idle = new ArrayList<>();
+    List<String> ofNodes = new ArrayList<>();
     for (Slot slot : inactive) {
       long first = since.getOrDefault(slot, waits.now());
       next.put(slot, first);
       if (waits.passed(first, PATIENCE)) {
-        idle.add(slot.name() + (slot.holdsVacuum() ? " (WAL and VACUUM)" : " (WAL)"));
+        List<String> kind = slot.name().startsWith(NODE_SLOT) ? ofNodes : idle;
+        kind.add(slot.name() + (slot.holdsVacuum() ? " (WAL and VACUUM)" : " (WAL)"));
       }
     }
     since = next;
+    List<String> parts = new ArrayList<>();
+    if (!idle.isEmpty()) {
+      parts.add(
+          "These replication slots have no consumer and hold back WAL or VACUUM: "
+              + named(idle)
+              + ". Start the consumer, or drop the slot on this node with"
+              + " SELECT pg_drop_replication_slot('NAME').");
+    }
+    if (!ofNodes.isEmpty()) {
+      parts.add(
+          "Regent's slots for data nodes that are not streaming hold back WAL or VACUUM: "
+              + named(ofNodes)
+              + ". Each node needs its slot to catch up. Bring the node back, or remove it from"
+              + " the cluster if it will not return.");
+    }
     warnings.set(
-        WarningCode.IDLE_SLOT, idle.isEmpty() ? Optional.empty() : Optional.of(message(idle)));
+        WarningCode.IDLE_SLOT,
+        parts.isEmpty() ? Optional.empty() : Optional.of(String.join(" ", parts)));
   }
 
-  private static String message(List<String> idle) {
-    String named = String.join(", ", idle.subList(0, Math.min(MOST_NAMED, idle.size())));
-    return "These replication slots have no consumer and hold back WAL or VACUUM: "
-        + named
-        + (idle.size() > MOST_NAMED ? " and " + (idle.size() - MOST_NAMED) + " more" : "")
-        + ". Start the consumer, or drop the slot on this node with"
-        + " SELECT pg_drop_replication_slot('NAME').";
+  private static String named(List<String> slots) {
+    return String.join(", ", slots.subList(0, Math.min(MOST_NAMED, slots.size())))
+        + (slots.size() > MOST_NAMED ? " and " + (slots.size() - MOST_NAMED) + " more" : "");
   }
 }

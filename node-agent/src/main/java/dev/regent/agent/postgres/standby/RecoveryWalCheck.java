@@ -3,18 +3,48 @@ package dev.regent.agent.postgres.standby;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.server.ControlFile;
 import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.protocol.Lsn;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
- * Whether pg_wal has what the next recovery begins with. Without it, as after somebody "made room"
- * there, PostgreSQL starts as a standby and waits for that file for ever, and takes no session that
- * could tell.
+ * Checks that the WAL exists with which the next recovery begins. Without it, PostgreSQL starts as
+ * a standby, waits for that file forever, and accepts no session that could find out why.
  */
 record RecoveryWalCheck(ServerContext server) {
   /** A file of pg_wal is named by 8 digits for its timeline and 16 for its place. */
   private static final int TIMELINE_DIGITS = 8;
 
   private static final String FIRST = "Latest checkpoint's REDO WAL file";
+  private static final String REDO = "Latest checkpoint's REDO location";
+  private static final Pattern LABEL_START = Pattern.compile("START WAL LOCATION: (\\w+/\\w+)");
+
+  static Lsn redoOf(ControlFile control) {
+    return Lsn.parse(control.fields().getOrDefault(REDO, "0/0"));
+  }
+
+  /** Returns where recovery begins. Its start moves that from the label to the control file. */
+  Lsn beginning() throws JobFailed, IOException {
+    Path label = server.layout().data().resolve("backup_label");
+    Matcher start = LABEL_START.matcher(server.files().read(label).orElse(""));
+    return start.find() ? Lsn.parse(start.group(1)) : redoOf(ControlFile.read(server));
+  }
+
+  /** Returns the position from which neither this node nor the primary has the WAL to recover. */
+  Optional<Lsn> gap(UpstreamServer upstream) throws JobFailed, IOException {
+    WalSupply supply = WalSupply.of(server, upstream);
+    Lsn beginning = beginning();
+    Lsn missing = supply.firstMissing(beginning);
+    // A server that is running may have removed the segment at a restartpoint just now.
+    return supply.ensureFrom(missing)
+            || !server.startValue("restore_command").isEmpty()
+            || !beginning().equals(beginning)
+        ? Optional.empty()
+        : Optional.of(missing);
+  }
 
   /**
    * Whether that is gone. No where it does not matter: a server runs, an archive may have it, or

@@ -41,11 +41,12 @@ public record Rejoin(
   private static final Logger LOG = LoggerFactory.getLogger(Rejoin.class);
   private static final Set<String> ARCHIVING = Set.of("on", "always");
 
-  public void follow(Job.Follow job) throws JobFailed, IOException {
+  public void follow(Job.Follow job, StallWatch stalls) throws JobFailed, IOException {
     BaseBackup copy = new BaseBackup(server, directory);
     copy.resume();
     if (directory.isAbsent()) {
       clone(job, copy);
+      stalls.succeeded();
       return;
     }
     directory.requireOurs();
@@ -56,10 +57,42 @@ public record Rejoin(
     if (!own.equals(job.upstream().systemId())) {
       throw foreign(own, job.upstream());
     }
-    try (UpstreamServer upstream = UpstreamServer.connect(server.sessions(), job.upstream())) {
-      upstream.require(own);
-      keepUnarchived(upstream, Set.of("on"));
-      join(job, upstream, copy);
+    try (UpstreamServer upstream = stalls.connect(job.upstream())) {
+      try {
+        upstream.require(own);
+        keepUnarchived(upstream, Set.of("on"));
+        remedyStall(job, upstream, stalls);
+        join(job, upstream, copy);
+      } catch (JobFailed failed) {
+        stalls.failed(failed, upstream);
+        throw failed;
+      }
+    }
+    stalls.succeeded();
+    new CheckpointWal(server).discard();
+  }
+
+  private void remedyStall(Job.Follow job, UpstreamServer upstream, StallWatch stalls)
+      throws JobFailed, IOException {
+    switch (stalls.next(job, upstream)) {
+      case NONE -> {}
+      case RESTART -> {
+        var _ = new PatientShutdown(server).stopOrKill();
+      }
+      case COPY -> {
+        releaseSlot();
+        replace(upstream, new BaseBackup(server, directory));
+        stalls.copied();
+      }
+    }
+  }
+
+  /** Frees the slot on the primary for a copy. A server that has readers keeps running. */
+  private void releaseSlot() throws JobFailed, IOException {
+    if (isConsistent()) {
+      new WalReceiverStop(server, directory).stop();
+    } else {
+      server.kill();
     }
   }
 
@@ -70,12 +103,7 @@ public record Rejoin(
     if (!directory.isAbsent()) {
       directory.requireOurs();
       directory.requirePlace();
-      if (isConsistent()) {
-        // Its readers stay; the copy needs its slot.
-        new WalReceiverStop(server, directory).stop();
-      } else {
-        server.kill();
-      }
+      releaseSlot();
     }
     if (job.source().isEmpty()) {
       clone(job.follow(), copy);
@@ -112,10 +140,11 @@ public record Rejoin(
       // It needs no more of its upstream, which may be another one by now that it diverges from.
       directory.markIntact();
       joinRunning(job, upstream, copy);
+      copy.removeOldKept();
     } else if (copy.isFresh()) {
-      startFollowing(job, upstream);
+      followCopied(job, upstream, copy);
     } else if (rewind.isDone()) {
-      goOnRewound(job, upstream, rewind);
+      followRewound(job, upstream, copy);
     } else if (!directory.isWhole()) {
       requirePermission(job, ProblemCode.NOT_INTACT, "a rewind on this node did not finish");
       rebuild(job, upstream, copy);
@@ -180,7 +209,7 @@ public record Rejoin(
     } else if (end.timeline().equals(history.timeline()) && !theirs.isAtLeast(end.lsn())) {
       requirePermission(job, ProblemCode.AHEAD, end + " here is ahead of " + theirs + " there");
       rebuild(job, upstream, copy);
-    } else if (!upstream.hasWalFrom(end)) {
+    } else if (!new WalSupply(server, upstream, history, theirs).ensureFrom(end.lsn())) {
       requirePermission(
           job, ProblemCode.WAL_GONE, job.upstream().node() + " has no WAL from " + end);
       rebuild(job, upstream, copy);
@@ -210,7 +239,7 @@ public record Rejoin(
   private void rewind(Job.Follow job, UpstreamServer upstream, BaseBackup copy, WalPosition end)
       throws JobFailed, IOException {
     if (job.remedy().allowsRewind() && rewound(upstream, end)) {
-      startFollowing(job, upstream);
+      followRewound(job, upstream, copy);
     } else {
       rebuild(job, upstream, copy);
     }
@@ -223,28 +252,30 @@ public record Rejoin(
     return new Rewind(server, directory).run(upstream, end);
   }
 
-  /** Another upstream may lack the WAL that it needs, or be no continuation of the one before. */
-  private void goOnRewound(Job.Follow job, UpstreamServer upstream, Rewind rewind)
+  private void followRewound(Job.Follow job, UpstreamServer upstream, BaseBackup copy)
       throws JobFailed, IOException {
-    try {
+    if (new Rewind(server, directory).complete(upstream)) {
       startFollowing(job, upstream);
-    } catch (JobFailed failed) {
-      if (failed.code() == ProblemCode.NOT_STREAMING) {
-        rewind.failed();
-      }
-      throw failed;
+    } else {
+      requirePermission(job, ProblemCode.WAL_GONE, "the WAL that the rewound node needs is gone");
+      rebuild(job, upstream, copy);
     }
   }
 
   private void rebuild(Job.Follow job, UpstreamServer upstream, BaseBackup copy)
       throws JobFailed, IOException {
+    replace(upstream, copy);
+    followCopied(job, upstream, copy);
+  }
+
+  private void replace(UpstreamServer upstream, BaseBackup copy) throws JobFailed, IOException {
     if (!directory.isIntact()) {
       // What runs here serves nobody, and might keep the slot that the copy needs.
       server.kill();
     }
     keepUnarchived(upstream, ARCHIVING);
+    new CheckpointWal(server).discard();
     copy.take(upstream);
-    followCopied(job, upstream, copy);
   }
 
   /** A backup that does not get as far as the upstream gives way to a copy of the upstream. */

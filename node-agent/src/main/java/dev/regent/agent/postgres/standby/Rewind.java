@@ -9,7 +9,6 @@ import dev.regent.agent.postgres.layout.LinkedDirectories;
 import dev.regent.agent.postgres.layout.Versions;
 import dev.regent.agent.postgres.process.Tool;
 import dev.regent.agent.postgres.server.DataDirectory;
-import dev.regent.agent.postgres.server.FastShutdown;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.sql.Roles;
 import dev.regent.agent.postgres.wal.ArchiveStatus;
@@ -17,9 +16,9 @@ import dev.regent.agent.postgres.wal.FlushPosition;
 import dev.regent.agent.postgres.wal.WalFiles;
 import dev.regent.agent.process.Failure;
 import dev.regent.agent.sql.Quote;
+import dev.regent.protocol.Lsn;
 import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.report.WarningCode;
-import dev.regent.protocol.text.DurationFormat;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
@@ -34,20 +33,22 @@ import java.util.Optional;
  * <ol>
  *   <li>The directory is marked as not intact, so that it is no candidate (S2).
  *   <li>The server is stopped cleanly. pg_rewind's own recovery would fail on standby.signal.
- *   <li>The diverged WAL (D1) and the node's own files are saved.
+ *   <li>The diverged WAL (D1), the {@link CheckpointWal} and the node's own files are saved.
  *   <li>The marker records that pg_rewind begins, and pg_rewind runs.
  *   <li>The node's files, the signal file and the owner are put back, and the marker records that.
+ *   <li>The checkpoint's WAL is put back.
  * </ol>
  *
  * <p>After an interruption before step 4 the next attempt rewinds again, and after one in step 4 or
- * 5 it takes a base backup. "No rewind required" counts as a failure, because the server would loop
- * forever on its forked timeline.
+ * 5 it takes a base backup. Step 6 is repeated. "No rewind required" counts as a failure, because
+ * the server would loop forever on its forked timeline.
  */
 record Rewind(ServerContext server, DataDirectory directory) {
   private static final String BEGUN = "rewind";
   private static final String DONE = "rewound";
-  private static final Duration STOP_LIMIT = Duration.ofSeconds(30);
-  private static final Duration LIMIT = Duration.ofHours(6);
+
+  /** How long pg_rewind may do nothing. It may work for any length of time. */
+  private static final Duration PATIENCE = Duration.ofHours(1);
 
   /** Returns whether the directory was rewound; if not, it has to be rebuilt. */
   boolean run(UpstreamServer upstream, WalPosition end) throws JobFailed, IOException {
@@ -60,16 +61,30 @@ record Rewind(ServerContext server, DataDirectory directory) {
     Roles.allowRewind(upstream.session());
     directory.markNotIntact(DataDirectory.TO_BE_REWOUND);
     Optional<String> failure =
-        stopCleanly()
+        new PatientShutdown(server).stopOrKill()
             ? rewind(upstream, new WalFiles(server.layout().wal(), segmentBytes), fork, end)
-            : Optional.of("PostgreSQL did not shut down within " + DurationFormat.of(STOP_LIMIT));
+            : Optional.of("the shutdown of PostgreSQL made no progress");
+    report(failure);
+    return failure.isEmpty();
+  }
+
+  /** Completes a rewind that {@link #isDone}; returns whether the server can recover from it. */
+  boolean complete(UpstreamServer upstream) throws JobFailed, IOException {
+    new CheckpointWal(server).putBack();
+    Optional<Lsn> gap = new RecoveryWalCheck(server).gap(upstream);
+    if (gap.isPresent()) {
+      report(gap.map("neither this node nor the primary has the WAL from %s any more"::formatted));
+    }
+    return gap.isEmpty();
+  }
+
+  private void report(Optional<String> failure) {
     server
         .warnings()
         .set(
             WarningCode.REWIND_FAILED,
             failure.map(
                 why -> "the rewind failed, so this node needed a full base backup: " + why));
-    return failure.isEmpty();
   }
 
   /** Returns why the directory was not rewound, if it was not. */
@@ -84,6 +99,7 @@ record Rewind(ServerContext server, DataDirectory directory) {
     }
     List<String> command = command(upstream.upstream(), upstream.rewindRole());
     new DivergedWalBackup(server).keepWal(wal, fork, end);
+    new CheckpointWal(server).keep(upstream, fork.lsn());
     NodeFiles own = new NodeFiles(directory);
     own.save();
     directory.markNotIntact(BEGUN);
@@ -127,7 +143,7 @@ record Rewind(ServerContext server, DataDirectory directory) {
    */
   private String runWithArchive(List<String> command) throws JobFailed, IOException {
     try {
-      return server.helpers().run(Tool.PG_REWIND, command, LIMIT);
+      return server.helpers().runWhileWorking(Tool.PG_REWIND, command, PATIENCE);
     } catch (JobFailed failed) {
       Optional<String> repository = server.files().read(server.layout().repository());
       if (repository.isEmpty() || !String.valueOf(failed.getMessage()).contains("WAL record at")) {
@@ -154,7 +170,7 @@ record Rewind(ServerContext server, DataDirectory directory) {
     }
     List<String> fetching = new ArrayList<>(command);
     fetching.add("--restore-target-wal");
-    return server.helpers().run(Tool.PG_REWIND, fetching, LIMIT);
+    return server.helpers().runWhileWorking(Tool.PG_REWIND, fetching, PATIENCE);
   }
 
   /** Whether pg_rewind began and left nothing that can be started. */
@@ -165,19 +181,6 @@ record Rewind(ServerContext server, DataDirectory directory) {
   /** A rewind ended well, and what it left never became consistent, as far as is known. */
   boolean isDone() throws IOException {
     return directory.isNotIntactFor(DONE);
-  }
-
-  /** It led to nothing that could stream: the next follow rebuilds. */
-  void failed() throws IOException {
-    directory.markNotIntact(BEGUN);
-  }
-
-  private boolean stopCleanly() throws JobFailed, IOException {
-    if (FastShutdown.stop(server, STOP_LIMIT)) {
-      return true;
-    }
-    server.kill();
-    return false;
   }
 
   private List<String> command(Upstream upstream, String role) {

@@ -8,24 +8,25 @@ import dev.regent.agent.postgres.slots.Slots;
 import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.postgres.wal.FlushPosition;
 import dev.regent.agent.postgres.wal.TimelineHistory;
-import dev.regent.agent.postgres.wal.WalFiles;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.report.ProblemCode;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
 /** A session of the primary that is to be followed, and what it says about itself. */
-record UpstreamServer(Upstream upstream, SqlSession session) implements AutoCloseable {
+record UpstreamServer(Upstream upstream, SqlSession session, Sessions sessions)
+    implements AutoCloseable {
   private static final Duration CHECKPOINT_LIMIT = Duration.ofMinutes(10);
   private static final Duration SIZE_LIMIT = Duration.ofMinutes(2);
 
   static UpstreamServer connect(Sessions sessions, Upstream upstream) throws JobFailed {
     try {
-      return new UpstreamServer(upstream, sessions.remote(upstream.endpoint()));
+      return new UpstreamServer(upstream, sessions.remote(upstream.endpoint()), sessions);
     } catch (JobFailed.Sql refused) {
       throw JobFailed.retry(
           ProblemCode.UPSTREAM_UNREACHABLE, upstream.node() + ": " + refused.getMessage());
@@ -71,16 +72,20 @@ record UpstreamServer(Upstream upstream, SqlSession session) implements AutoClos
     return Lsn.parse(session.value("SELECT pg_current_wal_flush_lsn()"));
   }
 
-  /** Whether WAL from there on can still be streamed; the timeline in the name may be a newer. */
-  boolean hasWalFrom(WalPosition position) throws JobFailed {
+  /** Asks the server whether it still has the segment with this position. */
+  boolean hasWalFrom(WalPosition position) throws JobFailed, IOException {
     if (position.lsn().isAtLeast(flushed())) {
-      // Nothing to send yet; at the start of a segment its file need not exist.
+      // There is nothing to send yet, and at the start of a segment its file need not exist.
       return true;
     }
-    WalFiles names = new WalFiles(Path.of("/"), FlushPosition.segmentBytes(session));
-    String segment = names.segmentName(position.timeline(), position.lsn()).substring(8);
-    return session.isTrue(
-        "SELECT count(*) > 0 FROM pg_ls_waldir() WHERE substr(name, 9) = ?", segment);
+    long bytes = FlushPosition.segmentBytes(session);
+    long start = position.lsn().value() & -bytes;
+    return request(new WalPosition(history().ownerOf(new Lsn(start + bytes)), new Lsn(start)))
+        .isServed();
+  }
+
+  SegmentRequest request(WalPosition segment) {
+    return new SegmentRequest(sessions, upstream.endpoint(), segment);
   }
 
   /**

@@ -17,6 +17,17 @@ class IdleSlotsTest {
   private final IdleSlots idle = new IdleSlots(new Waits(nanos::get), warnings);
 
   @Test
+  void nobodyIsAdvisedToDropTheSlotOfADataNode() {
+    List<Slot> slots = List.of(new Slot("regent_b", new Lsn(1), false));
+    idle.update(slots);
+    nanos.set(Duration.ofMinutes(2).toNanos());
+    idle.update(slots);
+    assertThat(warnings.now().getFirst().message())
+        .contains("regent_b (WAL)", "Bring the node back")
+        .doesNotContain("drop");
+  }
+
+  @Test
   void onlyASlotThatStandsStillIsNamedAndOnlyUntilItsConsumerReturns() {
     Slot dead = new Slot("dead", new Lsn(1), true);
     idle.update(List.of(dead, new Slot("polled", new Lsn(1), true)));
