@@ -190,6 +190,8 @@ public record Rejoin(
 
   private void joinRunning(Job.Follow job, UpstreamServer upstream, BaseBackup copy)
       throws JobFailed, IOException {
+    LostWalCheck lostWal = new LostWalCheck(server, upstream);
+    lostWal.inherit();
     StreamingCheck following = new StreamingCheck(server, job.through());
     if (following.isReceiving(job.upstream()) && directory.cut().isEmpty()) {
       admit(job);
@@ -204,6 +206,7 @@ public record Rejoin(
     TimelineHistory history = upstream.history();
     Lsn theirs = upstream.flushed();
     if (!history.contains(end)) {
+      lostWal.requireNoLoss(job, end);
       requirePermission(job, ProblemCode.DIVERGED, divergedText(job, end, history));
       rewind(job, upstream, copy, end);
     } else if (end.timeline().equals(history.timeline()) && !theirs.isAtLeast(end.lsn())) {
