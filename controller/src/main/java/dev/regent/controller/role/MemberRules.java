@@ -14,6 +14,7 @@ import dev.regent.protocol.state.DatabaseState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Checks the commands that add, remove or configure a node, or change its vote (M1, M8, M9). */
 final class MemberRules {
@@ -97,9 +98,28 @@ final class MemberRules {
     return !isPrimary
             && !next.mayConfirm()
             && view.state().mayConfirm(node)
-            && TaskRules.wouldStall(view, node)
-        ? refuse(Kind.UNFIT, TaskRules.stall(node))
+            && wouldStall(view, node, Optional.of(next))
+        ? refuse(Kind.UNFIT, TaskRules.stall(view, node))
         : Optional.empty();
+  }
+
+  /**
+   * Returns whether protection mode cannot do without this standby. The witness stands in only for
+   * an absence that ends, so a standby must remain that can confirm commits again afterwards.
+   */
+  private static boolean wouldStall(RoleView view, NodeId node, Optional<NodeTags> next) {
+    DatabaseState state = view.state();
+    boolean hasFutureStandby =
+        view.dataNodes().stream()
+            .filter(other -> !state.isLastPromoted(other) && !state.isLeaving(other))
+            .flatMap(other -> other.equals(node) ? next.stream() : Stream.of(state.tags(other)))
+            .anyMatch(MemberRules::mayConfirmAfterMaintenance);
+    return TaskRules.wouldStall(view, node)
+        && !(hasFutureStandby && TaskRules.canWitnessStandIn(view));
+  }
+
+  private static boolean mayConfirmAfterMaintenance(NodeTags tags) {
+    return tags.delay().isEmpty() && tags.serving().mayConfirm();
   }
 
   private static Optional<Verdict> follow(RoleView view, NodeId node, NodeId other) {
@@ -151,7 +171,7 @@ final class MemberRules {
                   .formatted(view.wantedConfirmations())
               + " with regent set-mode");
     }
-    if (isStandby && state.mayConfirm(node) && TaskRules.wouldStall(view, node)) {
+    if (isStandby && state.mayConfirm(node) && wouldStall(view, node, Optional.empty())) {
       return refuse(
           Kind.UNFIT,
           ("in protection mode, commits would wait for %s, because another standby is excluded,"

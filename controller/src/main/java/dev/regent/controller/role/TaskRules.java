@@ -2,6 +2,7 @@ package dev.regent.controller.role;
 
 import dev.regent.controller.role.CommandRules.Verdict;
 import dev.regent.controller.role.view.RoleView;
+import dev.regent.controller.role.witness.WitnessView;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.ProtectionMode;
@@ -114,8 +115,8 @@ final class TaskRules {
     if (node.equals(primary)) {
       return refuse(Kind.CONFLICT, node + " is the primary, and cannot be reinitialized");
     }
-    return wouldStall(view, node)
-        ? refuse(Kind.UNFIT, stall(node))
+    return wouldStall(view, node) && !canWitnessStandIn(view)
+        ? refuse(Kind.UNFIT, stall(view, node))
         : irreplaceable(view, node).flatMap(why -> refuse(Kind.UNFIT, why));
   }
 
@@ -128,10 +129,22 @@ final class TaskRules {
         .findFirst();
   }
 
-  static String stall(NodeId node) {
-    return "in protection mode, commits would wait for %s; add a standby first, or run regent"
-            .formatted(node)
-        + " set-mode";
+  static String stall(RoleView view, NodeId node) {
+    String witness =
+        WitnessView.of(view)
+            .filter(one -> one.isWanted() && !one.canConfirm())
+            .map(one ->
+                ", because the witness %s is not receiving WAL (see regent status)"
+                    .formatted(one.node()))
+            .orElse("");
+    return "in protection mode, commits would wait for %s%s".formatted(node, witness)
+        + "; add a standby first, or run regent set-mode";
+  }
+
+  /** Returns whether the witness is ready to confirm commits in place of a standby (N2). */
+  static boolean canWitnessStandIn(RoleView view) {
+    return view.state().phase() instanceof Phase.Primary
+        && WitnessView.of(view).filter(WitnessView::canConfirm).isPresent();
   }
 
   /** Returns whether protection mode would have too few standbys without this node. */

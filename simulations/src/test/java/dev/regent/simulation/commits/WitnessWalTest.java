@@ -185,10 +185,31 @@ class WitnessWalTest extends OrderedSteps {
 
   @Test
   @Order(8)
-  void aRecoveryWarnsOfTheCommitsThatOnlyThePrimaryAndTheWitnessHad()
+  void commitsContinueInProtectionModeWhileTheOperatorWorksOnTheStandby()
       throws IOException, SQLException {
     cluster.regent("witness-wal", "enable").succeeded();
     cluster.regent("set-mode", "--mode=protection").succeeded();
+    NodeId primary = awaitRest();
+    String standby = "--node=" + (primary.equals(A) ? B : A);
+
+    cluster.regent("set-node", standby, "--maintenance=yes").succeeded();
+    assertThat(cluster.value(primary, "postgres", "SHOW synchronous_standby_names"))
+        .matches("ANY 1 \\(\"?w\"?\\)");
+    try (Sql sql = cluster.connect(primary)) {
+      sql.run("SET synchronous_commit = on");
+      sql.run("INSERT INTO public.rows (text) VALUES ('in maintenance')");
+    }
+    cluster.regent("set-node", standby, "--maintenance=no").succeeded();
+    awaitRest();
+    cluster.regent("reinit", standby).succeeded();
+
+    assertThat(awaitRest()).isEqualTo(primary);
+  }
+
+  @Test
+  @Order(9)
+  void aRecoveryWarnsOfTheCommitsThatOnlyThePrimaryAndTheWitnessHad()
+      throws IOException, SQLException {
     NodeId primary = awaitRest();
     NodeId standby = primary.equals(A) ? B : A;
     try (Sql sql = cluster.connect(primary)) {
