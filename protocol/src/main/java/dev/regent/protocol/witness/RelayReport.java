@@ -1,5 +1,6 @@
 package dev.regent.protocol.witness;
 
+import dev.regent.protocol.Lsn;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -7,8 +8,11 @@ import java.util.Optional;
  * What a primary reports about its stream to the witness.
  *
  * @param store present once the store has all WAL that existed when the relay connected
+ * @param start where the store began when the relay connected. A standby that lacks WAL before it
+ *     cannot take over from the store. Only the status uses it.
  */
-public record RelayReport(Optional<StoreMark> store, Standbys standbys, Optional<Usage> usage) {
+public record RelayReport(
+    Optional<StoreMark> store, Standbys standbys, Optional<Usage> usage, Optional<Lsn> start) {
 
   /** How the data nodes in S confirm commits (N2). */
   public enum Standbys {

@@ -1,9 +1,14 @@
 package dev.regent.controller.http.health;
 
 import dev.regent.controller.role.view.Backlog;
+import dev.regent.controller.role.view.Observations;
+import dev.regent.controller.role.witness.WitnessOrders;
 import dev.regent.controller.voter.VoterState;
+import dev.regent.protocol.Lsn;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.WalPosition;
+import dev.regent.protocol.message.WitnessOrder;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.text.ByteFormat;
@@ -11,6 +16,7 @@ import dev.regent.protocol.witness.RelayReport;
 import dev.regent.protocol.witness.StoreMark;
 import dev.regent.protocol.witness.WitnessWal;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -51,11 +57,12 @@ public record WitnessWalView(
                         voter.freshReports(now).stream()
                             .filter(report -> state.isLastPromoted(report.session().node()))
                             .findFirst()
-                            .flatMap(NodeReport::relay))));
+                            .flatMap(NodeReport::relay),
+                        voter.observations())));
   }
 
   private static WitnessWalView of(
-      DatabaseState state, WitnessWal witness, Optional<RelayReport> relay) {
+      DatabaseState state, WitnessWal witness, Optional<RelayReport> relay, Observations seen) {
     boolean counted = state.countedWitness().isPresent();
     boolean receiving =
         relay
@@ -81,6 +88,11 @@ public record WitnessWalView(
         usage.flatMap(RelayReport.Usage::roundTrip).map(TimeUnit.MICROSECONDS::convert),
         usage.flatMap(RelayReport.Usage::flushTime).map(TimeUnit.MICROSECONDS::convert),
         place(state, witness.node(), receiving)
+            + relay
+                .flatMap(RelayReport::start)
+                .filter(_ -> receiving)
+                .map(start -> gap(state, start, seen))
+                .orElse("")
             + usage.filter(_ -> receiving).map(one -> room(one, left)).orElse(""));
   }
 
@@ -104,6 +116,30 @@ public record WitnessWalView(
     return state.syncRule().required() == 0
         ? "new commits are on %s only; %s".formatted(primary, own)
         : own;
+  }
+
+  /** The store is of use only to a standby that has the WAL before its start (N5). */
+  private static String gap(DatabaseState state, Lsn start, Observations seen) {
+    List<NodeId> standbys =
+        state
+            .lastPromoted()
+            .flatMap(last -> WitnessOrders.of(state, last.node()))
+            .map(WitnessOrder::keptFor)
+            .orElse(List.of());
+    List<Lsn> known =
+        standbys.stream()
+            .flatMap(node -> seen.position(node).stream())
+            .map(WalPosition::lsn)
+            .toList();
+    if (known.stream().anyMatch(end -> end.isAtLeast(start))) {
+      return "";
+    }
+    String verdict =
+        known.size() < standbys.size()
+            ? "it is not known whether a standby could take over"
+            : "no standby could take over";
+    return ", but %s: the witness's WAL begins at %s, and no standby has reported that position"
+        .formatted(verdict, start);
   }
 
   private static String room(RelayReport.Usage usage, Optional<Duration> left) {

@@ -6,14 +6,15 @@ import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.sql.NodeSenders;
 import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.sql.Sql;
+import dev.regent.agent.witness.core.Stall;
 import dev.regent.agent.witness.core.StandbyWatch;
+import dev.regent.agent.witness.core.StoreRules;
 import dev.regent.agent.witness.store.StoreClient;
 import dev.regent.controller.task.Periodic;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.message.WitnessOrder;
-import dev.regent.protocol.report.WarningCode;
 import dev.regent.protocol.state.Promotion;
 import dev.regent.protocol.witness.RelayReport;
 import dev.regent.protocol.witness.StoreMark;
@@ -29,7 +30,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends the WAL of one promotion to the witness. One thread streams, and reconnects after a
- * failure. Another watches the standbys, and ends a connection that has become stuck.
+ * failure. Another watches the standbys, and ends a connection that makes no progress.
  */
 final class Relay implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Relay.class);
@@ -46,18 +47,22 @@ final class Relay implements AutoCloseable {
   private final ServerContext server;
   private final WitnessLink link;
   private final RelayMeter meter = new RelayMeter();
+  private final RelayWarning warning;
   private volatile WitnessOrder order;
   private volatile StandbyWatch standbys;
   private volatile Optional<StoreMark> stored = Optional.empty();
   private volatile Optional<StoreClient> connection = Optional.empty();
   private volatile Optional<Boolean> waitsForReplay = Optional.empty();
+  private volatile Optional<Lsn> start = Optional.empty();
   private volatile boolean isClosed;
+  private Optional<Stall> stall = Optional.empty();
   private long workedAt;
 
   private Relay(ServerContext server, WitnessLink link, WitnessOrder order) {
     this.server = server;
     this.link = link;
     this.order = order;
+    this.warning = new RelayWarning(server.warnings(), order.plan().node());
     this.workedAt = server.waits().now();
     this.standbys = StandbyWatch.since(new MonotonicTime(workedAt));
   }
@@ -77,7 +82,7 @@ final class Relay implements AutoCloseable {
   }
 
   RelayReport report() {
-    return new RelayReport(stored, standbys.state(), meter.usage());
+    return new RelayReport(stored, standbys.state(), meter.usage(), start);
   }
 
   WitnessOrder order() {
@@ -103,17 +108,34 @@ final class Relay implements AutoCloseable {
     return meter;
   }
 
-  void stored(StoreMark mark) {
-    boolean isNews = stored.isEmpty();
-    stored = Optional.of(mark);
-    workedAt = server.waits().now();
-    if (isNews) {
-      warn(Optional.empty());
-      link.changed();
+  RelayWarning warning() {
+    return warning;
+  }
+
+  void opened(Lsn storeStart, Lsn storeEnd) {
+    start = Optional.of(storeStart);
+    meter.continuesAt(storeEnd);
+  }
+
+  void confirmed(StoreMark mark, boolean isCaughtUp) {
+    long now = server.waits().now();
+    if (meter.confirmed(mark.flushed().lsn(), now)) {
+      workedAt = now;
+      warning.failing(Optional.empty());
+    }
+    if (isCaughtUp) {
+      boolean isNews = stored.isEmpty();
+      stored = Optional.of(mark);
+      if (isNews) {
+        link.changed();
+      }
     }
   }
 
-  /** Until the primary admits clients, the relay stays out of its way, unless R6 waits for it. */
+  void stalled(Stall next) {
+    stall = Optional.of(next);
+  }
+
   private void repeat(String name, Supplier<Duration> attempt) {
     Thread.ofPlatform()
         .daemon()
@@ -126,7 +148,7 @@ final class Relay implements AutoCloseable {
                     Thread.currentThread().interrupt();
                     return Duration.ZERO;
                   }
-                  return order.counted().isPresent() || server.config().isOpen()
+                  return StoreRules.mayRelay(order, server.config().isOpen())
                       ? attempt.get()
                       : RETRY;
                 }));
@@ -134,33 +156,51 @@ final class Relay implements AutoCloseable {
 
   private Duration stream() {
     if (waitsForReplay.orElse(true)) {
-      warn(
+      warning.failing(
           waitsForReplay.map(_ ->
               "synchronous_commit is remote_apply for the server, a role or a database, "
                   + "and a witness replays nothing; use on instead"));
       return RETRY;
     }
+    Optional<Stall> earlier = stall;
+    stall = Optional.empty();
     try (StoreClient store = link.connect(order)) {
       meter.connected(server.waits().now());
       connection = Optional.of(store);
       if (!isClosed) {
-        new RelayConnection(server, this, store).run(link.keys());
+        new RelayConnection(server, this, store).run(link.keys(), earlier);
       }
       return Duration.ZERO;
     } catch (JobFailed | IOException failed) {
       if (stored.isPresent() && !isClosed) {
         LOG.info("The stream of WAL to the witness has ended: {}", SqlSession.briefly(failed));
       }
-      if (!server.waits().passed(workedAt, PATIENCE)) {
-        return RETRY;
-      }
-      warn(Optional.of(SqlSession.briefly(failed)));
-      return server.waits().passed(workedAt, STUCK) ? PATIENCE : SLOW;
+      stall = stall.map(next -> next.after(earlier));
+      return retryAfter(failed);
     } finally {
       connection = Optional.empty();
       stored = Optional.empty();
       link.changed();
     }
+  }
+
+  private Duration retryAfter(Exception failed) {
+    if (!server.waits().passed(workedAt, PATIENCE)) {
+      return RETRY;
+    }
+    warning.failing(
+        Optional.of(SqlSession.briefly(failed) + stall.map(this::nextRemedy).orElse("")));
+    return server.waits().passed(workedAt, STUCK) ? PATIENCE : SLOW;
+  }
+
+  private String nextRemedy(Stall current) {
+    if (!current.allowsNewStore(order)) {
+      return "; Regent keeps reconnecting, because acknowledged commits depend on this store";
+    }
+    return current.cause() == Stall.Cause.WAL_REMOVED
+        ? "; Regent begins a new store"
+        : "; Regent begins a new store after %d s without progress"
+            .formatted(Stall.PATIENCE.toSeconds());
   }
 
   private Duration watch() {
@@ -217,19 +257,9 @@ final class Relay implements AutoCloseable {
     StandbyWatch before = standbys;
     standbys = before.seen(current, written, flushed, now);
     meter.written(written, now);
+    warning.standbysAt(standbys.needed());
     if (standbys.state() != before.state()) {
       link.changed();
-    }
-  }
-
-  private synchronized void warn(Optional<String> problem) {
-    if (!isClosed) {
-      server
-          .warnings()
-          .set(
-              WarningCode.WITNESS_WAL,
-              problem.map(why ->
-                  "the witness %s is not receiving WAL: %s".formatted(order.plan().node(), why)));
     }
   }
 
@@ -244,8 +274,8 @@ final class Relay implements AutoCloseable {
   }
 
   @Override
-  public synchronized void close() {
-    warn(Optional.empty());
+  public void close() {
+    warning.close();
     isClosed = true;
     disconnect();
   }

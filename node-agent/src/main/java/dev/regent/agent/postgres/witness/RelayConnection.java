@@ -11,12 +11,14 @@ import dev.regent.agent.postgres.wal.WalFiles;
 import dev.regent.agent.sql.Sql;
 import dev.regent.agent.witness.core.Extent;
 import dev.regent.agent.witness.core.Lineage;
+import dev.regent.agent.witness.core.Stall;
 import dev.regent.agent.witness.core.StoreRules;
 import dev.regent.agent.witness.store.Contents;
 import dev.regent.agent.witness.store.Frame;
 import dev.regent.agent.witness.store.Receipt;
 import dev.regent.agent.witness.store.StoreClient;
 import dev.regent.protocol.Lsn;
+import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.text.ByteFormat;
 import dev.regent.protocol.witness.StoreId;
@@ -27,9 +29,12 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** One connection of the relay: it finds where the store continues, and then feeds it. */
 final class RelayConnection {
+  private static final Logger LOG = LoggerFactory.getLogger(RelayConnection.class);
   private static final long BATCH_BYTES = 4L << 20;
 
   /** While no commit waits for the witness, one flush serves all commits of this time. */
@@ -52,7 +57,11 @@ final class RelayConnection {
 
   private record Progress(WalPosition flushed, boolean continues) {}
 
-  private record Target(StoreId id, WalCipher cipher, WalPosition from) {}
+  private record Target(StoreId id, WalCipher cipher, Lsn start, WalPosition from) {
+    StoreMark mark() {
+      return new StoreMark(id, from);
+    }
+  }
 
   RelayConnection(ServerContext server, Relay relay, StoreClient store)
       throws JobFailed, IOException {
@@ -80,11 +89,14 @@ final class RelayConnection {
     }
   }
 
-  /** Returns when the store should be replaced. Otherwise it ends only by a failure. */
-  void run(StoreKeys keys) throws JobFailed, IOException {
-    Optional<Contents> found = store.open(relay.promotion().token());
-    Optional<Target> resumed = found.isPresent() ? resume(found.get(), keys) : Optional.empty();
-    Target target = resumed.isPresent() ? resumed.get() : begin(keys);
+  /**
+   * Returns when the store should be replaced. Otherwise it ends only by a failure.
+   *
+   * @param stall how the previous connection failed, if the store answered and had room
+   */
+  void run(StoreKeys keys, Optional<Stall> stall) throws JobFailed, IOException {
+    Target target = open(keys, stall);
+    relay.opened(target.start(), target.from().lsn());
     Receipt receipt = await(beginFlush(0));
     if (receipt.roomBytes() < LEAST_ROOM_BYTES) {
       throw new IOException(
@@ -92,13 +104,67 @@ final class RelayConnection {
                   .formatted(ByteFormat.of(receipt.bytes()))
               + " the limit with regent witness-wal enable --max-size");
     }
+    try {
+      send(target);
+    } catch (JobFailed.Sql failed) {
+      causeOf(failed).ifPresent(cause -> stalled(target, cause));
+      throw failed;
+    } catch (IOException failed) {
+      stalled(target, Stall.Cause.NOT_STORED);
+      throw failed;
+    }
+  }
+
+  private void send(Target target) throws JobFailed, IOException {
     WalPosition next = target.from();
     while (!needsNewStore(next)) {
+      Lineage.Stretch stretch = lineage.stretchFrom(next.lsn(), segmentBytes);
       try (WalStream stream =
-          WalStream.open(server.sessions(), relay.order().plan().node(), next)) {
-        next = lineage.at(sendTimeline(stream, target, next));
+          WalStream.open(server.sessions(), relay.order().plan().node(), stretch)) {
+        next = lineage.at(sendStretch(stream, target, next));
       }
     }
+  }
+
+  /** A new store is no remedy for other errors, such as a refused login or a shutdown. */
+  private static Optional<Stall.Cause> causeOf(JobFailed.Sql failed) {
+    return switch (failed.state()) {
+      // undefined_file
+      case "58P01" -> Optional.of(Stall.Cause.WAL_REMOVED);
+      // io_error, data_corrupted, insufficient_privilege
+      case "58030", "XX001", "42501" -> Optional.of(Stall.Cause.WAL_UNREADABLE);
+      default -> Optional.empty();
+    };
+  }
+
+  private void stalled(Target target, Stall.Cause cause) {
+    if (!target.from().lsn().isAtLeast(caughtUpAt)) {
+      relay.stalled(new Stall(target.mark(), cause, now()));
+    }
+  }
+
+  private Target open(StoreKeys keys, Optional<Stall> stall) throws IOException {
+    Optional<Contents> found = store.open(relay.promotion().token());
+    Optional<Target> resumed = found.isPresent() ? resume(found.get(), keys) : Optional.empty();
+    var starts = new Stall.Starts(segmentStart(oldestNeeded), segmentStart(caughtUpAt));
+    if (resumed.isEmpty()) {
+      // A standby's replication slot shows what it has flushed, and keeps the WAL after that (N9).
+      return begin(keys, starts.slot());
+    }
+    Optional<Lsn> start =
+        stall
+            .filter(one -> one.at().equals(resumed.get().mark()))
+            .flatMap(one -> one.newStart(relay.order(), starts, now()));
+    if (start.isEmpty()) {
+      return resumed.get();
+    }
+    Lsn end = resumed.get().from().lsn();
+    LOG.warn(
+        "The witness's store cannot be continued at {}; a new one begins at {}", end, start.get());
+    if (!end.isAtLeast(start.get())) {
+      relay.warning().skippedTo(start.get());
+    }
+    return begin(keys, start.get());
   }
 
   private Optional<Target> resume(Contents found, StoreKeys keys) throws IOException {
@@ -111,17 +177,16 @@ final class RelayConnection {
       return Optional.empty();
     }
     store.begin(new Contents(found.extent(), cipher.get().encrypt(history)));
-    return Optional.of(new Target(id, cipher.get(), from.orElseThrow()));
+    return Optional.of(new Target(id, cipher.get(), found.extent().start(), from.orElseThrow()));
   }
 
-  /** A standby's replication slot shows what it has flushed, and keeps the WAL after that (N9). */
-  private Target begin(StoreKeys keys) throws IOException {
+  private Target begin(StoreKeys keys, Lsn start) throws IOException {
     StoreId id = new StoreId(new SecureRandom().nextLong());
-    Target target = new Target(id, keys.current(id), lineage.at(segmentStart(oldestNeeded)));
+    Target target = new Target(id, keys.current(id), start, lineage.at(start));
     hasFormerKey = false;
     store.begin(
         new Contents(
-            new Extent(id, relay.promotion().token(), target.from().lsn(), target.from()),
+            new Extent(id, relay.promotion().token(), start, target.from()),
             target.cipher().encrypt(history)));
     return target;
   }
@@ -139,16 +204,16 @@ final class RelayConnection {
         && (hasFormerKey || !passwords.equals(server.settings().secrets()));
   }
 
-  private Lsn sendTimeline(WalStream stream, Target target, WalPosition from)
+  private Lsn sendStretch(WalStream stream, Target target, WalPosition from)
       throws JobFailed, IOException {
-    Progress progress = new Progress(from, continuesAt(from));
+    Progress progress = new Progress(from, continuesAt(stream, from));
     if (progress.continues()) {
       confirm(stream, target, from);
     }
     while (progress.continues()) {
       progress = sendAndConfirm(stream, target, progress.flushed());
     }
-    return lineage.clip(progress.flushed()).orElseThrow().lsn();
+    return progress.flushed().lsn();
   }
 
   private Progress sendAndConfirm(WalStream stream, Target target, WalPosition from)
@@ -156,7 +221,7 @@ final class RelayConnection {
     WalPosition sent = sendBatch(stream, target.cipher(), from);
     Flush flush = beginFlush(sent.lsn().bytesSince(from.lsn()));
     // With a backlog, the next batch is encrypted while the witness flushes this one.
-    while (stream.isBehind() && continuesAt(sent)) {
+    while (stream.isBehind() && continuesAt(stream, sent)) {
       WalPosition next = sendBatch(stream, target.cipher(), sent);
       await(flush);
       confirm(stream, target, sent);
@@ -164,7 +229,7 @@ final class RelayConnection {
       sent = next;
     }
     // This is done while the witness flushes, so that it delays no commit.
-    boolean continues = continuesAt(sent);
+    boolean continues = continuesAt(stream, sent);
     target.cipher().prepareFor(sent);
     Receipt receipt = store.awaitFlush();
     long endNanos = System.nanoTime();
@@ -175,24 +240,20 @@ final class RelayConnection {
     return new Progress(sent, continues);
   }
 
-  private boolean continuesAt(WalPosition position) {
-    return lineage.at(position.lsn()).equals(position) && !needsNewStore(position);
+  private boolean continuesAt(WalStream stream, WalPosition position) {
+    return stream.continuesAt(position.lsn()) && !needsNewStore(position);
   }
 
   private void confirm(WalStream stream, Target target, WalPosition flushed) throws JobFailed {
     stream.confirm(flushed.lsn());
-    if (flushed.lsn().isAtLeast(caughtUpAt)) {
-      relay.stored(new StoreMark(target.id(), flushed));
-    }
+    relay.confirmed(new StoreMark(target.id(), flushed), flushed.lsn().isAtLeast(caughtUpAt));
   }
 
   private WalPosition sendBatch(WalStream stream, WalCipher cipher, WalPosition from)
       throws JobFailed, IOException {
-    // The driver would block on the message that ends an older timeline.
-    boolean isNewest = from.timeline().equals(history.timeline());
     WalPosition sent = from;
     do {
-      ByteBuffer wal = stream.next(sent.lsn());
+      ByteBuffer wal = stream.next();
       if (relay.isUnneeded() && sent.equals(from) && !stream.isBehind() && wal.hasRemaining()) {
         Waits.pause(GATHERING);
       }
@@ -203,7 +264,7 @@ final class RelayConnection {
         store.append(frame);
         sent = frame.end();
       }
-    } while ((stream.isBehind() || (isNewest && stream.hasNext()))
+    } while ((stream.isBehind() || stream.hasNext())
         && sent.lsn().bytesSince(from.lsn()) < BATCH_BYTES);
     return sent;
   }
@@ -222,7 +283,11 @@ final class RelayConnection {
 
   private void measure(Flush flush, Receipt receipt, long endNanos) {
     Duration took = Duration.ofNanos(endNanos - flush.startNanos());
-    relay.meter().flushed(receipt, flush.bytes(), took, server.waits().now());
+    relay.meter().flushed(receipt, flush.bytes(), took);
+  }
+
+  private MonotonicTime now() {
+    return new MonotonicTime(server.waits().now());
   }
 
   private Lsn segmentStart(Lsn lsn) {

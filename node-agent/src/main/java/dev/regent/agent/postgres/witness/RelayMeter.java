@@ -20,6 +20,8 @@ final class RelayMeter {
   private Optional<Receipt> receipt = Optional.empty();
   private long bytesPerSecond;
   private long activeAt;
+  private Lsn written = Lsn.ZERO;
+  private Lsn confirmed = Lsn.ZERO;
 
   private record Written(Lsn position, MonotonicTime at) {}
 
@@ -27,9 +29,20 @@ final class RelayMeter {
     activeAt = nanos;
   }
 
-  synchronized void flushed(Receipt next, long bytes, Duration took, long endNanos) {
+  synchronized void continuesAt(Lsn position) {
+    confirmed = position;
+  }
+
+  /** Takes the store's position, and returns whether it has advanced or no WAL is waiting. */
+  synchronized boolean confirmed(Lsn position, long nanos) {
+    boolean isProgress = !confirmed.isAtLeast(position) || position.isAtLeast(written);
+    confirmed = position;
+    activeAt = isProgress ? nanos : activeAt;
+    return isProgress;
+  }
+
+  synchronized void flushed(Receipt next, long bytes, Duration took) {
     receipt = Optional.of(next);
-    activeAt = endNanos;
     if (bytes <= SMALL_BYTES) {
       add(roundTrips, took.minus(next.flushTime()));
     }
@@ -40,6 +53,7 @@ final class RelayMeter {
 
   /** Takes the primary's position. The rate covers the last one to two minutes. */
   synchronized void written(Lsn position, MonotonicTime now) {
+    written = position;
     if (periods.isEmpty() || now.since(periods.getLast().at()).compareTo(PERIOD) >= 0) {
       periods.add(new Written(position, now));
     }
@@ -51,7 +65,7 @@ final class RelayMeter {
         position.bytesSince(first.position()) / Math.max(1, now.since(first.at()).toSeconds());
   }
 
-  /** Returns when the witness last answered. */
+  /** Returns when the relay last connected or made progress. */
   synchronized long activeAt() {
     return activeAt;
   }

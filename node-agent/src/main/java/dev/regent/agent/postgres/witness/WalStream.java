@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.MICROSECONDS;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.server.Sessions;
 import dev.regent.agent.postgres.sql.SqlSession;
+import dev.regent.agent.witness.core.Lineage;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.WalPosition;
@@ -30,34 +31,43 @@ final class WalStream implements AutoCloseable {
   private static final Duration BACKLOG = Duration.ofMillis(3);
   private static final int STATUS_BYTES = 34;
   private static final long EPOCH_MILLIS = Instant.parse("2000-01-01T00:00:00Z").toEpochMilli();
+
+  /** A multiple of the size of the WAL sender's reads, and a divisor of every segment size. */
+  private static final long ALIGNMENT_BYTES = 1L << 20;
+
   private final SqlSession session;
   private final CopyDual copy;
+  private final Lineage.Stretch stretch;
+  private Lsn received;
   private long sentAtMicros;
   private boolean isBehind;
   private Optional<byte[]> peeked = Optional.empty();
 
-  private WalStream(SqlSession session, CopyDual copy) {
+  private WalStream(SqlSession session, Lineage.Stretch stretch) throws JobFailed {
     this.session = session;
-    this.copy = copy;
+    this.stretch = stretch;
+    // The WAL sender may be unable to open the segment that follows a stretch. An unaligned read
+    // would span both segments, and the end of the stretch would be lost with it.
+    this.received =
+        stretch.until().isPresent()
+            ? new Lsn(stretch.from().value() & -ALIGNMENT_BYTES)
+            : stretch.from();
+    this.copy = session.startReplication(new WalPosition(stretch.source(), received));
   }
 
-  static WalStream open(Sessions sessions, NodeId name, WalPosition from) throws JobFailed {
+  static WalStream open(Sessions sessions, NodeId name, Lineage.Stretch stretch) throws JobFailed {
     SqlSession session = sessions.remote(sessions.own());
     try {
       session.run("SET application_name = ?; SET wal_sender_timeout = ?", name, TIMEOUT.toMillis());
-      return new WalStream(
-          session, session.answerWithin(TIMEOUT.multipliedBy(2)).startReplication(from));
+      return new WalStream(session.answerWithin(TIMEOUT.multipliedBy(2)), stretch);
     } catch (JobFailed failed) {
       session.close();
       throw failed;
     }
   }
 
-  /**
-   * Waits for the next message, and returns its WAL, which must begin at {@code expected}. A
-   * keepalive has none.
-   */
-  ByteBuffer next(Lsn expected) throws JobFailed, IOException {
+  /** Waits for the next message, and returns its WAL within the stretch. A keepalive has none. */
+  ByteBuffer next() throws JobFailed, IOException {
     try {
       byte[] bytes = peeked.isPresent() ? peeked.get() : copy.readFromCopy();
       peeked = Optional.empty();
@@ -72,15 +82,26 @@ final class WalStream implements AutoCloseable {
       Lsn start = new Lsn(message.getLong());
       Lsn available = new Lsn(message.getLong());
       sentAtMicros = message.getLong();
-      if (!start.equals(expected)) {
+      if (!start.equals(received)) {
         throw new IOException(
-            "PostgreSQL sent WAL from %s instead of %s".formatted(start, expected));
+            "PostgreSQL sent WAL from %s instead of %s".formatted(start, received));
       }
-      isBehind = available.bytesSince(start) > message.remaining();
-      return message;
+      received = new Lsn(start.value() + message.remaining());
+      isBehind = !received.isAtLeast(available) && stretch.continuesAt(received);
+      return stretch.until().isPresent() ? clip(message, start, stretch.until().get()) : message;
     } catch (SQLException failed) {
       throw SqlSession.failure("read WAL", failed);
     }
+  }
+
+  private ByteBuffer clip(ByteBuffer wal, Lsn start, Lsn until) {
+    int first = Math.clamp(stretch.from().value() - start.value(), 0, wal.remaining());
+    int end = Math.clamp(until.value() - start.value(), first, wal.remaining());
+    return wal.slice(wal.position() + first, end - first);
+  }
+
+  boolean continuesAt(Lsn lsn) {
+    return stretch.continuesAt(lsn);
   }
 
   /**
@@ -88,6 +109,10 @@ final class WalStream implements AutoCloseable {
    * find that there is none, so it is asked only if the last message had to wait.
    */
   boolean hasNext() throws JobFailed {
+    if (stretch.until().isPresent()) {
+      // The driver would block on the message that ends an older timeline.
+      return false;
+    }
     try {
       if (peeked.isEmpty() && timestamp() - sentAtMicros > MICROSECONDS.convert(BACKLOG)) {
         peeked = Optional.ofNullable(copy.readFromCopy(false));

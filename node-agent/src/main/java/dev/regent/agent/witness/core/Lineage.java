@@ -34,6 +34,31 @@ public record Lineage(TimelineId timeline, List<WalPosition> forks) {
         lsn);
   }
 
+  /**
+   * WAL of one timeline that one replication connection can read.
+   *
+   * @param source the timeline whose segment files hold it
+   * @param until its end, unless it is on the newest timeline
+   */
+  public record Stretch(Lsn from, TimelineId source, Optional<Lsn> until) {
+    public boolean continuesAt(Lsn lsn) {
+      return until.filter(lsn::isAtLeast).isEmpty();
+    }
+  }
+
+  /**
+   * Returns the stretch that begins at {@code from}. A segment with a fork is read from the newest
+   * timeline in it, as in recovery, because a promotion may rename the older file to .partial.
+   */
+  public Stretch stretchFrom(Lsn from, long segmentBytes) {
+    Optional<Lsn> fork =
+        forks.stream().map(WalPosition::lsn).filter(lsn -> !from.isAtLeast(lsn)).findFirst();
+    Optional<Lsn> forkSegment =
+        fork.map(lsn -> new Lsn(lsn.value() & -segmentBytes)).filter(lsn -> !from.isAtLeast(lsn));
+    Lsn lastOfSegment = new Lsn(from.value() | (segmentBytes - 1));
+    return new Stretch(from, at(lastOfSegment).timeline(), forkSegment.or(() -> fork));
+  }
+
   public boolean contains(WalPosition end) {
     return clip(end).equals(Optional.of(end));
   }

@@ -28,6 +28,14 @@ public final class StoreRules {
   }
 
   /**
+   * Returns whether the relay runs. It stays out of the way of a promotion, unless R6 admits
+   * clients only after a confirmation, which the witness may have to give in place of a standby.
+   */
+  public static boolean mayRelay(WitnessOrder order, boolean admitsClients) {
+    return admitsClients || order.counted().isPresent() || !order.synchronous().isEmpty();
+  }
+
+  /**
    * Returns where the relay continues the store, or nothing if it must begin a new one. A store
    * outlives its token only while S names it (N11).
    *

@@ -32,6 +32,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
@@ -135,6 +137,31 @@ final class WitnessFixture implements StoreServer.Access, AutoCloseable {
         ("SELECT pg_logical_emit_message(true, 'test', repeat('x', 1 << 20)) FROM "
                 + "generate_series(1, %d)")
             .formatted(megabytes));
+  }
+
+  CompletableFuture<Void> writeInBackground(int megabytes) {
+    return CompletableFuture.runAsync(
+        () -> {
+          try {
+            write(megabytes);
+          } catch (SQLException ended) {
+            throw new CompletionException(ended);
+          }
+        },
+        Thread::startVirtualThread);
+  }
+
+  void awaitWaitingCommit() {
+    TestNode.await(this::hasWaitingCommit, "a commit waits for its confirmation");
+  }
+
+  private boolean hasWaitingCommit() {
+    try {
+      return !a.query("SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep'")
+          .equals("0");
+    } catch (SQLException failed) {
+      throw new IllegalStateException(failed);
+    }
   }
 
   void awaitWarning(String part) {

@@ -17,7 +17,6 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.zip.CRC32C;
@@ -138,7 +137,7 @@ class WitnessLinkTest {
   void aSealedStoreConfirmsNothingForTheOldPrimary() throws Exception {
     given.standIn();
     assertThat(given.fetch()).isEqualTo(new JobResult.Done());
-    CompletableFuture<Void> commit = inBackground(1);
+    CompletableFuture<Void> commit = given.writeInBackground(1);
     given.restartStore();
 
     given.awaitWarning("it is sealed");
@@ -152,7 +151,7 @@ class WitnessLinkTest {
     given.maxBytes = 40L << 20;
     given.standIn();
     given.a.insert(1);
-    CompletableFuture<Void> commit = inBackground(45);
+    CompletableFuture<Void> commit = given.writeInBackground(45);
 
     given.awaitWarning("its store is full at");
     assertThat(commit).isNotDone();
@@ -199,18 +198,6 @@ class WitnessLinkTest {
 
     given.restartStore();
     TestNode.await(() -> !warns.getAsBoolean(), "the end of the warning");
-  }
-
-  private CompletableFuture<Void> inBackground(int megabytes) {
-    return CompletableFuture.runAsync(
-        () -> {
-          try {
-            given.write(megabytes);
-          } catch (SQLException ended) {
-            throw new CompletionException(ended);
-          }
-        },
-        Thread::startVirtualThread);
   }
 
   private static Path wal(TestNode node) {

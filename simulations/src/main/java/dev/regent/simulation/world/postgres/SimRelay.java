@@ -3,6 +3,7 @@ package dev.regent.simulation.world.postgres;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.witness.core.Extent;
 import dev.regent.agent.witness.core.Lineage;
+import dev.regent.agent.witness.core.Stall;
 import dev.regent.agent.witness.core.StandbyWatch;
 import dev.regent.agent.witness.core.StoreRules;
 import dev.regent.protocol.Lsn;
@@ -36,6 +37,7 @@ public final class SimRelay {
   private Optional<WitnessOrder> order = Optional.empty();
   private Optional<Connection> connection = Optional.empty();
   private StandbyWatch watch = StandbyWatch.since(MonotonicTime.ZERO);
+  private Optional<Stall> stall = Optional.empty();
   private long generation;
 
   SimRelay(Postgres home) {
@@ -57,14 +59,19 @@ public final class SimRelay {
     order = next.filter(one -> one.relay().isPresent());
     if (!isSame) {
       connection = Optional.empty();
-      watch = StandbyWatch.since(new MonotonicTime(home.sim().now()));
+      stall = Optional.empty();
+      watch = StandbyWatch.since(now());
       tick(++generation);
     }
   }
 
   Optional<RelayReport> report() {
-    return order.map(
-        _ -> new RelayReport(live().flatMap(one -> one.stored), watch.state(), Optional.empty()));
+    return order.map(_ ->
+        new RelayReport(
+            live().flatMap(one -> one.stored),
+            watch.state(),
+            Optional.empty(),
+            live().flatMap(one -> one.start)));
   }
 
   Optional<PostgresView.WalSender> sender() {
@@ -79,6 +86,10 @@ public final class SimRelay {
     live().ifPresent(one -> daemon.run(one::send));
   }
 
+  private MonotonicTime now() {
+    return new MonotonicTime(home.sim().now());
+  }
+
   private Optional<Connection> live() {
     return connection.filter(one -> !daemon.isEnded() && !one.server.life().isEnded());
   }
@@ -91,6 +102,7 @@ public final class SimRelay {
         .filter(server -> server.answers() && server.phase() == SimPostmaster.Phase.PRIMARY)
         .filter(
             server -> server.wal().timeline().equals(order.get().relay().orElseThrow().timeline()))
+        .filter(_ -> StoreRules.mayRelay(order.get(), home.isOpenPrimary()))
         .ifPresent(this::tend);
     home.sim().agenda().after(Nanos.of(StandbyWatch.INTERVAL), daemon, () -> tick(own));
   }
@@ -168,6 +180,7 @@ public final class SimRelay {
     private StoreId id = new StoreId(0);
     private WalPosition next = WalPosition.NONE;
     private Optional<StoreMark> stored = Optional.empty();
+    private Optional<Lsn> start = Optional.empty();
     private boolean inFlight;
 
     Connection(SimPostmaster server, WitnessOrder opening) {
@@ -189,8 +202,13 @@ public final class SimRelay {
               .extent()
               .flatMap(extent ->
                   StoreRules.resumeAt(extent, order.orElseThrow(), lineage, watch.needed()));
-      next = from.orElseGet(() -> lineage.at(oldestNeeded(lineage)));
-      if (from.isPresent()) {
+      var starts = new Stall.Starts(oldestNeeded(lineage), server.end().lsn());
+      Optional<Lsn> afterStall =
+          from.map(end -> new StoreMark(store.extent().orElseThrow().id(), end))
+              .flatMap(mark -> stall.filter(one -> one.at().equals(mark)))
+              .flatMap(one -> one.newStart(order.orElseThrow(), starts, now()));
+      next = afterStall.map(lineage::at).or(() -> from).orElseGet(() -> lineage.at(starts.slot()));
+      if (from.isPresent() && afterStall.isEmpty()) {
         store.resume(token, lineage, next.lsn());
       } else {
         Extent empty = new Extent(new StoreId(home.sim().random().next()), token, next.lsn(), next);
@@ -198,6 +216,7 @@ public final class SimRelay {
       }
       writer = admitted.getAsLong();
       id = store.extent().orElseThrow().id();
+      start = store.extent().map(Extent::start);
       return this::send;
     }
 
@@ -208,14 +227,26 @@ public final class SimRelay {
           .flatMap(other -> lineage.clip(other.wal.flushedEnd()).stream())
           .map(WalPosition::lsn)
           .filter(server.end().lsn()::isAtLeast)
+          .filter(this::hasWalFrom)
           .min(Lsn::compareTo)
           .orElse(server.end().lsn());
+    }
+
+    private boolean hasWalFrom(Lsn lsn) {
+      return home.directory().filter(own -> own.hasWalFrom(lsn)).isPresent();
     }
 
     private void send() {
       boolean isIdle =
           stored.isPresent() && next.equals(server.end()) && home.sim().now() - heardAt < PING;
       if (inFlight || isIdle || !isCurrent()) {
+        return;
+      }
+      if (!hasWalFrom(next.lsn())) {
+        if (store.hasRoom()) {
+          stall = Optional.of(new Stall(new StoreMark(id, next), Stall.Cause.WAL_REMOVED, now()));
+        }
+        drop();
         return;
       }
       Wal.Chunk chunk = server.wal().flushedAfter(next.lsn());

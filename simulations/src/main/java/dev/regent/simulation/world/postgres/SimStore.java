@@ -27,6 +27,7 @@ public final class SimStore {
   private Optional<Held> held = Optional.empty();
   private long writer;
   private boolean wasHarmed;
+  private long fullAtBytes;
 
   record Held(Extent extent, Lineage lineage, Wal wal) {}
 
@@ -95,6 +96,16 @@ public final class SimStore {
 
   void begin(Held empty) {
     held = Optional.of(empty);
+    fullAtBytes = 0;
+  }
+
+  /** Returns false while the size limit is still the one at which a chunk was refused. */
+  boolean hasRoom() {
+    return ledger
+        .get()
+        .flatMap(DatabaseState::witnessWal)
+        .filter(witness -> witness.plan().maxBytes() > fullAtBytes)
+        .isPresent();
   }
 
   /** Appends and flushes the chunk, and returns whether the store took it. */
@@ -108,9 +119,9 @@ public final class SimStore {
     if (extent.end().lsn().isAtLeast(needed)) {
       extent = extent.from(Lsn.max(extent.start(), needed));
     }
-    if (!seal.admits(extent.writer())
-        || !extent.isContinuedBy(from)
-        || chunk.end().lsn().bytesSince(extent.start()) > plan.get().maxBytes()) {
+    boolean fits = chunk.end().lsn().bytesSince(extent.start()) <= plan.get().maxBytes();
+    fullAtBytes = fits ? 0 : plan.get().maxBytes();
+    if (!seal.admits(extent.writer()) || !extent.isContinuedBy(from) || !fits) {
       return false;
     }
     held.get().wal().receive(chunk);

@@ -1,0 +1,20 @@
+package dev.regent.simulation.mutants.scene.witness;
+
+import static dev.regent.simulation.mutants.scene.SceneKit.A;
+import static dev.regent.simulation.mutants.scene.SceneKit.B;
+import static dev.regent.simulation.mutants.scene.SceneKit.seconds;
+
+import dev.regent.protocol.ProtectionMode;
+import dev.regent.simulation.mutants.Directed;
+import dev.regent.simulation.script.Cluster;
+
+/** R6: both data nodes lose power, and the primary serves again with the witness alone. */
+public final class PrimaryReturnsAlone implements Directed {
+  @Override
+  public void play() {
+    Cluster cluster = WitnessKit.keeping(3, ProtectionMode.PROTECTION);
+    cluster.powerOff(A).powerOff(B).runFor(seconds(5));
+    cluster.powerOn(A).expectPrimary(A, seconds(40)).expectService(seconds(5));
+    cluster.powerOff(A).powerOn(B).expectPrimary(B, seconds(30)).requireNothingLost();
+  }
+}
