@@ -5,7 +5,7 @@ import java.time.Duration;
 /** A step that takes minutes or hours on a large database, and the file access that slows it. */
 enum LongStep {
   /** Only the WAL sender that reads the tables is slow, so the backup keeps streaming WAL. */
-  BASE_BACKUP("walsender", "/base/"),
+  BASE_BACKUP("sending backup", "/base/"),
   REWIND("pg_rewind", "/base/"),
   CRASH_RECOVERY("startup", "/pg_wal/0"),
   REPLAY("startup", "/pg_wal/0"),

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,6 +45,10 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 class SlowMotionTest {
   private static final long SEED = Long.getLong("regent.seed", Instant.now().getEpochSecond());
   private static final int LOG_LINES = 40;
+
+  /** The clients cause ten such lines a second on a server that accepts no writes. */
+  private static final Pattern REFUSED_CLIENT =
+      Pattern.compile("user \"app\"|INSERT|the database system is|DETAIL: +Consistent");
 
   private final Queue<Trial> waiting =
       new ArrayDeque<>(Slice.of(Trial.selected(SEED, System.getProperties())));
@@ -108,7 +113,8 @@ class SlowMotionTest {
     }
     try (Stream<Path> files = Files.walk(kept)) {
       for (Path log : files.filter(Files::isRegularFile).sorted().toList()) {
-        List<String> lines = Files.readAllLines(log, StandardCharsets.ISO_8859_1);
+        List<String> lines = new ArrayList<>(Files.readAllLines(log, StandardCharsets.ISO_8859_1));
+        lines.removeIf(REFUSED_CLIENT.asPredicate());
         System.out.printf("--- the end of %s%n", log.toAbsolutePath());
         lines.stream().skip(Math.max(0, lines.size() - LOG_LINES)).forEach(System.out::println);
       }
