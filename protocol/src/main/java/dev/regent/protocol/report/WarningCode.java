@@ -72,6 +72,7 @@ public enum WarningCode {
   VOTER_WENT_BACK("voter-went-back"),
   WRAPAROUND_VACUUM("wraparound-vacuum"),
   WITNESS_WAL("witness-wal"),
+  WITNESSED_COMMITS_LOST("witnessed-commits-lost"),
   WRAPAROUND("wraparound"),
   WRITES_STOPPED("writes-stopped");
 

@@ -60,7 +60,8 @@ record Alerts(VoterState voter, Quorum quorum, List<NodeView> nodes, List<String
   }
 
   private boolean isCritical(AlertView alert) {
-    if (alert.code().equals(ProblemCode.PRIMARY_LOST_WAL.text())) {
+    if (alert.code().equals(ProblemCode.PRIMARY_LOST_WAL.text())
+        || alert.code().equals(WarningCode.WITNESSED_COMMITS_LOST.text())) {
       return true;
     }
     Optional<NodeHealth> health =

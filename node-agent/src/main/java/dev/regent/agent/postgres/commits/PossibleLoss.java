@@ -14,7 +14,8 @@ import java.util.Optional;
  */
 public enum PossibleLoss {
   CANCELED_COMMITS(WarningCode.CANCELED_COMMITS_LOST, "lost_commits"),
-  SUBSCRIBED_ROWS(WarningCode.SUBSCRIPTION_GAP, "subscription_gap");
+  SUBSCRIBED_ROWS(WarningCode.SUBSCRIPTION_GAP, "subscription_gap"),
+  WITNESSED_COMMITS(WarningCode.WITNESSED_COMMITS_LOST, "lost_witnessed_commits");
 
   private static final int MOST_BYTES = 64 * 1024;
 

@@ -8,6 +8,8 @@ import dev.regent.protocol.Lsn;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.WalPosition;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -48,7 +50,7 @@ public record ContinuedTimelines(Layout layout) {
     }
     Path file = layout.data().resolve(FILE);
     try {
-      SortedSet<TimelineId> all = parse(layout.files().read(file).orElse(""));
+      SortedSet<TimelineId> all = read();
       all.addAll(timelines);
       layout.files().writeIfDifferent(file, text(all));
     } catch (IOException failed) {
@@ -82,6 +84,52 @@ public record ContinuedTimelines(Layout layout) {
       }
     }
     return Optional.empty();
+  }
+
+  /**
+   * Returns where this primary's history lacks a whole record that it had streamed to a receiver.
+   *
+   * <p>A stream is cut only at the end of a record or of a page. In the second case, a crash may
+   * have left the record at the fork unfinished, which is no loss. Only the node that wrote that
+   * record has its length for certain, so that case is decided for the newest fork alone.
+   *
+   * @param received the end of the last message that the receiver has
+   */
+  public Optional<WalPosition> lossInStream(
+      TimelineId timeline, WalPosition received, long segmentBytes) throws IOException {
+    TimelineHistory history = new FlushPosition(layout).history(timeline);
+    Optional<WalPosition> fork =
+        loss(history, read(), new TimelineHistory(received.timeline(), List.of()), received.lsn());
+    if (fork.isEmpty() || received.lsn().value() % WalFiles.PAGE != 0) {
+      return fork;
+    }
+    boolean isWhole =
+        fork.get().equals(history.lineage().getLast())
+            && endOfRecordAt(fork.get(), segmentBytes)
+                .filter(received.lsn()::isAtLeast)
+                .isPresent();
+    return fork.filter(_ -> isWhole);
+  }
+
+  /** Returns nothing if the old timeline's last segment is gone. Archiving renames that file. */
+  private Optional<Lsn> endOfRecordAt(WalPosition fork, long segmentBytes) throws IOException {
+    WalFiles wal = new WalFiles(layout.wal(), segmentBytes);
+    String segment = wal.segmentName(fork.timeline(), fork.lsn());
+    long offset = wal.dataFrom(fork.lsn().value()) % segmentBytes;
+    for (String name : List.of(segment, segment + ".partial")) {
+      Path file = layout.wal().resolve(name);
+      if (layout.files().isRegularFile(file)) {
+        ByteBuffer length = ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.nativeOrder());
+        length.put(layout.files().readAt(file, offset, Integer.BYTES));
+        return Optional.of(
+            new Lsn(wal.end(fork.lsn().value(), Integer.toUnsignedLong(length.getInt(0)))));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private SortedSet<TimelineId> read() throws IOException {
+    return parse(layout.files().read(layout.data().resolve(FILE)).orElse(""));
   }
 
   private static SortedSet<TimelineId> parse(String text) {

@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres.witness;
 
+import dev.regent.agent.postgres.commits.WitnessLossCheck;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.job.Waits;
 import dev.regent.agent.postgres.layout.PostgresSettings;
@@ -145,6 +146,10 @@ final class RelayConnection {
 
   private Target open(StoreKeys keys, Optional<Stall> stall) throws IOException {
     Optional<Contents> found = store.open(relay.promotion().token());
+    if (found.isPresent()) {
+      new WitnessLossCheck(server, segmentBytes)
+          .run(history.timeline(), found.get().extent().end());
+    }
     Optional<Target> resumed = found.isPresent() ? resume(found.get(), keys) : Optional.empty();
     var starts = new Stall.Starts(segmentStart(oldestNeeded), segmentStart(caughtUpAt));
     if (resumed.isEmpty()) {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 @Tag("volumes")
 @DisplayName("D4: a standby that has WAL which the primary has lost stays as it is")
-class LostWalTest {
+public class LostWalTest {
   private static final String CODE = "primary-lost-wal";
 
   @Test
@@ -112,23 +112,28 @@ class LostWalTest {
 
   /** The primary returns from a snapshot that has row 1 and lacks row 2, and commits row 3. */
   private static void loseSecondRow(TestNode primary, TestNode standby) throws Exception {
-    Path data = primary.settings.dataDirectory();
-    Path snapshot = primary.root.resolve("snapshot");
     primary.insert(1);
-    copy(data, snapshot);
+    Path snapshot = takeSnapshot(primary);
     insertAndStream(primary, standby, 2);
     standby.cut();
-    primary.must(new Job.Kill());
-    TestFiles.deleteTree(data);
-    Files.move(snapshot, data);
+    revert(primary, snapshot);
     restart(primary, 2, 3);
     primary.insert(3);
   }
 
   /** The server is idle, so the copy is as good as a snapshot. */
-  private static void copy(Path from, Path to) throws Exception {
-    Process cp = new ProcessBuilder("cp", "-a", from.toString(), to.toString()).start();
+  public static Path takeSnapshot(TestNode node) throws Exception {
+    Path data = node.settings.dataDirectory();
+    Path snapshot = node.root.resolve("snapshot");
+    Process cp = new ProcessBuilder("cp", "-a", data.toString(), snapshot.toString()).start();
     assertThat(cp.waitFor()).isZero();
+    return snapshot;
+  }
+
+  public static void revert(TestNode node, Path snapshot) throws Exception {
+    node.must(new Job.Kill());
+    TestFiles.deleteTree(node.settings.dataDirectory());
+    Files.move(snapshot, node.settings.dataDirectory());
   }
 
   private static void insertAndStream(TestNode primary, TestNode standby, int row)
@@ -138,7 +143,7 @@ class LostWalTest {
     standby.await(view -> view.replayed().isAtLeast(end));
   }
 
-  private static void restart(TestNode primary, int from, int to) {
+  public static void restart(TestNode primary, int from, int to) {
     primary.must(new Job.Kill());
     primary.must(new Job.Start());
     Optional<TimelineId> own = Optional.of(new TimelineId(from));
