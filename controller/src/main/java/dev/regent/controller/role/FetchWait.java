@@ -1,6 +1,7 @@
 package dev.regent.controller.role;
 
 import dev.regent.controller.role.view.RoleView;
+import dev.regent.controller.role.witness.WitnessOrders;
 import dev.regent.controller.role.witness.WitnessView;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.event.RevokeReason;
@@ -31,12 +32,18 @@ final class FetchWait {
         .anyMatch(report -> isWanted(revoked, report) && (isEarly || hasBegun(view, report)));
   }
 
-  /** Returns the nodes that are fetching or about to. A fetch may restart the node's server. */
+  /**
+   * Returns the nodes that are fetching or about to. A fetch restarts the node's server, so it is
+   * over only when a probe has seen that server again.
+   */
   static Stream<NodeReport> fetching(RoleView view) {
     return view.dataNodes().stream()
         .flatMap(node -> view.fresh(node).stream())
-        .filter(report -> WitnessView.isFetching(view.state(), report))
-        .filter(report -> Candidates.isFit(report) || hasBegun(view, report))
+        .filter(report -> WitnessOrders.fetches(view.state(), report.session().node()))
+        .filter(report ->
+            Candidates.isFit(report)
+                ? !WitnessView.hasFetched(view.state(), report)
+                : hasBegun(view, report))
         .filter(report ->
             report.problem().filter(one -> one.revision().equals(view.revision())).isEmpty());
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.RevokeReason;
+import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.state.Phase;
 import dev.regent.protocol.witness.StoreId;
 import dev.regent.protocol.witness.StoreMark;
@@ -66,6 +67,13 @@ class N4WitnessTest {
       assertThat(granted(ordered(acceptsLoss).report(answer(Given.B, 500).fetched(STORE))))
           .contains(Given.B);
     }
+  }
+
+  @Test
+  void theWaitLastsUntilTheServerAnswersAfterTheFetch() {
+    ReportBuilder restarting = answer(Given.B, 500).fetched(STORE).status(PostgresStatus.STARTING);
+
+    assertThat(ordered(false).report(restarting).decide()).isEqualTo(WAIT);
   }
 
   @Test

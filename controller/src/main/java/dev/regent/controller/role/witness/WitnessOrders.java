@@ -45,7 +45,7 @@ public final class WitnessOrders {
    * Returns whether the node fetches the witness's WAL now (N5). It does so even if an operator has
    * accepted a loss, so that no more is lost than necessary.
    */
-  static boolean fetches(DatabaseState state, NodeId node) {
+  public static boolean fetches(DatabaseState state, NodeId node) {
     return state.phase() instanceof Phase.Revoked revoked
         && !state.isSwitchingToRestore()
         && state.upgradeIn(Upgrade.Stage.SWITCHING).isEmpty()
