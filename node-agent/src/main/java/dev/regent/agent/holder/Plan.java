@@ -210,7 +210,7 @@ final class Plan {
    * The same applies when the rule waits for no standby, because the ledger may be about to end its
    * guarantee (M12).
    */
-  private static boolean isInForce(AgentTurn turn, Desired.Serve serve) {
+  static boolean isInForce(AgentTurn turn, Desired.Serve serve) {
     boolean planned =
         serve.rule().equals(SyncRule.NONE) || !serve.rule().equals(serve.sync().rule());
     return turn.facts()

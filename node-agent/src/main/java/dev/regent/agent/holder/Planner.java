@@ -116,20 +116,17 @@ final class Planner {
               .isPresent();
       case Job.StopForSwitchover stop ->
           desired.filter(Desired.HandOff.class::isInstance).isPresent();
-      case Job.Checkpoint checkpoint -> desired.filter(Desired.Serve.class::isInstance).isPresent();
+      // A checkpoint can take an hour, and commits may be waiting for a new synchronous rule.
+      case Job.Checkpoint checkpoint ->
+          desired
+              .filter(d -> d instanceof Desired.Serve serve && Plan.isInForce(turn, serve))
+              .isPresent();
       case Job.CopyAnew copy -> isStillWanted(turn, copy.follow());
       case Job.UpgradeStep step -> UpgradeSteps.isStillWanted(turn, step);
       case Job.FetchWal _ ->
           turn.order().flatMap(Instruction::witness).flatMap(WitnessOrder::counted).isPresent();
-      case Job.Bootstrap bootstrap -> true;
-      case Job.Restart restart -> true;
-      case Job.RestoreStep step -> true;
-      case Job.Reload reload -> true;
-      case Job.Start start -> true;
-      case Job.Cut cut -> true;
-      case Job.Open open -> true;
-      case Job.Close close -> true;
-      case Job.Kill kill -> true;
+      case Job.Bootstrap _, Job.Restart _, Job.RestoreStep _, Job.Reload _, Job.Start _ -> true;
+      case Job.Cut _, Job.Open _, Job.Close _, Job.Kill _ -> true;
     };
   }
 

@@ -70,7 +70,7 @@ import java.util.function.LongSupplier;
 
 /** {@link Engine} for PostgreSQL 13 to 19. Each job has a class; this one only leads to it. */
 public final class PostgresEngine implements ManagedEngine {
-  private static final Duration CHECKPOINT_LIMIT = Duration.ofMinutes(5);
+  private static final Duration CHECKPOINT_LIMIT = Duration.ofDays(1);
 
   /** About as long as a promotion takes. */
   private static final Duration SUCCESSOR_FIRST = Duration.ofMillis(500);

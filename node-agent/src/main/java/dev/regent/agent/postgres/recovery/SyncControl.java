@@ -38,7 +38,10 @@ public final class SyncControl {
 
   private static final Duration STEP = Duration.ofMillis(2);
   private static final Duration SELF_LIMIT = Duration.ofMillis(500);
-  private static final Duration CHECKPOINT_LIMIT = Duration.ofMinutes(2);
+
+  /** A new attempt would start another checkpoint, and a new rule cancels the job anyway. */
+  private static final Duration CHECKPOINT_LIMIT = Duration.ofDays(1);
+
   private static final Duration SENDER_PATIENCE = Duration.ofSeconds(1);
   private static final Duration SENDER_LIMIT = Duration.ofSeconds(5);
 
