@@ -36,6 +36,7 @@ final class FuzzRun {
   private final long count;
   private final boolean members;
   private final boolean witnessWal;
+  private final boolean longSteps;
   private final long seconds;
   private final int jobs;
   private final Path directory;
@@ -51,6 +52,7 @@ final class FuzzRun {
     this.count = words.number("--seeds", 1_000);
     this.members = words.has("--members");
     this.witnessWal = words.has("--witness-wal");
+    this.longSteps = words.has("--long-steps");
     this.seconds = words.number("--seconds", 120);
     this.jobs =
         (int) Math.max(1, words.number("--jobs", Runtime.getRuntime().availableProcessors()));
@@ -112,6 +114,9 @@ final class FuzzRun {
   private record Done(long seed, Trial.Outcome outcome) {}
 
   private Callable<Done> trial(long seed) {
+    if (longSteps) {
+      return () -> new Done(seed, Trial.withLongSteps(seed, seconds * Nanos.SECOND));
+    }
     return () ->
         new Done(
             seed,

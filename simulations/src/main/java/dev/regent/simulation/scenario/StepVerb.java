@@ -43,6 +43,8 @@ public enum StepVerb {
   PAUSE_REPLAY("pause replay NODE"),
   RESUME_REPLAY("resume replay NODE"),
   REPLAY_AT("replay at NUMBER MB/s NODE"),
+  LET_STEP_TAKE("let STEP take TIME"),
+  BACK_UP("back up"),
   LOAD("load in bulk NODE"),
   END_LOAD("end load NODE"),
   TAKE_CONNECTIONS("take all connections NODE"),

@@ -1,8 +1,10 @@
 package dev.regent.simulation.scenario;
 
+import dev.regent.simulation.world.postgres.LongStep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The form of a sentence: words that are typed as they are, and places for others in capitals.
@@ -18,7 +20,8 @@ record Template(List<String> words) {
     PERCENT,
     NUMBER,
     MODE,
-    PROFILE;
+    PROFILE,
+    STEP;
 
     private static Optional<Place> of(String word) {
       return List.of(values()).stream().filter(place -> place.name().equals(word)).findFirst();
@@ -32,6 +35,7 @@ record Template(List<String> words) {
         case PERCENT -> word.matches("(100|[0-9]{1,2})%?");
         case NUMBER -> word.matches("[0-9]{1,4}");
         case PROFILE -> word.matches("lan|fast|default|relaxed");
+        case STEP -> Stream.of(LongStep.values()).anyMatch(step -> step.word().equals(word));
         case MODE -> word.matches("performance|availability|protection");
       };
     }

@@ -102,7 +102,12 @@ public final class Chaos {
     if (!world.settings().spares().isEmpty()) {
       keepOrdering(FaultKind.MEMBERS, 9 * Nanos.SECOND);
     }
-    Stream.of(FaultKind.RESTORE, FaultKind.UPGRADE, FaultKind.ONLINE_UPGRADE, FaultKind.WITNESS_WAL)
+    Stream.of(
+            FaultKind.RESTORE,
+            FaultKind.UPGRADE,
+            FaultKind.ONLINE_UPGRADE,
+            FaultKind.WITNESS_WAL,
+            FaultKind.LONG_STEPS)
         .filter(kinds::contains)
         .forEach(kind -> keepOrdering(kind, 4 * Nanos.SECOND));
   }
@@ -185,6 +190,7 @@ public final class Chaos {
       case MEMBERS -> act(random.oneOf(ORDERS), node.id().name());
       case RESTORE -> restore();
       case WITNESS_WAL -> WitnessSteps.strike(world, random, this::act);
+      case LONG_STEPS -> LongStepFaults.strike(world, random, this::act);
       case UPGRADE -> act(random.percent(10) ? StepVerb.ABORT_UPGRADE : StepVerb.UPGRADE);
       case ONLINE_UPGRADE -> act(UpgradeSteps.nextOnlineStep(world, random.percent(15)));
     }

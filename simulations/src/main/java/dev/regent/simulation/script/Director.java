@@ -237,6 +237,10 @@ public final class Director {
     actions.put(
         StepVerb.RESTORE_ON,
         scene -> world.leader().ifPresent(leader -> services.order(leader, scene.node(0))));
+    actions.put(StepVerb.BACK_UP, _ -> world.leader().ifPresent(services::backUp));
+    actions.put(
+        StepVerb.LET_STEP_TAKE,
+        scene -> LongStepFaults.set(world, scene.places.getFirst(), scene.time(1)));
     actions.put(StepVerb.ACCEPT_RESTORE, _ -> ask(new Command.AcceptRestore(Optional.empty(), BY)));
     actions.put(StepVerb.DISCARD_RESTORE, _ -> ask(new Command.DiscardRestore(BY)));
     actions.put(StepVerb.UPGRADE, _ -> UpgradeSteps.start(world));

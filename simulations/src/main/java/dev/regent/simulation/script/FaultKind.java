@@ -63,5 +63,7 @@ public enum FaultKind {
   /** An operator starts an online upgrade, switches between its versions, or ends it. */
   ONLINE_UPGRADE,
   /** The witness is told to keep WAL, and sometimes loses its store. */
-  WITNESS_WAL
+  WITNESS_WAL,
+  /** Copies, rewinds, recoveries and the like take long, and the primary removes old WAL. */
+  LONG_STEPS
 }

@@ -1,42 +1,57 @@
 package dev.regent.simulation.script;
 
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.Revision;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.backup.BackupPlan;
+import dev.regent.protocol.backup.BackupResult;
 import dev.regent.protocol.backup.BackupSchedule;
+import dev.regent.protocol.backup.BackupType;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.restore.Restore;
 import dev.regent.protocol.restore.RestorePoint;
 import dev.regent.protocol.restore.RestoreProgress;
 import dev.regent.protocol.restore.RestoreTarget;
+import dev.regent.protocol.state.Backups;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.simulation.world.World;
 import dev.regent.simulation.world.base.Nanos;
 import dev.regent.simulation.world.node.Node;
 import dev.regent.simulation.world.node.VoterHost;
+import dev.regent.simulation.world.postgres.LongStep;
 import dev.regent.simulation.world.postgres.Postgres;
 import dev.regent.simulation.world.postgres.SimRestore;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
- * The daemons' work on restored copies. It begins with the first restore, so that every other run
- * keeps its course.
+ * The daemons' work on backups and restored copies. It begins with the first order, so that every
+ * other run keeps its course.
  */
 final class RestoreServices {
   private static final String BY = "the scenario";
   private static final int ROWS_BACK = 20;
 
   private final World world;
+  private final Map<Revision, Long> begunAt = new TreeMap<>();
   private boolean isRunning;
+  private boolean takesBackups;
 
   RestoreServices(World world) {
     this.world = world;
   }
 
-  /** Sets up backups if necessary, and orders a restore to the moment before a recent row. */
-  void order(Node leader, NodeId node) {
+  /** Sets up backups if necessary, and orders one. */
+  void backUp(Node leader) {
+    takesBackups = true;
+    setUp(leader);
+    leader.ask(new Command.StartBackup(BackupType.FULL, BY));
+  }
+
+  private void setUp(Node leader) {
     if (!isRunning) {
       isRunning = true;
       world.servers().forEach(server -> repeat(world.node(server.node()), server));
@@ -47,6 +62,11 @@ final class RestoreServices {
               "0".repeat(32), "/backups", "main", BackupSchedule.standard(Instant.EPOCH));
       leader.ask(new Command.ConfigureBackups(plan, BY));
     }
+  }
+
+  /** Sets up backups if necessary, and orders a restore to the moment before a recent row. */
+  void order(Node leader, NodeId node) {
+    setUp(leader);
     List<Integer> rows =
         world.database().flatMap(this::source).stream()
             .flatMap(server -> server.rowsHere().stream().boxed())
@@ -68,7 +88,8 @@ final class RestoreServices {
         .after(
             world.sim().random().between(100 * Nanos.MILLI, 400 * Nanos.MILLI),
             () -> {
-              committed(node).ifPresent(state -> work(node, server.restore(), state));
+              committed(node).ifPresent(state -> work(node, server, state));
+              committed(node).ifPresent(state -> backUp(node, server, state));
               repeat(node, server);
             });
   }
@@ -82,7 +103,22 @@ final class RestoreServices {
         .flatMap(one -> one.replica().state());
   }
 
-  private void work(Node node, SimRestore copy, DatabaseState state) {
+  private void backUp(Node node, Postgres server, DatabaseState state) {
+    state
+        .backups()
+        .flatMap(Backups::order)
+        .filter(order ->
+            takesBackups && server.isOpenPrimary() && isOver(server, LongStep.BACKUP, order.id()))
+        .map(order -> new BackupResult(order.id(), node.id(), Instant.EPOCH, true, "full"))
+        .ifPresent(result -> node.ask(new Command.RecordBackup(result)));
+  }
+
+  private boolean isOver(Postgres server, LongStep step, Revision order) {
+    return server.strain().steps().work(step, begunAt.computeIfAbsent(order, _ -> world.now()));
+  }
+
+  private void work(Node node, Postgres server, DatabaseState state) {
+    SimRestore copy = server.restore();
     Optional<Restore> own = state.restore().filter(one -> one.node().equals(node.id()));
     if (own.isEmpty()) {
       state.restores().ifPresent(_ -> copy.tidy());
@@ -91,7 +127,10 @@ final class RestoreServices {
     Restore restore = own.get();
     Optional<RestoreProgress> progress =
         switch (restore.stage()) {
-          case Restore.Restoring _ -> Optional.of(restore(copy, restore, state));
+          case Restore.Restoring _ ->
+              isOver(server, LongStep.RESTORE, restore.since())
+                  ? Optional.of(restore(copy, restore, state))
+                  : Optional.empty();
           case Restore.Accepted accepted ->
               Optional.of(
                   copy.prepare(restore.since(), accepted.reserved())

@@ -74,6 +74,19 @@ public final class Trial {
     return guided(new Trial(Variants.of(seed), kinds), trouble);
   }
 
+  /** The same with long steps. Half of the seeds keep WAL on the witness, and a fifth restore. */
+  public static Outcome withLongSteps(long seed, long trouble) {
+    List<FaultKind> kinds = new ArrayList<>(new Trial(Variants.of(seed), List.of()).chaos.kinds());
+    kinds.add(FaultKind.LONG_STEPS);
+    if (seed % 2 == 1) {
+      kinds.add(FaultKind.WITNESS_WAL);
+    }
+    if (seed % 5 == 0) {
+      kinds.add(FaultKind.RESTORE);
+    }
+    return guided(new Trial(Variants.of(seed), kinds), trouble);
+  }
+
   private static Outcome guided(Trial trial, long trouble) {
     long seed = trial.world.settings().seed();
     StepFaults ambush = new StepFaults(trial.world, new SplitMix(seed ^ 0x2545F491L), trial.chaos);
@@ -108,7 +121,9 @@ public final class Trial {
   }
 
   private Optional<String> converge() {
-    long until = world.now() + LIVENESS_BOUND;
+    // The steps stay as long as they were, so one that is always interrupted never ends.
+    long until =
+        world.now() + LIVENESS_BOUND + 3 * world.servers().getFirst().strain().steps().total();
     while (world.now() < until) {
       world.run(500 * Nanos.MILLI);
       if (Convergence.missing(world).isEmpty()) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.simulation.world.base.Nanos;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -19,10 +20,15 @@ class FuzzTest {
   }
 
   static List<String> failures(long first, long seeds) {
+    return failures(first, seeds, Trial::ofSeed);
+  }
+
+  static List<String> failures(
+      long first, long seeds, BiFunction<Long, Long, Trial.Outcome> trial) {
     System.out.printf("fuzz: %d seeds from %d%n", seeds, first);
     return LongStream.range(first, first + seeds)
         .parallel()
-        .mapToObj(seed -> Trial.ofSeed(seed, TROUBLE).failure())
+        .mapToObj(seed -> trial.apply(seed, TROUBLE).failure())
         .flatMap(Optional::stream)
         .toList();
   }

@@ -27,7 +27,7 @@ public final class LabSteps {
   private static final String NO_LIES = "Akka's real view of reachability cannot be falsified";
   private static final String NO_ORPHAN =
       "backends do not reliably outlive their postmaster; see the drill busy-backend";
-  private static final String NO_PACE = "a real server's replay speed cannot be set";
+  private static final String NO_PACE = "a real server's speed cannot be set";
   private static final String ONE_DISK = "a node's data and journal share one disk in the lab";
   private static final String ONE_MACHINE = "all hosts share this machine's machine-id";
   private static final String NO_COPY = "the lab keeps no older copies of journals";
@@ -154,7 +154,7 @@ public final class LabSteps {
     hurt(StepVerb.PROMOTE_BY_HAND, HostOperation.PROMOTE);
     hurt(StepVerb.PAUSE_REPLAY, HostOperation.HOLD_REPLAY);
     hurt(StepVerb.RESUME_REPLAY, HostOperation.GO_ON_WITH_REPLAY);
-    cannot(NO_PACE, StepVerb.REPLAY_AT);
+    cannot(NO_PACE, StepVerb.REPLAY_AT, StepVerb.LET_STEP_TAKE);
     cannot(
         "the lab's witness keeps no WAL",
         StepVerb.KEEP_WAL,
@@ -162,6 +162,7 @@ public final class LabSteps {
         StepVerb.LOSE_WAL_STORE);
     cannot(
         "the lab's clusters have no backups",
+        StepVerb.BACK_UP,
         StepVerb.RESTORE_ON,
         StepVerb.ACCEPT_RESTORE,
         StepVerb.DISCARD_RESTORE,

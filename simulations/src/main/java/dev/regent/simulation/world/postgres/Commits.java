@@ -1,6 +1,7 @@
 package dev.regent.simulation.world.postgres;
 
 import dev.regent.protocol.Lsn;
+import dev.regent.protocol.NodeId;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.report.PostgresView;
 import java.util.ArrayList;
@@ -78,11 +79,16 @@ final class Commits {
     return rules.stream().anyMatch(rule -> rule.required() == 0);
   }
 
-  void release(Supplier<List<PostgresView.WalSender>> senders) {
+  /** A replication client, as PostgreSQL knows it: only by its name and its flush position. */
+  record Client(String name, Lsn flushed) {}
+
+  /** Ends the waits that the WAL senders of the nodes and those of other clients have confirmed. */
+  void release(Supplier<List<PostgresView.WalSender>> senders, List<Client> others) {
     if (waiting.isEmpty()) {
       return;
     }
-    List<PostgresView.WalSender> streams = senders.get();
+    List<Client> streams = new ArrayList<>(others);
+    senders.get().forEach(one -> streams.add(new Client(one.node().name(), one.flushed())));
     Iterator<Waiting> each = waiting.iterator();
     List<Waiting> done = new ArrayList<>();
     while (each.hasNext()) {
@@ -96,7 +102,7 @@ final class Commits {
     done.forEach(commit -> commit.acknowledged().accept(commit.row()));
   }
 
-  private boolean isMet(Lsn end, List<PostgresView.WalSender> streams) {
+  private boolean isMet(Lsn end, List<Client> streams) {
     for (SyncRule rule : rules) {
       if (confirmations(rule, end, streams) >= rule.required()) {
         return true;
@@ -105,12 +111,13 @@ final class Commits {
     return false;
   }
 
-  /** A standby has one stream here at most. */
-  private static int confirmations(SyncRule rule, Lsn end, List<PostgresView.WalSender> streams) {
+  private static int confirmations(SyncRule rule, Lsn end, List<Client> streams) {
     int confirmed = 0;
-    for (PostgresView.WalSender stream : streams) {
-      boolean counts = stream.flushed().isAtLeast(end);
-      confirmed += counts && rule.standbys().contains(stream.node()) ? 1 : 0;
+    for (Client stream : streams) {
+      for (NodeId standby : rule.standbys()) {
+        confirmed +=
+            standby.name().equals(stream.name()) && stream.flushed().isAtLeast(end) ? 1 : 0;
+      }
     }
     return confirmed;
   }

@@ -58,13 +58,14 @@ public final class EngineModel {
       case Job.Start() -> startAlone(run, run::done);
       case Job.Cut cut -> cut(run, cut);
       case Job.Follow it -> follow.run(it, run);
-      case Job.FetchWal fetch -> postgres.relay().fetch(fetch, run, this);
+      case Job.FetchWal fetch ->
+          run.through(LongStep.FETCH, steps(), () -> postgres.relay().fetch(fetch, run, this));
       case Job.Replay() -> replay(run);
       case Job.Promote promote -> promote(promote, run);
       case Job.ApplySync apply -> apply(apply, run);
       case Job.Open() -> setOpen(run, true);
       case Job.Close() -> setOpen(run, false);
-      case Job.Checkpoint() -> checkpoint(run);
+      case Job.Checkpoint() -> run.through(LongStep.CHECKPOINT, steps(), () -> checkpoint(run));
       case Job.StopForSwitchover stop -> switchover.run(stop, run);
       case Job.Kill() -> kill(run, run::done);
       case Job.Restart _ -> stop(run);
@@ -73,6 +74,10 @@ public final class EngineModel {
       case Job.UpgradeStep step -> postgres.upgrade().run(step, run, this);
       case Job.Reload _ -> run.after(sim.delay(2, 20), run::done);
     }
+  }
+
+  private StepDurations steps() {
+    return postgres.strain().steps();
   }
 
   private void stop(JobRun run) {
@@ -289,9 +294,15 @@ public final class EngineModel {
           SyncRule rule = job.rule();
           postgres.directory().ifPresent(directory -> directory.names = rule);
           postgres.directory().ifPresent(directory -> directory.open |= job.opens());
-          server.announce(rule);
           boolean tightens = rule.required() > 0;
-          step.after(tightens ? sim.delay(10, 150) : sim.delay(3, 25), () -> inForce(job, step));
+          // Only the checkpointer can tell the backends that there is a rule at all.
+          boolean needsCheckpoint = tightens && server.commits().isAsynchronous();
+          Runnable prove =
+              needsCheckpoint
+                  ? () -> step.through(LongStep.CHECKPOINT, steps(), () -> inForce(job, step))
+                  : () -> inForce(job, step);
+          server.announce(rule);
+          step.after(tightens ? sim.delay(10, 150) : sim.delay(3, 25), prove);
         });
   }
 

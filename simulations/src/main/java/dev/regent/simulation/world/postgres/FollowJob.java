@@ -1,11 +1,13 @@
 package dev.regent.simulation.world.postgres;
 
 import dev.regent.agent.engine.Job;
+import dev.regent.agent.engine.ReplicationClient;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.report.ProblemCode;
 import dev.regent.simulation.world.base.Nanos;
 import dev.regent.simulation.world.base.Sim;
+import java.util.List;
 import java.util.Optional;
 
 /** Becomes a standby: as it is, rewound, or as a new copy (D1, D2). */
@@ -95,44 +97,56 @@ final class FollowJob {
     }
   }
 
-  /** The marker first; then a clean stop; then what differs is fetched. */
+  /** Writes the marker, stops the server cleanly, and then fetches what differs. */
   private void rewind(Job.Follow job, JobRun run, SimDirectory own) {
     SimDirectory source = postgres.directoryOf(upstream(job)).orElseThrow();
     if (!source.checkpointed.equals(job.upstream().timeline())) {
       source.checkpointed = source.wal.timeline();
     }
     own.intact = false;
+    Runnable finish =
+        () -> {
+          own.rewindTo(postgres.directoryOf(upstream(job)).orElseThrow().wal.copy());
+          startFollowing(job, run);
+        };
     run.after(
         sim.delay(20, 300),
         () -> {
           postgres.server().ifPresent(postgres::stopped);
-          run.after(
-              sim.delay(300, 1_500),
-              () ->
-                  withUpstream(
-                      job,
-                      run,
-                      () -> {
-                        own.rewindTo(postgres.directoryOf(upstream(job)).orElseThrow().wal.copy());
-                        startFollowing(job, run);
-                      }));
+          run.through(
+              LongStep.REWIND,
+              postgres.strain().steps(),
+              () -> run.after(sim.delay(300, 1_500), () -> withUpstream(job, run, finish)));
         });
   }
 
-  /** A copy in a side directory, that takes the old one's place when it is complete. */
+  /** Takes a base backup into a side directory, which replaces the old one when it is complete. */
   void copy(Job.Follow job, JobRun run) {
+    Runnable swap = () -> engine.kill(run, () -> withUpstream(job, run, () -> put(job, run)));
     withUpstream(
         job,
         run,
         () ->
-            run.after(
-                sim.delay(800, 4_000),
-                () ->
-                    withUpstream(
-                        job,
-                        run,
-                        () ->
-                            engine.kill(run, () -> withUpstream(job, run, () -> put(job, run))))));
+            run.through(
+                LongStep.BASE_BACKUP,
+                postgres.strain().steps(),
+                () -> streamBackupWal(job, run),
+                () -> run.after(sim.delay(800, 4_000), () -> withUpstream(job, run, swap))));
+  }
+
+  /** A base backup has a WAL sender too, and reports to it what it has flushed (S7). */
+  private void streamBackupWal(Job.Follow job, JobRun run) {
+    String name = ReplicationClient.BASE_BACKUP.nameOn(postgres.node());
+    postgres
+        .reachable(upstream(job))
+        .filter(source -> source.phase() == SimPostmaster.Phase.PRIMARY)
+        .ifPresentOrElse(
+            source ->
+                source
+                    .commits()
+                    .release(
+                        source::walSenders, List.of(new Commits.Client(name, source.end().lsn()))),
+            () -> run.fail(ProblemCode.PG_BASEBACKUP_FAILED, "the source has gone", true));
   }
 
   private void put(Job.Follow job, JobRun run) {
@@ -173,13 +187,13 @@ final class FollowJob {
   }
 
   private void awaitStream(Job.Follow job, JobRun run, Runnable then) {
-    run.until(
+    run.whileAdvancing(
         () ->
             isReceiving(job)
                 && postgres.timeline().equals(job.upstream().timeline())
                 && postgres.server().filter(SimPostmaster::isConsistent).isPresent(),
-        STREAM_LIMIT,
-        ProblemCode.NOT_STREAMING,
+        () -> postgres.strain().steps().workedAt(LongStep.CRASH_RECOVERY),
+        new JobRun.Patience(STREAM_LIMIT, ProblemCode.NOT_STREAMING),
         then);
   }
 

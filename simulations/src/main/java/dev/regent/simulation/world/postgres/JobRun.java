@@ -60,6 +60,26 @@ public final class JobRun {
     }
   }
 
+  /** Goes through a long step, and then continues. */
+  void through(LongStep step, StepDurations steps, Runnable then) {
+    through(step, steps, () -> {}, then);
+  }
+
+  /** The same, but runs {@code meanwhile} now and then, which may fail the job. */
+  void through(LongStep step, StepDurations steps, Runnable meanwhile, Runnable then) {
+    long begunAt = sim.now();
+    repeatUntil(() -> steps.work(step, begunAt), meanwhile, then);
+  }
+
+  private void repeatUntil(BooleanSupplier isOver, Runnable meanwhile, Runnable then) {
+    if (isOver.getAsBoolean()) {
+      then.run();
+    } else {
+      meanwhile.run();
+      after(StepDurations.TICK, () -> repeatUntil(isOver, meanwhile, then));
+    }
+  }
+
   /** Waits for something, at most so long; then fails with this code. */
   void until(BooleanSupplier ready, long limit, ProblemCode code, Runnable then) {
     poll(ready, sim.now() + limit, () -> fail(code, code + " within its limit", true), then);

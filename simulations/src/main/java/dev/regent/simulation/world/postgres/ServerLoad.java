@@ -12,11 +12,18 @@ public final class ServerLoad {
   private static final long EACH_RECORD = 20 * Nanos.MILLI;
 
   private final Postgres postgres;
+  private final StepDurations steps;
   private long megabytes = USUAL_REPLAY;
   private Life load = new Life("no load");
 
   ServerLoad(Postgres postgres) {
     this.postgres = postgres;
+    this.steps = new StepDurations(postgres::sim);
+  }
+
+  /** Returns how long the steps take that grow with the database. */
+  public StepDurations steps() {
+    return steps;
   }
 
   /**

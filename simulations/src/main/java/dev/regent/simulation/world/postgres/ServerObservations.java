@@ -38,10 +38,16 @@ public final class ServerObservations {
         view.status().answers() && directory.get().open,
         view.status() == PostgresStatus.PRIMARY && awaitsDisk(),
         directory.get().warnings,
-        Optional.of(view.replayed().value()).filter(done -> view.unreplayed() > 0),
+        recovery(view),
         false,
         Optional.empty(),
         postgres.relay().report());
+  }
+
+  private Optional<Long> recovery(PostgresView view) {
+    return postgres.strain().steps().isUnderWay(LongStep.CRASH_RECOVERY)
+        ? Optional.of(postgres.sim().now())
+        : Optional.of(view.replayed().value()).filter(_ -> view.unreplayed() > 0);
   }
 
   private boolean awaitsDisk() {

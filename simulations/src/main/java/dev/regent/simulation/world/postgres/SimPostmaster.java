@@ -61,7 +61,10 @@ final class SimPostmaster {
   /** It answers where it was before, and follows others when all that is here is replayed. */
   void start() {
     wal().forgetTorn();
-    sim.agenda().after(sim.delay(40, 400), life, () -> onDisk(replay::begin));
+    Runnable recover =
+        () ->
+            home.strain().steps().take(LongStep.CRASH_RECOVERY, life, () -> onDisk(replay::begin));
+    sim.agenda().after(sim.delay(40, 400), life, recover);
   }
 
   private void advanced() {
@@ -158,7 +161,7 @@ final class SimPostmaster {
   }
 
   void confirmed() {
-    commits.release(this::walSenders);
+    commits.release(this::walSenders, List.of());
   }
 
   /** A transaction of one row; told when it is committed, if ever. */

@@ -165,7 +165,8 @@ public final class SimRelay {
     } else {
       home.server().ifPresent(home::stopped);
       own.receive(held.wal().flushedAfter(own.insertEnd()));
-      engine.startAlone(run, run::done);
+      // The guard must first notice that the old postmaster has exited.
+      run.after(50 * Nanos.MILLI, () -> engine.startAlone(run, run::done));
     }
   }
 

@@ -104,10 +104,14 @@ public final class SimRestore {
         });
   }
 
-  /** A primary closes, and takes a moment to finish its last WAL segment. */
+  /** A primary closes, finishes its last WAL segment, stops, and then archives that segment. */
   private void stop(JobRun run, EngineModel engine, Runnable then) {
     postgres.directory().ifPresent(directory -> directory.open = false);
-    long archiving = postgres.isPrimary() ? postgres.sim().delay(50, 1_500) : 0;
-    run.after(archiving, () -> engine.kill(run, then));
+    if (postgres.isPrimary()) {
+      Runnable archive = () -> run.through(LongStep.ARCHIVING, postgres.strain().steps(), then);
+      run.after(postgres.sim().delay(50, 1_500), () -> engine.kill(run, archive));
+    } else {
+      run.after(0, () -> engine.kill(run, then));
+    }
   }
 }
