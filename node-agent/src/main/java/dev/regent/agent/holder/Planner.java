@@ -123,11 +123,16 @@ final class Planner {
               .isPresent();
       case Job.CopyAnew copy -> isStillWanted(turn, copy.follow());
       case Job.UpgradeStep step -> UpgradeSteps.isStillWanted(turn, step);
-      case Job.FetchWal _ ->
-          turn.order().flatMap(Instruction::witness).flatMap(WitnessOrder::counted).isPresent();
+      case Job.FetchWal _ -> isFetchWanted(turn);
       case Job.Bootstrap _, Job.Restart _, Job.RestoreStep _, Job.Reload _, Job.Start _ -> true;
       case Job.Cut _, Job.Open _, Job.Close _, Job.Kill _ -> true;
     };
+  }
+
+  /** A fetch can take an hour, and a primary that has returned needs its standby. */
+  private static boolean isFetchWanted(AgentTurn turn) {
+    return turn.order().flatMap(Instruction::witness).flatMap(WitnessOrder::counted).isPresent()
+        && turn.desired().filter(Desired.Follow.class::isInstance).isEmpty();
   }
 
   /**

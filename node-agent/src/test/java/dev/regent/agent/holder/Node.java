@@ -72,7 +72,7 @@ final class Node {
   Optional<Duration> ttl = Optional.empty();
   Optional<SilenceWatch> watch = Optional.empty();
   Optional<ProfileOrder> profile = Optional.empty();
-  private VoterSet voters = new VoterSet(revision(1), List.of(voter(A), voter(B), voter(W)));
+  VoterSet voters = new VoterSet(revision(1), List.of(voter(A), voter(B), voter(W)));
 
   Node() {
     this(new Agent.TakeOver(SESSION, Revision.NONE, false, List.of()));

@@ -21,6 +21,12 @@ public final class TestVolumes implements AutoCloseable {
     return TestFiles.give(directory);
   }
 
+  /** Changes the size of a volume, so that it has this much free space. */
+  public void leaveFree(Path volume, long bytes) throws IOException {
+    long used = volume.toFile().getTotalSpace() - volume.toFile().getUsableSpace();
+    run("mount", "-o", "remount,size=" + (used + bytes), volume.toString());
+  }
+
   /** Detaches the volumes, even from a running server, so that their parents can be deleted. */
   @Override
   public void close() throws IOException {

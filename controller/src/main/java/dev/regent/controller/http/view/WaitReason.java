@@ -6,6 +6,7 @@ import dev.regent.controller.role.Reason;
 import dev.regent.controller.role.RoleDecision;
 import dev.regent.controller.role.view.Backlog;
 import dev.regent.controller.role.view.Observations;
+import dev.regent.controller.role.witness.WitnessView;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.report.NodeReport;
@@ -41,7 +42,27 @@ final class WaitReason {
         .map(report ->
             "%s has %s before it is promoted"
                 .formatted(report.session().node(), Backlog.text(report)))
+        .or(() -> fetching(reason, voter))
         .orElseGet(() -> text(reason));
+  }
+
+  /** A standby is no candidate while it replays a batch, but the cluster is waiting for it. */
+  private static Optional<String> fetching(Reason reason, VoterState voter) {
+    if (reason != Reason.WAITING_FOR_WITNESS_WAL && reason != Reason.WAITING_FOR_CANDIDATES) {
+      return Optional.empty();
+    }
+    return voter.replica().state().stream()
+        .flatMap(state ->
+            voter.setup().database().dataNodes().stream()
+                .flatMap(node -> voter.observations().report(node.node()).stream())
+                .map(Observations.Heard::what)
+                .filter(report -> WitnessView.isFetching(state, report)))
+        .flatMap(report ->
+            report.copying().stream()
+                .map(progress ->
+                    "%s is fetching and replaying the WAL that only the witness has (%d %%)"
+                        .formatted(report.session().node(), progress.percent())))
+        .findFirst();
   }
 
   private static String text(Reason reason) {

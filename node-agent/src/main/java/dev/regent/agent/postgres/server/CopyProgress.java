@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 
 /** How the copy gets on that is being made, for {@code status}; any thread may ask. */
 public final class CopyProgress {
@@ -31,22 +32,27 @@ public final class CopyProgress {
 
   /** Counts from now on what comes into {@code places}, of {@code total} bytes. */
   public Counting of(List<Path> places, long total) {
+    return of(() -> places.stream().mapToLong(this::size).sum(), total);
+  }
+
+  /** Asks {@code done} from now on, on another thread, how many of {@code total} bytes are done. */
+  public Counting of(LongSupplier done, long total) {
     AtomicReference<Copying> seen = new AtomicReference<>(new Copying(0, total, 0));
     current = Optional.of(seen);
     Thread counter =
-        Thread.ofPlatform().daemon().name("copy-progress").start(() -> count(places, total, seen));
+        Thread.ofPlatform().daemon().name("copy-progress").start(() -> count(done, total, seen));
     return () -> {
       counter.interrupt();
       current = Optional.empty();
     };
   }
 
-  private void count(List<Path> places, long total, AtomicReference<Copying> seen) {
+  private void count(LongSupplier done, long total, AtomicReference<Copying> seen) {
     long began = System.nanoTime();
     try {
       while (true) {
         long start = System.nanoTime();
-        long bytes = places.stream().mapToLong(this::size).sum();
+        long bytes = done.getAsLong();
         long now = System.nanoTime();
         seen.set(new Copying(bytes, total, Duration.ofNanos(now - began).toMillis()));
         Thread.sleep(INTERVAL.plusNanos((now - start) * REST));

@@ -18,13 +18,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Assembles fetched WAL into full-size segments under temporary names, and installs them. */
+/** Assembles one batch of WAL into full-size segments under temporary names, and installs them. */
 final class FetchedSegments implements Closeable {
   private static final int PADDING_BYTES = 64 << 10;
 
   /** PostgreSQL deletes files that begin with "xlogtemp." when it starts after a crash. */
   private static final String DRAFT = "xlogtemp.regent.";
 
+  private final Layout layout;
   private final PostgresFiles files;
   private final WalFiles wal;
   private final HistoryFile history;
@@ -33,28 +34,12 @@ final class FetchedSegments implements Closeable {
   private Optional<FileChannel> current = Optional.empty();
   private String name = "";
 
-  FetchedSegments(Layout layout, long segmentBytes, HistoryFile history) throws IOException {
+  FetchedSegments(Layout layout, WalFiles wal, HistoryFile history) {
+    this.layout = layout;
     this.files = layout.files();
-    this.wal = new WalFiles(layout.wal(), segmentBytes);
+    this.wal = wal;
     this.history = history;
     this.lineage = history.lineage();
-    deleteDrafts();
-  }
-
-  /**
-   * Returns the start of the first segment to fetch. The standby's last whole record may end before
-   * the store begins, if it has the first segments of a longer record.
-   */
-  Lsn startFor(Lsn own, Lsn storeStart) throws IOException {
-    if (own.isAtLeast(storeStart)) {
-      return new Lsn(own.value() & -wal.segmentBytes());
-    }
-    WalPosition before = lineage.at(new Lsn(storeStart.value() - 1));
-    if (!wal.hasPageAt(files, before)) {
-      throw new IOException(
-          "its WAL begins at %s, but this node's ends at %s".formatted(storeStart, own));
-    }
-    return storeStart;
   }
 
   /**
@@ -123,10 +108,10 @@ final class FetchedSegments implements Closeable {
     return wal.directory().resolve(DRAFT + segment);
   }
 
-  private void deleteDrafts() throws IOException {
-    for (Path file : files.list(wal.directory())) {
+  static void deleteDrafts(Layout layout) throws IOException {
+    for (Path file : layout.files().list(layout.wal())) {
       if (String.valueOf(file.getFileName()).startsWith(DRAFT)) {
-        files.deleteUnsynced(file);
+        layout.files().deleteUnsynced(file);
       }
     }
   }
@@ -150,6 +135,6 @@ final class FetchedSegments implements Closeable {
     if (current.isPresent()) {
       current.get().close();
     }
-    deleteDrafts();
+    deleteDrafts(layout);
   }
 }
