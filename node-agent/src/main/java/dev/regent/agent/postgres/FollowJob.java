@@ -9,6 +9,7 @@ import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.standby.Cascading;
 import dev.regent.agent.postgres.standby.Rejoin;
 import dev.regent.agent.postgres.standby.StallWatch;
+import dev.regent.agent.postgres.witness.UnfinishedFetch;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -49,6 +50,7 @@ final class FollowJob {
       Waits.pause(ROLE_CHANGE_FIRST);
     }
     rejoin.server().peers().follow(job.upstream().node());
+    UnfinishedFetch.cleanUp(rejoin.server());
     backlog.follow(job.upstream().endpoint());
     rejoin.follow(job, stalls);
     subscriptions.following();

@@ -13,6 +13,7 @@ import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.slots.SlotTakeover;
 import dev.regent.agent.postgres.wal.ContinuedTimelines;
 import dev.regent.agent.postgres.wal.FlushPosition;
+import dev.regent.agent.postgres.witness.UnfinishedFetch;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.report.ProblemCode;
@@ -44,6 +45,7 @@ public record PromotionJob(ServerContext server, DataDirectory directory, SyncCo
 
   public JobResult run(Job.Promote job) throws JobFailed, IOException {
     if (server.isInRecovery()) {
+      UnfinishedFetch.cleanUp(server);
       prepare(job);
       SlotTakeover.forPromotion(server).disconnectConsumers();
       new Replay(server).finish();
