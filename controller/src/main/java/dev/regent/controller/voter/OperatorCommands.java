@@ -205,7 +205,7 @@ final class OperatorCommands {
    * Returns the nodes that have not told this leader that they can read the format (M17). Such a
    * node could no longer take part once the ledger is written in that format.
    */
-  private static List<NodeId> older(Turn turn, int format) {
+  static List<NodeId> older(Turn turn, int format) {
     Leadership.Leading leading = (Leadership.Leading) turn.leadership();
     // No operator asks for a hook's result, so it must not lock out non-voting nodes either.
     List<NodeId> readers =

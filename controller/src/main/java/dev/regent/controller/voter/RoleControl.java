@@ -2,6 +2,8 @@ package dev.regent.controller.voter;
 
 import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.controller.ledger.Leadership;
+import dev.regent.controller.role.AnchorRestart;
+import dev.regent.controller.role.CommandRules;
 import dev.regent.controller.role.FailoverDecision;
 import dev.regent.controller.role.LeaderPlacement;
 import dev.regent.controller.role.RoleDecision;
@@ -58,9 +60,22 @@ final class RoleControl {
       case RoleDecision.Hold hold -> {
         repeatRequests(turn, view);
         LeaderPlacement.decide(view, turn.setup().order())
-            .ifPresent(placement -> carryOut(turn, placement, view));
+            .ifPresentOrElse(
+                placement -> carryOut(turn, placement, view), () -> restartForSlots(turn, view));
       }
     }
+  }
+
+  /** Like an operator's restart, this one needs the members in the ledger first. */
+  private static void restartForSlots(Turn turn, RoleView view) {
+    AnchorRestart.due(view)
+        .filter(restart -> OperatorCommands.older(turn, restart.format()).isEmpty())
+        .ifPresent(restart ->
+            Proposals.propose(
+                turn,
+                CommandRules.decide(view, restart) instanceof CommandRules.Verdict.Do(var event)
+                    ? event
+                    : new LedgerEvent.MembersRecorded(turn.setup().members())));
   }
 
   static RoleView view(Turn turn, Leadership.Leading leading) {

@@ -6,7 +6,6 @@ import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.NodeId;
-import dev.regent.protocol.report.WarningCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -21,6 +20,8 @@ import java.util.Optional;
 final class AnchorSchedule {
   private static final int SHARE = 20;
   private static final Duration MIRROR_LAG = Duration.ofSeconds(30);
+  private static final long STEP_BYTES = 256L << 20;
+  private static final Duration STEPS_LIMIT = Duration.ofSeconds(5);
 
   /**
    * An anchor stays behind for this many rounds. A failover sets slots back to the positions in the
@@ -31,6 +32,7 @@ final class AnchorSchedule {
   private final List<Lsn> targets = new ArrayList<>(Collections.nCopies(ROUNDS_BEHIND, Lsn.ZERO));
   private final ServerContext server;
   private final NodeId self;
+  private final AnchorRepair repair;
   private Optional<Long> advancedAt = Optional.empty();
   private Duration rest = Duration.ZERO;
 
@@ -40,8 +42,9 @@ final class AnchorSchedule {
   private Optional<Long> markedAt = Optional.empty();
   private Lsn marked = Lsn.ZERO;
 
-  AnchorSchedule(ServerContext server) {
+  AnchorSchedule(ServerContext server, AnchorRepair repair) {
     this.server = server;
+    this.repair = repair;
     this.self = server.settings().node();
   }
 
@@ -56,28 +59,54 @@ final class AnchorSchedule {
   }
 
   /** Advances this standby's anchor and, some time later, its counterpart on the primary. */
-  void asStandby(SqlSession own, SqlSession primary, List<UserSlot> slots, Lsn now)
-      throws JobFailed {
+  void asStandby(SqlSession own, SqlSession primary, SlotNotes notes, Lsn now) throws JobFailed {
+    List<UserSlot> slots = notes.slots();
     LogicalAnchor.dropUseless(own, self);
     Optional<Lsn> position = LogicalAnchor.position(own, self);
-    boolean needed = slots.stream().anyMatch(UserSlot::isLogical);
-    server
-        .warnings()
-        .set(
-            WarningCode.NO_LOGICAL_ANCHOR,
-            Optional.of(
-                    "logical replication slots of the primary cannot follow to this node: its"
-                        + " slot "
-                        + LogicalAnchor.of(self)
-                        + " is missing or has lost its WAL. Stop PostgreSQL here with pg_ctl, and"
-                        + " Regent starts it again, with that slot")
-                .filter(text -> needed && position.isEmpty()));
+    if (position.isEmpty()) {
+      repair.step(own, primary, notes);
+    } else {
+      repair.end();
+      stayWithinLimit(own);
+    }
     advance(own, target(before, slots));
     before = now;
     if (markedAt.isEmpty() || server.waits().passed(markedAt.get(), MIRROR_LAG)) {
-      LogicalAnchor.advance(primary, self, target(marked, slots));
+      advanceInSteps(primary, target(marked, slots));
       markedAt = Optional.of(server.waits().now());
       marked = target(position.orElse(now), slots);
+    }
+  }
+
+  /**
+   * Keeps the anchor within seven eighths of the WAL that a slot may retain, where replacing it
+   * would take a restart. This gives up a consumer that is about to be invalidated, which would
+   * otherwise take the anchor, and with it the protection of all other slots, along.
+   */
+  private void stayWithinLimit(SqlSession standby) throws JobFailed {
+    if (AnchorRepair.needsNoRestart(server)) {
+      return;
+    }
+    for (List<String> row :
+        standby.rows(
+            "SELECT greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()),"
+                + " greatest(kept, pg_size_bytes(current_setting('wal_keep_size', true)))"
+                + " FROM pg_size_bytes(current_setting('max_slot_wal_keep_size', true)) kept"
+                + " WHERE kept >= 0")) {
+      long oldest = Lsn.parse(row.get(0)).value() - Long.parseLong(row.get(1)) / 8 * 7;
+      if (oldest > 0) {
+        advanceInSteps(standby, new Lsn(oldest));
+      }
+    }
+  }
+
+  /** An advance that times out achieves nothing, so a long way is covered in steps. */
+  private void advanceInSteps(SqlSession session, Lsn to) throws JobFailed {
+    long start = server.waits().now();
+    Lsn at = LogicalAnchor.position(session, self).orElse(to);
+    while (!at.isAtLeast(to) && !server.waits().passed(start, STEPS_LIMIT)) {
+      at = to.bytesSince(at) > STEP_BYTES ? new Lsn(at.value() + STEP_BYTES) : to;
+      LogicalAnchor.advance(session, self, at);
     }
   }
 
@@ -99,7 +128,7 @@ final class AnchorSchedule {
       return;
     }
     long start = server.waits().now();
-    LogicalAnchor.advance(session, self, Collections.min(targets));
+    advanceInSteps(session, Collections.min(targets));
     advancedAt = Optional.of(server.waits().now());
     rest = Duration.ofNanos((advancedAt.get() - start) * SHARE);
   }

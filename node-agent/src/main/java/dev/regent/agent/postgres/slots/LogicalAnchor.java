@@ -111,7 +111,7 @@ public record LogicalAnchor(ServerContext server) {
         BEHIND_ALL,
         PREFIX);
     if (position(primary, node).isEmpty()) {
-      create(primary, node);
+      create(primary, node, CREATE_LIMIT);
     }
   }
 
@@ -130,9 +130,8 @@ public record LogicalAnchor(ServerContext server) {
   }
 
   /** Creates an anchor at the current position, which waits for all running transactions. */
-  private static void create(SqlSession primary, NodeId node) throws JobFailed {
-    primary.runWithin(
-        CREATE_LIMIT, "SELECT pg_create_logical_replication_slot(?, 'pgoutput')", of(node));
+  static void create(SqlSession session, NodeId node, Duration limit) throws JobFailed {
+    session.runWithin(limit, "SELECT pg_create_logical_replication_slot(?, 'pgoutput')", of(node));
   }
 
   /**
@@ -140,6 +139,7 @@ public record LogicalAnchor(ServerContext server) {
    * rewind or a base backup. Slots that the anchor cannot serve are named before the server starts.
    */
   public void place(Endpoint upstream) throws JobFailed, IOException {
+    AnchorRepair.withdrawRequest(server);
     if (server.files().isDirectory(directory()) || server.processes().postmaster().isPresent()) {
       return;
     }
@@ -177,7 +177,7 @@ public record LogicalAnchor(ServerContext server) {
         ensureBehindAll(upstream, self);
         if (!hasWalOfAnchor(upstream)) {
           drop(upstream, self, Sql.of("true"));
-          create(upstream, self);
+          create(upstream, self, CREATE_LIMIT);
         }
         return;
       } catch (JobFailed.Sql failed) {
@@ -255,8 +255,8 @@ public record LogicalAnchor(ServerContext server) {
   }
 
   /**
-   * A demoted primary keeps only its own: the others' are on the new one. One that lost its WAL
-   * goes too, so that the next start brings another.
+   * Drops the anchors of other nodes, which a demoted primary still has, and this node's own if
+   * PostgreSQL has invalidated it, so that {@link AnchorRepair} can replace it.
    */
   static void dropUseless(SqlSession standby, NodeId self) throws JobFailed {
     standby.run(

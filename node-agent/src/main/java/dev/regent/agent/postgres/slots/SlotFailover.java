@@ -9,7 +9,6 @@ import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.sql.Quote;
 import dev.regent.protocol.Lsn;
-import dev.regent.protocol.report.WarningCode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,7 +46,9 @@ public final class SlotFailover {
 
   private final ServerContext server;
   private final SlotWarnings warnings;
+  private final AnchorRepair repair;
   private final AnchorSchedule pace;
+  private final LostSlots lost;
   private final SubscribersAhead ahead;
   private final IdleSlots idle;
   private final HeldSession toOwn;
@@ -73,7 +74,9 @@ public final class SlotFailover {
   SlotFailover(ServerContext server) {
     this.server = server;
     this.warnings = new SlotWarnings(server);
-    this.pace = new AnchorSchedule(server);
+    this.repair = new AnchorRepair(server);
+    this.pace = new AnchorSchedule(server, repair);
+    this.lost = new LostSlots(server);
     this.ahead = new SubscribersAhead(server);
     this.idle = new IdleSlots(server.waits(), server.warnings());
     this.toOwn = new HeldSession(server.sessions());
@@ -127,6 +130,7 @@ public final class SlotFailover {
       failingSince = Optional.empty();
     } catch (JobFailed | IOException notNow) {
       LOG.info("cannot synchronize replication slots at the moment: {}", notNow.getMessage());
+      AnchorRepair.withdrawRequest(server);
       closeSessions();
       warnIfLasting(notNow);
     } finally {
@@ -152,7 +156,7 @@ public final class SlotFailover {
     toPrimary.close();
     risks = Map.of();
     warnings.atRisk(risks);
-    server.warnings().set(WarningCode.NO_LOGICAL_ANCHOR, Optional.empty());
+    repair.end();
     gone.clear();
     notHandedOver.clear();
     warnings.notHandedOver(notHandedOver);
@@ -162,7 +166,9 @@ public final class SlotFailover {
     }
     SlotTakeover.catchUp(server, own);
     SwitchoverSlots.remove(server);
-    ahead.watch(SlotNotes.read(server.layout()).inDoubt());
+    SlotNotes before = SlotNotes.read(server.layout());
+    ahead.watch(before.inDoubt());
+    lost.asPrimary(own, before, hasLogical);
     List<UserSlot> here = UserSlot.of(own);
     new SlotNotes(SlotNotes.Seen.PRIMARY, here).write(server);
     ahead.look(own, here);
@@ -179,12 +185,16 @@ public final class SlotFailover {
       wasPrimary = false;
     }
     ahead.forget();
+    lost.asStandby();
     warnings.unsynchronized(own, List.of());
     Optional<Peer> primary = primary(server);
     if (primary.isEmpty()) {
+      AnchorRepair.withdrawRequest(server);
       return;
     }
-    follow(primary.get(), own, toPrimary.to(primary.get().endpoint()));
+    SqlSession there = toPrimary.to(primary.get().endpoint());
+    follow(primary.get(), own, there);
+    lost.leaveTo(primary.get().node(), there);
   }
 
   private void follow(Peer primary, SqlSession own, SqlSession there)
@@ -215,7 +225,9 @@ public final class SlotFailover {
       dropStale(own, here, notes.slots(), known);
       followPhysical(own, notes.slots());
       if (hasLogical) {
-        pace.asStandby(own, there, notes.slots(), now);
+        pace.asStandby(own, there, notes, now);
+      } else {
+        repair.end();
       }
     } finally {
       risks = SlotForecast.of(notes, own, server.settings().node());

@@ -25,7 +25,8 @@ import org.slf4j.LoggerFactory;
  * The users' slots on the primary, as this node last saw them. The notes are kept beside the data
  * directory. They tell a new primary which slots to recreate, and a standby which it may drop.
  *
- * @param invalidated the names of the slots that PostgreSQL has invalidated
+ * @param invalidated the names of the slots that PostgreSQL has invalidated, or that a takeover has
+ *     just recorded as lost
  * @param inDoubt the slots that a failover has just recreated, whose consumers may be ahead
  */
 public record SlotNotes(

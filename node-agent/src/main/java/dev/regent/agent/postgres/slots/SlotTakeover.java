@@ -112,7 +112,7 @@ public final class SlotTakeover {
             .filter(slot -> !isSwitchover && slot.isLogical() && !lost.containsKey(slot.name()))
             .map(UserSlot::name)
             .toList();
-    new SlotNotes(SlotNotes.Seen.PRIMARY, here, List.of(), inDoubt).write(server);
+    new SlotNotes(SlotNotes.Seen.PRIMARY, here, List.copyOf(lost.keySet()), inDoubt).write(server);
   }
 
   private Optional<String> obstacle(SqlSession own, UserSlot slot, boolean exists)

@@ -78,23 +78,38 @@ record SlotWarnings(ServerContext server) {
     if (!slots.isEmpty()) {
       Map<String, String> all = lost();
       all.putAll(slots);
-      StringBuilder text = new StringBuilder();
-      all.forEach((name, why) -> text.append(name + " = " + Quote.setting(why) + "\n"));
-      server.files().write(lostFile(), text.toString());
-      showLost();
+      writeLost(all);
     }
+  }
+
+  void forgetLost(List<String> names) throws IOException {
+    Map<String, String> all = lost();
+    if (all.keySet().removeAll(names)) {
+      writeLost(all);
+    }
+  }
+
+  private void writeLost(Map<String, String> slots) throws IOException {
+    StringBuilder text = new StringBuilder();
+    slots.forEach((name, why) -> text.append(name + " = " + Quote.setting(why) + "\n"));
+    if (slots.isEmpty()) {
+      server.files().delete(lostFile());
+    } else {
+      server.files().write(lostFile(), text.toString());
+    }
+    showLost();
   }
 
   void showLost() throws IOException {
     set(
         WarningCode.SLOTS_MISSING,
-        "These replication slots were lost when this node became the primary",
+        "These replication slots were lost in a role change",
         lost(),
         "Their consumers may have missed changes, even if the slots exist again. Resynchronize the"
             + " consumers, and then delete %s on this node.".formatted(lostFile()));
   }
 
-  private Map<String, String> lost() throws IOException {
+  Map<String, String> lost() throws IOException {
     return ConfigFiles.written(server.files(), lostFile());
   }
 

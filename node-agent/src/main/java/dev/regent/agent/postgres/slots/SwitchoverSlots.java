@@ -52,13 +52,15 @@ public final class SwitchoverSlots implements AutoCloseable {
         String notes = SlotNotes.of(SlotNotes.Seen.STANDBY, server.sql()).text();
         String file = session.get().value("SHOW data_directory") + "/" + FILE;
         session.get().run("COPY (SELECT ?) TO ?", URLEncoder.encode(notes, UTF_8), file);
+        // The target must not take a slot that has just been dropped for a lost one.
+        LostSlots.updateRegister(server, server.sql());
       }
-    } catch (JobFailed failed) {
+    } catch (JobFailed | IOException failed) {
       warn(failed);
     }
   }
 
-  private void warn(JobFailed failed) {
+  private void warn(Exception failed) {
     LOG.warn(
         "Could not send the list of replication slots to {}, which will use its own list: {}",
         target.orElseThrow().node(),

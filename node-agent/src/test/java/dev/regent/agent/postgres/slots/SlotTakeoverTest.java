@@ -37,11 +37,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("process")
 @Tag("slots")
 class SlotTakeoverTest {
-  private static final String CREATE =
-      "SELECT pg_create_logical_replication_slot('cdc', 'test_decoding')";
+  static final String CREATE = "SELECT pg_create_logical_replication_slot('cdc', 'test_decoding')";
 
   /** A primary and its standby. */
-  private record Pair(TestCluster cluster, TestNode a, TestNode b) implements AutoCloseable {
+  record Pair(TestCluster cluster, TestNode a, TestNode b) implements AutoCloseable {
     static Pair of(Path programs) throws Exception {
       TestCluster cluster = new TestCluster(programs, "logical", List.of("a", "b"));
       return new Pair(cluster, cluster.get(0), cluster.get(1));
@@ -57,6 +56,10 @@ class SlotTakeoverTest {
 
     void awaitWarning(TestNode node, WarningCode code, String text) {
       until(() -> warning(node, code).contains(text), a, b, code + " says " + text);
+    }
+
+    void awaitNoWarning(TestNode node, WarningCode code) {
+      until(() -> warning(node, code).isEmpty(), a, b, code + " ends");
     }
 
     @Override
@@ -267,7 +270,7 @@ class SlotTakeoverTest {
     }
   }
 
-  private static void failOver(TestNode from, TestNode to, int timeline) {
+  static void failOver(TestNode from, TestNode to, int timeline) {
     from.must(new Job.Kill());
     to.cut();
     to.promote(timeline);
@@ -275,7 +278,7 @@ class SlotTakeoverTest {
     to.must(new Job.Open());
   }
 
-  private static void run(TestNode node, String... statements) throws SQLException {
+  static void run(TestNode node, String... statements) throws SQLException {
     try (Connection admin = node.admin()) {
       for (String statement : statements) {
         admin.createStatement().execute(statement);
@@ -283,7 +286,7 @@ class SlotTakeoverTest {
     }
   }
 
-  private static String warning(TestNode node, WarningCode code) {
+  static String warning(TestNode node, WarningCode code) {
     return node.engine.warnings().now().stream()
         .filter(warning -> warning.is(code))
         .map(Warning::message)

@@ -23,13 +23,14 @@ record CatalogComparison(SqlSession live, SqlSession copy) {
 
   /**
    * The objects that belong to no database. No event trigger sees a change of these. The {@link
-   * TextSettings} of Regent's role differ on purpose.
+   * TextSettings} of Regent's role differ on purpose, and its comment follows the slots.
    */
   private static final String SHARED =
       """
       SELECT 'the role ' || rolname, concat_ws(' ', rolsuper, rolinherit, rolcreaterole,
         rolcreatedb, rolcanlogin, rolreplication, rolbypassrls, rolconnlimit,
-        rolvaliduntil AT TIME ZONE 'UTC', rolpassword, shobj_description(oid, 'pg_authid')) ?
+        rolvaliduntil AT TIME ZONE 'UTC', rolpassword,
+        CASE WHEN rolname <> session_user THEN shobj_description(oid, 'pg_authid') END) ?
       UNION ALL SELECT 'the membership of ' || rolname || ' in ' || roleid::regrole,
         concat(bool_or(admin_option),
           bool_or(coalesce((to_json(m) ->> 'inherit_option')::boolean, rolinherit)),
