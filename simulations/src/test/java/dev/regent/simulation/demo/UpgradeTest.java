@@ -50,8 +50,10 @@ class UpgradeTest {
   /** The first one whose journals, guard states and data directories every later build opens. */
   private static final OlderBuild FIRST = new OlderBuild("a7c5b14");
 
-  /** Release 0.3.0. */
-  private static final OlderBuild PREVIOUS = new OlderBuild("0939a435");
+  private static final OlderBuild RELEASE_0_3 = new OlderBuild("0939a435");
+
+  /** Release 0.4.0. */
+  private static final OlderBuild PREVIOUS = new OlderBuild("73ec665a");
 
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final NodeId WITNESS = new NodeId("w");
@@ -101,11 +103,40 @@ class UpgradeTest {
   }
 
   @Test
-  void aClusterGoesBackToThePreviousReleaseAndForwardAgain(@TempDir Path directory)
-      throws Exception {
+  void eachRoleWorksWithThePreviousRelease(@TempDir Path directory) throws Exception {
     assumeTrue(PREVIOUS.isHere(), "the repository's history has " + PREVIOUS.commit());
     DaemonCommand older =
         new DaemonCommand(PREVIOUS.buildIn(directory.resolve("older")), Optional.empty());
+    DaemonCommand present = DaemonCommand.own(Optional.empty());
+    ClusterPlan plan = DemoCellTest.plan(directory);
+    try (LocalCluster cluster = new LocalCluster(plan, text -> {})) {
+      cluster.start(false, older);
+      cluster.awaitReady();
+      Drills drills = new Drills(cluster, Drills.Audience.none());
+      NodeId upgraded = other(cluster, primary(cluster));
+      restart(cluster, upgraded, present);
+      drill(drills, "node-killed");
+      assertThat(primary(cluster)).isEqualTo(upgraded);
+
+      restart(cluster, WITNESS, present);
+      drill(drills, "postmaster-killed");
+      assertThat(primary(cluster)).isNotEqualTo(upgraded);
+      drill(drills, "switchover");
+
+      restart(cluster, upgraded, older);
+      drill(drills, "node-killed");
+      assertThat(promised.missingIn(Rows.of(server(cluster, primary(cluster)), cluster.client())))
+          .isZero();
+    } finally {
+      new ClusterFiles(plan).clear();
+    }
+  }
+
+  @Test
+  void aClusterGoesBackToRelease03AndForwardAgain(@TempDir Path directory) throws Exception {
+    assumeTrue(RELEASE_0_3.isHere(), "the repository's history has " + RELEASE_0_3.commit());
+    DaemonCommand older =
+        new DaemonCommand(RELEASE_0_3.buildIn(directory.resolve("older")), Optional.empty());
     DaemonCommand present = DaemonCommand.own(Optional.empty());
     ClusterPlan plan = DemoCellTest.plan(directory);
     try (LocalCluster cell = new LocalCluster(plan, text -> {})) {
