@@ -44,8 +44,13 @@ final class FetchWait {
             Candidates.isFit(report)
                 ? !WitnessView.hasFetched(view.state(), report)
                 : hasBegun(view, report))
-        .filter(report ->
-            report.problem().filter(one -> one.revision().equals(view.revision())).isEmpty());
+        .filter(report -> !hasFailed(view, report));
+  }
+
+  /** A node reports a failure until an attempt succeeds, but a long attempt reports progress. */
+  private static boolean hasFailed(RoleView view, NodeReport report) {
+    return report.copying().isEmpty()
+        && report.problem().filter(one -> one.revision().equals(view.revision())).isPresent();
   }
 
   private static boolean hasBegun(RoleView view, NodeReport report) {

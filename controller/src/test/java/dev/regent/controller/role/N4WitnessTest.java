@@ -82,6 +82,7 @@ class N4WitnessTest {
 
     assertThat(granted(ordered(false).report(failed))).contains(Given.A);
     assertThat(granted(ordered(true).report(failed))).contains(Given.B);
+    assertThat(ordered(true).report(failed.copying()).decide()).as("a new attempt").isEqualTo(WAIT);
   }
 
   @Test

@@ -38,6 +38,7 @@ public final class ReportBuilder {
   private Optional<NodeReport.Sync> sync = Optional.empty();
   private Optional<NodeReport.Stopped> stopped = Optional.empty();
   private Optional<NodeReport.Problem> problem = Optional.empty();
+  private Optional<NodeReport.Copying> copying = Optional.empty();
   private Optional<NodeReport.LeaderHeard> leader = Optional.empty();
   private List<NodeId> answered = List.of();
   private Optional<List<NodeReport.Warning>> warnings = Optional.empty();
@@ -268,13 +269,18 @@ public final class ReportBuilder {
         recovery,
         notWritableMillis,
         taskDone,
-        Optional.empty(),
+        copying,
         watchdogTtl,
         Optional.empty(),
         Optional.empty(),
         Optional.of(true),
         Optional.empty(),
         Optional.empty());
+  }
+
+  ReportBuilder copying() {
+    copying = Optional.of(new NodeReport.Copying(1, 2, 1_000));
+    return this;
   }
 
   public ReportBuilder failingWith(String code) {
