@@ -141,8 +141,7 @@ class WitnessLinkTest {
     given.restartStore();
 
     given.awaitWarning("it is sealed");
-    assertThat(given.a.query("SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep'"))
-        .isEqualTo("1");
+    given.awaitWaitingCommit();
     assertThat(commit).isNotDone();
   }
 
