@@ -91,7 +91,7 @@ class WitnessWalTest extends OrderedSteps {
       throws IOException, SQLException {
     SplittableRandom random = new SplittableRandom(run);
     awaitRest();
-    cluster.regent("set-mode", "--mode", run % 2 == 1 ? "protection" : "availability").succeeded();
+    setMode(run % 2 == 1 ? "protection" : "availability");
     NodeId primary = awaitRest();
     NodeId standby = primary.equals(A) ? B : A;
     List<Thread> writers =
@@ -188,7 +188,7 @@ class WitnessWalTest extends OrderedSteps {
   void commitsContinueInProtectionModeWhileTheOperatorWorksOnTheStandby()
       throws IOException, SQLException {
     cluster.regent("witness-wal", "enable").succeeded();
-    cluster.regent("set-mode", "--mode=protection").succeeded();
+    setMode("protection");
     NodeId primary = awaitRest();
     String standby = "--node=" + (primary.equals(A) ? B : A);
 
@@ -238,6 +238,12 @@ class WitnessWalTest extends OrderedSteps {
             cluster.value(
                 standby, "postgres", "SELECT array_agg(id) FROM public.rows WHERE id < 0"))
         .isEqualTo("{-1}");
+  }
+
+  private void setMode(String mode) {
+    if (!status().shown("mode").equals(mode)) {
+      cluster.regent("set-mode", "--mode", mode).succeeded();
+    }
   }
 
   private void write(NodeId primary, int repeats) {

@@ -15,12 +15,4 @@ class ManySeedsTest {
 
     assertThat(FuzzTest.failures(first, Long.getLong("regent.seeds", 2000))).isEmpty();
   }
-
-  @Test
-  void everySeedWithLongStepsIsSafeAndRecovers() {
-    long first = Long.getLong("regent.seed", Instant.now().getEpochSecond());
-
-    assertThat(FuzzTest.failures(first, Long.getLong("regent.seeds", 2000), Trial::withLongSteps))
-        .isEmpty();
-  }
 }

@@ -8,6 +8,7 @@ import dev.regent.simulation.mutants.scene.slow.FailoverBesideWitness;
 import dev.regent.simulation.mutants.scene.slow.SlowMotion;
 import dev.regent.simulation.mutants.scene.slow.SlowStep;
 import dev.regent.simulation.mutants.scene.slow.StandbyDuringCheckpoint;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -33,7 +34,7 @@ class SlowMotionScriptTest {
     return all;
   }
 
-  @Tag("seeds")
+  @Tag("long-steps")
   @ParameterizedTest(name = "{0}")
   @MethodSource("matrix")
   void noRowIsLostAndTheClusterHeals(SlowMotion scene) {
@@ -48,6 +49,15 @@ class SlowMotionScriptTest {
   @Test
   void theSynchronousRuleChangesDuringACheckpoint() {
     new StandbyDuringCheckpoint().play();
+  }
+
+  @Test
+  @Tag("long-steps")
+  void everyNewSeedIsSafeAndRecovers() {
+    long first = Long.getLong("regent.seed", Instant.now().getEpochSecond());
+
+    assertThat(FuzzTest.failures(first, Long.getLong("regent.seeds", 2000), Trial::withLongSteps))
+        .isEmpty();
   }
 
   @Test

@@ -43,15 +43,15 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @ExtendWith(ArchivedClasses.class)
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 class SlowMotionTest {
-  private static final long SEED = Long.getLong("regent.seed", Instant.now().getEpochSecond());
   private static final int LOG_LINES = 40;
 
   /** The clients cause ten such lines a second on a server that accepts no writes. */
   private static final Pattern REFUSED_CLIENT =
       Pattern.compile("user \"app\"|INSERT|the database system is|DETAIL: +Consistent");
 
+  private final long seed = Long.getLong("regent.seed", Instant.now().getEpochSecond());
   private final Queue<Trial> waiting =
-      new ArrayDeque<>(Slice.of(Trial.selected(SEED, System.getProperties())));
+      new ArrayDeque<>(Slice.of(Trial.selected(seed, System.getProperties())));
   private final List<String> failures = new ArrayList<>();
 
   @Test
@@ -60,7 +60,7 @@ class SlowMotionTest {
         PostgresBinaries.isRoot()
             && Stream.of("ip", "nft", "cc", "pgbackrest").allMatch(Shell::has),
         "this test needs root, iproute2, nftables, a C compiler and pgBackRest");
-    System.out.printf("%d trials with -Dregent.seed=%d%n", waiting.size(), SEED);
+    System.out.printf("%d trials with -Dregent.seed=%d%n", waiting.size(), seed);
 
     LabSetup lab = new LabSetup("slow", directory.resolve("lab"), System.out::println);
     while (!waiting.isEmpty()) {
@@ -98,7 +98,7 @@ class SlowMotionTest {
               .formatted(trial, diary, failed.getMessage(), trial.arguments());
       failures.add(failure);
       System.out.print("FAILED: " + failure);
-      printEvidence(cluster, Path.of("target", "slow-motion", SEED + "-" + trial));
+      printEvidence(cluster, Path.of("target", "slow-motion", seed + "-" + trial));
       return false;
     }
   }

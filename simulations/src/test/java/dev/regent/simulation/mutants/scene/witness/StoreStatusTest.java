@@ -37,7 +37,7 @@ class StoreStatusTest {
 
   private static String text(Cluster cluster) {
     VoterState voter = cluster.node(W).voter().orElseThrow().state().orElseThrow();
-    MonotonicTime now = voter.observations().reports().get(cluster.primary()).at();
+    MonotonicTime now = voter.observations().report(cluster.primary()).orElseThrow().at();
     return WitnessWalView.of(voter, now).orElseThrow().text();
   }
 }
