@@ -32,6 +32,9 @@
 #include "tcop/pquery.h"
 #include "tcop/utility.h"
 #include "utils/guc.h"
+#if PG_VERSION_NUM >= 140000
+#include "utils/wait_event.h"
+#endif
 
 PG_MODULE_MAGIC;
 PGDLLEXPORT void _PG_init(void);
