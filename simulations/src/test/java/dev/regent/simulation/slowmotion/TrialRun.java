@@ -28,9 +28,10 @@ record TrialRun(Trial trial, SlowCluster cluster, Clients clients, Diary diary) 
     diary.note("the step is slow on %s".formatted(step.worker()));
     inject(step.roles());
     awaitFailover(step.roles());
-    if (trial.fault() == Fault.PRIMARY_STANDBY_CUT && trial.has(Option.WITNESS_WAL)) {
-      askForFailover(step.roles());
-    }
+    boolean wasMisadvised =
+        trial.fault() == Fault.PRIMARY_STANDBY_CUT
+            && trial.has(Option.WITNESS_WAL)
+            && askForFailover(step.roles());
     if (trial.has(Option.EARLY_REPAIR)) {
       repair();
       Await.pass(reactionTime());
@@ -41,6 +42,9 @@ record TrialRun(Trial trial, SlowCluster cluster, Clients clients, Diary diary) 
       repair();
     }
     check();
+    if (wasMisadvised) {
+      throw new DrillFailed("regent failover advised a loss, although the witness had every row");
+    }
   }
 
   private void inject(Roles roles) {
@@ -74,15 +78,18 @@ record TrialRun(Trial trial, SlowCluster cluster, Clients clients, Diary diary) 
   /**
    * Plays an operator who wants the standby to take over. If that standby was streaming until the
    * cut, the witness has all that it lacks, so even an accepted loss must not cost a row.
+   *
+   * @return whether Regent advised accepting a loss in that case
    */
-  private void askForFailover(Roles roles) {
+  private boolean askForFailover(Roles roles) {
     if (!cluster.isWitnessConfirming()) {
       diary.note("the witness does not confirm");
-      return;
+      return false;
     }
     String target = "--target=" + roles.standby();
     CommandRun answer = cluster.regent("failover", target, "--no-wait");
-    if (answer.err().contains(ACCEPT_LOSS) && trial.step().hasStreamingStandby()) {
+    boolean isMisadvised = answer.err().contains(ACCEPT_LOSS) && trial.step().hasStreamingStandby();
+    if (isMisadvised) {
       diary.note("regent failover advises %s".formatted(ACCEPT_LOSS));
       answer = cluster.regent("failover", target, ACCEPT_LOSS, "--no-wait");
     }
@@ -90,6 +97,7 @@ record TrialRun(Trial trial, SlowCluster cluster, Clients clients, Diary diary) 
     if (answer.code() == 0) {
       awaitFailover(roles);
     }
+    return isMisadvised;
   }
 
   /** Gives a failover that the slow step has delayed the time to finish under the fault. */
