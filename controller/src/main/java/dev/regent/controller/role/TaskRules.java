@@ -143,8 +143,7 @@ final class TaskRules {
 
   /** Returns whether the witness is ready to confirm commits in place of a standby (N2). */
   static boolean canWitnessStandIn(RoleView view) {
-    return view.state().phase() instanceof Phase.Primary
-        && WitnessView.of(view).filter(WitnessView::canConfirm).isPresent();
+    return WitnessView.of(view).filter(WitnessView::canConfirm).isPresent();
   }
 
   /** Returns whether protection mode would have too few standbys without this node. */

@@ -2,6 +2,7 @@ package dev.regent.controller.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.controller.role.witness.WitnessView;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.RevokeReason;
@@ -100,6 +101,11 @@ class N4WitnessTest {
 
     assertThat(granted(ordered(true).report(diverged).report(answer(Given.B, 500).fetched(STORE))))
         .contains(Given.B);
+  }
+
+  @Test
+  void theWitnessCannotConfirmWhileNoPrimaryServes() {
+    assertThat(WitnessView.of(revoked(Given.W).build()).orElseThrow().canConfirm()).isFalse();
   }
 
   /** An operator has revoked a, which has already answered. */

@@ -83,4 +83,10 @@ class RegressionTest {
   void aSeedThatFailedWithWalOnTheWitnessIsGood(long seed) {
     assertThat(Trial.with(FaultKind.WITNESS_WAL, seed, 120 * Nanos.SECOND).failure()).isEmpty();
   }
+
+  /** The refusal of maintenance asked for the serving primary during a failover. */
+  @Test
+  void aRefusalNeedsNoServingPrimary() {
+    assertThat(Trial.withLongSteps(1799081419L, 60 * Nanos.SECOND).failure()).isEmpty();
+  }
 }

@@ -5,6 +5,7 @@ import dev.regent.controller.role.view.StandbyHealth;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.state.Phase;
 import dev.regent.protocol.witness.RelayReport;
 import dev.regent.protocol.witness.StoreMark;
 import dev.regent.protocol.witness.WitnessWal;
@@ -79,6 +80,8 @@ public record WitnessView(RoleView view, WitnessWal witness) {
   }
 
   private Optional<RelayReport> relay() {
-    return view.fresh(view.serving().holder()).flatMap(NodeReport::relay);
+    return view.state().phase() instanceof Phase.Primary primary
+        ? view.fresh(primary.holder()).flatMap(NodeReport::relay)
+        : Optional.empty();
   }
 }
