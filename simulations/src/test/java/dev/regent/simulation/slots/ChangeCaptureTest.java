@@ -145,7 +145,7 @@ class ChangeCaptureTest {
     assertThat(regent(cluster, "switchover", "--yes").succeeded())
         .containsSubsequence("warning: ", named, target + " is the primary");
     assertThat(regent(cluster, "status").out())
-        .contains("became the primary: polling, streaming (");
+        .contains("were lost in a role change: polling, streaming (");
   }
 
   private static String possibleSwitchover(LocalCluster cluster) {
