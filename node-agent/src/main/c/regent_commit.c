@@ -7,7 +7,7 @@
  * defers SIGQUIT, so fencing and immediate shutdowns work as before.
  *
  * A signal mask would cover only one thread, and extensions such as PL/Java start others. Handlers
- * belong to the whole process, so the library replaces them. It does so anew for each commit,
+ * belong to the whole process, so the library replaces them. It does so again for each commit,
  * because background workers and extensions install their own handlers at any time.
  */
 #include "postgres.h"

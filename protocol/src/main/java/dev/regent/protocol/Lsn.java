@@ -23,6 +23,13 @@ public record Lsn(long value) implements Comparable<Lsn> {
     return new Lsn((high << 32) | low);
   }
 
+  /**
+   * Returns the start of the segment or other block with this position. Its size is a power of 2.
+   */
+  public Lsn roundDown(long blockBytes) {
+    return new Lsn(value & -blockBytes);
+  }
+
   // The generated method is slow without the optimizing compiler, and relayed commits wait for it.
   @Override
   public boolean equals(Object other) {

@@ -79,8 +79,8 @@ record UpstreamServer(Upstream upstream, SqlSession session, Sessions sessions)
       return true;
     }
     long bytes = FlushPosition.segmentBytes(session);
-    long start = position.lsn().value() & -bytes;
-    return request(new WalPosition(history().ownerOf(new Lsn(start + bytes)), new Lsn(start)))
+    Lsn start = position.lsn().roundDown(bytes);
+    return request(new WalPosition(history().ownerOf(new Lsn(start.value() + bytes)), start))
         .isServed();
   }
 

@@ -172,7 +172,7 @@ record WalSupply(
   }
 
   private Lsn startOf(Lsn position) throws JobFailed {
-    return new Lsn(position.value() & -segmentBytes());
+    return position.roundDown(segmentBytes());
   }
 
   private Lsn endOf(Lsn segment) throws JobFailed {

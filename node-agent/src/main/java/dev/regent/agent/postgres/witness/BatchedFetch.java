@@ -197,6 +197,6 @@ final class BatchedFetch {
   }
 
   private Lsn segmentOf(Lsn position) {
-    return new Lsn(position.value() & -wal.segmentBytes());
+    return position.roundDown(wal.segmentBytes());
   }
 }

@@ -130,6 +130,6 @@ record FetchRoom(ServerContext server, WalFiles wal) {
   }
 
   private Lsn segmentOf(Lsn position) {
-    return new Lsn(position.value() & -wal.segmentBytes());
+    return position.roundDown(wal.segmentBytes());
   }
 }

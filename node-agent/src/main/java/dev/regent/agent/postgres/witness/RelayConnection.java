@@ -296,6 +296,6 @@ final class RelayConnection {
   }
 
   private Lsn segmentStart(Lsn lsn) {
-    return new Lsn(lsn.value() & -segmentBytes);
+    return lsn.roundDown(segmentBytes);
   }
 }

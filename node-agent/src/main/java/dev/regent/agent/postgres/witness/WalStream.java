@@ -49,9 +49,7 @@ final class WalStream implements AutoCloseable {
     // The WAL sender may be unable to open the segment that follows a stretch. An unaligned read
     // would span both segments, and the end of the stretch would be lost with it.
     this.received =
-        stretch.until().isPresent()
-            ? new Lsn(stretch.from().value() & -ALIGNMENT_BYTES)
-            : stretch.from();
+        stretch.until().isPresent() ? stretch.from().roundDown(ALIGNMENT_BYTES) : stretch.from();
     this.copy = session.startReplication(new WalPosition(stretch.source(), received));
   }
 

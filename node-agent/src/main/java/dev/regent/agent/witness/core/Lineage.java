@@ -54,7 +54,7 @@ public record Lineage(TimelineId timeline, List<WalPosition> forks) {
     Optional<Lsn> fork =
         forks.stream().map(WalPosition::lsn).filter(lsn -> !from.isAtLeast(lsn)).findFirst();
     Optional<Lsn> forkSegment =
-        fork.map(lsn -> new Lsn(lsn.value() & -segmentBytes)).filter(lsn -> !from.isAtLeast(lsn));
+        fork.map(lsn -> lsn.roundDown(segmentBytes)).filter(lsn -> !from.isAtLeast(lsn));
     Lsn lastOfSegment = new Lsn(from.value() | (segmentBytes - 1));
     return new Stretch(from, at(lastOfSegment).timeline(), forkSegment.or(() -> fork));
   }
