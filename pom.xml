@@ -48,7 +48,7 @@
     <jackson.version>2.23.0</jackson.version>
     <typesafe.config.version>1.4.3</typesafe.config.version>
     <sqlite.version>3.53.4.0</sqlite.version>
-    <postgresql.version>42.7.13</postgresql.version>
+    <postgresql.version>42.7.15</postgresql.version>
     <hikaricp.version>5.1.0</hikaricp.version>
     <snakeyaml.version>2.5</snakeyaml.version>
     <picocli.version>4.7.7</picocli.version>
