@@ -16,7 +16,10 @@ public final class Packages {
   static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
   /** The commit of release 0.3.0. */
-  private static final String PREVIOUS_RELEASE = "0939a435";
+  static final String RELEASE_0_3 = "0939a435";
+
+  /** The commit of release 0.4.0. */
+  static final String PREVIOUS_RELEASE = "73ec665a";
 
   private static final Duration LIMIT = Duration.ofMinutes(12);
 
@@ -50,23 +53,19 @@ public final class Packages {
 
   /** Returns the previous release, built from the history, or {@code regent.package.previous}. */
   static Path previous(Path directory) {
-    return named("regent.package.previous")
-        .orElseGet(() ->
-            BuildCache.provide(
-                RELEASES.resolve(PREVIOUS_RELEASE + ".deb"),
-                file -> {
-                  String clone = directory.toString();
-                  run(
-                      "git",
-                      "clone",
-                      "--quiet",
-                      "--shared",
-                      "--no-checkout",
-                      ROOT.toString(),
-                      clone);
-                  run("git", "-C", clone, "checkout", "--quiet", PREVIOUS_RELEASE);
-                  build(directory, List.of("REGENT_SKIP_BUILD=0"), List.of("deb"), file);
-                }));
+    return named("regent.package.previous").orElseGet(() -> release(PREVIOUS_RELEASE, directory));
+  }
+
+  /** Returns the package of an earlier release. The first call builds it in this directory. */
+  static Path release(String commit, Path directory) {
+    return BuildCache.provide(
+        RELEASES.resolve(commit + ".deb"),
+        file -> {
+          String clone = directory.toString();
+          run("git", "clone", "--quiet", "--shared", "--no-checkout", ROOT.toString(), clone);
+          run("git", "-C", clone, "checkout", "--quiet", commit);
+          build(directory, List.of("REGENT_SKIP_BUILD=0"), List.of("deb"), file);
+        });
   }
 
   static Optional<Path> named(String property) {

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A cluster that the previous release has set up is upgraded, and is then changed by commands
- * alone.
+ * A cluster that release 0.3.0 has set up is upgraded, and is then changed by commands alone. That
+ * release is the last one without the commands for tokens and rotation.
  */
 @Tag("security-commands")
 class SecurityCommandsTest extends PackagedCluster {
@@ -31,7 +31,9 @@ class SecurityCommandsTest extends PackagedCluster {
   @Override
   protected void start(Path directory) throws IOException {
     require("curl", "curl");
-    Path previous = Packages.previous(Files.createDirectory(directory.resolve("previous")));
+    Path previous =
+        Packages.release(
+            Packages.RELEASE_0_3, Files.createDirectory(directory.resolve("previous")));
     boot("commands", List.of(A, B, C), directory);
     for (NodeId node : NODES) {
       install(previous, node);

@@ -76,11 +76,13 @@ record HostImage(Path root, PostgresBinaries programs, Path file) {
     return provide(NEWEST, packages, say);
   }
 
-  /** Returns the files of a Debian 13 machine that also has Ansible, SSH, rpm and firewalld. */
+  /**
+   * Returns the files of a Debian 13 machine that also has Ansible, SSH, rpm, dnf and firewalld.
+   */
   static Path withAdministrationTools(Consumer<String> say) throws IOException {
     String packages =
         "systemd-sysv,dbus,libpam-systemd,iproute2,procps,postgresql,ansible-core,python3-apt,"
-            + "python3-cffi-backend,openssh-server,rpm,firewalld";
+            + "python3-cffi-backend,openssh-server,rpm,dnf,firewalld";
     return provide(NEWEST, packages, say);
   }
 
