@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Timeout;
 class CrowdedVolumesTest extends WatchedCluster {
   private static final Duration DURATION = Duration.ofMinutes(Long.getLong("regent.minutes", 30));
   private static final Duration GRACE = Duration.ofSeconds(15);
+  private static final Duration LOAD_LIMIT = Duration.ofMinutes(10);
 
   /** Each of these rows takes 1 MB. All of them are more than a volume has free. */
   private static final String ROWS =
@@ -140,7 +141,7 @@ class CrowdedVolumesTest extends WatchedCluster {
     assertThat(run("CREATE TABLE bulk (v text); ALTER TABLE bulk ALTER v SET STORAGE EXTERNAL"))
         .extracting(Shell.Result::code)
         .isEqualTo(0);
-    Await.until(Launcher.WAIT_LIMIT, "the load is stopped", () -> run(ADD_ROWS).code() != 0);
+    Await.until(LOAD_LIMIT, "the load is stopped", () -> run(ADD_ROWS).code() != 0);
     Await.until(
         Launcher.WAIT_LIMIT,
         "the table is dropped",
