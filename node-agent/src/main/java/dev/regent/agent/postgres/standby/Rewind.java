@@ -94,6 +94,9 @@ record Rewind(ServerContext server, DataDirectory directory) {
   private Optional<String> rewind(
       UpstreamServer upstream, WalFiles wal, WalPosition fork, WalPosition end)
       throws JobFailed, IOException {
+    if (server.layout().mayHaveEncryptedPages()) {
+      return Optional.of("pg_rewind can corrupt tables that pg_tde has encrypted");
+    }
     LinkedDirectories linked = new LinkedDirectories(server.layout());
     List<Path> nested = linked.nested();
     if (!nested.isEmpty()) {

@@ -83,6 +83,21 @@ class RewindTest {
   }
 
   @Test
+  void aNodeWithEncryptedTablesTakesANewCopyInstead() throws Exception {
+    try (TestCluster cluster = new TestCluster("a", "b")) {
+      TestNode a = cluster.get(0);
+      TestNode b = cluster.get(1);
+      RejoinTest.diverge(a, b);
+      Files.createDirectory(a.root.resolve("data/pg_tde"));
+
+      a.follow(b, Remedy.REWIND);
+
+      assertThat(RejoinTest.rows(a)).isEqualTo("1,3");
+      assertThat(a.root.resolve("data.regent_kept")).exists();
+    }
+  }
+
+  @Test
   void aHardenedNodeIsRewoundAndKeepsItsOwnFiles() throws Exception {
     try (TestCluster cluster = new TestCluster("a", "b")) {
       TestNode a = cluster.get(0);
