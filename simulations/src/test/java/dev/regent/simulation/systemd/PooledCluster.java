@@ -77,6 +77,9 @@ abstract class PooledCluster extends PackagedCluster {
       done
       """;
 
+  private static final String USE_NEWEST_PGBOUNCER =
+      "ln -sf /var/cache/regent/newest/bin/pgbouncer /usr/sbin/ && pgbouncer --version";
+
   private static final int LOADS = 12;
   private static final String CHANGING = "changing=written|load";
   private static final String TABLESPACE = "/srv/cold";
@@ -92,6 +95,9 @@ abstract class PooledCluster extends PackagedCluster {
   protected final void start(Path directory) throws IOException {
     boot("sdpooler", List.of(A, B, C, WEB), directory);
     install();
+    if (Boolean.getBoolean("regent.newest-pgbouncer")) {
+      DATA_NODES.forEach(node -> hosts.run(node, USE_NEWEST_PGBOUNCER));
+    }
     DATA_NODES.forEach(node -> hosts.run(node, "install -d -m 700 -o postgres " + TABLESPACE));
     setUp();
     if (!BENCHMARK) {

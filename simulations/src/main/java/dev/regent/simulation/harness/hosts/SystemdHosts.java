@@ -33,7 +33,7 @@ import java.util.function.Consumer;
  * HostImage}. The network has no route to anywhere else. All machines share this machine's kernel,
  * so a power cut kills their processes but does not empty the page cache. They also share the
  * directory {@code /srv/shared}, as if it were mounted from a file server, and can run the versions
- * of PostgreSQL that {@code .ci/postgresql} has fetched.
+ * of PostgreSQL and the newest programs that the scripts in {@code .ci} have fetched.
  */
 public final class SystemdHosts implements Launcher {
   /** Drops the capabilities with which a machine could affect the shared kernel. */
@@ -68,7 +68,9 @@ public final class SystemdHosts implements Launcher {
       mkdir -p srv/shared ../../shared
       mount --bind ../../shared srv/shared
       versions=${REGENT_POSTGRESQL_ROOTS:-/var/cache/regent/postgresql}
-      [ ! -d "$versions" ] || mount --bind --mkdir -o ro "$versions" ".$versions"
+      for fetched in "$versions" /var/cache/regent/newest; do
+        [ ! -d "$fetched" ] || mount --bind --mkdir -o ro "$fetched" ".$fetched"
+      done
       for volume in ../volumes/*; do
         [ ! -d "$volume" ] || mount --bind --mkdir "$volume" ".$(basename "$volume" | tr + /)"
       done
