@@ -42,7 +42,7 @@ public record ServerSettings(
   public static final int MAX_SMALL_CHARACTERS = 8 * 1024;
 
   private static final int LINE_SYNTAX_BYTES = " = ''\n".length();
-  private static final Pattern SECRET = Pattern.compile("command|conninfo|[.]");
+  private static final Pattern SECRET = Pattern.compile("(?i)command|conninfo|[.]");
 
   /**
    * A data node's confirmation that an administrator asked for exactly these settings.
@@ -121,9 +121,14 @@ public record ServerSettings(
     return "ServerSettings[%s, %s]".formatted(since, parameters.keySet());
   }
 
-  /** The value that a reader may see: commands and extensions' settings may hold passwords. */
+  /** Returns whether this is a command or an extension's setting, which may hold a password. */
+  public static boolean mayHoldSecret(String name) {
+    return SECRET.matcher(name).find();
+  }
+
+  /** Returns the value that a reader may see. */
   public static String shown(String name, String value) {
-    return SECRET.matcher(name).find() ? Secrets.HIDDEN : Secrets.hide(value);
+    return mayHoldSecret(name) ? Secrets.HIDDEN : Secrets.hide(value);
   }
 
   /** The length of all names, values and rules. */

@@ -326,13 +326,19 @@ final class NodeAccess implements DatabaseAccess {
     cell.databases().forEach(database -> system.tell(database.name(), code, problem));
   }
 
+  private List<DatabaseState> states() {
+    return databases().stream()
+        .flatMap(database -> view(database).flatMap(voter -> voter.replica().state()).stream())
+        .toList();
+  }
+
   @Override
   public Record perform(NodeRequest request) throws NodeRequest.Refused, IOException {
     if (request.action() == NodeAction.RESOURCES) {
       return Resources.of(servers, containers);
     }
     return request.action() == NodeAction.DIAGNOSTICS
-        ? diagnostics.orElseThrow().collect()
+        ? diagnostics.orElseThrow().collect(states())
         : trust
             .orElseThrow(() ->
                 new NodeRequest.Refused(

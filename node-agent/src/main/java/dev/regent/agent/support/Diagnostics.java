@@ -7,24 +7,22 @@ import dev.regent.agent.process.Commands;
 import dev.regent.agent.process.Failure;
 import dev.regent.agent.systemd.ServiceUnit;
 import dev.regent.config.load.LoadResult;
+import dev.regent.config.load.ShownConfiguration;
 import dev.regent.config.settings.local.LocalPostgres;
 import dev.regent.config.settings.local.LocalSettings;
-import dev.regent.config.settings.local.SecretFiles;
 import dev.regent.config.trust.TrustFile;
 import dev.regent.controller.http.BuildVersion;
 import dev.regent.controller.os.ChildJvm;
+import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.text.Secrets;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Collects one node's configuration, findings and recent logs. Secrets are removed before the texts
@@ -39,8 +37,6 @@ public record Diagnostics(Path file, LoadResult.Loaded settings) {
   private static final int FILE_BYTES = 128 << 10;
   private static final Duration DOCTOR_LIMIT = Duration.ofSeconds(17);
   private static final Duration JOURNAL_LIMIT = Duration.ofSeconds(2);
-  private static final Pattern SECRET_OPTION =
-      Pattern.compile("(?m)^[\\w-]*(?:pass|passphrase|key|secret|token)=(.{6,})$");
   private static final PostgresFiles OWN = new PostgresFiles(() -> Account.SELF);
 
   /** The texts by file name. A text that could not be read holds the reason. */
@@ -50,8 +46,10 @@ public record Diagnostics(Path file, LoadResult.Loaded settings) {
     String read() throws IOException;
   }
 
-  public Collected collect() throws IOException {
-    List<String> secrets = secrets();
+  /** Collects the texts. The ledgers' {@code states}, if any, name further secrets to remove. */
+  public Collected collect(List<DatabaseState> states) throws IOException {
+    KnownSecrets secrets = new KnownSecrets(settings.local());
+    states.forEach(secrets::addLedger);
     SortedMap<String, String> files = new TreeMap<>();
     for (Map.Entry<String, Source> source : sources().entrySet()) {
       String text;
@@ -60,10 +58,9 @@ public record Diagnostics(Path file, LoadResult.Loaded settings) {
       } catch (IOException failed) {
         text = "This could not be read: %s%n".formatted(Failure.describe(failed));
       }
-      for (String secret : secrets) {
-        text = text.replace(secret, Secrets.HIDDEN);
-      }
-      files.put(source.getKey(), Secrets.hide(text));
+      // The patterns would cut into the lines of a configuration, whose values are already hidden.
+      String known = secrets.removeFrom(text);
+      files.put(source.getKey(), source.getKey().endsWith(".conf") ? known : Secrets.hide(known));
     }
     return new Collected(files);
   }
@@ -75,14 +72,11 @@ public record Diagnostics(Path file, LoadResult.Loaded settings) {
     sources.put("version.txt", () -> BuildVersion.text() + "\n");
     sources.put("doctor.txt", this::doctor);
     sources.put("daemon.log", () -> daemonLog(share));
-    sources.put("node.conf", () -> OWN.readTail(file, FILE_BYTES));
-    Stream.of(
-            file.resolveSibling("cluster.conf"),
-            file.resolveSibling("cell.conf"),
-            TrustFile.of(local))
-        .filter(Files::exists)
-        .forEach(one ->
-            sources.put(String.valueOf(one.getFileName()), () -> OWN.readTail(one, FILE_BYTES)));
+    sources.put("node.conf", () -> ShownConfiguration.of(file).node());
+    sources.put("cluster.conf", () -> ShownConfiguration.of(file).cluster());
+    if (Files.exists(TrustFile.of(local))) {
+      sources.put("trust-list", () -> OWN.readTail(TrustFile.of(local), FILE_BYTES));
+    }
     for (LocalPostgres server : local.postgres()) {
       String name = server.database().name();
       Path log = Path.of(local.logDirectory(), name + "-postgresql.log");
@@ -131,31 +125,5 @@ public record Diagnostics(Path file, LoadResult.Loaded settings) {
             List.of("journalctl", "--quiet", "--output=cat", "--lines=3000", "--unit=" + unit),
             JOURNAL_LIMIT);
     return log.length() > bytes ? log.substring(log.indexOf('\n', log.length() - bytes) + 1) : log;
-  }
-
-  /** Returns the values that must be removed even where no pattern would recognize them. */
-  private List<String> secrets() throws IOException {
-    SecretFiles files = settings.local().secrets();
-    List<String> secrets = new ArrayList<>();
-    for (String one :
-        List.of(
-            files.agentPasswordFile(),
-            files.replicationPasswordFile(),
-            files.rewindPasswordFile(),
-            files.pgbouncerPasswordFile())) {
-      OWN.read(Path.of(one))
-          .map(String::strip)
-          .filter(text -> !text.isEmpty())
-          .ifPresent(secrets::add);
-    }
-    for (LocalPostgres server : settings.local().postgres()) {
-      String repository =
-          OWN.read(
-                  Path.of(
-                      settings.local().stateDirectory(), server.database().name(), "repository"))
-              .orElse("");
-      SECRET_OPTION.matcher(repository).results().forEach(option -> secrets.add(option.group(1)));
-    }
-    return secrets;
   }
 }

@@ -9,7 +9,8 @@ import java.util.regex.Pattern;
  *
  * <p>Commands, statements and pg_hba.conf lines are hidden whole, because a secret in them can have
  * any form. Elsewhere it is recognized by the name in front of it. When the end of a secret is
- * uncertain, the rest of the line is hidden.
+ * uncertain, the rest of the line is hidden. {@link TranslatedLog} covers other languages than
+ * English.
  */
 public final class Secrets {
   /** Stands in for a secret. */
@@ -48,7 +49,7 @@ public final class Secrets {
 
   /** The text with {@link #HIDDEN} in place of everything that looks like a secret. */
   public static String hide(String text) {
-    String result = text;
+    String result = TranslatedLog.hide(text);
     for (Pattern pattern : PATTERNS) {
       result = pattern.matcher(result).replaceAll("$1" + HIDDEN);
     }

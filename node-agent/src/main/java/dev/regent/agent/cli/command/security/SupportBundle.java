@@ -90,7 +90,7 @@ final class SupportBundle {
       try {
         add(
             settings.local().self().name(),
-            new Diagnostics(configuration.toAbsolutePath(), settings).collect());
+            new Diagnostics(configuration.toAbsolutePath(), settings).collect(List.of()));
       } catch (IOException failed) {
         missing.add("the files of this machine: " + Failure.describe(failed));
       }

@@ -1,0 +1,99 @@
+package dev.regent.protocol.text;
+
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Hides the values in those entries of PostgreSQL's log that are not in English.
+ *
+ * <p>{@link Secrets} recognizes a command or a statement by the English words in front of it. In
+ * other languages, an entry is cut off where its first value begins. An entry whose language is
+ * uncertain counts as translated.
+ */
+final class TranslatedLog {
+  /** A label and its message. A few translations have no spaces after the colon. */
+  private static final Pattern ENTRY =
+      Pattern.compile(
+          "((?<![\\p{L}&&[^a-z]])([\\p{L}&&[^a-z]]++)\\)? ?:(?:  |(?<=AYRINTI:|SORGU:|ORTAM:|쿼리:)))"
+              + "((?:[^\\n]++|\\n\\t)*+)");
+
+  private static final Set<String> STATEMENT_LABELS =
+      words(
+          "ANWEISUNG COMANDO INSTRUCTION ISTRUZIONE KOMUT PERNYATAAN QUERY SATS SENTENCIA STATEMENT"
+              + " WYRAŻENIE"
+              + " ІНСТРУКЦІЯ ОПЕРАТОР ოპერატორი 文 语句 陳述式 구문");
+
+  private static final Set<String> ERROR_LABELS =
+      words(
+          "ERROR FATAL PANIC WARNING BŁĄD ERREUR ERRO ERRORE FATALE FATALT FEHLER FEL HATA"
+              + " KATASTROFALNY PANICO PANIK PANIKA ВАЖНО ОШИБКА ПАНИКА ПОМИЛКА ФАТАЛЬНО"
+              + " შეცდომა ფატალური 致命錯誤 致命错误 錯誤 错误 오류 치명적오류");
+
+  /** Several languages also use some of these. */
+  private static final Set<String> ENGLISH_LABELS =
+      words("DEBUG INFO NOTICE LOG WARNING ERROR FATAL PANIC DETAIL HINT CONTEXT LOCATION");
+
+  /** Words of PostgreSQL's English messages that its translations do not use. */
+  private static final Pattern ENGLISH_WORD =
+      Pattern.compile(
+          "(?i)\\b(?:the|of|to|and|not|is|are|be|has|have|with|from|at|by|for|could|cannot|must"
+              + "|does|already|failed|invalid|missing|received|starting|started|complete"
+              + "|completed|authorized|authenticated|disconnection|duration|statement|function"
+              + "|listening|matched|parameters|unexpected|unrecognized|violates|exited|line"
+              + "|entry|requested|execute|temporary|skipping|removing|waiting|holding"
+              + "|contains|found|selected|elapsed|denied|mismatch|unsupported|stopping|removed"
+              + "|invalidating|requires|while|exists|match|corrupted|created|dropped|error)\\b");
+
+  private static final Pattern VALUE_START = Pattern.compile("[:：=$\"«»“”„「]|(?<!\\p{L})'|\\bE'");
+
+  private static final Pattern QUOTED = Pattern.compile("[\"«»“„「]([^\"«»“”」]*+)[\"«»“”」]");
+
+  /** The name of a setting that may hold a secret, or more than one word. */
+  private static final Pattern RISKY_VALUE = Pattern.compile("^\\w++\\.\\w++$|\\S\\s++\\S");
+
+  private static final Pattern RISKY_ERROR = Pattern.compile("_command|conninfo|=");
+
+  private TranslatedLog() {}
+
+  static String hide(String text) {
+    return ENTRY.matcher(text).replaceAll(entry -> Matcher.quoteReplacement(shown(entry)));
+  }
+
+  private static String shown(MatchResult entry) {
+    String label = entry.group(2);
+    String message = entry.group(3);
+    if (STATEMENT_LABELS.contains(label)) {
+      return entry.group(1) + Secrets.HIDDEN;
+    }
+    Matcher value = VALUE_START.matcher(message);
+    boolean isKept =
+        (ENGLISH_LABELS.contains(label) && isEnglish(message))
+            || (ERROR_LABELS.contains(label) && !isRisky(message))
+            || !value.find();
+    return isKept
+        ? entry.group()
+        : entry.group(1) + message.substring(0, value.end()) + Secrets.HIDDEN;
+  }
+
+  /** An error explains an outage, so it stays whole unless it may quote a command or a setting. */
+  private static boolean isRisky(String error) {
+    return RISKY_ERROR.matcher(error).find()
+        || QUOTED
+            .matcher(error)
+            .results()
+            .anyMatch(quoted -> RISKY_VALUE.matcher(quoted.group(1).strip()).find());
+  }
+
+  /** Judges by the text around the values, because a value can have English words in any case. */
+  private static boolean isEnglish(String message) {
+    String beforeColon = message.replaceFirst("(?s)\".*\"", " ").replaceFirst("(?s):.*", "");
+    return beforeColon.chars().allMatch(letter -> letter < 128)
+        && ENGLISH_WORD.matcher(beforeColon).find();
+  }
+
+  private static Set<String> words(String text) {
+    return Set.of(text.split(" ", -1));
+  }
+}
