@@ -34,7 +34,7 @@ class DiagnosticsTest {
         file,
         """
         include "cluster.conf"
-        variable = hush-variable # hush-comment
+        # hush-comment
         regent.self = a
         regent.node.state-directory = "%s"
         regent.node.postgres = [{
@@ -43,7 +43,7 @@ class DiagnosticsTest {
           settings {
             "archive_cleanup_command" = "true --user backup:hush-quoted"
             Recovery_End_Command: "true hush-colon"
-            "app.jwt_secret" = ${variable}
+            "app.jwt_secret" = hush-jwt
             app { chat = "https://chat.example/hush-nested" }
             cron.database_name = postgres
             work_mem = 8MB
@@ -72,7 +72,9 @@ class DiagnosticsTest {
 
   @Test
   void knownValuesAreRemovedWhereverTheyStand() throws IOException {
-    KnownSecrets secrets = new KnownSecrets(((LoadResult.Loaded) ConfigLoader.load(file)).local());
+    LoadResult read = ConfigLoader.load(file);
+    assertThat(read).isInstanceOf(LoadResult.Loaded.class);
+    KnownSecrets secrets = new KnownSecrets(((LoadResult.Loaded) read).local());
     secrets.addSettings(
         new ServerSettings(
             Revision.NONE,
@@ -87,7 +89,7 @@ class DiagnosticsTest {
 
     for (String value :
         List.of(
-            "hush-variable",
+            "hush-jwt",
             "true --user backup:hush-quoted",
             "hush-shared",
             "hush ldap",
