@@ -99,8 +99,8 @@ class WitnessSpeedTest extends OrderedSteps {
                   .formatted(WRITE.formatted(500)),
               201);
       SoftAssertions.assertSoftly(softly -> {
-        softly.assertThat(commits).as("commits").isGreaterThanOrEqualTo(0.7);
-        softly.assertThat(bulk).as("bulk load").isGreaterThanOrEqualTo(0.7);
+        softly.assertThat(commits).as("commits").isGreaterThanOrEqualTo(0.55);
+        softly.assertThat(bulk).as("bulk load").isGreaterThanOrEqualTo(0.55);
       });
     } finally {
       reference.destroyForcibly().waitFor();

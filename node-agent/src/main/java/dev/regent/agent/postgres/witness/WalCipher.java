@@ -3,7 +3,7 @@ package dev.regent.agent.postgres.witness;
 import dev.regent.agent.os.RawText;
 import dev.regent.agent.witness.store.Contents;
 import dev.regent.agent.witness.store.Frame;
-import dev.regent.agent.witness.store.NativeCiphers;
+import dev.regent.agent.witness.store.FrameCiphers;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.witness.StoreId;
@@ -45,8 +45,8 @@ final class WalCipher {
     try {
       derivation = Mac.getInstance("HmacSHA256");
       derivation.init(master);
-      small = NativeCiphers.forSmallFrames();
-      large = NativeCiphers.forLargeFrames();
+      small = FrameCiphers.forSmallFrames();
+      large = FrameCiphers.forLargeFrames();
     } catch (GeneralSecurityException impossible) {
       throw new IllegalStateException(
           "every Java platform has ChaCha20-Poly1305 and HMAC", impossible);

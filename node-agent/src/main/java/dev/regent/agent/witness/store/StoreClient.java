@@ -43,7 +43,6 @@ public final class StoreClient implements Closeable {
 
   public static StoreClient connect(
       Endpoint endpoint, DatabaseName database, Optional<SSLSocketFactory> tls) throws IOException {
-    NativeCiphers.useInThisThread();
     StoreSocket plain = new StoreSocket(ANSWER);
     try {
       plain.setTcpNoDelay(true);

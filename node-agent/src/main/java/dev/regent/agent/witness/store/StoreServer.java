@@ -85,7 +85,6 @@ public final class StoreServer implements Closeable {
   }
 
   private void serve(Socket plain) {
-    NativeCiphers.useInThisThread();
     try (plain) {
       plain.setTcpNoDelay(true);
       Socket socket = access.secure(plain);

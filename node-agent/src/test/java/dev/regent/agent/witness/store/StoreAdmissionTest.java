@@ -52,14 +52,12 @@ class StoreAdmissionTest {
     }
   }
 
-  /** Only the caller uses NSS, as when the witness lacks the library. */
   private static SSLSocket accept(MemberTls caller, MemberTls witness) throws Exception {
     byte[] message = new byte[Frame.MOST_BYTES];
     new Random(1).nextBytes(message);
     try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       FutureTask<byte[]> echoed =
           new FutureTask<>(() -> {
-            NativeCiphers.useInThisThread();
             try (Socket socket =
                 caller
                     .socketsTo(W)
