@@ -265,6 +265,21 @@
           <artifactId>exec-maven-plugin</artifactId>
           <version>3.6.4</version>
         </plugin>
+        <!-- ./regent package bom runs it. Without a serial number, one commit always gives the same file. -->
+        <plugin>
+          <groupId>org.cyclonedx</groupId>
+          <artifactId>cyclonedx-maven-plugin</artifactId>
+          <version>2.9.3</version>
+          <configuration>
+            <projectType>application</projectType>
+            <schemaVersion>1.6</schemaVersion>
+            <outputFormat>json</outputFormat>
+            <includeBomSerialNumber>false</includeBomSerialNumber>
+            <includeProvidedScope>false</includeProvidedScope>
+            <skipNotDeployed>false</skipNotDeployed>
+            <skipAttach>true</skipAttach>
+          </configuration>
+        </plugin>
         <!-- Nothing is published: Regent runs from its work tree. -->
         <plugin>
           <artifactId>maven-install-plugin</artifactId>

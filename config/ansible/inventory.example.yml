@@ -2,7 +2,8 @@
 # The first data node creates the cluster. To add a node later, list it here and run site.yml again.
 regent_cluster:
   vars:
-    regent_package: /tmp/regent_0.3.0_amd64.deb
+    regent_repository: https://packages.example.com/regent
+    regent_repository_key: "{{ inventory_dir }}/regent.asc"
     regent_database: orders
     regent_vip: 10.0.0.100/24
     # Needs PgBouncer 1.24.1 or later in the data nodes' repositories, as in Debian 13.

@@ -1,5 +1,9 @@
 ---
-# The .deb or .rpm on the control machine, from ./regent package.
+# The URL of the directory that ./regent make-release has written.
+regent_repository: ""
+# The repository's public key, regent.asc, on the control machine.
+regent_repository_key: ""
+# Instead of a repository: a .deb or .rpm on the control machine. No signature is checked.
 regent_package: ""
 # The name of the database cluster.
 regent_database: ""

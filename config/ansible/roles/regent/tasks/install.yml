@@ -1,4 +1,9 @@
 ---
+# This comes first, because the other tasks would fail on a repository whose address or key has changed.
+- name: Install Regent from its signed repository
+  ansible.builtin.include_tasks: repository.yml
+  when: regent_repository | length > 0
+
 - name: Install PostgreSQL on Debian and Ubuntu
   ansible.builtin.apt:
     name: "{{ regent_postgresql_packages }}"
@@ -34,14 +39,15 @@
     src: "{{ regent_package }}"
     dest: /var/cache/regent-package{{ regent_package | splitext | last }}
     mode: "0644"
+  when: regent_package | length > 0
 
 - name: Install Regent on Debian and Ubuntu
   ansible.builtin.apt:
     deb: /var/cache/regent-package.deb
-  when: ansible_facts.os_family == 'Debian'
+  when: regent_package | length > 0 and ansible_facts.os_family == 'Debian'
 
 - name: Install Regent on the Red Hat family
   ansible.builtin.dnf:
     name: /var/cache/regent-package.rpm
     disable_gpg_check: true
-  when: ansible_facts.os_family == 'RedHat'
+  when: regent_package | length > 0 and ansible_facts.os_family == 'RedHat'

@@ -2,12 +2,15 @@
 - name: Check the inventory
   ansible.builtin.assert:
     that:
-      - regent_package | length > 0 and regent_database | length > 0
+      - (regent_repository | length > 0) != (regent_package | length > 0)
+      - regent_repository | length == 0 or regent_repository_key | length > 0
+      - regent_database | length > 0
       - groups.regent_data | default([]) | length >= 2
       - groups.regent_witness | default([]) | length >= 1
       - (groups.regent_data + groups.regent_witness) | sort == ansible_play_hosts_all | sort
     fail_msg: >-
-      Set regent_package and regent_database. The group regent_data needs at least two machines and
+      Set regent_database, and either regent_repository with regent_repository_key, or regent_package.
+      The group regent_data needs at least two machines and
       regent_witness at least one other. Run the play on all of them, without --limit.
     quiet: true
 

@@ -53,6 +53,7 @@ class AnsibleTest extends PackagedCluster {
   @Override
   protected void start(Path directory) throws IOException {
     require("ansible-lint", "ansible-lint");
+    require("createrepo_c", "createrepo-c");
     boot("ansible", List.of(A, B, C, CONTROL), directory);
     String key =
         hosts.run(CONTROL, "ssh-keygen -q -t ed25519 -N '' -f .ssh/id_ed25519; cat .ssh/*.pub");
@@ -61,7 +62,9 @@ class AnsibleTest extends PackagedCluster {
       hosts.write(node, ".ssh/authorized_keys", key);
       hosts.run(node, REPOSITORY);
     }
-    hosts.copy(Packages.current(), CONTROL, "regent.deb");
+    try (SigningKey releaser = new SigningKey()) {
+      releaser.publish(directory.resolve("shared/regent"), Packages.current());
+    }
     Path target = hosts.file(CONTROL, "/root");
     Shell.run(List.of("cp", "-r", ROOT.resolve("config/ansible").toString(), target.toString()));
   }
@@ -138,11 +141,13 @@ class AnsibleTest extends PackagedCluster {
     load.assertNoRowIsLost();
   }
 
+  /** This play installs a package file, as inventories of earlier releases do. */
   @Test
   @Order(6)
   void aNewMachineInTheInventoryBecomesAStandby() {
     list("a\nb\nc");
-    hosts.run(CONTROL, PLAY + "site.yml");
+    String file = "-e regent_repository= -e regent_package=/srv/shared/regent/apt/";
+    hosts.run(CONTROL, PLAY + "site.yml " + file + Packages.current().getFileName());
 
     hosts.awaitOutput(B, psql("SELECT application_name FROM pg_stat_replication"), "^c$");
     MEMBERS.forEach(node ->
@@ -176,7 +181,8 @@ class AnsibleTest extends PackagedCluster {
         [all:vars]
         ansible_user=root
         ansible_python_interpreter=/usr/bin/python3
-        regent_package=/root/regent.deb
+        regent_repository=file:/srv/shared/regent
+        regent_repository_key=/srv/shared/regent/regent.asc
         regent_database=orders
         regent_vip=%s
         """

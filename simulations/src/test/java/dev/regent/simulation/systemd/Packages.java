@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The Debian packages that the suite installs. A system property can name a ready one. */
+/** The packages that the suites install. A system property can name a ready one. */
 public final class Packages {
   static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
@@ -43,6 +43,13 @@ public final class Packages {
                 "regent.deb", file -> build(ROOT, List.of(AS_BUILT), List.of("deb"), file)));
   }
 
+  static Path currentRpm() {
+    return named("regent.rpm")
+        .orElseGet(() ->
+            BuildCache.ofThisBuild(
+                "regent.rpm", file -> build(ROOT, List.of(AS_BUILT), List.of("rpm"), file)));
+  }
+
   /** Builds a package of this checkout, and moves it into a new directory. */
   static Path buildInto(Path directory, List<String> environment, String... arguments)
       throws IOException {
@@ -58,14 +65,22 @@ public final class Packages {
 
   /** Returns the package of an earlier release. The first call builds it in this directory. */
   static Path release(String commit, Path directory) {
+    return release(commit, "deb", directory);
+  }
+
+  private static Path release(String commit, String format, Path directory) {
     return BuildCache.provide(
-        RELEASES.resolve(commit + ".deb"),
+        RELEASES.resolve(commit + "." + format),
         file -> {
           String clone = directory.toString();
           run("git", "clone", "--quiet", "--shared", "--no-checkout", ROOT.toString(), clone);
           run("git", "-C", clone, "checkout", "--quiet", commit);
-          build(directory, List.of("REGENT_SKIP_BUILD=0"), List.of("deb"), file);
+          build(directory, List.of("REGENT_SKIP_BUILD=0"), List.of(format), file);
         });
+  }
+
+  static Path previousRpm(Path directory) {
+    return release(PREVIOUS_RELEASE, "rpm", directory);
   }
 
   static Optional<Path> named(String property) {

@@ -67,7 +67,7 @@ class RpmTest extends PackagedCluster {
   protected void start(Path directory) throws IOException {
     require("rpmbuild", "rpm");
     require("rpmlint", "rpmlint");
-    first = rpm("regent.rpm", directory, List.of());
+    first = Packages.currentRpm();
     next =
         rpm(
             "regent.rpm.next",

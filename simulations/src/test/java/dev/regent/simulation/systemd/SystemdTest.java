@@ -22,6 +22,7 @@ class SystemdTest extends ObservedCluster {
   private static final String PROCESSES = "pgrep -af '[p]ostgres|dev[.]regent' || [ $? = 1 ]";
 
   private InstallationPage page;
+  private Path shared;
 
   @Override
   SystemdHosts bootHosts(Topology topology, Path directory) throws IOException {
@@ -30,7 +31,9 @@ class SystemdTest extends ObservedCluster {
 
   @Override
   protected void start(Path directory) throws IOException {
+    require("createrepo_c", "createrepo-c");
     page = new InstallationPage();
+    shared = directory.resolve("shared");
     boot("systemd", DATA_NODES, directory);
   }
 
@@ -44,17 +47,18 @@ class SystemdTest extends ObservedCluster {
     DATA_NODES.forEach(node -> hosts.await(node, "! pgrep -x postgres"));
   }
 
-  /** The two commands for the build machine are replaced, because the machines have no sshd. */
+  /** The repository is in the machines' shared directory, and is their only source of packages. */
   @Test
   @Order(2)
   void pageInstallsRegent() throws IOException {
-    assertThat(page.next("$ ")).isEqualTo("./regent package");
-    assertThat(page.next("$ ")).startsWith("scp target/packages/regent_*.deb ");
-    Path file = Packages.current();
-    for (NodeId node : ALL) {
-      hosts.copy(file, node, "regent_test.deb");
+    try (SigningKey key = new SigningKey()) {
+      key.publish(shared.resolve("regent"), Packages.current());
     }
-    onAll(page.next("# apt install"));
+    onAll("rm /etc/apt/sources.list && cp /srv/shared/regent/regent.asc .");
+    onAll(page.next("# install"));
+    onAll(page.next("# echo").replace("https://packages.example.com", "file:/srv/shared"));
+    onAll(page.next("# apt-get update"));
+    onAll(page.next("# apt-get install"));
     assertThat(hosts.run(W, "systemctl is-enabled regent").strip()).isEqualTo("enabled");
   }
 

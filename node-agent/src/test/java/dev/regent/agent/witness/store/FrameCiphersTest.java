@@ -20,7 +20,8 @@ class FrameCiphersTest {
   void theCiphersForFramesAgreeAndRejectAlteredFrames(int bytes) throws Exception {
     byte[] plain = new byte[bytes];
     new Random(bytes).nextBytes(plain);
-    byte[] sealed = begin(Cipher.getInstance("ChaCha20-Poly1305"), Cipher.ENCRYPT_MODE, 0, 1).doFinal(plain);
+    byte[] sealed =
+        begin(Cipher.getInstance("ChaCha20-Poly1305"), Cipher.ENCRYPT_MODE, 0, 1).doFinal(plain);
     byte[] altered = sealed.clone();
     altered[0] ^= 1;
 
