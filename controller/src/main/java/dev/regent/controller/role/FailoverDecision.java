@@ -2,7 +2,9 @@ package dev.regent.controller.role;
 
 import dev.regent.config.settings.timing.RoleTimings;
 import dev.regent.controller.role.view.RoleView;
+import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.Session;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.event.LedgerEvent;
@@ -133,9 +135,9 @@ public final class FailoverDecision {
 
   /**
    * Chooses between a failover and a restart in place (R5). The leader fails over immediately if a
-   * standby can take over. It restarts a crashed server instead if a setting prefers that, or if
-   * every eligible standby is full or damaged, or would need longer for its replay than a restart
-   * may take.
+   * standby can take over. It restarts a stopped server instead if an operator has ordered that, if
+   * a setting prefers it, or if every eligible standby is full or damaged, or would need longer for
+   * its replay than a restart may take.
    *
    * <p>If no standby can take over, the server is restarted immediately, unless its disk has
    * stalled. A restart would wait for the same disk, and would end the server's sessions.
@@ -147,6 +149,7 @@ public final class FailoverDecision {
     boolean restartFirst =
         reason == RevokeReason.POSTGRES_DOWN
             && (timings.restartFirst().isPositive()
+                || isOrderedToRestart(view, holder)
                 || Succession.isForTheWorse(view, holder)
                 || !Succession.isPossibleWithin(view, holder, timings.restartDeadline()));
     boolean replaceable = !restartFirst && Succession.isPossible(view, holder);
@@ -156,6 +159,14 @@ public final class FailoverDecision {
     return reason == RevokeReason.POSTGRES_STALLED
         ? SyncDecision.decide(view, primary)
         : new RoleDecision.Propose(new LedgerEvent.RestartPlanned(view.nextTimeline()));
+  }
+
+  private static boolean isOrderedToRestart(RoleView view, NodeId node) {
+    return view.state()
+        .member(node)
+        .flatMap(Member::task)
+        .filter(task -> task.kind() == NodeTask.Kind.RESTART)
+        .isPresent();
   }
 
   static RoleDecision revoke(Token token, RevokeReason reason) {

@@ -79,7 +79,7 @@ final class MemberRules {
     boolean isPrimary =
         view.state().phase().lastHolder().filter(holder -> holder.node().equals(node)).isPresent();
     if (isPrimary && !next.mayLead()) {
-      return refuse(Kind.CONFLICT, node + " is the primary; run regent switchover first");
+      return refuse(Kind.CONFLICT, TaskRules.isPrimary(view, node));
     }
     Optional<Verdict> unfollowable =
         next.follows().filter(_ -> set.follows().isPresent()).flatMap(it -> follow(view, node, it));
@@ -158,7 +158,7 @@ final class MemberRules {
       return unknown(view, node);
     }
     if (state.phase().lastHolder().filter(holder -> holder.node().equals(node)).isPresent()) {
-      return refuse(Kind.CONFLICT, node + " is the primary; run regent switchover first");
+      return refuse(Kind.CONFLICT, TaskRules.isPrimary(view, node));
     }
     long standbys = view.dataNodes().stream().filter(other -> !state.isLeaving(other)).count() - 2;
     boolean isStandby = view.dataNodes().contains(node);
@@ -167,9 +167,9 @@ final class MemberRules {
         && standbys < view.wantedConfirmations()) {
       return refuse(
           Kind.UNFIT,
-          "protection mode needs %d synchronous standbys; add a standby first, or change the mode"
-                  .formatted(view.wantedConfirmations())
-              + " with regent set-mode");
+          "protection mode needs %d synchronous standbys; unless you add a standby, %s"
+              .formatted(
+                  view.wantedConfirmations(), CommandRules.advice(view).availabilityFirst()));
     }
     if (isStandby && state.mayConfirm(node) && wouldStall(view, node, Optional.empty())) {
       return refuse(
@@ -206,9 +206,14 @@ final class MemberRules {
     return voting.contains(node) && voting.size() <= FEWEST_VOTERS
         ? refuse(
             Kind.UNFIT,
-            "a cluster needs at least %d voters; first add one with regent add-node or regent"
-                    .formatted(FEWEST_VOTERS)
-                + " give-vote")
+            "a cluster needs at least %d voters; first add one with regent add-node%s"
+                .formatted(
+                    FEWEST_VOTERS,
+                    view.dataNodes().stream()
+                        .filter(other -> !voting.contains(other))
+                        .findFirst()
+                        .map(CommandRules.advice(view)::orGiveVote)
+                        .orElse("")))
         : Optional.empty();
   }
 

@@ -35,7 +35,8 @@ final class ModeRules {
       RoleView view, ProtectionMode mode, int confirmations) {
     if (!mode.isSynchronous() && view.lease().isShorterThanPatience()) {
       return Optional.of(
-          "the profile lan needs a synchronous mode; first run regent set-profile fast");
+          "the profile lan needs a synchronous mode; "
+              + CommandRules.advice(view).fastProfileFirst());
     }
     int standbys = view.dataNodes().size() - 1;
     boolean possible = !mode.isSynchronous() || confirmations <= standbys;

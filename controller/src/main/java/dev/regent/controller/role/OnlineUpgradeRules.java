@@ -33,9 +33,7 @@ final class OnlineUpgradeRules {
         upgrade ->
             upgrade.isCommitted()
                 ? end(view, by + " finished the upgrade", false)
-                : UpgradeRules.conflict(
-                    "the old version is serving; run regent upgrade-postgres with --switch or"
-                        + " --abort"));
+                : otherEnd(view, "the old version is serving; switch first", "--abort"));
   }
 
   static Verdict abort(RoleView view, String by) {
@@ -43,10 +41,14 @@ final class OnlineUpgradeRules {
         view,
         upgrade ->
             upgrade.isCommitted()
-                ? UpgradeRules.conflict(
-                    "the new version is serving; run regent upgrade-postgres with --switch-back or"
-                        + " --finish")
+                ? otherEnd(view, "the new version is serving; switch back first", "--finish")
                 : end(view, by + " aborted the upgrade", false));
+  }
+
+  /** Refuses one way to end the upgrade, and names the other way if that is open. */
+  private static Verdict otherEnd(RoleView view, String why, String option) {
+    return UpgradeRules.conflict(
+        ScheduleRules.isSettled(view) ? why + ", or run regent upgrade-postgres " + option : why);
   }
 
   /** A report from an earlier stage says nothing about the copies as they are now. */

@@ -24,7 +24,7 @@ final class ProfileRules {
     if (state.ttl().isEmpty()) {
       return CommandRules.conflict(
           view,
-          "the ledger does not record its lease yet; run regent pause and regent resume once");
+          "the ledger does not record its lease yet; run regent pause and then regent resume");
     }
     if (state.profile().map(ProfileOrder::name).equals(Optional.of(order.profile()))) {
       return CommandRules.conflict(view, "this profile is already set");
@@ -33,7 +33,8 @@ final class ProfileRules {
         && !(state.mode().isSynchronous() && state.wantedMode().isSynchronous())) {
       return CommandRules.refuse(
           CommandResult.Kind.UNFIT,
-          "the profile lan needs a synchronous mode; first run regent set-mode availability");
+          "the profile lan needs a synchronous mode; "
+              + CommandRules.advice(view).availabilityFirst());
     }
     Duration ttl = Profile.of(order.profile()).lease().ttl();
     return view.dataNodes().stream()

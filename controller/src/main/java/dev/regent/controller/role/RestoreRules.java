@@ -2,6 +2,7 @@ package dev.regent.controller.role;
 
 import dev.regent.controller.role.CommandRules.Verdict;
 import dev.regent.controller.role.operation.Admission;
+import dev.regent.controller.role.operation.Advice;
 import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.TimelineId;
@@ -35,7 +36,8 @@ final class RestoreRules {
       case Command.StartRestore order ->
           current.flatMap(one -> obstacle(view, one, order)).orElseGet(() -> start(view, order));
       case Command.AcceptRestore order -> current.map(one -> accept(view, one, order)).orElse(none);
-      case Command.DiscardRestore order -> current.map(one -> discard(one, order)).orElse(none);
+      case Command.DiscardRestore order ->
+          current.map(one -> discard(view, one, order)).orElse(none);
       case Command.RecordRestore report ->
           current
               .filter(one -> one.since().equals(report.stage()))
@@ -55,11 +57,11 @@ final class RestoreRules {
           case Restore.Restoring _ -> isLost;
           case Restore.Accepted _, Restore.Switching _, Restore.Abandoned _ -> false;
         };
-    return isFree ? Optional.empty() : Optional.of(busy(current));
+    return isFree ? Optional.empty() : Optional.of(busy(view, current));
   }
 
-  private static Verdict busy(Restore current) {
-    return conflict(Admission.text(current));
+  private static Verdict busy(RoleView view, Restore current) {
+    return conflict(Admission.text(current, CommandRules.advice(view)));
   }
 
   private static Verdict start(RoleView view, Command.StartRestore order) {
@@ -103,7 +105,7 @@ final class RestoreRules {
     if (!(current.stage() instanceof Restore.Ready ready)) {
       return current.stage() instanceof Restore.Failed(String why)
           ? conflict("the restore has failed: " + why)
-          : busy(current);
+          : busy(view, current);
     }
     if (order.restore().filter(id -> !id.equals(current.id())).isPresent()) {
       return conflict(
@@ -111,6 +113,7 @@ final class RestoreRules {
               .formatted(current.target().text()));
     }
     return unfit(view, current.node())
+        .map(obstacle -> obstacle.why() + "; " + obstacle.advice())
         .or(() -> TaskRules.irreplaceable(view, current.node()))
         .map(why -> CommandRules.refuse(Kind.UNFIT, why))
         .orElseGet(() ->
@@ -118,32 +121,49 @@ final class RestoreRules {
                 new LedgerEvent.RestoreAccepted(ready.point(), view.nextTimeline(), order.by())));
   }
 
+  /** A failed restore records only the reason, because the advice would soon be out of date. */
+  private record Obstacle(String why, String advice) {}
+
   /** Returns why the copy on this node cannot become the primary now. */
-  private static Optional<String> unfit(RoleView view, NodeId node) {
+  private static Optional<Obstacle> unfit(RoleView view, NodeId node) {
     if (view.state().site().isPresent()) {
       return Optional.of(
-          "a cluster with a second site cannot accept a restore; copy the rows out of the copy");
+          new Obstacle(
+              "a cluster with a second site cannot accept a restore",
+              "copy the rows out of the copy"));
     }
     if (view.state().phase() instanceof Phase.Paused) {
-      return Optional.of("the cluster is paused; run regent resume first");
+      return Optional.of(
+          new Obstacle("the cluster is paused", CommandRules.advice(view).resumeFirst()));
+    }
+    if (view.state().isLeaving(node)) {
+      return Optional.of(new Obstacle(node + " is being removed", "restore on another node"));
     }
     if (!mayLead(view, node)) {
-      return Optional.of(node + " is excluded from promotion; change that with regent set-node");
+      return Optional.of(
+          new Obstacle(
+              node + " is excluded from promotion",
+              "change that with " + Advice.include(node, view.state().tags(node))));
     }
     return view.fresh(node)
-        .map(report -> report.promotionObstacle().map(why -> node + " cannot be promoted: " + why))
-        .orElseGet(() -> Optional.of(node + " does not report; start its daemon first"));
+        .map(report ->
+            report
+                .promotionObstacle()
+                .map(why ->
+                    new Obstacle(node + " cannot be promoted: " + why, "correct that first")))
+        .orElseGet(
+            () -> Optional.of(new Obstacle(node + " does not report", "start its daemon first")));
   }
 
   private static boolean mayLead(RoleView view, NodeId node) {
     return view.state().tags(node).mayLead() && !view.state().isLeaving(node);
   }
 
-  private static Verdict discard(Restore current, Command.DiscardRestore order) {
+  private static Verdict discard(RoleView view, Restore current, Command.DiscardRestore order) {
     return switch (current.stage()) {
       case Restore.Switching _ ->
           new Verdict.Do(new LedgerEvent.RestoreAbandoned(order.by() + " discarded it"));
-      case Restore.Abandoned _ -> busy(current);
+      case Restore.Abandoned _ -> busy(view, current);
       case Restore.Restoring _, Restore.Ready _, Restore.Accepted _, Restore.Failed _ ->
           new Verdict.Do(new LedgerEvent.RestoreDiscarded(order.by()));
     };
@@ -171,9 +191,9 @@ final class RestoreRules {
    */
   private static LedgerEvent prepared(
       RoleView view, NodeId node, Restore.Accepted accepted, RestoreProgress.Prepared prepared) {
-    Optional<String> unfit = unfit(view, node);
+    Optional<Obstacle> unfit = unfit(view, node);
     if (unfit.isPresent()) {
-      return new LedgerEvent.RestoreFailed(unfit.get());
+      return new LedgerEvent.RestoreFailed(unfit.get().why());
     }
     return view.nextTimeline().equals(accepted.reserved().next())
         ? new LedgerEvent.RestoreSwitchStarted(prepared)

@@ -114,7 +114,7 @@ final class SiteRules {
     if (received.isEmpty()) {
       return Optional.of("it does not stream from the primary");
     }
-    long most = CommandRules.MAX_SWITCHOVER_LAG_BYTES;
+    long most = SwitchoverRules.MAX_SWITCHOVER_LAG_BYTES;
     return primary
         .map(one -> one.postgres().flushed().lsn().value() - received.get().value())
         .filter(lag -> lag > most)

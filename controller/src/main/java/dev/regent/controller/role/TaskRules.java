@@ -17,7 +17,8 @@ import java.util.Optional;
 
 /**
  * Checks a command to restart, reinitialize or reload PostgreSQL on a data node. The primary is
- * never reinitialized, and it is not restarted while a standby could take over.
+ * never reinitialized, and while it serves clients, it is not restarted if a standby could take
+ * over.
  */
 final class TaskRules {
   private TaskRules() {}
@@ -101,13 +102,20 @@ final class TaskRules {
                 : refuse(Kind.UNFIT, "PostgreSQL on %s cannot be copied now".formatted(source)));
   }
 
+  /** Says that the command needs another primary first. */
+  static String isPrimary(RoleView view, NodeId node) {
+    return node + " is the primary; " + CommandRules.advice(view).switchoverFirst();
+  }
+
+  /**
+   * A primary that cannot open sessions may be restarted beside any standby. The standby can have
+   * the same fault without having noticed it yet, and could then not serve as the primary.
+   */
   private static Optional<Verdict> restart(RoleView view, NodeId node, NodeId primary) {
-    return node.equals(primary) && CommandRules.fittest(view, primary).isPresent()
-        ? refuse(
-            Kind.CONFLICT,
-            node
-                + " is the primary; run regent switchover first, or restart all nodes with regent"
-                + " restart")
+    boolean servesClients =
+        view.fresh(node).filter(report -> report.warns(WarningCode.NEW_SESSIONS)).isEmpty();
+    return node.equals(primary) && servesClients && SwitchoverRules.hasTarget(view, primary)
+        ? refuse(Kind.CONFLICT, isPrimary(view, node))
         : Optional.empty();
   }
 
@@ -138,7 +146,8 @@ final class TaskRules {
                     .formatted(one.node()))
             .orElse("");
     return "in protection mode, commits would wait for %s%s".formatted(node, witness)
-        + "; add a standby first, or run regent set-mode";
+        + "; unless you add a standby, "
+        + CommandRules.advice(view).availabilityFirst();
   }
 
   /** Returns whether the witness is ready to confirm commits in place of a standby (N2). */

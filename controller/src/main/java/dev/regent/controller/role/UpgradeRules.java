@@ -127,11 +127,14 @@ final class UpgradeRules {
   private static Optional<String> unfit(RoleView view, NodeId node, NodeReport primary) {
     NodeTags tags = view.state().tags(node);
     if (tags.maintenance() || tags.delay().isPresent()) {
-      return Optional.of("is in maintenance or delays its replay; end that with regent set-node");
+      return Optional.of(
+          "is in maintenance or delays its replay; end that with regent set-node --node"
+              + " %s --maintenance no --delay 0".formatted(node));
     }
     Optional<NodeReport> report = view.fresh(node).filter(one -> !one.announcesStop());
     if (report.isEmpty()) {
-      return Optional.of("does not report; start its daemon, or remove it with regent remove-node");
+      return Optional.of(
+          "does not report; start its daemon" + CommandRules.advice(view).orRemove(node));
     }
     return node.equals(primary.session().node())
         ? Optional.empty()
@@ -157,7 +160,7 @@ final class UpgradeRules {
             .map(PostgresView.WalSender::replayed)
             .reduce(standby.postgres().replayed(), Lsn::max);
     long lag = primary.flushed().lsn().bytesSince(replayed);
-    return lag > CommandRules.MAX_SWITCHOVER_LAG_BYTES
+    return lag > SwitchoverRules.MAX_SWITCHOVER_LAG_BYTES
         ? Optional.of(
             "has %d MB of WAL to replay; wait until it has caught up".formatted(lag >> 20))
         : Optional.empty();

@@ -15,6 +15,7 @@ import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.message.CommandResult;
 import dev.regent.protocol.message.Message;
 import dev.regent.protocol.state.UpgradeChange;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -178,12 +179,27 @@ final class OperatorCommands {
             .orElseGet(() -> CommandRules.decide(view, command));
   }
 
-  /** Refuses a change that needs {@code format} while a node may be unable to read it. */
+  /**
+   * Refuses a change that needs {@code format} while a node may be unable to read it. A lost node
+   * must not block the commands that cope with its loss, such as set-mode (I14). Their formats are
+   * below {@link Format#SCHEDULE}, and every release since 0.2.0 reads them.
+   */
   private static Optional<CommandRules.Verdict.Settled> refusal(Turn turn, int format) {
-    List<NodeId> older = older(turn, format);
+    List<NodeId> older =
+        older(turn, format).stream()
+            .filter(node -> format >= Format.SCHEDULE || isHeard(turn, node))
+            .toList();
     return older.isEmpty()
         ? Optional.empty()
         : Optional.of(new CommandRules.Verdict.Refuse(unreadable(older, format)));
+  }
+
+  private static boolean isHeard(Turn turn, NodeId node) {
+    Duration timeout = turn.setup().election().electionTimeout();
+    return ((Leadership.Leading) turn.leadership())
+        .contact(node)
+        .filter(contact -> turn.now().isBefore(contact.beatSentAt().plus(timeout)))
+        .isPresent();
   }
 
   private static CommandResult.Refused unreadable(List<NodeId> older, int format) {

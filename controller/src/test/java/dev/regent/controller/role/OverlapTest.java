@@ -82,7 +82,7 @@ class OverlapTest extends OperationSteps {
     Command reset = new Command.SetParameters(new TreeMap<>(), List.of("wal_level"), BY);
     assertThat(List.of(signed, reset, new Command.Try(SWITCHOVER)))
         .map(this::refusal)
-        .allMatch(why -> why.contains("upgrade-postgres --finish or --abort"));
+        .allMatch(why -> why.contains("run regent upgrade-postgres --abort first"));
     assertThat(isRefused(setting("wal_level", "logical"))).isFalse();
 
     Endpoint address = new Endpoint("10.0.0.4", 7400);

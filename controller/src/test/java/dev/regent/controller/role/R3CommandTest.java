@@ -90,7 +90,7 @@ class R3CommandTest {
   @Test
   @DisplayName("R3: a target exactly at the lag that is allowed is taken")
   void theAllowedLagIsAllowed() {
-    long far = 500 + CommandRules.MAX_SWITCHOVER_LAG_BYTES;
+    long far = 500 + SwitchoverRules.MAX_SWITCHOVER_LAG_BYTES;
     RoleView view =
         ViewBuilder.in(Given.primary())
             .report(ReportBuilder.primary(Given.A).at(Given.at(Given.TL2, far)))

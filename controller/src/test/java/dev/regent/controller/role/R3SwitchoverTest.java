@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @DisplayName("R3: SwitchoverStarted authorises the stop; an abort is an event")
 class R3SwitchoverTest {
-  private static final long FAR = 500 + CommandRules.MAX_SWITCHOVER_LAG_BYTES + 1;
+  private static final long FAR = 500 + SwitchoverRules.MAX_SWITCHOVER_LAG_BYTES + 1;
 
   @Test
   @DisplayName("R3: nothing asks the primary to stop before SwitchoverStarted")

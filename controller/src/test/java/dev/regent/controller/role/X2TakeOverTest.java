@@ -72,7 +72,7 @@ class X2TakeOverTest {
   void aMoveNeedsATargetThatStreamsAndIsNotFarBehind() {
     ReportBuilder primary =
         ReportBuilder.primary(Given.A)
-            .at(Given.at(Given.TL2, CommandRules.MAX_SWITCHOVER_LAG_BYTES + 500));
+            .at(Given.at(Given.TL2, SwitchoverRules.MAX_SWITCHOVER_LAG_BYTES + 500));
     assertThat(move(primary, Given.C).toString()).contains("does not stream");
     assertThat(move(primary.sender(Given.C, 499), Given.C).toString()).contains("bytes behind");
     assertThat(move(primary.sender(Given.D, 500), Given.D))

@@ -128,7 +128,7 @@ final class BackupRun {
       obstacle =
           Optional.of(
               "the backup waits until archive_mode is on; run regent settings set archive_mode=on"
-                  + " and regent restart --pending");
+                  + " and then regent restart --pending");
       Waits.pause(ARCHIVE_MODE_POLL);
     }
     obstacle = Optional.empty();

@@ -30,6 +30,7 @@ record LimitsCheck(Warnings warnings) implements PeriodicChecks.Check {
             .map(names ->
                 "At least 90% of these limits is in use, so new clients may be refused: "
                     + names
-                    + ". Raise them with regent settings set, and run regent restart --pending."));
+                    + ". Raise them with regent settings set, and then run regent restart"
+                    + " --pending."));
   }
 }

@@ -28,7 +28,8 @@ public final class MutantList {
           "address",
           "pooler",
           "trust",
-          "health");
+          "health",
+          "advice");
 
   private MutantList() {}
 

@@ -108,8 +108,22 @@ class DataHealthTest extends WatchedCluster {
     awaitHealthy();
   }
 
+  /** This is what systemd's RemoveIPC does when the last session of the user postgres ends. */
   @Test
   @Order(6)
+  void oneRestartCuresTheLossOfSharedMemoryOnBothNodes() {
+    NodeId before = primary;
+    for (NodeId node : List.of(other(before), before)) {
+      hosts.run(node, "rm /dev/shm/PostgreSQL.*");
+    }
+    awaitText("", before + ": New sessions fail");
+    hosts.run(W, "regent restart");
+    awaitHealthy();
+    assertThat(primary).isEqualTo(before);
+  }
+
+  @Test
+  @Order(7)
   void theNextCoordinatorSendsWhatTheLastOneCouldNot() {
     awaitText("", "\"leader\" ?: ?\"w\"");
     webhook.refuses = true;
@@ -127,7 +141,7 @@ class DataHealthTest extends WatchedCluster {
   }
 
   @Test
-  @Order(7)
+  @Order(8)
   void theLastNodeReportsTheLossOfTheMajority() {
     Await.result(
         Launcher.WAIT_LIMIT,

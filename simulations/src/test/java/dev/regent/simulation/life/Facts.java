@@ -50,6 +50,7 @@ final class Facts {
               "a successor of " + lost,
               status -> !status.path("primary").asText(lost).equals(lost));
           clients.awaitWrites();
+          new Advice(cluster).assertIsAcceptedBriefly();
         });
   }
 

@@ -58,7 +58,13 @@ final class Faults {
   static void partition(Life life) {
     NodeId node = victim(life);
     NodeId other = life.oneOf(life.nodes.stream().filter(it -> !it.equals(node)).toList());
-    life.cluster.whileCutOff(node, List.of(other), () -> Await.pass(PARTITION));
+    life.cluster.whileCutOff(
+        node,
+        List.of(other),
+        () -> {
+          Await.pass(PARTITION);
+          new Advice(life.cluster).assertIsAcceptedBriefly();
+        });
   }
 
   /** Chooses any node, but most often the primary. */

@@ -2,7 +2,9 @@ package dev.regent.simulation.life;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.protocol.NodeId;
 import dev.regent.simulation.harness.os.Shell;
+import java.util.List;
 
 /** The faults that leave every process running. */
 final class Outages {
@@ -18,16 +20,26 @@ final class Outages {
         "cd /srv/data && mount -o remount,size=1g . &&"
             + " fallocate -l $(($(df -m --output=avail . | tail -1) - 30))M dump");
     awaitOtherPrimary(life);
+    new Advice(life.cluster).assertIsAccepted();
     life.hosts.run(life.primary, "cd /srv/data && rm dump && mount -o remount,size=8g .");
   }
 
+  /** New sessions fail on every node at first, and then only on the primary. */
   static void breakSessions(Life life) {
     String edit =
         "cd %s && sed -i '%s' postgresql.auto.conf && kill -HUP $(head -1 postmaster.pid)";
-    life.hosts.run(
-        life.primary, edit.formatted(Machines.DATA, "$a session_preload_libraries = missing"));
+    String breaks = edit.formatted(Machines.DATA, "$a session_preload_libraries = missing");
+    String repairs = edit.formatted(Machines.DATA, "/= missing/d");
+    List<NodeId> standbys = life.cluster.standbys();
+    standbys.forEach(node -> life.hosts.run(node, breaks));
+    life.hosts.run(life.primary, breaks);
+    life.cluster.awaitStatus(
+        "the primary's fault",
+        status -> status.path("problems").toString().contains(life.primary + ": New sessions"));
+    new Advice(life.cluster).assertIsAccepted();
+    standbys.forEach(node -> life.hosts.run(node, repairs));
     awaitOtherPrimary(life);
-    life.hosts.await(life.primary, edit.formatted(Machines.DATA, "/= missing/d"));
+    life.hosts.await(life.primary, repairs);
   }
 
   /** A backup finds the damage, and the next backup after the repair is clean. */
@@ -46,6 +58,7 @@ final class Outages {
     assertThat(backup.code()).isOne();
     life.cluster.awaitStatus(
         "the damage", status -> status.path("problems").toString().contains(TABLE));
+    new Advice(life.cluster).assertIsAccepted();
     life.cluster.regent("repair");
     assertThat(life.cluster.query(life.primary, "SELECT count(*) > 0 FROM " + TABLE))
         .isEqualTo("t");

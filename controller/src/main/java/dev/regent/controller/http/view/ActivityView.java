@@ -17,16 +17,16 @@ import java.util.stream.Stream;
  * @param node the node that it concerns, if it concerns only one
  */
 public record ActivityView(String kind, Optional<String> node, String text) {
-  static List<ActivityView> allOf(VoterState voter, MonotonicTime now) {
+  static List<ActivityView> allOf(VoterState voter, MonotonicTime now, boolean isRedundant) {
     return voter.replica().state().stream()
         .flatMap(state ->
             Stream.concat(
-                Activity.allOf(state).stream().map(one -> of(one, state)),
+                Activity.allOf(state).stream().map(one -> of(one, state, isRedundant)),
                 state.pooler().isEmpty() ? stoppingPoolers(voter, now) : Stream.empty()))
         .toList();
   }
 
-  private static ActivityView of(Activity activity, DatabaseState state) {
+  private static ActivityView of(Activity activity, DatabaseState state, boolean isRedundant) {
     String phase = PhaseView.of(state.phase()).text();
     return switch (activity) {
       case Activity.RoleChange _ -> general("role-change", phase);
@@ -54,7 +54,8 @@ public record ActivityView(String kind, Optional<String> node, String text) {
           about("restore-test", order.node(), "the backups are being tested on " + order.node());
       case Activity.Restoring(var restore) ->
           about("restore", restore.node(), RestoreView.text(restore));
-      case Activity.Upgrading(var upgrade) -> general("upgrade", UpgradeView.of(upgrade).text());
+      case Activity.Upgrading(var upgrade) ->
+          general("upgrade", UpgradeView.of(upgrade, isRedundant).text());
     };
   }
 

@@ -22,7 +22,8 @@ final class OtherSettings {
     boolean ordered = replica.state().flatMap(DatabaseState::order).isPresent();
     if (replica.mode(mode) != mode && !ordered) {
       differences.add(
-          "%s: mode is %s in its file, but %s is in force; change it with regent set-mode"
+          ("%s: mode is %s in its file, but %s is in force; change it with regent set-mode"
+                  + " --mode %2$s once the cluster is redundant")
               .formatted(self, Words.of(mode), Words.of(replica.mode(mode))));
     }
     Duration ttl = voter.setup().lease().ttl();

@@ -60,11 +60,7 @@ public record PhaseView(
       case Phase.Revoked revoked ->
           new Roles("revoked", nobody, revoked.preferred(), text(revoked));
       case Phase.Paused paused ->
-          new Roles(
-              "paused",
-              paused.primary(),
-              nobody,
-              "paused: there is no automatic failover until you run regent resume");
+          new Roles("paused", paused.primary(), nobody, "paused: there is no automatic failover");
       case Phase.Resuming resuming ->
           new Roles(
               "resuming",

@@ -78,7 +78,7 @@ public final class StatusViews {
   private StatusView.Waiting waiting() {
     Optional<Reason> waiting = WaitReason.of(voter, now).filter(reason -> reason != Reason.STEADY);
     return new StatusView.Waiting(
-        waiting.map(Words::of), waiting.map(reason -> WaitReason.text(reason, voter)));
+        waiting.map(Words::of), waiting.map(reason -> WaitReason.text(reason, voter, now)));
   }
 
   private StatusView view() {
@@ -139,7 +139,8 @@ public final class StatusViews {
 
   private StatusView.Work work() {
     return new StatusView.Work(
-        state.flatMap(DatabaseState::upgrade).map(UpgradeView::of), ActivityView.allOf(voter, now));
+        state.flatMap(DatabaseState::upgrade).map(one -> UpgradeView.of(one, missing.isEmpty())),
+        ActivityView.allOf(voter, now, missing.isEmpty()));
   }
 
   private static Optional<BackupsView> backups(

@@ -25,7 +25,7 @@ public record UpgradeView(
     boolean online,
     int serving,
     Optional<String> failure) {
-  static UpgradeView of(Upgrade upgrade) {
+  static UpgradeView of(Upgrade upgrade, boolean isRedundant) {
     UpgradePlan plan = upgrade.plan();
     return new UpgradeView(
         upgrade.id().toString(),
@@ -33,10 +33,21 @@ public record UpgradeView(
         plan.to(),
         Words.of(upgrade.stage()),
         upgrade.isRunning(),
-        upgrade.online().isPresent() ? onlineText(upgrade) : text(upgrade),
+        upgrade.online().isPresent()
+            ? onlineText(upgrade) + nextStep(upgrade, isRedundant)
+            : text(upgrade),
         upgrade.online().isPresent(),
         upgrade.activeVersion(),
         upgrade.online().flatMap(OnlineProgress::failure));
+  }
+
+  /** A switch needs every data node, so it is advised only in a redundant cluster (I14). */
+  private static String nextStep(Upgrade upgrade, boolean isRedundant) {
+    if (!isRedundant || upgrade.stage() != Upgrade.Stage.REPLICATING) {
+      return "";
+    }
+    return "; continue with regent upgrade-postgres "
+        + (upgrade.isCommitted() ? "--finish or --switch-back" : "--switch or --abort");
   }
 
   private static String onlineText(Upgrade upgrade) {
@@ -53,13 +64,7 @@ public record UpgradeView(
           "PostgreSQL %d is serving, and the copies with %d are being synchronized"
               .formatted(active, other);
       case REPLICATING ->
-          "PostgreSQL %d is serving, and the copies with %d follow it; %s"
-              .formatted(
-                  active,
-                  other,
-                  upgrade.isCommitted()
-                      ? "continue with regent upgrade-postgres --finish or --switch-back"
-                      : "continue with regent upgrade-postgres --switch or --abort");
+          "PostgreSQL %d is serving, and the copies with %d follow it".formatted(active, other);
       case STOPPING, CONVERTING, LINKING ->
           "%s is stopping for the switch to PostgreSQL %d".formatted(upgrade.source(), other);
       case SWITCHING -> "the data nodes are starting PostgreSQL " + active;

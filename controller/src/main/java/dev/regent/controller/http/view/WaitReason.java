@@ -1,6 +1,7 @@
 package dev.regent.controller.http.view;
 
 import dev.regent.controller.ledger.Leadership;
+import dev.regent.controller.role.CommandRules;
 import dev.regent.controller.role.FailoverDecision;
 import dev.regent.controller.role.Reason;
 import dev.regent.controller.role.RoleDecision;
@@ -29,7 +30,10 @@ final class WaitReason {
   }
 
   /** The reason as a sentence; how long a promotion takes is told as far as it is known. */
-  static String text(Reason reason, VoterState voter) {
+  static String text(Reason reason, VoterState voter, MonotonicTime now) {
+    if (reason == Reason.PAUSED && voter.leadership() instanceof Leadership.Leading leading) {
+      return text(reason) + "; " + CommandRules.advice(voter.roleView(leading, now)).resume();
+    }
     Optional<NodeReport> replaying =
         Optional.of(reason)
             .filter(Reason.PROMOTING::equals)
@@ -90,7 +94,7 @@ final class WaitReason {
       case SWITCHING_OVER ->
           "the old primary has not stopped yet, or the target has not received its last WAL";
       case WAITING_FOR_LAST_WAL -> "no node at this site has received all WAL of the other site";
-      case PAUSED -> "automatic failover is paused; run regent resume to continue";
+      case PAUSED -> "automatic failover is paused";
       case RESUMING -> "the primary has not taken its lease and armed its guard yet";
     };
   }

@@ -19,7 +19,8 @@ public final class Admission {
   private Admission() {}
 
   /** Returns a refusal that names the first activity in the way, and says how to end it. */
-  public static Optional<CommandResult.Refused> check(RoleView view, Command command) {
+  public static Optional<CommandResult.Refused> check(
+      RoleView view, Command command, Advice advice) {
     Overlaps row = Overlaps.of(view, command);
     return Activity.allOf(view.state()).stream()
         .filter(activity ->
@@ -29,7 +30,8 @@ public final class Admission {
               case NODE -> busyNode(activity).filter(node -> concerns(command, node)).isPresent();
             })
         .findFirst()
-        .map(activity -> new CommandResult.Refused(kind(command, activity), text(view, activity)));
+        .map(activity ->
+            new CommandResult.Refused(kind(command, activity), text(view, activity, advice)));
   }
 
   /** An abandoned restore does not hold on to its node, because removing a lost node ends it. */
@@ -58,7 +60,7 @@ public final class Admission {
         : CommandResult.Kind.CONFLICT;
   }
 
-  private static String text(RoleView view, Activity activity) {
+  private static String text(RoleView view, Activity activity, Advice advice) {
     String needsPrimary =
         "this needs a serving primary, and %s is in the phase %s; "
             .formatted(view.settings().name(), MessageText.kind(view.state().phase()));
@@ -66,38 +68,39 @@ public final class Admission {
     return switch (activity) {
       case Activity.RoleChange _ -> needsPrimary + "wait until a primary serves";
       case Activity.Following _ -> needsPrimary + "give the command at the active site";
-      case Activity.Paused _ -> needsPrimary + "run regent resume first";
+      case Activity.Paused _ -> needsPrimary + advice.resumeFirst();
       case Activity.NodeWork(var node, var task) ->
           "%s has a pending %s; %s"
               .formatted(node, task.kind().name().toLowerCase(Locale.ROOT), wait);
       case Activity.Removing(var node) -> node + " is being removed; " + wait;
       case Activity.BackingUp _ ->
           "a backup is already running; regent backup list shows its progress";
-      case Activity.Restoring(var restore) -> text(restore);
-      case Activity.Upgrading(var upgrade) -> text(upgrade);
+      case Activity.Restoring(var restore) -> text(restore, advice);
+      case Activity.Upgrading(var upgrade) -> text(upgrade, advice);
       case Activity.VoteChanging _, Activity.ModeChanging _, Activity.TestingRestore _ ->
           "another operation is under way; " + wait;
     };
   }
 
   /** Says that this restore is in the way of a command, and how to end it. */
-  public static String text(Restore restore) {
+  public static String text(Restore restore, Advice advice) {
     if (restore.stage() instanceof Restore.Abandoned) {
       return "%s has yet to undo the last restore; start its daemon, or remove the node"
           .formatted(restore.node());
     }
-    return "a restore to %s is under way on %s; %s it, or run regent restore --discard"
+    return "a restore to %s is under way on %s; %s it%s"
         .formatted(
             restore.target().text(),
             restore.node(),
-            restore.stage() instanceof Restore.Ready ? "accept" : "wait for");
+            restore.stage() instanceof Restore.Ready ? "accept" : "wait for",
+            advice.orDiscard());
   }
 
-  private static String text(Upgrade upgrade) {
+  private static String text(Upgrade upgrade, Advice advice) {
     int to = upgrade.plan().to();
     return upgrade.online().isPresent()
-        ? "an online upgrade to PostgreSQL %d is under way; first end it with".formatted(to)
-            + " regent upgrade-postgres --finish or --abort"
+        ? "an online upgrade to PostgreSQL %d is under way; %s"
+            .formatted(to, advice.endUpgradeFirst())
         : "an upgrade to PostgreSQL %d is under way; wait for it with".formatted(to)
             + " regent upgrade-postgres --to "
             + to;

@@ -23,7 +23,7 @@ public record CommitLibraryCheck(ServerContext server) implements PeriodicChecks
   private static final String OUTDATED =
       "PostgreSQL runs with the commit library of an earlier release, so "
           + WAIT
-          + "Load the current one with regent restart";
+          + "Load the current one with regent restart once the cluster is redundant";
 
   @Override
   public void run(SqlSession session) throws JobFailed, IOException {
@@ -46,7 +46,7 @@ public record CommitLibraryCheck(ServerContext server) implements PeriodicChecks
             .failure()
             .map(Quote::forMessage)
             .map("It could not be loaded: %s. See regent explain commit-library"::formatted)
-            .orElse("Load it with regent restart");
+            .orElse("Load it with regent restart once the cluster is redundant");
   }
 
   /**

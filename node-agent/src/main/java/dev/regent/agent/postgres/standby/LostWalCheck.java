@@ -48,7 +48,8 @@ record LostWalCheck(ServerContext server, UpstreamServer upstream) {
             + " leaves %2$s as it is until you choose. To keep the commits on %2$s and give up what"
             + " %1$s has committed since then, run \"regent failover --target %2$s"
             + " --accept-data-loss\". To go on with %1$s and give up the commits that only %2$s"
-            + " has, run \"regent reinit --node %2$s\", which keeps the old directory aside")
+            + " has, run \"regent reinit --node %2$s\", which keeps the old directory aside. In"
+            + " protection mode, that needs another standby or a change to availability mode")
         .formatted(primary, self, fork, end);
   }
 }

@@ -59,7 +59,7 @@ class CommitLibraryTest {
       assertThat(a.query(SHOW)).isEqualTo("pg_stat_statements");
       assertThat(missing(a)).isEmpty();
       configure(a, "regent.protect_commits = on");
-      assertThat(missing(a)).endsWith("Load it with regent restart");
+      assertThat(missing(a)).contains("Load it with regent restart");
     }
   }
 

@@ -8,18 +8,16 @@ import dev.regent.agent.cli.client.JsonBuilder;
 import dev.regent.agent.cli.client.JsonObject;
 import dev.regent.agent.cli.client.NodeReply;
 import dev.regent.agent.cli.command.DatabaseCommand;
+import dev.regent.agent.cli.command.change.RestartPlan.Step;
 import dev.regent.agent.cli.syntax.Arguments;
 import dev.regent.agent.cli.syntax.CommonOptions;
 import dev.regent.agent.cli.syntax.Option;
 import dev.regent.agent.cli.syntax.Syntax;
 import dev.regent.agent.cli.terminal.Units;
-import dev.regent.protocol.report.WarningCode;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -27,7 +25,6 @@ import java.util.Optional;
  * primary as a standby. The database keeps serving if the command is interrupted at any point.
  */
 public final class RestartCommand extends DatabaseCommand {
-  private static final String SWITCHOVER = "switchover";
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
   /** How long the command waits for a cluster that is not ready, as just after a role change. */
@@ -51,6 +48,7 @@ public final class RestartCommand extends DatabaseCommand {
                 Restart the standbys one at a time, switch over, and then restart the old primary.
                 Writes stop only during the switchover. No data is lost, except that unlogged
                 tables are emptied. If the command is interrupted, run it again.
+                A primary on which new sessions fail is restarted first, without a switchover.
                 """,
                 CommonOptions.with(
                     NODE, PENDING, ChangeDefinition.AT, ChangeDefinition.DRY_RUN, LIMIT))
@@ -82,36 +80,11 @@ public final class RestartCommand extends DatabaseCommand {
     return new Run(outcome, database.path()).begin(status);
   }
 
-  /** One thing to do: a path's last part, and the node that it is about. */
-  private record Step(String verb, String node) {}
-
-  private static List<Step> steps(Arguments arguments, JsonObject status) {
-    if (arguments.has(NODE.name())) {
-      return List.of(new Step("restart", arguments.value(NODE.name()).orElseThrow()));
-    }
-    List<String> nodes =
-        DataNodes.of(status).all().stream()
-            .filter(node -> !arguments.has(PENDING.name()) || isPending(node))
-            .map(node -> node.shown("node"))
-            .toList();
-    String primary = status.shown("primary");
-    List<Step> steps = new ArrayList<>();
-    nodes.stream()
-        .filter(node -> !node.equals(primary))
-        .forEach(node -> steps.add(new Step("restart", node)));
-    if (nodes.contains(primary)) {
-      boolean hasStandby = status.objects("nodes").stream().anyMatch(node -> node.is("streaming"));
-      if (hasStandby) {
-        steps.add(new Step(SWITCHOVER, primary));
-      }
-      steps.add(new Step("restart", primary));
-    }
-    return steps;
-  }
-
-  private static boolean isPending(JsonObject node) {
-    return node.objects("warnings").stream()
-        .anyMatch(warning -> warning.shown("code").equals(WarningCode.PENDING_RESTART.text()));
+  private static RestartPlan plan(Arguments arguments, JsonObject status) {
+    return arguments
+        .value(NODE.name())
+        .map(RestartPlan::ofNode)
+        .orElseGet(() -> RestartPlan.ofAll(status, arguments.has(PENDING.name())));
   }
 
   /** The steps while they are done, each of which begins when the one before it is finished. */
@@ -121,12 +94,12 @@ public final class RestartCommand extends DatabaseCommand {
       Arguments arguments = outcome.request().arguments();
       boolean isDryRun = arguments.has(ChangeDefinition.DRY_RUN.name());
       JsonObject status = awaitRedundancy(first);
-      List<Step> steps = steps(arguments, status);
-      if (steps.isEmpty()) {
+      RestartPlan plan = plan(arguments, status);
+      if (plan.steps().isEmpty()) {
         return done(status, "no node needs a restart");
       }
-      if (isDryRun || steps.size() > 1) {
-        Optional<Integer> refusal = refusal(steps, status);
+      if (isDryRun || plan.needsRedundancy()) {
+        Optional<Integer> refusal = refusal(plan, status);
         if (refusal.isPresent()) {
           return refusal.get();
         }
@@ -134,10 +107,8 @@ public final class RestartCommand extends DatabaseCommand {
       return isDryRun
           ? outcome.end(
               OutcomeReporter.End.POSSIBLE,
-              "dry run, nothing was changed; the command would "
-                  + text(steps)
-                  + unloggedNotice(steps, status))
-          : next(steps);
+              "dry run, nothing was changed; the command would " + plan.text(status))
+          : next(plan);
     }
 
     private JsonObject awaitRedundancy(JsonObject first) {
@@ -154,40 +125,56 @@ public final class RestartCommand extends DatabaseCommand {
     private boolean needsWait(JsonObject status) {
       return !status.is("redundant")
           && !status.is("paused")
-          && steps(outcome.request().arguments(), status).size() > 1;
+          && plan(outcome.request().arguments(), status).needsRedundancy();
     }
 
     /**
      * Tries the steps, and reports the first that cannot be done. Returns the exit code for that.
      */
-    private Optional<Integer> refusal(List<Step> steps, JsonObject status) {
-      for (Step step : steps) {
+    private Optional<Integer> refusal(RestartPlan plan, JsonObject status) {
+      for (Step step : plan.checkedSteps()) {
         NodeReply reply = trial(step, readyLimit());
         if (!(reply instanceof NodeReply.Answered answer) || answer.code() != 200) {
-          return Optional.of(refused(step, reply));
-        }
-        if (step.verb().equals(SWITCHOVER)) {
-          // The primary's restart can be tried only once it is a standby.
-          break;
+          return Optional.of(refused(step, reply, plan, status));
         }
       }
-      return steps.size() == 1 || status.is("redundant")
+      return !plan.needsRedundancy() || status.is("redundant")
           ? Optional.empty()
           : Optional.of(
               outcome.end(
                   OutcomeReporter.End.REFUSED,
-                  "nothing was restarted, because %s; correct that, or restart one node with --node"
-                      .formatted(notRedundant(status))));
+                  "nothing was restarted, because "
+                      + notRedundant(status)
+                      + alternatives(plan, status)));
     }
 
-    private int refused(Step step, NodeReply reply) {
-      String text =
-          "nothing was restarted, because Regent cannot %s: ".formatted(text(List.of(step)));
+    /** Names the restarts of single nodes that the coordinator would accept instead (I14). */
+    private String alternatives(RestartPlan plan, JsonObject status) {
+      List<String> possible =
+          plan.steps().stream()
+              .filter(step -> plan.needsRedundancy() && !step.isSwitchover())
+              .filter(step ->
+                  trial(step, Duration.ZERO) instanceof NodeReply.Answered answer
+                      && answer.code() == 200)
+              .map(step ->
+                  "regent restart --node "
+                      + step.node()
+                      + (step.node().equals(status.shown("primary"))
+                          ? ", which interrupts writes"
+                          : ""))
+              .toList();
+      return possible.isEmpty()
+          ? ""
+          : "; to restart a single node, run " + String.join(" or ", possible);
+    }
+
+    private int refused(Step step, NodeReply reply, RestartPlan plan, JsonObject status) {
+      String text = "nothing was restarted, because Regent cannot %s: ".formatted(step.text());
       if (reply instanceof NodeReply.Answered answer) {
         outcome.error(answer.error());
         return outcome.end(
             answer.isRefused() ? OutcomeReporter.End.REFUSED : OutcomeReporter.End.NO_QUORUM,
-            text + answer.message());
+            text + answer.message() + (answer.isRefused() ? alternatives(plan, status) : ""));
       }
       return outcome.end(OutcomeReporter.End.UNREACHABLE, text + "no node answered");
     }
@@ -201,22 +188,22 @@ public final class RestartCommand extends DatabaseCommand {
       JsonBuilder body = new JsonBuilder().text("by", outcome.request().terminal().person());
       ScheduledTime.of(outcome.request().arguments())
           .ifPresent(at -> body.text("at", at.toString()));
-      return step.verb().equals(SWITCHOVER) ? body : body.text("node", step.node());
+      return step.isSwitchover() ? body : body.text("node", step.node());
     }
 
-    private int next(List<Step> steps) {
-      Step step = steps.getFirst();
+    private int next(RestartPlan plan) {
+      Step step = plan.steps().getFirst();
       CommandCall call = new CommandCall(outcome, path + "/" + step.verb(), body(step).end());
       Optional<Instant> at = ScheduledTime.of(outcome.request().arguments());
       if (at.isPresent()) {
         return call.give(revision -> ScheduledTime.scheduled(outcome, at.get(), revision));
       }
       status().ifPresent(now -> PlannedChangeWait.await(outcome, path, now, timeout()));
-      outcome.step(step.verb(), text(List.of(step)));
-      if (step.verb().equals(SWITCHOVER)) {
+      outcome.step(step.verb(), step.text());
+      if (step.isSwitchover()) {
         trial(step, timeout().plus(outcome.elapsed()));
       }
-      return call.give(revision -> await(revision, steps));
+      return call.give(revision -> await(revision, plan));
     }
 
     private Optional<JsonObject> status() {
@@ -230,7 +217,7 @@ public final class RestartCommand extends DatabaseCommand {
         NodeReply reply = outcome.request().nodes().command(path + "/" + step.verb(), body);
         boolean isUnfit =
             reply instanceof NodeReply.Answered answer && answer.error().equals("unfit");
-        if (!isUnfit || !step.verb().equals(SWITCHOVER) || !pauseBefore(end)) {
+        if (!isUnfit || !step.isSwitchover() || !pauseBefore(end)) {
           return reply;
         }
       }
@@ -254,13 +241,13 @@ public final class RestartCommand extends DatabaseCommand {
           .orElse(TIMEOUT);
     }
 
-    private int await(ApiRevision revision, List<Step> steps) {
-      List<Step> rest = steps.subList(1, steps.size());
+    private int await(ApiRevision revision, RestartPlan plan) {
+      RestartPlan rest = plan.rest();
       return new CompletionWaiter(outcome, path, timeout().plus(outcome.elapsed()))
           .until(
               revision,
-              now -> judge(steps.getFirst(), !rest.isEmpty(), now),
-              text -> rest.isEmpty() ? finished(text) : next(rest));
+              plan::progress,
+              text -> rest.steps().isEmpty() ? finished(text) : next(rest));
     }
 
     /** A node may report only now that a setting which was changed just before needs a restart. */
@@ -274,8 +261,8 @@ public final class RestartCommand extends DatabaseCommand {
         return outcome.end(
             OutcomeReporter.End.UNKNOWN, text + ", but the nodes have stopped answering");
       }
-      List<Step> more = steps(arguments, status.get());
-      return more.isEmpty() ? done(status.get(), text) : next(more);
+      RestartPlan more = plan(arguments, status.get());
+      return more.steps().isEmpty() ? done(status.get(), text) : next(more);
     }
 
     private int done(JsonObject status, String text) {
@@ -287,35 +274,6 @@ public final class RestartCommand extends DatabaseCommand {
                   "a restart may still be pending on %s, where no daemon answers;".formatted(silent)
                       + " start it, and run the command again"))
           .orElseGet(() -> outcome.end(OutcomeReporter.End.DONE, text));
-    }
-
-    /** Before the next step another node could take over again. */
-    private static CompletionCondition.Progress judge(Step step, boolean goesOn, JsonObject now) {
-      if (goesOn && !now.is("redundant")) {
-        return new CompletionCondition.Progress.Going();
-      }
-      return step.verb().equals("restart")
-          ? CompletionCondition.TASK.judge(new JsonObject(Map.of()), Optional.of(step.node()), now)
-          : CompletionCondition.OTHER_PRIMARY.judge(
-              new JsonObject(Map.of("primary", step.node())), Optional.empty(), now);
-    }
-
-    /** The primary comes back through recovery, or is replaced by a standby. */
-    private static String unloggedNotice(List<Step> steps, JsonObject status) {
-      return steps.stream().anyMatch(step -> step.node().equals(status.shown("primary")))
-          ? ", which empties any unlogged tables"
-          : "";
-    }
-
-    private static String text(List<Step> steps) {
-      return String.join(
-          ", then ",
-          steps.stream()
-              .map(step ->
-                  step.verb().equals("restart")
-                      ? "restart PostgreSQL on " + step.node()
-                      : "switch over from " + step.node())
-              .toList());
     }
   }
 }

@@ -128,6 +128,35 @@ class RestartCommandTest {
   }
 
   @Test
+  void aRefusalNamesOnlyTheSingleRestartsThatWouldBeAccepted() {
+    node.withOrders(Bodies.withSilentStandby(ON_A))
+        .onCommand("restart", 412, Bodies.error("unfit", "b does not report"))
+        .onCommand("restart", 412, Bodies.error("unfit", "b does not report"))
+        .onCommand("restart", 200, "{}");
+
+    assertRefused("node, run regent restart --node a, which interrupts writes", "--timeout=1ms");
+  }
+
+  @Test
+  void aPrimaryWithoutNewSessionsComesFirstAndNeedsNoRedundancy() {
+    String failing =
+        ON_A.replace("\"redundant\":true", "\"redundant\":false")
+            .replaceFirst(
+                "(\"node\":\"a\",)", "$1" + PENDING.replace("pending-restart", "new-sessions"));
+    node.withOperation("3.18", "done")
+        .withOrders(failing, revised(failing, "3.20"))
+        .onCommand("restart", 202, Bodies.accepted("3.18"));
+
+    Cli.Run run = Cli.run("restart", "--timeout", "20s", "--url", node.url());
+
+    assertThat(run.code()).as(run.err()).isEqualTo(ExitCodes.OK);
+    assertThat(node.commands())
+        .satisfiesExactly(
+            first -> assertThat(first).contains("/restart {", "\"node\":\"a\""),
+            second -> assertThat(second).contains("/restart {", "\"node\":\"b\""));
+  }
+
+  @Test
   void aSilentNodeMayNeedARestart() {
     node.withOrders(Bodies.withSilentStandby(ON_A));
 

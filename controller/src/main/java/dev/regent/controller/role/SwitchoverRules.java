@@ -1,0 +1,177 @@
+package dev.regent.controller.role;
+
+import dev.regent.controller.role.CommandRules.Verdict;
+import dev.regent.controller.role.operation.Advice;
+import dev.regent.controller.role.view.Backlog;
+import dev.regent.controller.role.view.RoleView;
+import dev.regent.protocol.Lsn;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.ProtectionMode;
+import dev.regent.protocol.command.Command;
+import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.message.CommandResult.Kind;
+import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.report.PostgresView;
+import dev.regent.protocol.state.Phase;
+import dev.regent.protocol.text.DurationFormat;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Checks a command to switch over, and chooses its target (R3). */
+final class SwitchoverRules {
+  /** A switchover waits for its target to catch up, so a larger lag is refused at once (R3). */
+  static final long MAX_SWITCHOVER_LAG_BYTES = 16L << 20;
+
+  private SwitchoverRules() {}
+
+  static Verdict decide(RoleView view, Command.Switchover switchover) {
+    Phase.Primary primary = view.serving();
+    if (UnattendedPrimary.isUnattended(view)) {
+      return CommandRules.conflict(
+          view,
+          "the primary's daemon does not answer; start it"
+              + CommandRules.advice(view).orFailover());
+    }
+    if (switchover
+        .target()
+        .flatMap(view.settings()::server)
+        .filter(target -> SiteRules.isElsewhere(view, target.node()))
+        .isPresent()) {
+      return SiteRules.switchover(view, primary, switchover);
+    }
+    return switchover(view, switchover, primary.holder().node());
+  }
+
+  private static Verdict switchover(RoleView view, Command.Switchover switchover, NodeId holder) {
+    Optional<NodeId> target = switchover.target().or(() -> fittest(view, holder));
+    if (target.isEmpty()) {
+      return CommandRules.refuse(
+          Kind.UNFIT, "no standby can be promoted now; regent status shows why");
+    }
+    Optional<Verdict> unknown = CommandRules.unknownNode(view, target.get());
+    if (unknown.isPresent()) {
+      return unknown.get();
+    }
+    if (target.get().equals(holder)) {
+      return CommandRules.refuse(Kind.CONFLICT, target.get() + " is the primary already");
+    }
+    if (isShortOfAnswers(view, holder)) {
+      return CommandRules.refuse(
+          Kind.UNFIT,
+          "a promotion needs %d of the standbys %s, and fewer are healthy; see regent status"
+              .formatted(view.state().sync().answersNeeded(), view.state().sync().members()));
+    }
+    Optional<String> unfit = unfit(view, target.get(), holder);
+    return unfit
+        .map(why ->
+            CommandRules.refuse(Kind.UNFIT, "cannot switch over to " + target.get() + ": " + why))
+        .orElseGet(() ->
+            new Verdict.Do(
+                new LedgerEvent.SwitchoverStarted(
+                    target.get(), switchover.immediateOnBound(), switchover.by())));
+  }
+
+  /**
+   * Returns whether too few synchronous standbys report for a successor to be chosen (S2). A
+   * switchover would then stop the primary without being able to promote the target.
+   */
+  private static boolean isShortOfAnswers(RoleView view, NodeId holder) {
+    return view.state().mode() != ProtectionMode.PERFORMANCE
+        && !view.state().sync().isAlone()
+        && !Succession.isPossible(view, holder);
+  }
+
+  /** Returns whether a standby could take over, if no other operation were in the way. */
+  static boolean hasTarget(RoleView view, NodeId holder) {
+    return fittest(view, holder).isPresent() && !isShortOfAnswers(view, holder);
+  }
+
+  /** Returns the best target of a switchover, if any standby is ready for one. */
+  static Optional<NodeId> fittest(RoleView view, NodeId holder) {
+    List<NodeReport> fit =
+        view.dataNodes().stream()
+            .filter(node -> !node.equals(holder) && unfit(view, node, holder).isEmpty())
+            .flatMap(node -> view.fresh(node).stream())
+            .toList();
+    return Candidates.best(view, fit).map(report -> report.session().node());
+  }
+
+  private static Optional<String> unfit(RoleView view, NodeId target, NodeId holder) {
+    if (!view.state().tags(target).mayLead()) {
+      return Optional.of(
+          "it is excluded from promotion (never-primary, delay or maintenance); change that with "
+              + Advice.include(target, view.state().tags(target)));
+    }
+    Optional<NodeId> through = Cascade.through(view.state(), holder, target);
+    if (through.isPresent()) {
+      return Optional.of(
+          "it is a cascading standby of %s and may lack recent writes; first run regent set-node"
+                  .formatted(through.get())
+              + " --node %s --follows primary".formatted(target));
+    }
+    Optional<NodeReport> report = view.fresh(target);
+    if (report.isEmpty()) {
+      return Optional.of("no report from it within " + DurationFormat.of(view.lease().patience()));
+    }
+    Optional<String> unable = unable(view, report.get());
+    if (unable.isPresent()) {
+      return unable;
+    }
+    boolean counted =
+        view.state().mode() == ProtectionMode.PERFORMANCE || view.state().sync().contains(target);
+    if (!counted) {
+      return Optional.of(
+          "it is not in the synchronous set, so it may lack acknowledged writes; wait until status"
+              + " shows it redundant");
+    }
+    boolean stuck =
+        view.leaderMemory().health(target).filter(health -> !health.isConfirming()).isPresent();
+    if (stuck) {
+      return Optional.of("it does not confirm WAL at the moment (frozen, cut off or overloaded)");
+    }
+    long lag = view.fresh(holder).map(primary -> lag(primary.postgres(), report.get())).orElse(0L);
+    return lag > MAX_SWITCHOVER_LAG_BYTES
+        ? Optional.of("it is " + lag + " bytes behind; the limit is " + MAX_SWITCHOVER_LAG_BYTES)
+        : slow(view, report.get());
+  }
+
+  /** Returns what the target's own report says against a switchover to it. */
+  private static Optional<String> unable(RoleView view, NodeReport target) {
+    if (target.announcesStop()) {
+      return Optional.of("it is shutting down");
+    }
+    return Candidates.isFit(target)
+        ? target.promotionObstacle().or(() -> Candidates.impairment(view, target))
+        : Optional.of("its PostgreSQL is " + target.postgres().status());
+  }
+
+  /** Refuses a target with a long replay backlog, because writes stop until it is replayed. */
+  private static Optional<String> slow(RoleView view, NodeReport target) {
+    if (Backlog.standsStill(target)) {
+      return Optional.of(
+          "it has %s; cancel the query that blocks replay, or resume replay with"
+                  .formatted(Backlog.text(target))
+              + " pg_wal_replay_resume() if it is paused");
+    }
+    Duration bound = view.settings().timings().switchoverStopTimeout();
+    return Backlog.takesAtMost(bound, target)
+        ? Optional.empty()
+        : Optional.of(
+            "it has %s; at most %s is accepted, so wait until status shows less"
+                .formatted(Backlog.text(target), Backlog.spoken(bound)));
+  }
+
+  /**
+   * Returns the target's lag in bytes. The target's own report can be a heartbeat older than the
+   * primary's, so the flush position that the primary sees counts too.
+   */
+  private static long lag(PostgresView primary, NodeReport target) {
+    Lsn reached =
+        primary.walSenders().stream()
+            .filter(sender -> sender.node().equals(target.session().node()))
+            .map(PostgresView.WalSender::flushed)
+            .reduce(target.postgres().rank().lsn(), Lsn::max);
+    return primary.flushed().lsn().bytesSince(reached);
+  }
+}

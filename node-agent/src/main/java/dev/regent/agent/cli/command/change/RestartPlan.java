@@ -1,0 +1,119 @@
+package dev.regent.agent.cli.command.change;
+
+import dev.regent.agent.cli.client.DataNodes;
+import dev.regent.agent.cli.client.JsonObject;
+import dev.regent.protocol.report.WarningCode;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * The remaining steps of {@code regent restart}.
+ *
+ * @param isRolling false for a single node, and if new sessions fail on the primary. There is no
+ *     service to protect then, and only the restart can make the cluster redundant again.
+ */
+record RestartPlan(List<Step> steps, boolean isRolling) {
+  private static final String RESTART = "restart";
+  private static final String SWITCHOVER = "switchover";
+
+  /** One request: the last segment of its path, and the node that it concerns. */
+  record Step(String verb, String node) {
+    boolean isSwitchover() {
+      return verb.equals(SWITCHOVER);
+    }
+
+    String text() {
+      return (isSwitchover() ? "switch over from " : "restart PostgreSQL on ") + node;
+    }
+  }
+
+  static RestartPlan ofNode(String node) {
+    return new RestartPlan(List.of(new Step(RESTART, node)), false);
+  }
+
+  /**
+   * Plans the restart of all data nodes, or of those with a pending restart. A primary on which new
+   * sessions fail comes first, because a restarted standby could not connect to it again.
+   */
+  static RestartPlan ofAll(JsonObject status, boolean onlyPending) {
+    String primary = status.shown("primary");
+    List<JsonObject> nodes =
+        DataNodes.of(status).all().stream()
+            .filter(node -> !onlyPending || warns(node, WarningCode.PENDING_RESTART))
+            .sorted(Comparator.comparing(node -> !node.is("reportFresh")))
+            .toList();
+    List<Step> steps = new ArrayList<>();
+    nodes.stream()
+        .map(node -> node.shown("node"))
+        .filter(node -> !node.equals(primary))
+        .forEach(node -> steps.add(new Step(RESTART, node)));
+    Optional<JsonObject> own =
+        nodes.stream().filter(node -> node.shown("node").equals(primary)).findFirst();
+    if (own.filter(node -> warns(node, WarningCode.NEW_SESSIONS)).isPresent()) {
+      steps.addFirst(new Step(RESTART, primary));
+      return new RestartPlan(steps, false);
+    }
+    if (own.isPresent()) {
+      if (status.objects("nodes").stream().anyMatch(node -> node.is("streaming"))) {
+        steps.add(new Step(SWITCHOVER, primary));
+      }
+      steps.add(new Step(RESTART, primary));
+    }
+    return new RestartPlan(steps, true);
+  }
+
+  private static boolean warns(JsonObject node, WarningCode code) {
+    return node.objects("warnings").stream().anyMatch(one -> one.shown("code").equals(code.text()));
+  }
+
+  /** Returns whether the cluster must be redundant before the first and the second step. */
+  boolean needsRedundancy() {
+    return isRolling && steps.size() > 1;
+  }
+
+  /** Returns the steps that are tried in advance. What follows a switchover cannot be tried yet. */
+  List<Step> checkedSteps() {
+    long beforeSwitchover = steps.stream().takeWhile(step -> !step.isSwitchover()).count();
+    return steps.stream().limit(isRolling ? beforeSwitchover + 1 : 1).toList();
+  }
+
+  RestartPlan rest() {
+    return new RestartPlan(steps.subList(1, steps.size()), isRolling);
+  }
+
+  /** Judges whether the first step is finished, so that the next one may begin. */
+  CompletionCondition.Progress progress(JsonObject now) {
+    Step step = steps.getFirst();
+    if (needsRedundancy() && !now.is("redundant")) {
+      return new CompletionCondition.Progress.Going();
+    }
+    if (steps.size() > 1 && !isRolling && hasRestartedAsPrimary(step.node(), now)) {
+      return new CompletionCondition.Progress.Unconfirmed(step.node() + " is running again");
+    }
+    return step.isSwitchover()
+        ? CompletionCondition.OTHER_PRIMARY.judge(
+            new JsonObject(Map.of("primary", step.node())), Optional.empty(), now)
+        : CompletionCondition.TASK.judge(new JsonObject(Map.of()), Optional.of(step.node()), now);
+  }
+
+  /** The primary may stay closed until a standby streams, which may need its own restart (R6). */
+  private static boolean hasRestartedAsPrimary(String name, JsonObject now) {
+    return now.shown("phase").equals("primary")
+        && DataNodes.of(now)
+            .only(Optional.of(name))
+            .reporting()
+            .anyMatch(node -> node.text("task").isEmpty() && node.is("writable"));
+  }
+
+  /** Describes the steps. The primary comes back through recovery, or a standby replaces it. */
+  String text(JsonObject status) {
+    return steps.stream().map(Step::text).collect(Collectors.joining(", then "))
+        + (steps.stream().anyMatch(step -> step.node().equals(status.shown("primary")))
+            ? ", which empties any unlogged tables"
+            : "");
+  }
+}

@@ -1,0 +1,80 @@
+package dev.regent.simulation.checks;
+
+import dev.regent.protocol.NodeId;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Finds the commands that a text advises (I14). It reads the operator's own text, so no second
+ * description of the advice can differ from it. Commands are given without the word regent.
+ */
+public final class AdvisedCommands {
+  private static final String VERB =
+      "(?:backup|lease|notify|security|set-profile|settings|witness-wal) [a-z]+|[a-z][a-z-]*";
+  private static final String OPTION =
+      " --(?:delay|follows|maintenance|mode|never-primary|node|target|to) [\\w-]+| --[a-z-]+";
+
+  /** A command after "see" is a reference, and one after "then" follows another step. */
+  private static final Pattern COMMAND =
+      Pattern.compile(
+          "(?<![Ss]ee |then |then run )\\bregent (%s)((?:%s)*+)(?: or (--[a-z-]+))?+"
+              .formatted(VERB, OPTION));
+
+  /** With these words after it, a command is advised for a later state. */
+  private static final String LATER = " once the cluster is redundant";
+
+  /** These commands change nothing. The last one follows an upgrade that is under way. */
+  private static final Pattern READS =
+      Pattern.compile(
+          "status|history|explain|doctor|space|settings show|backup list|notify list"
+              + "|upgrade-postgres --to \\d+");
+
+  /** These need a machine, a repository or a value from the operator, or a scan of all pages. */
+  private static final Pattern NEEDS_INPUT =
+      Pattern.compile("add-node|backup setup.*|restore --to TIME|settings set|repair");
+
+  private AdvisedCommands() {}
+
+  /** Returns the commands that the cluster must accept if it shows this text. */
+  public static List<String> in(String text) {
+    return COMMAND
+        .matcher(text)
+        .results()
+        .filter(found -> !text.startsWith(LATER, found.end()))
+        .flatMap(found ->
+            Stream.concat(
+                Stream.of(found.group(1) + found.group(2)),
+                Stream.ofNullable(found.group(3)).map(other -> found.group(1) + " " + other)))
+        .filter(one -> !READS.matcher(one).matches() && !NEEDS_INPUT.matcher(one).matches())
+        .distinct()
+        .toList();
+  }
+
+  /** Returns what an operator may try during an outage. The checks read the refusals of these. */
+  public static List<String> attempts(List<NodeId> dataNodes) {
+    Stream<String> general =
+        Stream.of(
+            "switchover",
+            "failover",
+            "resume",
+            "set-mode --mode performance",
+            "set-profile lan",
+            "restore --accept",
+            "restore --discard",
+            "upgrade-postgres --switch",
+            "upgrade-postgres --abort",
+            "upgrade-postgres --finish");
+    List<String> ofNode =
+        List.of(
+            "switchover --target %s",
+            "restart --node %s",
+            "reinit --node %s",
+            "remove-node --node %s",
+            "set-node --node %s --maintenance yes");
+    return Stream.concat(
+            general,
+            dataNodes.stream().flatMap(node -> ofNode.stream().map(one -> one.formatted(node))))
+        .toList();
+  }
+}
