@@ -162,7 +162,7 @@ groups:
           runbook: docs/monitoring.md#regentdiskfilling
 
       - alert: RegentWritesStopped
-        expr: max by (database, member) (regent_node_warning{code=~"writes-stopped|new-sessions|commits-waiting"}) == 1
+        expr: max by (database, member) (regent_node_warning{code=~"writes-stopped|new-sessions|connections-failing|commits-waiting"}) == 1
         for: 30s
         labels:
           severity: page

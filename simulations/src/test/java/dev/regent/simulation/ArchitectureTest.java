@@ -72,6 +72,7 @@ class ArchitectureTest {
     "dev.regent.agent.witness.core..",
     "dev.regent.agent.notify.core..",
     "dev.regent.agent.pooler.core..",
+    "dev.regent.agent.postgres.health.core..",
   };
 
   /** What they may see beside themselves. */

@@ -1,6 +1,9 @@
 package dev.regent.controller.task;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -10,12 +13,32 @@ import org.slf4j.LoggerFactory;
  *
  * <p>No failure of one run ends the repetition, not even an {@link Error}. A watcher that died
  * would go unnoticed, and the node would keep trusting what it saw last. A failure that repeats is
- * logged only once.
+ * logged only once, and {@link #failingFor} names its task.
  */
 public final class Periodic {
   private static final Logger LOG = LoggerFactory.getLogger(Periodic.class);
+  private static final int FAILURES_THAT_COUNT = 3;
+
+  /** The tasks whose last run has failed. */
+  private static final Map<Thread, Failures> FAILING = new ConcurrentHashMap<>();
+
+  private record Failures(long since, long lastAt, int count) {
+    Failures and(Failures next) {
+      return new Failures(since, next.lastAt, Math.min(count + 1, FAILURES_THAT_COUNT));
+    }
+  }
 
   private Periodic() {}
+
+  /** Returns the names of the tasks that have failed repeatedly for at least this time. */
+  public static List<String> failingFor(Duration time) {
+    return FAILING.entrySet().stream()
+        .filter(task -> task.getValue().count() >= FAILURES_THAT_COUNT)
+        .filter(task -> task.getValue().lastAt() - task.getValue().since() >= time.toNanos())
+        .map(task -> task.getKey().getName())
+        .sorted()
+        .toList();
+  }
 
   /** Runs {@code task} now and after every {@code interval}, on a new daemon thread. */
   public static Thread start(String name, Duration interval, Runnable task) {
@@ -45,7 +68,10 @@ public final class Periodic {
         WorkCounter.BACKGROUND_STEPS.add();
         pause = task.get();
         lastFailure = "";
+        FAILING.remove(Thread.currentThread());
       } catch (RuntimeException | Error failure) {
+        long now = System.nanoTime();
+        FAILING.merge(Thread.currentThread(), new Failures(now, now, 1), Failures::and);
         if (!failure.toString().equals(lastFailure)) {
           lastFailure = failure.toString();
           LOG.error(
@@ -60,5 +86,6 @@ public final class Periodic {
         Thread.currentThread().interrupt();
       }
     }
+    FAILING.remove(Thread.currentThread());
   }
 }

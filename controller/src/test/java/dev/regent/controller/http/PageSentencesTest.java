@@ -18,7 +18,7 @@ class PageSentencesTest {
   private static final String SCRIPT =
       """
       import { durability, leaseAdvice, membership, reboot, underWay } from './advice.js';
-      import { safety, witnessHolds, witnessLabel } from './advice.js';
+      import { hindrance, safety, witnessHolds, witnessLabel } from './advice.js';
       import { sentence } from './words.js';
       import { changes, course, duration } from './story.js';
 
@@ -51,6 +51,9 @@ class PageSentencesTest {
       const heard = { quorum: true, phase: 'primary', notRedundantBecause: ['voter x is silent'] };
       console.log([[heard, 'w'], [heard, 'x'], [{ ...heard, quorum: false }, 'w']]
         .map(([told, node]) => witnessLabel(told, node, null)).join('; '));
+      const warnings = [{ code: 'limits' }, { code: 'commits-waiting' }];
+      const nodes = [{ node: 'a', reportFresh: true, warnings }];
+      console.log(hindrance({ primary: 'a', nodes }), hindrance({ primary: 'b', nodes }) ?? '-');
       // All nodes were down for four minutes, of which the ledger has no record.
       const [change] = changes([
         { event: 'primary-revoked', reason: 'silent', at: '2026-01-02T03:04:00.000Z' },
@@ -91,6 +94,7 @@ class PageSentencesTest {
             "Keeps encrypted WAL that a failover needs. Holds no data.",
             "Is not receiving WAL.",
             "witness; witness, not responding; witness, state unknown",
+            "commits are waiting -",
             "Recovery took 0.5 s after the failure was detected."
                 + " The outage began earlier, with the failure itself.");
     assertThat(node.waitFor()).isZero();

@@ -3,6 +3,8 @@ package dev.regent.controller.task;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -25,5 +27,25 @@ class PeriodicTest {
         .join();
 
     assertThat(runs).hasValue(4);
+  }
+
+  @Test
+  void aTaskIsNamedFromItsThirdFailureUntilItSucceeds() throws InterruptedException {
+    List<Boolean> named = new ArrayList<>();
+
+    Periodic.start(
+            "unwell",
+            Duration.ofMillis(1),
+            () -> {
+              named.add(Periodic.failingFor(Duration.ZERO).contains("unwell"));
+              if (named.size() <= 3) {
+                throw new IllegalStateException("broken");
+              } else if (named.size() == 5) {
+                Thread.currentThread().interrupt();
+              }
+            })
+        .join();
+
+    assertThat(named).containsExactly(false, false, false, true, false);
   }
 }

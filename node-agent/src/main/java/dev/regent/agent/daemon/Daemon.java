@@ -322,7 +322,9 @@ public final class Daemon implements AutoCloseable {
   private void checkDisk() {
     var local = settings.local();
     List<Path> needed = List.of(Path.of(local.stateDirectory()), Path.of(local.runDirectory()));
-    new DiskCheck(needed).start(found -> access.warn(WarningCode.NOT_WRITABLE, found));
+    DiskCheck disk = new DiskCheck(needed);
+    disk.start(found -> access.warn(WarningCode.NOT_WRITABLE, found));
+    new TaskWatch(disk).start(found -> access.warn(WarningCode.CHECK_FAILING, found));
   }
 
   /** H3: a daemon without its guard may not act; its supervisor starts the next one. */

@@ -11,19 +11,19 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Finds out whether this node can still write where a change of roles makes it write, before there
- * is one: a full disk is otherwise seen in the failover that it prevents.
- *
- * <p><b>Failure modes.</b> A disk that does not answer is not reported: the check waits with it.
+ * Checks that this node can still write the files of a role change. A full disk would otherwise be
+ * noticed only in the failover that it prevents.
  */
 final class DiskCheck {
-  /** The code under which people are told. */
   private static final Duration PACE = Duration.ofSeconds(10);
 
   /** More than a journal or a set of PostgreSQL's settings takes at once. */
   private static final int ENOUGH_BYTES = 256 * 1024;
 
   private final List<Path> directories;
+  private volatile Optional<Write> running = Optional.empty();
+
+  private record Write(Path directory, long since) {}
 
   DiskCheck(List<Path> directories) {
     this.directories = List.copyOf(directories);
@@ -38,14 +38,24 @@ final class DiskCheck {
     Periodic.start("disk-check", PACE, () -> found.accept(problem()));
   }
 
+  /** Returns the directory in which a write has been waiting for at least this time. */
+  Optional<Path> waitingFor(Duration time) {
+    return running
+        .filter(write -> System.nanoTime() - write.since() >= time.toNanos())
+        .map(Write::directory);
+  }
+
   /** What cannot be written, why, and what it is needed for; empty when all can. */
   Optional<String> problem() {
     List<String> problems = new ArrayList<>();
     for (Path directory : directories) {
       try {
+        running = Optional.of(new Write(directory, System.nanoTime()));
         write(directory);
       } catch (IOException failed) {
         problems.add("%s cannot be written (%s)".formatted(directory, reason(failed)));
+      } finally {
+        running = Optional.empty();
       }
     }
     return problems.isEmpty()

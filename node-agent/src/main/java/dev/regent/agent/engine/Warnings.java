@@ -38,8 +38,8 @@ public final class Warnings {
         .toList();
   }
 
-  /** A warning is not logged again when only a size or a percentage in it has changed. */
+  /** A warning is not logged again when only a size, a time or a percentage in it has changed. */
   private static String gist(String message) {
-    return message.replaceAll("[0-9.]+(%| [kMGT]B)", "");
+    return message.replaceAll(" ?[0-9.]+(%| ([kMGT]?B|s|min|h)\\b)", "");
   }
 }

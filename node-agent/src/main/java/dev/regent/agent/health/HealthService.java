@@ -7,7 +7,6 @@ import dev.regent.agent.health.space.SpaceWatch;
 import dev.regent.agent.postgres.KeptFiles;
 import dev.regent.agent.postgres.PostgresEngine;
 import dev.regent.agent.postgres.job.JobFailed;
-import dev.regent.agent.postgres.server.PeriodicChecks;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.sql.Sql;
@@ -23,6 +22,7 @@ import dev.regent.protocol.backup.BackupResult;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.health.NodeHealth;
 import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.state.Activity;
 import dev.regent.protocol.state.Backups;
 import dev.regent.protocol.state.DatabaseState;
@@ -60,6 +60,7 @@ public final class HealthService implements HealthAccess {
           ServerParameters.PROTECTIVE_ACTIONS,
           ServerParameters.SCAN_RATE);
 
+  private final PostgresEngine engine;
   private final ServerContext server;
   private final KeptFiles kept;
   private final SpaceWatch space;
@@ -89,16 +90,16 @@ public final class HealthService implements HealthAccess {
       Consumer<HookResult> history) {}
 
   public HealthService(PostgresEngine engine) throws IOException {
+    this.engine = engine;
     this.server = engine.server();
     this.kept = engine.keptFiles();
     this.space = new SpaceWatch(kept, this::record);
     this.pages = new PageWatch(server, this::othersScanning);
     this.wraparound = new WraparoundCheck(server);
-    this.sessions = new SessionProbe(server);
-    PeriodicChecks.Check facts = this::readFacts;
-    engine.addCheck(facts.oncePer(10));
-    engine.addCheck(new LimitsCheck(server.warnings()).oncePer(10));
-    engine.addCheck(wraparound.oncePer(60));
+    this.sessions = new SessionProbe(server, this::steadyRole);
+    engine.checks().add("the checksum failures", 10, this::readFacts);
+    engine.checks().add("the limits on connections", 10, new LimitsCheck(server.warnings()));
+    engine.checks().add("the age of transaction IDs", 60, wraparound);
   }
 
   /** Returns the threads, which end when they are interrupted. */
@@ -110,6 +111,10 @@ public final class HealthService implements HealthAccess {
             .daemon()
             .name("space-" + database)
             .start(() -> Periodic.repeat(PACE, this::measure)),
+        Thread.ofPlatform()
+            .daemon()
+            .name("logins-" + database)
+            .start(() -> Periodic.repeat(SessionProbe.PACE, sessions::step)),
         Periodic.start("health-" + database, PACE, this::step));
   }
 
@@ -124,7 +129,14 @@ public final class HealthService implements HealthAccess {
 
   private Duration measure() {
     Duration pause = space.step(autonomy());
-    report = Optional.of(new NodeHealth(space.volumes(), pages.report(), wraparound.ages()));
+    report =
+        Optional.of(
+            new NodeHealth(
+                space.volumes(),
+                pages.report(),
+                wraparound.ages(),
+                engine.commitWait(),
+                steadyRole().map(_ -> sessions.failingFor())));
     return pause;
   }
 
@@ -144,9 +156,21 @@ public final class HealthService implements HealthAccess {
     return paused && configured == Autonomy.ON ? Autonomy.SUSPENDED : configured;
   }
 
+  /** Returns this node's report if its server answers. */
+  private Optional<NodeReport> answering() {
+    return link.join()
+        .own()
+        .get()
+        .filter(one -> one.postgres().status().answers() && one.directoryIntact());
+  }
+
+  private Optional<PostgresStatus> steadyRole() {
+    return answering().filter(_ -> !engine.isChangingRole()).map(one -> one.postgres().status());
+  }
+
   private void step() {
-    Optional<NodeReport> own = link.join().own().get();
-    if (own.filter(one -> one.postgres().status().answers() && one.directoryIntact()).isEmpty()) {
+    Optional<NodeReport> own = answering();
+    if (own.isEmpty()) {
       return;
     }
     Optional<DatabaseState> state = link.join().committed().get();
@@ -156,7 +180,6 @@ public final class HealthService implements HealthAccess {
         .filter(BackupResult::foundDamage)
         .ifPresent(result -> pages.suspect(result.at()));
     pages.scanIfDue();
-    sessions.probeIfDue(own.orElseThrow().postgres().status().isOutOfRecovery());
     wasDamagedAsStandby =
         ProtectiveSwitchover.wasDamagedAsStandby(wasDamagedAsStandby, own.orElseThrow());
     if (fault().isPresent()) {
@@ -208,8 +231,7 @@ public final class HealthService implements HealthAccess {
         node,
         other.health().map(NodeHealth::volumes).orElse(List.of()),
         server.peers().now().stream()
-            .anyMatch(
-                peer -> peer.node().equals(node) && sessions.failure(peer.endpoint()).isEmpty()));
+            .anyMatch(peer -> peer.node().equals(node) && sessions.worksOn(peer.endpoint())));
   }
 
   private List<NodeId> othersScanning() {

@@ -45,6 +45,7 @@ public final class PoolerService implements AutoCloseable {
   private static final Duration STOP_NOTICE = Duration.ofSeconds(5);
 
   private static final int ROUNDS_PER_CHECK = 5;
+  private static final String LOGINS = "whether the server admits the pooler";
   private static final String NO_AUTHORITY =
       "the pooler needs the cluster's certificate authority; run regent security enable, or set"
           + " postgres-tls to another value than off";
@@ -269,10 +270,10 @@ public final class PoolerService implements AutoCloseable {
     try {
       if (!logins.isReady() || settings.isEmpty() || round % ROUNDS_PER_CHECK == 0) {
         logins.check(security);
+        server.checks().succeeded(LOGINS);
       }
     } catch (JobFailed failed) {
-      // The agent reports a server that is down or refuses Regent's role.
-      LOG.debug("The server was not checked for the pooler: {}", failed.getMessage());
+      server.checks().failed(LOGINS, failed);
     }
   }
 

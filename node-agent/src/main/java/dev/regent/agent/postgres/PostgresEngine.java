@@ -46,7 +46,6 @@ import dev.regent.agent.postgres.settings.SettingsCheck;
 import dev.regent.agent.postgres.settings.SettingsValidator;
 import dev.regent.agent.postgres.settings.SharedSettings;
 import dev.regent.agent.postgres.settings.SignedSettings;
-import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.postgres.standby.Cascading;
 import dev.regent.agent.postgres.standby.Rejoin;
 import dev.regent.agent.postgres.upgrade.MajorUpgrade;
@@ -123,35 +122,35 @@ public final class PostgresEngine implements ManagedEngine {
     this.unarchived = new UnarchivedWal(server);
     this.backlog = new BacklogArchiver(server, unarchived);
     this.judge = new SettingsValidator(server, rules);
-    this.checks = new PeriodicChecks(server, logins, jobs, checks(logins, rules));
+    this.checks = new PeriodicChecks(server, logins, jobs);
     this.following = new FollowJob(server, backlog, subscriptions, cascading);
-    checks.add(following.stalls());
+    addChecks(logins, rules);
     this.starts = new SlowStartWatch(server);
     this.needs = new StandbyReadiness(server);
     server.guard().onPostgresGone(this::changed);
   }
 
-  private List<PeriodicChecks.Check> checks(LoginRepair logins, HbaReloader rules) {
+  private void addChecks(LoginRepair logins, HbaReloader rules) {
     ServerTls tls = new ServerTls(server.settings());
-    PeriodicChecks.Check stream = _ -> jobs.unlessBusy(() -> tls.renewStream(server));
-    PeriodicChecks.Check minimums =
-        session -> jobs.unlessBusy(() -> new RecoveryMinimums(server).stopIfTooLow(session));
-    return List.of(
-        new RolesCheck(server, logins).oncePer(2),
-        rules,
-        shared.oncePer(5),
-        delay.oncePer(5),
-        this::cascade,
-        backlog,
-        tls.check(server).oncePer(5),
-        stream.oncePer(5),
-        new PendingRestart(server).oncePer(2),
-        _ -> server.addresses().refresh(server.warnings()),
-        new SettingsCheck(server).oncePer(10),
-        new CommitChecks(server).oncePer(5),
-        sync.release(),
-        subscriptions.oncePer(2),
-        minimums.oncePer(3));
+    checks.add("its own roles", 2, new RolesCheck(server, logins));
+    checks.add("pg_hba.conf", 1, rules);
+    checks.add("the cluster's settings", 5, shared);
+    checks.add("the apply delay", 5, delay);
+    checks.add("the upstream standby", 1, session -> cascading.moveIfNeeded(session, jobs));
+    checks.add("the WAL that is not archived", 1, backlog);
+    checks.add("the server's certificate", 5, tls.check(server));
+    checks.add("TLS for replication", 5, _ -> jobs.unlessBusy(() -> tls.renewStream(server)));
+    checks.add("whether a restart is pending", 2, new PendingRestart(server));
+    checks.add("the nodes' host names", 1, _ -> server.addresses().refresh(server.warnings()));
+    checks.add("the server's settings", 10, new SettingsCheck(server));
+    checks.add("whether commits are protected", 5, new CommitChecks(server));
+    checks.add("whether commits wait in vain", 1, sync.release());
+    checks.add("the subscriptions", 2, subscriptions);
+    checks.add(
+        "the settings that recovery needs",
+        3,
+        session -> jobs.unlessBusy(() -> new RecoveryMinimums(server).stopIfTooLow(session)));
+    checks.add("the standby's progress", 1, following.stalls());
   }
 
   /**
@@ -201,9 +200,17 @@ public final class PostgresEngine implements ManagedEngine {
     return server;
   }
 
-  /** Adds a check to those that run every second while the server answers. */
-  public void addCheck(PeriodicChecks.Check check) {
-    checks.add(check);
+  public PeriodicChecks checks() {
+    return checks;
+  }
+
+  /** Returns how long the oldest waiting commit of a primary has waited. Never blocks. */
+  public Optional<Duration> commitWait() {
+    return observer.commitWait();
+  }
+
+  public boolean isChangingRole() {
+    return quiet.lasts();
   }
 
   public KeptFiles keptFiles() {
@@ -275,13 +282,6 @@ public final class PostgresEngine implements ManagedEngine {
   @Override
   public void expireKept(Duration retention, Instant now) throws IOException {
     jobs.expireKept(directory, retention, now);
-  }
-
-  private void cascade(SqlSession session) throws JobFailed, IOException {
-    Optional<Cascading.Move> move = cascading.look(session);
-    if (move.isPresent()) {
-      jobs.unlessBusy(() -> cascading.carryOut(move.get()));
-    }
   }
 
   @Override

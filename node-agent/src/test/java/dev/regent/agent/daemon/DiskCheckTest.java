@@ -2,9 +2,12 @@ package dev.regent.agent.daemon;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.agent.postgres.TestNode;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +21,23 @@ class DiskCheckTest {
     try (var left = Files.list(directory)) {
       assertThat(left).isEmpty();
     }
+  }
+
+  /** Opening a named pipe blocks until it has a reader, as a write does on a disk that hangs. */
+  @Test
+  void aWriteThatDoesNotEndBecomesAWarning() throws Exception {
+    Path pipe = directory.resolve(".room-check");
+    assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+    DiskCheck check = new DiskCheck(List.of(directory));
+    TaskWatch watch = new TaskWatch(check, Duration.ZERO);
+    Thread writer = Thread.ofPlatform().daemon().start(() -> assertThat(check.problem()).isEmpty());
+
+    TestNode.await(() -> watch.warning().orElse("").contains(directory + ", because"), "a warning");
+    try (var reader = Files.newInputStream(pipe)) {
+      reader.transferTo(OutputStream.nullOutputStream());
+    }
+    writer.join();
+    assertThat(watch.warning().orElse("")).doesNotContain(directory.toString());
   }
 
   /** The kernel's own full device: every write to it fails as on a full disk. */

@@ -25,7 +25,9 @@ import dev.regent.protocol.Term;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.message.Remedy;
+import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresView;
+import dev.regent.protocol.report.WarningCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -39,6 +41,7 @@ import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** A node of the test: an engine, its directories, and clients of its server. */
 public final class TestNode implements AutoCloseable {
@@ -244,6 +247,14 @@ public final class TestNode implements AutoCloseable {
 
   public PostgresView view() {
     return observe().postgres();
+  }
+
+  /** Returns the message of the warning with this code, or an empty text. */
+  public String warning(WarningCode code) {
+    return engine.warnings().now().stream()
+        .filter(one -> one.is(code))
+        .map(NodeReport.Warning::message)
+        .collect(Collectors.joining());
   }
 
   public Revision next() {

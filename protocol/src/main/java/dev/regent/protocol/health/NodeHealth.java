@@ -1,18 +1,24 @@
 package dev.regent.protocol.health;
 
 import dev.regent.protocol.text.Limit;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * The slowly changing facts about a data node. The last two are empty until PostgreSQL has
- * answered.
+ * The figures that a data node's watches have measured. All but the volumes are empty until
+ * PostgreSQL has answered.
+ *
+ * @param commitWait how long the oldest waiting commit of a primary has waited (Q12)
+ * @param loginsFailing how long new sessions have been failing (Q12)
  */
 public record NodeHealth(
     @Limit(items = MAX_VOLUMES) List<VolumeSpace> volumes,
     Optional<Pages> pages,
-    Optional<Ages> ages) {
+    Optional<Ages> ages,
+    Optional<Duration> commitWait,
+    Optional<Duration> loginsFailing) {
   /** A node with more volumes watches them all, and reports the fullest. */
   public static final int MAX_VOLUMES = 16;
 

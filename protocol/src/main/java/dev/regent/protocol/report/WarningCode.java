@@ -1,5 +1,7 @@
 package dev.regent.protocol.report;
 
+import java.util.Optional;
+
 /**
  * The conditions that an operator should fix before they cause harm. {@code explanations.conf}
  * explains each. Reports carry the text, as for a {@link ProblemCode}.
@@ -12,10 +14,12 @@ public enum WarningCode {
   CANCELED_COMMITS_LOST("canceled-commits-lost"),
   CANNOT_SERVE("cannot-serve"),
   CERTIFICATE("certificate"),
+  CHECK_FAILING("check-failing"),
   CLIENT_LIST("client-list"),
   COMMIT_LIBRARY("commit-library"),
   COMMITS_WAITING("commits-waiting"),
   CONFIGURATION("configuration"),
+  CONNECTIONS_FAILING("connections-failing"),
   COPY_PROGRAM("copy-program"),
   DAMAGED_PAGES("damaged-pages"),
   DISK_SPACE("disk-space"),
@@ -95,6 +99,16 @@ public enum WarningCode {
   /** Returns whether a switchover or failover repeats this warning of a node before it begins. */
   public static boolean concernsRoleChange(String code, boolean isTarget) {
     return code.equals(WRAPAROUND_VACUUM.text) || (isTarget && code.equals(SLOTS_AT_RISK.text));
+  }
+
+  /** Returns how this warning keeps the clients of a primary from working, if it does. */
+  public static Optional<String> hindrance(String code) {
+    if (code.equals(NEW_SESSIONS.text) || code.equals(CONNECTIONS_FAILING.text)) {
+      return Optional.of("new sessions fail");
+    }
+    return code.equals(COMMITS_WAITING.text)
+        ? Optional.of("commits wait")
+        : Optional.of("writes stopped").filter(_ -> code.equals(WRITES_STOPPED.text));
   }
 
   @Override

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Damaged pages, failing sessions and notifications on a real cluster (Q1 to Q5, Q10, Q11). */
+/** Damaged pages, failing sessions and notifications on a real cluster (Q1 to Q5, Q10 to Q12). */
 @Tag("data-health")
 class DataHealthTest extends WatchedCluster {
   private static final String TABLE = "\\\"<b>it's old\\\"";
@@ -124,6 +124,26 @@ class DataHealthTest extends WatchedCluster {
 
   @Test
   @Order(7)
+  void aPrimaryThatCannotForkIsReportedAndLeftInPlace() {
+    NodeId limited = primary;
+    String limit =
+        "setpriv --reuid=postgres --regid=postgres --init-groups"
+            + " prlimit --pid $(head -1 data/postmaster.pid) --nproc=%s:";
+    hosts.run(limited, limit.formatted("1"));
+    assertThat(webhook.await("began connections-failing").path("message").asText())
+        .contains("could not fork new process");
+    Shell.Result check = hosts.attempt(W, "regent check");
+    assertThat(check.output()).startsWith("REGENT CRITICAL").contains("They have failed for");
+    assertThat(hosts.run(W, "regent status"))
+        .contains(limited + " is the primary but new sessions fail");
+    hosts.run(limited, limit.formatted("$(prlimit --nproc --noheadings --raw -o HARD)"));
+    webhook.await("ended connections-failing");
+    awaitHealthy();
+    assertThat(primary).isEqualTo(limited);
+  }
+
+  @Test
+  @Order(8)
   void theNextCoordinatorSendsWhatTheLastOneCouldNot() {
     awaitText("", "\"leader\" ?: ?\"w\"");
     webhook.refuses = true;
@@ -141,7 +161,7 @@ class DataHealthTest extends WatchedCluster {
   }
 
   @Test
-  @Order(8)
+  @Order(9)
   void theLastNodeReportsTheLossOfTheMajority() {
     Await.result(
         Launcher.WAIT_LIMIT,

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The free space, the scans and the age of transaction IDs of one data node.
+ * One data node's free space, scans, age of transaction IDs, and service to clients.
  *
  * @param scannedAt when the last scan began that has ended since the daemon's start
  * @param wraparoundPercent how much of the nearest limit is used
@@ -27,7 +27,9 @@ public record HealthView(
     Optional<Long> transactionAge,
     Optional<Long> multixactAge,
     Optional<Long> multixactMemberBytes,
-    Optional<Integer> wraparoundPercent) {
+    Optional<Integer> wraparoundPercent,
+    Optional<Long> commitWaitMs,
+    Optional<Long> connectionsFailingMs) {
   /** One volume, named by the first of the server's directories on it. */
   public record Volume(
       String path,
@@ -58,7 +60,9 @@ public record HealthView(
         ages.map(NodeHealth.Ages::transactions),
         ages.map(NodeHealth.Ages::multixacts),
         ages.map(NodeHealth.Ages::memberBytes),
-        ages.map(known -> (int) (100 * known.share())));
+        ages.map(known -> (int) (100 * known.share())),
+        health.commitWait().map(Duration::toMillis),
+        health.loginsFailing().map(Duration::toMillis));
   }
 
   private static Volume of(VolumeSpace volume) {

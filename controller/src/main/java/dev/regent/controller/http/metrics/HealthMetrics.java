@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** The metrics of this node's volumes, scans and transaction IDs. */
+/** The metrics of this node's volumes, scans, transaction IDs, commits and logins. */
 final class HealthMetrics {
   private final Exposition text;
   private final Map<String, HealthView> nodes = new TreeMap<>();
@@ -25,6 +25,7 @@ final class HealthMetrics {
             .forEach(one -> metrics.nodes.put(labels, one)));
     metrics.writeVolumes();
     metrics.writeServers();
+    metrics.writeClients();
   }
 
   private void writeVolumes() {
@@ -66,6 +67,17 @@ final class HealthMetrics {
         "regent_wraparound_ratio",
         "How much of the nearest wraparound limit is used.",
         one -> one.wraparoundPercent().map(percent -> percent / 100.0));
+  }
+
+  private void writeClients() {
+    gauge(
+        "regent_commit_wait_seconds",
+        "How long the oldest waiting commit of a primary has waited.",
+        one -> one.commitWaitMs().map(millis -> millis / 1000));
+    gauge(
+        "regent_connections_failing_seconds",
+        "How long new connections have been failing.",
+        one -> one.connectionsFailingMs().map(millis -> millis / 1000));
   }
 
   private void gauge(

@@ -2,6 +2,7 @@ package dev.regent.controller.http.view;
 
 import dev.regent.config.settings.local.OtherCluster;
 import dev.regent.protocol.Endpoint;
+import dev.regent.protocol.report.WarningCode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,10 +20,16 @@ public record ClustersView(List<Row> cells) {
           "(?m)^regent_(quorum|primary|redundant|paused|standby_site)"
               + "\\{database=\"([^\"]+)\",node=\"([^\"]+)\"} ([01])$");
 
+  /** Matches a node's warnings about itself, which are never out of date. */
+  private static final Pattern OWN_WARNING =
+      Pattern.compile(
+          "(?m)^regent_node_warning\\{database=\"([^\"]+)\",node=\"([^\"]+)\","
+              + "member=\"\\2\",code=\"([^\"]+)\"} 1$");
+
   /**
    * A database of a cell, or a cell of which nothing is known.
    *
-   * @param state no-answer, no-majority, no-primary, paused, not-redundant or redundant
+   * @param state no-answer, no-majority, no-primary, hindered, paused, not-redundant or redundant
    * @param primary the node that says of itself that it takes writes
    * @param page of a node that answered
    * @param silent addresses that did not
@@ -71,11 +78,12 @@ public record ClustersView(List<Row> cells) {
         .collect(Collectors.groupingBy(Flag::database, TreeMap::new, Collectors.toList()))
         .values()
         .stream()
-        .map(some -> row(cell, some, silent))
+        .map(some -> row(cell, some, silent, metrics))
         .toList();
   }
 
-  private static Row row(OtherCluster cell, List<Flag> flags, List<String> silent) {
+  private static Row row(
+      OtherCluster cell, List<Flag> flags, List<String> silent, Map<Endpoint, String> metrics) {
     List<String> majority = set(flags, "quorum").map(Flag::node).toList();
     List<Flag> current = flags.stream().filter(flag -> majority.contains(flag.node())).toList();
     Flag best = current.isEmpty() ? flags.getFirst() : current.getFirst();
@@ -83,10 +91,20 @@ public record ClustersView(List<Row> cells) {
     return new Row(
         cell.name(),
         Optional.of(best.database()),
-        state(current, primary.isPresent()),
+        set(current, "primary").anyMatch(one -> isHindered(one, metrics))
+            ? "hindered"
+            : state(current, primary.isPresent()),
         primary,
         Optional.of("http://%s/ui/".formatted(best.from())),
         silent);
+  }
+
+  private static boolean isHindered(Flag primary, Map<Endpoint, String> metrics) {
+    return OWN_WARNING
+        .matcher(metrics.getOrDefault(primary.from(), ""))
+        .results()
+        .filter(found -> found.group(1).equals(primary.database()))
+        .anyMatch(found -> WarningCode.hindrance(found.group(3)).isPresent());
   }
 
   private static String state(List<Flag> current, boolean serves) {

@@ -20,6 +20,19 @@ function risk(status) {
   return status.witnessWal?.counted ? failure : `${durability(status)} ${failure}`;
 }
 
+const HINDRANCES = {
+  'commits-waiting': 'commits are waiting',
+  'connections-failing': 'new sessions fail',
+  'new-sessions': 'new sessions fail',
+  'writes-stopped': 'writes are stopped',
+};
+
+/** What keeps the primary's clients from working, or undefined. */
+export function hindrance({ nodes, primary }) {
+  const warnings = nodes.find(({ node, reportFresh }) => node === primary && reportFresh)?.warnings ?? [];
+  return warnings.map(({ code }) => HINDRANCES[code]).find(Boolean);
+}
+
 /** What a witness stores. */
 export function witnessHolds({ witnessWal }, node) {
   if (witnessWal?.node !== node) return 'Holds no data.';

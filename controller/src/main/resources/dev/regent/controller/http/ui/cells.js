@@ -9,6 +9,7 @@ const STATES = {
   'no-answer': ['alarm', 'No node responds'],
   'no-majority': ['alarm', 'No majority'],
   'no-primary': ['alarm', 'No primary responds'],
+  hindered: ['alarm', 'Commits wait, or writes or new sessions fail'],
   paused: ['odd', 'Automatic failover is paused'],
   'not-redundant': ['odd', 'One more failure may stop writes'],
   redundant: ['quiet', 'Redundant'],

@@ -1,7 +1,7 @@
 // The page: what arrives is kept here, and drawn from here.
 
 import { enter, isSecured } from './access.js';
-import { leaseAdvice, membership, reboot, safety, underWay } from './advice.js';
+import { hindrance, leaseAdvice, membership, reboot, safety, underWay } from './advice.js';
 import { backupTimeline } from './backups.js';
 import { Commands } from './command.js';
 import { el, named, show } from './dom.js';
@@ -95,7 +95,9 @@ const HEADLINES = {
 function headline(status) {
   if (HEADLINES[status.phase]) return HEADLINES[status.phase](status);
   if (!status.primary) return 'There is no primary';
-  return [el('strong', { class: status.quorum ? null : 'old' }, status.primary), status.quorum ? ' is the primary' : ' was the primary'];
+  if (!status.quorum) return [el('strong', { class: 'old' }, status.primary), ' was the primary'];
+  const trouble = hindrance(status);
+  return [el('strong', {}, status.primary), trouble ? ` is the primary, but ${trouble}` : ' is the primary'];
 }
 
 function steer(status) {

@@ -1,6 +1,6 @@
 // The picture: the nodes between the line that clients write to and the line that carries the WAL.
 
-import { leaseLeft, witnessHolds, witnessLabel } from './advice.js';
+import { hindrance, leaseLeft, witnessHolds, witnessLabel } from './advice.js';
 import { el } from './dom.js';
 import { bytes, host, span } from './words.js';
 
@@ -47,7 +47,7 @@ function facts(status, node, lease) {
   const rows = [];
   if (node.node === status.primary) {
     const left = node.reportFresh ? leaseLeft(status) : null;
-    const accepted = node.writable && node.open && !node.warnings.some(({ code }) => ['writes-stopped', 'new-sessions', 'commits-waiting'].includes(code));
+    const accepted = node.writable && node.open && !hindrance(status);
     if (node.reportFresh) rows.push(['writes', accepted ? 'accepted' : 'not accepted', !accepted]);
     if (left !== null && !status.paused) rows.push(['lease', gauge(left, lease)]);
     // A node without a vote grants no lease, so it knows only what the primary reports.

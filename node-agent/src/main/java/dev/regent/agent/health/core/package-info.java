@@ -1,4 +1,4 @@
-/** The pure rules for disk space, damaged pages and protective switchovers. */
+/** The pure rules for disk space, damaged pages, logins and protective switchovers. */
 @NullMarked
 package dev.regent.agent.health.core;
 

@@ -90,12 +90,14 @@ public final class SpaceWatch {
 
   /** Takes one step, and returns the time until the next. */
   public Duration step(Autonomy autonomy) {
-    attempt(this::discoverIfDue);
+    server.checks().run("which volumes the server uses", this::discoverIfDue);
     List<WatchedVolume.Result> results = new ArrayList<>();
     volumes.forEach((device, volume) ->
-        volume
-            .measure(reserve.filter(_ -> device == walDevice), autonomy, settings.stopsWrites())
-            .ifPresent(results::add));
+        server
+            .checks()
+            .run(
+                "the free space of " + volume.path(),
+                () -> results.add(measure(device, volume, autonomy))));
     if (results.isEmpty()) {
       return PACE;
     }
@@ -108,6 +110,13 @@ public final class SpaceWatch {
         .warnings()
         .set(WarningCode.WRITES_STOPPED, joined(SpaceTexts::stopped).map(this::stopped));
     return results.stream().anyMatch(one -> one.state().low()) ? URGENT_PACE : PACE;
+  }
+
+  private WatchedVolume.Result measure(long device, WatchedVolume volume, Autonomy autonomy)
+      throws IOException {
+    return volume
+        .measure(reserve.filter(_ -> device == walDevice), autonomy, settings.stopsWrites())
+        .orElseThrow(() -> new IOException("the file system does not tell its size"));
   }
 
   private String stopped(String until) {

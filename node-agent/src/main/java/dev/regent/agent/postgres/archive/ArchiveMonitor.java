@@ -8,20 +8,15 @@ import dev.regent.agent.postgres.wal.SkippedTimelines;
 import dev.regent.agent.process.Libc;
 import dev.regent.protocol.report.WarningCode;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Warns when WAL does not reach the archive. PostgreSQL reports that only in its log, and keeps the
  * waiting segments until the volume is full. The check uses the observer's session.
  */
 public final class ArchiveMonitor {
-  private static final Logger LOG = LoggerFactory.getLogger(ArchiveMonitor.class);
-
   private static final Duration INTERVAL = Duration.ofSeconds(10);
   private static final String QUERY =
       "SELECT current_setting('archive_mode'), archived_count, coalesce(last_failed_wal, ''),"
@@ -47,11 +42,11 @@ public final class ArchiveMonitor {
       return;
     }
     lookedAt = Optional.of(server.waits().now());
-    try {
-      server.warnings().set(WarningCode.ARCHIVING, look(session, inRecovery));
-    } catch (JobFailed | IOException | UncheckedIOException notNow) {
-      LOG.info("cannot check the archiver: {}", notNow.getMessage());
-    }
+    server
+        .checks()
+        .run(
+            "WAL archiving",
+            () -> server.warnings().set(WarningCode.ARCHIVING, look(session, inRecovery)));
   }
 
   private Optional<String> look(SqlSession session, boolean inRecovery)

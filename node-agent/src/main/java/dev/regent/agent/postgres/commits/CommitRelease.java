@@ -6,29 +6,21 @@ import dev.regent.agent.postgres.server.PeriodicChecks;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.protocol.report.ProblemCode;
-import dev.regent.protocol.report.WarningCode;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Optional;
 
 /**
  * Releases waiting commits once no standby is required, without waiting for the checkpointer (S8).
  *
  * <p>A checkpointer that has read the old settings can make commits wait again after the release.
- * As a periodic check, this class therefore repeats the release while commits wait, and warns if
- * they still do.
+ * As a periodic check, this class therefore repeats the release while commits wait.
  */
 public final class CommitRelease implements PeriodicChecks.Check {
   /** The commit library accepts a release only from a session with this application name. */
   static final String APPLICATION = "regent_release";
 
   private static final Duration STEP = Duration.ofMillis(20);
-  private static final Duration WAKE_LIMIT = Duration.ofMillis(200);
   private static final Duration END_LIMIT = Duration.ofSeconds(5);
-
-  private static final String MESSAGE =
-      "commits still wait for a standby, although none is required. They continue when the running"
-          + " checkpoint ends. See regent explain commits-waiting";
 
   private final ServerContext server;
   private boolean isAllowed;
@@ -51,7 +43,6 @@ public final class CommitRelease implements PeriodicChecks.Check {
   /** Starts no further release. */
   public synchronized void stop() {
     isAllowed = false;
-    server.warnings().set(WarningCode.COMMITS_WAITING, Optional.empty());
   }
 
   /**
@@ -82,17 +73,9 @@ public final class CommitRelease implements PeriodicChecks.Check {
   }
 
   @Override
-  public synchronized void run(SqlSession session) throws JobFailed, IOException {
-    boolean stillWait = isAllowed && areWaitingInVain(session);
-    try {
-      if (stillWait) {
-        release(session);
-        stillWait = !server.waits().until(() -> !areWaitingInVain(session), STEP, WAKE_LIMIT);
-      }
-    } finally {
-      server
-          .warnings()
-          .set(WarningCode.COMMITS_WAITING, stillWait ? Optional.of(MESSAGE) : Optional.empty());
+  public synchronized void run(SqlSession session) throws JobFailed {
+    if (isAllowed && areWaitingInVain(session)) {
+      release(session);
     }
   }
 

@@ -8,6 +8,7 @@ import dev.regent.agent.sql.Sql;
 import dev.regent.protocol.Endpoint;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,8 +64,14 @@ public record HostRequirements(Sessions sessions, Endpoint endpoint) {
     }
   }
 
-  /** Returns the findings in all databases. */
+  /** Returns the findings in all databases that can be read. */
   public List<Finding> findings() throws JobFailed {
+    return findings(
+        failed -> LOG.info("Libraries and locales were not checked: {}", failed.getMessage()));
+  }
+
+  /** Also passes on why a database could not be read. */
+  List<Finding> findings(Consumer<JobFailed> unchecked) throws JobFailed {
     List<List<String>> databases;
     try (SqlSession session = sessions.on(endpoint)) {
       databases = session.rows(DATABASES);
@@ -74,10 +81,8 @@ public record HostRequirements(Sessions sessions, Endpoint endpoint) {
       try {
         found.addAll(in(row.getFirst()));
       } catch (JobFailed failed) {
-        LOG.info(
-            "Database {} was not checked for libraries and locales: {}",
-            Quote.forMessage(row.getFirst()),
-            Quote.forMessage(String.valueOf(failed.getMessage())));
+        String reason = "database %s: %s".formatted(row.getFirst(), SqlSession.briefly(failed));
+        unchecked.accept(JobFailed.retry(failed.code(), Quote.forMessage(reason)));
       }
     }
     return found;

@@ -51,6 +51,7 @@ public final class Observer {
   private final DirectoryFacts directory;
   private final Slots slots;
   private final ArchiveMonitor archiving;
+  private final CommitWatch commits;
   private final StatusQuery query;
   private final ServerInfoQuery info;
   private final ProcessExitWatch deathWatch;
@@ -78,6 +79,7 @@ public final class Observer {
     this.directory = new DirectoryFacts(server);
     this.slots = new Slots(server);
     this.archiving = new ArchiveMonitor(server);
+    this.commits = new CommitWatch(server);
     this.query = new StatusQuery(server.peers());
     this.info = new ServerInfoQuery(server.waits());
     this.deathWatch = new ProcessExitWatch(changed);
@@ -90,11 +92,15 @@ public final class Observer {
     return info.latest();
   }
 
+  public Optional<Duration> commitWait() {
+    return commits.longest();
+  }
+
   public void close() {
     slots.close();
   }
 
-  /** An urgent probe leaves out the maintenance of slots and the check of the archiver. */
+  /** An urgent probe leaves out the slots, the archiver and the waiting commits. */
   public synchronized Observation observe(boolean urgent) {
     isUrgent = urgent;
     awaitsDisk = false;
@@ -107,6 +113,7 @@ public final class Observer {
       // The remaining processes usually exit by themselves within milliseconds.
       changed.run();
     }
+    reviewChecks(view.status());
     DirectoryFacts.Markers markers = directory.markers(!different, view.status());
     return new Observation(
         view,
@@ -120,6 +127,15 @@ public final class Observer {
         appliesFirst,
         server.copying().now(),
         Optional.empty());
+  }
+
+  private void reviewChecks(PostgresStatus status) {
+    if (status != PostgresStatus.PRIMARY && status != PostgresStatus.UNRESPONSIVE) {
+      commits.forget();
+    }
+    server
+        .checks()
+        .review(Optional.of(status).filter(_ -> status.answers() && failingSince.isEmpty()));
   }
 
   /** The process that recovers is looked for only where there may be one with something to do. */
@@ -221,6 +237,9 @@ public final class Observer {
     if (!isUrgent) {
       slots.maintainSometimes(session, look.inRecovery());
       archiving.lookSometimes(session, look.inRecovery());
+      if (!look.inRecovery()) {
+        commits.sampleIfDue(session, look);
+      }
     }
     info.runIfDue(session);
     return new PostgresView(

@@ -13,8 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.function.Consumer;
 
 /**
  * Warns when a standby's machine lacks what the databases need ({@link HostRequirements}). Such a
@@ -23,8 +22,7 @@ import org.slf4j.LoggerFactory;
  * <p>Works on a thread of its own with sessions of its own: no look waits for it.
  */
 public final class StandbyReadiness {
-  private static final Logger LOG = LoggerFactory.getLogger(StandbyReadiness.class);
-
+  private static final String SUBJECT = "whether this standby could serve as the primary";
   private static final Duration FIRST = Duration.ofSeconds(5);
   private static final Duration PACE = Duration.ofMinutes(2);
 
@@ -68,8 +66,14 @@ public final class StandbyReadiness {
       Optional<String> volume = new VolumeCheck(server.layout()).warning();
       server.warnings().set(WarningCode.VOLUME_FULL, volume);
       lacking |= volume.isPresent();
+      List<JobFailed> unchecked = new ArrayList<>();
       if (all) {
-        ofDatabases = missing();
+        ofDatabases = missing(unchecked::add);
+        unchecked.stream()
+            .findFirst()
+            .ifPresentOrElse(
+                one -> server.checks().failed(SUBJECT, one),
+                () -> server.checks().succeeded(SUBJECT));
       }
       List<Finding> missing = ofDatabases;
       lacking = volume.isPresent() || !missing.isEmpty();
@@ -85,16 +89,16 @@ public final class StandbyReadiness {
                           + HostRequirements.describe(missing)
                           + "."));
     } catch (JobFailed | IOException notNow) {
-      LOG.info("Libraries and locales were not checked: {}", notNow.getMessage());
+      server.checks().failed(SUBJECT, notNow);
     } finally {
       busy.set(false);
     }
   }
 
   /** A collation version that the primary has too makes nothing worse after a promotion. */
-  private List<Finding> missing() throws JobFailed, IOException {
+  private List<Finding> missing(Consumer<JobFailed> unchecked) throws JobFailed, IOException {
     List<Finding> found =
-        new HostRequirements(server.sessions(), server.sessions().own()).findings();
+        new HostRequirements(server.sessions(), server.sessions().own()).findings(unchecked);
     List<Finding> missing =
         new ArrayList<>(found.stream().filter(one -> one.kind() == Kind.MISSING).toList());
     List<Finding> versions = found.stream().filter(one -> one.kind() != Kind.MISSING).toList();

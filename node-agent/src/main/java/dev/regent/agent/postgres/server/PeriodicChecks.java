@@ -6,31 +6,34 @@ import dev.regent.protocol.text.DurationFormat;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What is looked after now and then beside looks and jobs, which never wait for it: one check after
- * the other on a thread of their own, with a session of their own. Begun by looks, so only at a
- * server that answers.
+ * Runs the server's routine checks in rounds, about one a second. They have their own thread and
+ * session, so no health check or job waits for them. A round begins only while the server answers.
  *
- * <p><b>Failure modes.</b> A check that fails is made again in a later round, and stops no other.
+ * <p>A check that fails stops no other, and {@link CheckResults} reports it if it keeps failing.
  */
 public final class PeriodicChecks implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PeriodicChecks.class);
 
+  private static final String ALL = "the server's settings, roles and limits";
   private static final Duration PAUSE = Duration.ofSeconds(1);
   private static final Duration END = Duration.ofSeconds(2);
 
+  /** A check that has failed is repeated after this many rounds at the latest. */
+  private static final int RETRY_ROUNDS = 5;
+
   private final ServerContext server;
   private final LoginRepair logins;
-  private final List<Check> checks;
+  private final List<Scheduled> checks = new CopyOnWriteArrayList<>();
   private final HeldSession session;
   private final AtomicBoolean running = new AtomicBoolean();
 
@@ -40,36 +43,34 @@ public final class PeriodicChecks implements AutoCloseable {
 
   private volatile long ended;
 
-  /** One of them. It says what it finds by the server's warnings. */
+  private long rounds;
+
+  /** A check reports what it finds through the server's warnings. */
   public interface Check {
     void run(SqlSession session) throws JobFailed, IOException;
-
-    /** The same, but only in one of so many rounds; the first is one. */
-    default Check oncePer(int rounds) {
-      AtomicInteger round = new AtomicInteger();
-      return session -> {
-        if (round.getAndIncrement() % rounds == 0) {
-          run(session);
-        }
-      };
-    }
   }
 
-  public PeriodicChecks(
-      ServerContext server, LoginRepair logins, JobRunner jobs, List<Check> checks) {
+  private record Scheduled(String subject, int oncePer, Check check) {}
+
+  public PeriodicChecks(ServerContext server, LoginRepair logins, JobRunner jobs) {
     this.server = server;
     this.logins = logins;
-    this.checks = new CopyOnWriteArrayList<>(checks);
-    this.checks.addFirst(new MaintenanceDatabaseCheck(server, jobs));
     this.session = new HeldSession(server.sessions());
     this.ended = server.waits().now() - PAUSE.toNanos();
+    add("the maintenance database", 1, new MaintenanceDatabaseCheck(server, jobs));
   }
 
-  public void add(Check check) {
-    checks.add(check);
+  /**
+   * Adds a check.
+   *
+   * @param subject completes the sentence "Regent cannot check ..."
+   * @param oncePer the check runs in the first round, and then in one of this many
+   */
+  public void add(String subject, int oncePer, Check check) {
+    checks.add(new Scheduled(subject, oncePer, check));
   }
 
-  /** With each look. */
+  /** Called after each health check. */
   public void runIfDue() {
     if (server.waits().passed(ended, PAUSE)
         && !thread.isShutdown()
@@ -80,30 +81,42 @@ public final class PeriodicChecks implements AutoCloseable {
 
   private void round() {
     try {
-      SqlSession held = session.to(server.sessions().own());
-      logins.admitted();
-      checks.forEach(check -> one(check, held));
-    } catch (JobFailed failed) {
-      LOG.info(
-          "Skipped the periodic checks (login refused: {}): {}",
-          logins.isRefusal(failed),
-          failed.getMessage());
+      held().ifPresent(this::runDue);
     } finally {
       ended = server.waits().now();
       running.set(false);
     }
   }
 
-  private void one(Check check, SqlSession held) {
+  private Optional<SqlSession> held() {
+    try {
+      SqlSession held = session.to(server.sessions().own());
+      logins.admitted();
+      server.checks().succeeded(ALL);
+      return Optional.of(held);
+    } catch (JobFailed failed) {
+      var _ = logins.isRefusal(failed);
+      server.checks().failed(ALL, failed);
+      return Optional.empty();
+    }
+  }
+
+  private void runDue(SqlSession held) {
+    for (Scheduled one : checks) {
+      if (rounds % one.oncePer() == 0
+          || (rounds % RETRY_ROUNDS == 0 && server.checks().hasFailed(one.subject()))) {
+        server.checks().run(one.subject(), () -> run(one.check(), held));
+      }
+    }
+    rounds++;
+  }
+
+  private void run(Check check, SqlSession held) throws JobFailed, IOException {
     try {
       check.run(held);
     } catch (JobFailed failed) {
-      LOG.info(
-          "A periodic check failed (login refused: {}): {}",
-          logins.isRefusal(failed),
-          failed.getMessage());
-    } catch (IOException | RuntimeException failed) {
-      LOG.warn("check failed", failed);
+      var _ = logins.isRefusal(failed);
+      throw failed;
     }
   }
 

@@ -35,6 +35,7 @@ import java.util.function.LongSupplier;
  *
  * @param deaths how often the guard said that its PostgreSQL was gone
  * @param warnings what checks found, for {@code status}
+ * @param checks which checks keep failing
  * @param needsRoom whether a copy beside this server must give up its room (F9)
  * @param copying how a copy gets on, for {@code status}
  */
@@ -52,6 +53,7 @@ public record ServerContext(
     Guard guard,
     AtomicLong deaths,
     Warnings warnings,
+    CheckResults checks,
     AtomicBoolean needsRoom,
     CopyProgress copying,
     StartValues startValues) {
@@ -77,6 +79,8 @@ public record ServerContext(
     new ServerTls(settings).writeFiles(files);
     AtomicLong deaths = new AtomicLong();
     guard.onPostgresGone(deaths::incrementAndGet);
+    Waits waits = new Waits(nanos);
+    Warnings warnings = new Warnings();
     return new ServerContext(
         settings,
         peers,
@@ -87,10 +91,11 @@ public record ServerContext(
         new DataProcesses(layout),
         new ToolRunner(settings, files),
         new Sessions(settings),
-        new Waits(nanos),
+        waits,
         guard,
         deaths,
-        new Warnings(),
+        warnings,
+        new CheckResults(warnings, waits),
         new AtomicBoolean(),
         new CopyProgress(files),
         new StartValues());
@@ -115,6 +120,7 @@ public record ServerContext(
     Layout place = Layout.of(other);
     ConfigFiles configuration = new ConfigFiles(other, own, addresses);
     configuration.writePassfile();
+    Warnings found = new Warnings();
     return new ServerContext(
         other,
         peers,
@@ -128,7 +134,8 @@ public record ServerContext(
         waits,
         new NoGuard(),
         new AtomicLong(),
-        new Warnings(),
+        found,
+        new CheckResults(found, waits),
         needsRoom,
         new CopyProgress(own),
         new StartValues());

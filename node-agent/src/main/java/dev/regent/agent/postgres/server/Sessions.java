@@ -16,6 +16,7 @@ import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.report.ProblemCode;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.Optional;
@@ -141,10 +142,15 @@ public final class Sessions implements AutoCloseable {
   }
 
   /** Opens a session that, unlike Regent's others, loads {@code session_preload_libraries}. */
-  public SqlSession likeClient(Endpoint endpoint) throws JobFailed {
+  public SqlSession likeClient(Endpoint endpoint, Duration limit) throws JobFailed {
     Properties properties = new Properties();
-    properties.setProperty("options", options().replace(SessionOptions.NO_LIBRARIES, ""));
-    return open(endpoint, properties);
+    properties.setProperty(
+        "options",
+        options().replace(SessionOptions.NO_LIBRARIES, "")
+            + " -c statement_timeout=%d -c lock_timeout=%<d".formatted(limit.toMillis()));
+    properties.setProperty("connectTimeout", Long.toString(limit.toSeconds()));
+    properties.setProperty("socketTimeout", Long.toString(limit.toSeconds()));
+    return open(endpoint, properties).answerWithin(limit);
   }
 
   public void dropObserving() {
@@ -263,8 +269,8 @@ public final class Sessions implements AutoCloseable {
     properties.setProperty("assumeMinServerVersion", "13");
     properties.setProperty("ApplicationName", "regent_agent");
     properties.putIfAbsent("options", options());
-    properties.setProperty("connectTimeout", "1");
-    properties.setProperty("socketTimeout", "1");
+    properties.putIfAbsent("connectTimeout", "1");
+    properties.putIfAbsent("socketTimeout", "1");
     properties.setProperty("tcpKeepAlive", "true");
     properties.setProperty("sslmode", "disable");
     properties.setProperty("gssEncMode", "disable");

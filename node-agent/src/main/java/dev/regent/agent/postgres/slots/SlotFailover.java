@@ -34,6 +34,7 @@ import org.slf4j.LoggerFactory;
 public final class SlotFailover {
   private static final Logger LOG = LoggerFactory.getLogger(SlotFailover.class);
 
+  private static final String SUBJECT = "the replication slots of other clients";
   private static final Duration INTERVAL = Duration.ofSeconds(5);
   private static final Duration INTERVAL_WITH_LOGICAL = Duration.ofSeconds(2);
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(1);
@@ -115,6 +116,7 @@ public final class SlotFailover {
   }
 
   private void round() {
+    boolean needsPrimary = false;
     try {
       warnings.showLost();
       SqlSession own = toOwn.to(server.sessions().own());
@@ -122,14 +124,21 @@ public final class SlotFailover {
       warnings.invalidated(UserSlot.invalidated(own));
       if (own.isTrue("SELECT pg_is_in_recovery()")) {
         idle.update(IdleSlots.of(own, SlotNotes.read(server.layout()).slots()));
+        server.checks().succeeded(SUBJECT);
+        needsPrimary = true;
         asStandby(own);
       } else {
         idle.update(IdleSlots.of(own, List.of()));
         asPrimary(own);
+        server.checks().succeeded(SUBJECT);
       }
       failingSince = Optional.empty();
     } catch (JobFailed | IOException notNow) {
-      LOG.info("cannot synchronize replication slots at the moment: {}", notNow.getMessage());
+      if (needsPrimary) {
+        LOG.info("cannot synchronize replication slots at the moment: {}", notNow.getMessage());
+      } else {
+        server.checks().failed(SUBJECT, notNow);
+      }
       AnchorRepair.withdrawRequest(server);
       closeSessions();
       warnIfLasting(notNow);

@@ -44,21 +44,23 @@ public final class Slots {
     maintainedAt = Optional.of(server.waits().now());
     for (Peer peer : server.peers().now()) {
       String slot = PostgresSettings.slotOf(peer.node());
-      try {
-        if (inRecovery) {
-          dropIfHoldingVacuum(session, slot);
-        }
-        ensure(session, slot);
-        if (inRecovery) {
-          advance(session, slot);
-        }
-      } catch (JobFailed notNow) {
-        // The next round tries again: the slot is in use, or max_replication_slots is reached.
-        LOG.info("Could not maintain replication slot {}: {}", slot, notNow.getMessage());
-      }
+      server
+          .checks()
+          .run("the replication slot " + slot, () -> maintain(session, slot, inRecovery));
     }
     if (server.peers().areCertain()) {
       dropFormer(session);
+    }
+  }
+
+  private static void maintain(SqlSession session, String slot, boolean inRecovery)
+      throws JobFailed {
+    if (inRecovery) {
+      dropIfHoldingVacuum(session, slot);
+    }
+    ensure(session, slot);
+    if (inRecovery) {
+      advance(session, slot);
     }
   }
 

@@ -6,6 +6,7 @@ import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.agent.postgres.server.DataDirectory;
 import dev.regent.agent.postgres.server.HeldSession;
+import dev.regent.agent.postgres.server.JobRunner;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.slots.Slots;
 import dev.regent.agent.postgres.sql.SqlSession;
@@ -52,11 +53,19 @@ public final class Cascading {
     followed = Optional.of(job);
   }
 
+  /** Moves the WAL receiver if it should stream from another server, unless a job is running. */
+  public void moveIfNeeded(SqlSession session, JobRunner jobs) throws JobFailed, IOException {
+    Optional<Move> move = look(session);
+    if (move.isPresent()) {
+      jobs.unlessBusy(() -> carryOut(move.get()));
+    }
+  }
+
   /**
-   * Looks at the other standby, which may take a moment to answer: no job waits for that. Returns
-   * where the receiver is to go, if that is somewhere else.
+   * Returns the WAL receiver's new source, if it needs one. The other standby may be slow to
+   * answer, so this runs without the lock of the jobs.
    */
-  public Optional<Move> look(SqlSession session) throws JobFailed, IOException {
+  private Optional<Move> look(SqlSession session) throws JobFailed, IOException {
     Optional<Job.Follow> job = followed.filter(one -> one.through().isPresent());
     String now = job.isPresent() ? server.config().dynamic().conninfo() : "";
     if (now.isEmpty()) {
@@ -80,13 +89,13 @@ public final class Cascading {
    *
    * @param from the connection that the receiver had when this was decided
    */
-  public record Move(String from, Upstream to) {}
+  private record Move(String from, Upstream to) {}
 
   /**
    * To be called while no job runs. Returns when the receiver streams again, or else the next look
    * might find none, and have the standby joined anew, by the primary.
    */
-  public void carryOut(Move move) throws JobFailed, IOException {
+  private void carryOut(Move move) throws JobFailed, IOException {
     if (directory.cut().isPresent()
         || !server.config().dynamic().conninfo().equals(move.from())
         || !server.isInRecovery()) {

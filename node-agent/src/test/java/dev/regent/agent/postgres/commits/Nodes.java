@@ -11,7 +11,6 @@ import dev.regent.agent.postgres.server.PeriodicChecks;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.protocol.SyncRule;
-import dev.regent.protocol.report.NodeReport.Warning;
 import dev.regent.protocol.report.WarningCode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -22,7 +21,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /** Steps that the tests of this package share. */
 final class Nodes {
@@ -96,13 +94,6 @@ final class Nodes {
     try (SqlSession session = server.sessions().fresh()) {
       check.apply(server).run(session);
     }
-    return warning(node, code);
-  }
-
-  static String warning(TestNode node, WarningCode code) {
-    return node.engine.warnings().now().stream()
-        .filter(one -> one.is(code))
-        .map(Warning::message)
-        .collect(Collectors.joining());
+    return node.warning(code);
   }
 }

@@ -198,12 +198,11 @@ class S8ReleaseTest {
           a,
           () -> {
             a.sync(SyncRule.NONE);
-            observeUntil(a, () -> !Nodes.warning(a, WarningCode.COMMITS_WAITING).isEmpty());
+            observeUntil(a, () -> !a.warning(WarningCode.COMMITS_WAITING).isEmpty());
           });
       await(commit);
-      observeUntil(a, () -> Nodes.warning(a, WarningCode.COMMITS_WAITING).isEmpty());
-      assertThat(Nodes.warning(a, WarningCode.COMMIT_LIBRARY))
-          .contains("without", "running checkpoint");
+      observeUntil(a, () -> a.warning(WarningCode.COMMITS_WAITING).isEmpty());
+      assertThat(a.warning(WarningCode.COMMIT_LIBRARY)).contains("without", "running checkpoint");
 
       a.engine.close();
       Path earlier =
@@ -212,8 +211,7 @@ class S8ReleaseTest {
         session.run("LOAD ?", earlier.toString());
         new CommitLibraryCheck(a.engine.server()).run(session);
       }
-      assertThat(Nodes.warning(a, WarningCode.COMMIT_LIBRARY))
-          .contains("earlier", "running checkpoint");
+      assertThat(a.warning(WarningCode.COMMIT_LIBRARY)).contains("earlier", "running checkpoint");
     }
   }
 

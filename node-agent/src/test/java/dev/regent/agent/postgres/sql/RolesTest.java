@@ -28,7 +28,7 @@ class RolesTest {
       a.becomeFirstPrimary();
       a.await(view -> view.status() == PostgresStatus.PRIMARY);
       AtomicBoolean isIn = new AtomicBoolean();
-      a.engine.addCheck(_ -> isIn.set(true));
+      a.engine.checks().add("the login", 1, _ -> isIn.set(true));
       a.await(_ -> isIn.get());
       try (Connection client = a.client()) {
         // At once: the agent would mend a part, and say so before it has seen the rest.

@@ -60,20 +60,21 @@ public final class StatusText {
     return new Text()
         .line(
             name,
-            Styled.plain(": %s%s, ".formatted(status.shown("phaseText"), silence())),
+            Styled.plain(": %s%s, ".formatted(status.shown("phaseText"), trouble())),
             status.is("redundant")
                 ? new Styled("redundant", Colour.GOOD)
                 : new Styled("not redundant", Colour.WARN));
   }
 
-  /** The ledger still names a primary for a while after that node has failed. */
-  private String silence() {
-    boolean silent =
-        status.shown("phase").equals("primary")
-            && status.objects("nodes").stream()
-                .anyMatch(node ->
-                    node.text("node").equals(status.text("primary")) && !node.is("reportFresh"));
-    return silent ? " but is not reporting" : "";
+  /** The ledger names a primary even if its clients cannot work, or its node has just failed. */
+  private String trouble() {
+    return status.objects("nodes").stream()
+        .filter(node -> node.text("node").equals(status.text("primary")))
+        .filter(_ -> status.shown("phase").equals("primary"))
+        .findFirst()
+        .flatMap(node -> node.is("reportFresh") ? hindrance(node) : Optional.of("is not reporting"))
+        .map(" but "::concat)
+        .orElse("");
   }
 
   private Text facts() {
@@ -341,16 +342,15 @@ public final class StatusText {
   }
 
   private static Styled serving(JsonObject primary) {
-    List<String> codes =
-        primary.objects("warnings").stream().map(one -> one.shown("code")).toList();
-    if (codes.contains(WarningCode.NEW_SESSIONS.text())) {
-      return new Styled("new sessions fail", Colour.BAD);
-    }
-    if (codes.contains(WarningCode.COMMITS_WAITING.text())) {
-      return new Styled("commits wait", Colour.BAD);
-    }
-    return codes.contains(WarningCode.WRITES_STOPPED.text())
-        ? new Styled("writes stopped", Colour.BAD)
-        : new Styled("writable", Colour.GOOD);
+    return hindrance(primary)
+        .map(text -> new Styled(text, Colour.BAD))
+        .orElse(new Styled("writable", Colour.GOOD));
+  }
+
+  /** Returns what keeps the clients of a writable primary from working. */
+  private static Optional<String> hindrance(JsonObject primary) {
+    return primary.objects("warnings").stream()
+        .flatMap(one -> WarningCode.hindrance(one.shown("code")).stream())
+        .findFirst();
   }
 }

@@ -1,0 +1,36 @@
+package dev.regent.agent.daemon;
+
+import dev.regent.controller.task.Periodic;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Warns of the daemon's own background tasks that give no result, on any kind of node (Q12). */
+record TaskWatch(DiskCheck disk, Duration tolerated) {
+  private static final Duration PACE = Duration.ofSeconds(10);
+
+  TaskWatch(DiskCheck disk) {
+    this(disk, PACE);
+  }
+
+  /** Passes the present warning to {@code found}, on a thread that ends with the JVM. */
+  void start(Consumer<Optional<String>> found) {
+    Periodic.start("task-watch", PACE, () -> found.accept(warning()));
+  }
+
+  Optional<String> warning() {
+    List<String> failing = Periodic.failingFor(tolerated);
+    return Stream.concat(
+            disk
+                .waitingFor(tolerated)
+                .map("Regent cannot check %s, because a write there does not end."::formatted)
+                .stream(),
+            Stream.of(
+                    "These background tasks keep failing: %s. The daemon's log has the error."
+                        .formatted(String.join(", ", failing)))
+                .filter(_ -> !failing.isEmpty()))
+        .reduce((one, other) -> one + " " + other);
+  }
+}
