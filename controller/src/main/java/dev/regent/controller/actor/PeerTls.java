@@ -7,6 +7,7 @@ import akka.remote.artery.tcp.SSLEngineProviderSetup;
 import com.typesafe.config.Config;
 import dev.regent.config.settings.ClusterSettings;
 import dev.regent.config.settings.NodeSettings;
+import dev.regent.controller.actor.transport.OpenHandshakes;
 import dev.regent.controller.tls.MemberTls;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
@@ -26,6 +27,7 @@ import scala.Option;
  * of the cluster.
  */
 final class PeerTls implements SSLEngineProvider {
+  private final OpenHandshakes handshakes = new OpenHandshakes();
   private final MemberTls tls;
   private final AtomicLong connections;
   private final AddressBook addresses;
@@ -56,7 +58,9 @@ final class PeerTls implements SSLEngineProvider {
   @Override
   public SSLEngine createServerSSLEngine(String host, int port) {
     connections.incrementAndGet();
-    return tls.called();
+    SSLEngine engine = tls.called();
+    handshakes.add(engine, latest.get().nodes().size());
+    return engine;
   }
 
   @Override

@@ -1,5 +1,7 @@
 package dev.regent.controller.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import akka.http.javadsl.model.HttpResponse;
 import dev.regent.config.settings.local.OtherCluster;
 import dev.regent.controller.http.view.ClustersView;
@@ -7,10 +9,9 @@ import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.MonotonicTime;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
 import java.net.Proxy;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,9 @@ final class ClustersRoute {
   private static final Logger LOG = LoggerFactory.getLogger(ClustersRoute.class);
   private static final Duration KEPT = Duration.ofSeconds(2);
   private static final int PATIENCE_MILLIS = 1500;
+  private static final int LINE_BYTES_MAX = 512;
+
+  /** All nodes share this, in equal parts. */
   private static final int BYTES_MAX = 1 << 20;
 
   private final List<OtherCluster> cells;
@@ -53,13 +57,14 @@ final class ClustersRoute {
 
   private CompletableFuture<ClustersView> ask() {
     Map<Endpoint, String> metrics = new ConcurrentHashMap<>();
+    List<Endpoint> nodes =
+        cells.stream().flatMap(cell -> cell.nodes().stream()).distinct().toList();
     CompletableFuture<?>[] asked =
-        cells.stream()
-            .flatMap(cell -> cell.nodes().stream())
-            .distinct()
+        nodes.stream()
             .map(node ->
                 CompletableFuture.runAsync(
-                    () -> metrics.put(node, metrics(node)), ClustersRoute::start))
+                    () -> metrics.put(node, metrics(node, BYTES_MAX / nodes.size())),
+                    ClustersRoute::start))
             .toArray(CompletableFuture<?>[]::new);
     return CompletableFuture.allOf(asked)
         .completeOnTimeout(null, PATIENCE_MILLIS, TimeUnit.MILLISECONDS)
@@ -75,23 +80,40 @@ final class ClustersRoute {
     Thread.ofPlatform().daemon().name("other-cell").start(question);
   }
 
-  /** Empty text when it does not answer. */
-  private static String metrics(Endpoint node) {
-    try {
-      var connection =
-          (HttpURLConnection)
-              URI.create("http://%s/metrics".formatted(node))
-                  .toURL()
-                  .openConnection(Proxy.NO_PROXY);
-      connection.setInstanceFollowRedirects(false);
-      connection.setConnectTimeout(PATIENCE_MILLIS);
-      connection.setReadTimeout(PATIENCE_MILLIS);
-      try (InputStream body = connection.getInputStream()) {
-        return new String(body.readNBytes(BYTES_MAX), StandardCharsets.UTF_8);
-      }
+  /** Returns the lines that the view needs, or no text if the node does not answer properly. */
+  static String metrics(Endpoint node, int maxBytes) {
+    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS);
+    try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+      socket.connect(new InetSocketAddress(node.host(), node.port()), PATIENCE_MILLIS);
+      socket.setSoTimeout(PATIENCE_MILLIS);
+      socket
+          .getOutputStream()
+          .write("GET /metrics HTTP/1.0\r\nHost: %s\r\n\r\n".formatted(node).getBytes(UTF_8));
+      return flags(socket.getInputStream(), maxBytes, deadline);
     } catch (IOException silent) {
       LOG.debug("no metrics from {}: {}", node, silent.toString());
       return "";
     }
+  }
+
+  /** Any machine may be at that address, so only the few lines that count are kept. */
+  static String flags(InputStream answer, int maxBytes, long deadline) throws IOException {
+    StringBuilder kept = new StringBuilder();
+    StringBuilder line = new StringBuilder();
+    byte[] buffer = new byte[8192];
+    for (int count = answer.read(buffer); count >= 0; count = answer.read(buffer)) {
+      for (int i = 0; i < count; i++) {
+        if (buffer[i] == '\n') {
+          kept.append(ClustersView.isFlag(line) ? line + "\n" : "");
+          line.setLength(0);
+        } else if (line.length() < LINE_BYTES_MAX) {
+          line.append((char) Byte.toUnsignedInt(buffer[i]));
+        }
+      }
+      if (kept.length() > maxBytes || System.nanoTime() - deadline > 0) {
+        throw new IOException("the answer is too large or too slow");
+      }
+    }
+    return kept.toString();
   }
 }

@@ -30,7 +30,7 @@ public record HttpOptions(
     HttpAuthenticator door,
     ServedNames names,
     List<OtherCluster> cells) {
-  /** Below Akka HTTP's own request timeout of 20 s, which would answer without saying anything. */
+  /** Below the 20 s after which {@link HttpServer} answers without saying anything. */
   private static final Duration LONGEST = Duration.ofSeconds(15);
 
   public HttpOptions {

@@ -5,11 +5,15 @@ import akka.NotUsed;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
 import akka.http.javadsl.Http;
+import akka.http.javadsl.model.AttributeKeys;
 import akka.http.javadsl.model.HttpRequest;
+import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.model.RemoteAddress;
 import akka.http.javadsl.model.Uri;
 import akka.http.javadsl.model.headers.Host;
 import akka.http.javadsl.settings.ServerSettings;
 import akka.io.Inet;
+import akka.io.TcpSO;
 import akka.stream.ActorMaterializer;
 import akka.stream.ActorMaterializerSettings;
 import akka.stream.Attributes;
@@ -18,18 +22,20 @@ import akka.stream.Materializer;
 import akka.stream.SharedKillSwitch;
 import akka.stream.StreamTcpException;
 import akka.stream.SystemMaterializer;
-import akka.stream.TLSClosing;
 import akka.stream.TLSProtocol;
 import akka.stream.javadsl.BidiFlow;
 import akka.stream.javadsl.Flow;
 import akka.stream.javadsl.Keep;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
-import akka.stream.javadsl.TLS;
 import akka.stream.javadsl.Tcp;
 import akka.util.ByteString;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.regent.controller.http.limits.FilterStage;
+import dev.regent.controller.http.limits.LargeAnswers;
+import dev.regent.controller.http.limits.RequestRefusal;
+import dev.regent.controller.http.limits.TlsStage;
 import dev.regent.protocol.Endpoint;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -38,12 +44,12 @@ import java.net.ServerSocket;
 import java.net.StandardSocketOptions;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSession;
@@ -54,6 +60,8 @@ import scala.concurrent.duration.FiniteDuration;
 public final class HttpServer {
   private static final Duration IDLE = Duration.ofMinutes(1);
 
+  private static final Duration ANSWER = Duration.ofSeconds(20);
+
   /** As in Akka HTTP's own server: the end of a connection does not overtake its last answer. */
   private static final Attributes ANSWERS_FIRST =
       Attributes.apply(
@@ -62,15 +70,24 @@ public final class HttpServer {
                   FiniteDuration.create(100, TimeUnit.MILLISECONDS),
                   Attributes.cancellationStrategyFailStage())));
 
-  /**
-   * Akka buffers 16 chunks on each side of TLS, and its handshake fails with fewer. The chunks are
-   * kept small instead, so that slow clients cannot fill the heap.
-   */
-  private static final int TLS_CHUNK_BYTES = 4096;
+  /** Bounds the kernel's memory for a client that does not read. */
+  private static final int SEND_BUFFER_BYTES = 128 * 1024;
 
-  /** Akka would log a malformed request as it came, with its line breaks and any token in it. */
-  private static final Config QUIET =
-      ConfigFactory.parseString("akka.http.server.parsing.error-logging-verbosity = off");
+  /**
+   * Akka would log a malformed request as it came, with its line breaks and any token in it. It
+   * would also parse headers that Regent reads as text, and cache them for each connection. Its
+   * timer for a request would keep a closed connection in memory, so {@link Port} has its own.
+   */
+  private static final Config SETTINGS =
+      ConfigFactory.parseString(
+          """
+          akka.http.server.request-timeout = off
+          akka.http.server.parsing {
+            error-logging-verbosity = off
+            modeled-header-parsing = off
+            header-cache.default = 0
+          }
+          """);
 
   private HttpServer() {}
 
@@ -133,20 +150,19 @@ public final class HttpServer {
   public static CompletionStage<Tcp.ServerBinding> start(
       ActorSystem<?> system, DatabaseAccess access, HttpOptions options, Sharing sharing) {
     Materializer materializer = apart(system, options);
-    Flow<ByteString, ByteString, NotUsed> conversation = conversation(system, access, options);
-    OpenConnections connections = new OpenConnections();
+    Port port = new Port(system, access, options, materializer.executionContext());
     return Tcp.get(system)
         .bind(
             options.listen().host(),
             options.listen().port(),
             ServerSettings.create(system.settings().config()).getBacklog(),
-            List.of(new SharedPort(sharing)),
+            List.of(new SharedPort(sharing), TcpSO.sendBufferSize(SEND_BUFFER_BYTES)),
             true,
             Optional.of(IDLE))
         .to(
             Sink.foreach(connection ->
                 connection.handleWith(
-                    counted(connection, conversation, connections), materializer)))
+                    port.counted(connection.remoteAddress().getAddress()), materializer)))
         .run(materializer)
         .exceptionally(failure -> {
           materializer.shutdown();
@@ -159,62 +175,104 @@ public final class HttpServer {
       ActorSystem<?> system, DatabaseAccess access, HttpOptions options) {
     Materializer materializer = apart(system, options);
     return Source.single(ByteString.fromString("GET /primary HTTP/1.0\r\n\r\n"))
-        .via(conversation(system, access, options))
+        .via(
+            new Port(system, access, options, materializer.executionContext())
+                .conversation(InetAddress.getLoopbackAddress(), () -> {}))
         .run(materializer)
         .whenComplete((_, _) -> materializer.shutdown());
   }
 
-  private static Flow<ByteString, ByteString, NotUsed> conversation(
-      ActorSystem<?> system, DatabaseAccess access, HttpOptions options) {
-    ServerSettings settings =
-        forEveryClient(ServerSettings.create(QUIET.withFallback(system.settings().config())));
-    return Flow.<HttpRequest>create()
-        .mapAsync(1, new HttpApi(access, options, SystemMaterializer.get(system).materializer()))
-        .join(Http.get(system).serverLayer(settings).atop(transport(options.door())));
+  /** What the connections of one port share. */
+  private static final class Port {
+    private final OpenConnections connections = new OpenConnections();
+    private final LargeAnswers largeAnswers = new LargeAnswers();
+    private final Executor thread;
+    private final HttpApi api;
+    private final BidiFlow<HttpResponse, ByteString, ByteString, HttpRequest, NotUsed> protocol;
+
+    Port(ActorSystem<?> system, DatabaseAccess access, HttpOptions options, Executor thread) {
+      this.thread = thread;
+      ServerSettings settings =
+          forEveryClient(ServerSettings.create(SETTINGS.withFallback(system.settings().config())));
+      api = new HttpApi(access, options, SystemMaterializer.get(system).materializer());
+      protocol =
+          Http.get(system)
+              .serverLayer(settings)
+              .atop(
+                  BidiFlow.fromFlows(
+                      Flow.<TLSProtocol.SslTlsOutbound>create()
+                          .collectType(TLSProtocol.SendBytes.class)
+                          .map(TLSProtocol.SendBytes::bytes),
+                      new FilterStage()))
+              .atop(transport(options.door()));
+    }
+
+    /** Akka's own limit makes new clients wait, health checks too. This one closes old ones. */
+    Flow<ByteString, ByteString, ?> counted(InetAddress from) {
+      SharedKillSwitch cut = KillSwitches.shared("connection");
+      Runnable close = () -> cut.abort(new StreamTcpException("too many connections"));
+      connections.opened(from, close);
+      Flow<ByteString, ByteString, CompletionStage<Done>> half =
+          Flow.<ByteString>create().via(cut.<ByteString>flow()).watchTermination(Keep.right());
+      return half.via(conversation(from, close))
+          .viaMat(
+              half,
+              (in, out) ->
+                  CompletableFuture.allOf(in.toCompletableFuture(), out.toCompletableFuture())
+                      .whenComplete((_, _) -> {
+                        connections.closed(from, close);
+                        largeAnswers.closed(close);
+                      }))
+          .addAttributes(ANSWERS_FIRST);
+    }
+
+    Flow<ByteString, ByteString, NotUsed> conversation(InetAddress from, Runnable close) {
+      RemoteAddress client = RemoteAddress.create(from);
+      return Flow.<HttpRequest>create()
+          .mapAsync(
+              1,
+              request -> answer(request.addAttribute(AttributeKeys.remoteAddress, client), close))
+          .join(protocol);
+    }
+
+    private CompletionStage<HttpResponse> answer(HttpRequest request, Runnable close) {
+      Optional<RequestRefusal> refusal = RequestRefusal.of(request);
+      if (refusal.isPresent()) {
+        return CompletableFuture.completedFuture(
+            Reply.error(refusal.get().status(), "invalid", refusal.get().message()));
+      }
+      // Each request queues behind those of other connections, however many its client has sent.
+      return CompletableFuture.completedFuture(request)
+          .thenComposeAsync(_ -> inTime(api.apply(request).toCompletableFuture()), thread)
+          .thenApply(response -> {
+            if (RequiredRole.by(request).isEmpty()) {
+              largeAnswers.add(close, response.entity().getContentLengthOption().orElse(0));
+            }
+            return response;
+          });
+    }
   }
 
-  /** Akka's own limit makes new clients wait, health checks too; this one cuts old ones off. */
-  private static Flow<ByteString, ByteString, ?> counted(
-      Tcp.IncomingConnection connection,
-      Flow<ByteString, ByteString, NotUsed> conversation,
-      OpenConnections connections) {
-    InetAddress from = connection.remoteAddress().getAddress();
-    SharedKillSwitch cut = KillSwitches.shared("connection");
-    Runnable close = () -> cut.abort(new StreamTcpException("too many connections"));
-    connections.opened(from, close);
-    Flow<ByteString, ByteString, CompletionStage<Done>> half =
-        Flow.<ByteString>create().via(cut.<ByteString>flow()).watchTermination(Keep.right());
-    return half.via(conversation)
-        .viaMat(
-            half,
-            (in, out) ->
-                CompletableFuture.allOf(in.toCompletableFuture(), out.toCompletableFuture())
-                    .whenComplete((_, _) -> connections.closed(from, close)))
-        .addAttributes(ANSWERS_FIRST);
-  }
-
-  private static BidiFlow<
-          TLSProtocol.SslTlsOutbound, ByteString, ByteString, TLSProtocol.SslTlsInbound, NotUsed>
-      transport(HttpAuthenticator door) {
-    return door instanceof HttpAuthenticator.Keyed keyed
-        ? BidiFlow.fromFlows(
-                Flow.<TLSProtocol.SslTlsOutbound>create().mapConcat(HttpServer::inChunks),
-                Flow.<TLSProtocol.SslTlsInbound>create())
-            .atop(TLS.create(keyed.tls()::calledByAnybody, TLSClosing.eagerClose()))
-        : withoutTls();
+  /** The answer is not JSON, because it does not say whether a command was carried out. */
+  private static CompletionStage<HttpResponse> inTime(CompletableFuture<HttpResponse> answer) {
+    return answer.isDone()
+        ? answer
+        : answer.completeOnTimeout(
+            Reply.empty(503).withEntity("This node did not answer in time."),
+            ANSWER.toMillis(),
+            TimeUnit.MILLISECONDS);
   }
 
   /** Akka's TLSPlacebo would load Java's default trust store, and fail if that is misconfigured. */
-  private static BidiFlow<
-          TLSProtocol.SslTlsOutbound, ByteString, ByteString, TLSProtocol.SslTlsInbound, NotUsed>
-      withoutTls() {
+  private static BidiFlow<ByteString, ByteString, ByteString, TLSProtocol.SessionBytes, NotUsed>
+      transport(HttpAuthenticator door) {
+    if (door instanceof HttpAuthenticator.Keyed keyed) {
+      return BidiFlow.fromGraph(new TlsStage(keyed.tls()::calledByAnybody));
+    }
     SSLSession none = emptySession();
     return BidiFlow.fromFlows(
-        Flow.<TLSProtocol.SslTlsOutbound>create()
-            .collectType(TLSProtocol.SendBytes.class)
-            .map(TLSProtocol.SendBytes::bytes),
-        Flow.<ByteString>create()
-            .<TLSProtocol.SslTlsInbound>map(bytes -> new TLSProtocol.SessionBytes(none, bytes)));
+        Flow.<ByteString>create(),
+        Flow.<ByteString>create().map(bytes -> new TLSProtocol.SessionBytes(none, bytes)));
   }
 
   private static SSLSession emptySession() {
@@ -225,17 +283,6 @@ public final class HttpServer {
     } catch (GeneralSecurityException missing) {
       throw new IllegalStateException("the Java runtime has no TLS", missing);
     }
-  }
-
-  private static List<TLSProtocol.SslTlsOutbound> inChunks(TLSProtocol.SslTlsOutbound message) {
-    if (!(message instanceof TLSProtocol.SendBytes send)) {
-      return List.of(message);
-    }
-    List<TLSProtocol.SslTlsOutbound> chunks = new ArrayList<>();
-    for (ByteString rest = send.bytes(); rest.nonEmpty(); rest = rest.drop(TLS_CHUNK_BYTES)) {
-      chunks.add(new TLSProtocol.SendBytes(rest.take(TLS_CHUNK_BYTES)));
-    }
-    return chunks;
   }
 
   /** Gives each port a thread of its own, because any client can keep that thread busy. */

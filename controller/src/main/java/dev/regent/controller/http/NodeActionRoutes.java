@@ -3,11 +3,13 @@ package dev.regent.controller.http;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.TlsSessionInfo;
+import akka.util.ByteString;
 import dev.regent.config.settings.AccessRole;
 import dev.regent.controller.http.request.Caller;
 import dev.regent.controller.http.security.NodeAction;
 import dev.regent.controller.http.security.NodeJson;
 import dev.regent.controller.http.security.NodeRequest;
+import dev.regent.controller.task.LastResult;
 import dev.regent.controller.tls.MemberTls;
 import dev.regent.protocol.Invariants;
 import dev.regent.protocol.KeyDigest;
@@ -31,6 +33,9 @@ final class NodeActionRoutes {
 
   /** Callers with a lower role cannot crowd out those with a higher one. */
   private final Map<Optional<AccessRole>, Semaphore> working = new ConcurrentHashMap<>();
+
+  /** Anyone may ask for the keys, so all answers share one copy. */
+  private final LastResult<Object, ByteString> nodeKeys = new LastResult<>(Reply::bytes);
 
   private record Link(String role) {}
 
@@ -93,7 +98,9 @@ final class NodeActionRoutes {
                     "forbidden",
                     "the link has expired or has been used; run regent ui again"));
       }
-      return Reply.json(200, access.perform(request));
+      return request.action() == NodeAction.NODE_KEYS
+          ? Reply.rendered(200, nodeKeys.of(access.perform(request)))
+          : Reply.json(200, access.perform(request));
     } catch (NodeJson.Malformed | Invariants.InvariantViolation invalid) {
       return Reply.error(400, "invalid", String.valueOf(invalid.getMessage()));
     } catch (NodeRequest.Refused | IOException refused) {

@@ -38,7 +38,9 @@ final class OriginCheck {
     if (origin.isPresent() && !isOfThisSite(origin.get(), host)) {
       return done(Optional.of("commands are not accepted from web pages of " + origin.get()));
     }
-    if (host.isEmpty() || isSafe(host.get().host())) {
+    // A program without credentials must not be able to start threads and name lookups.
+    boolean isPublic = origin.isEmpty() && RequiredRole.by(request).isEmpty();
+    if (isPublic || host.isEmpty() || isSafe(host.get().host())) {
       return done(Optional.empty());
     }
     String name = name(host.get().host());

@@ -18,6 +18,7 @@ import java.security.spec.X509EncodedKeySpec;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -79,9 +80,22 @@ public record MemberKey(PrivateKey secret, X509Certificate certificate) {
 
   /** The name by which a configuration knows that key. */
   public static KeyDigest digest(PublicKey key) {
+    return digest(key.getEncoded());
+  }
+
+  /** Returns the name of a {@link #publicKey} without parsing the key, unless it is not base64. */
+  public static Optional<KeyDigest> digest(String publicKey) {
+    try {
+      return Optional.of(digest(Base64.getDecoder().decode(publicKey)));
+    } catch (IllegalArgumentException noKey) {
+      return Optional.empty();
+    }
+  }
+
+  private static KeyDigest digest(byte[] encoded) {
     try {
       MessageDigest hash = MessageDigest.getInstance("SHA-256");
-      return new KeyDigest(HexFormat.of().formatHex(hash.digest(key.getEncoded())));
+      return new KeyDigest(HexFormat.of().formatHex(hash.digest(encoded)));
     } catch (GeneralSecurityException impossible) {
       throw new IllegalStateException("every Java platform has SHA-256", impossible);
     }
@@ -113,11 +127,14 @@ public record MemberKey(PrivateKey secret, X509Certificate certificate) {
   /** Returns whether the {@link #publicKey} is a trusted one, and has signed the text. */
   public static boolean isSignedBy(
       Set<KeyDigest> trusted, String publicKey, String text, String signature) {
+    if (digest(publicKey).filter(trusted::contains).isEmpty()) {
+      return false;
+    }
     try {
       PublicKey key =
           KeyFactory.getInstance(ALGORITHM)
               .generatePublic(new X509EncodedKeySpec(Base64.getDecoder().decode(publicKey)));
-      return trusted.contains(digest(key)) && hasSigned(key, text, signature);
+      return hasSigned(key, text, signature);
     } catch (GeneralSecurityException | IllegalArgumentException noKey) {
       return false;
     }

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.config.settings.ClusterSecurity;
 import dev.regent.config.settings.ClusterSettings;
+import dev.regent.controller.Damage;
+import dev.regent.controller.TlsSamples;
+import dev.regent.controller.actor.transport.OpenHandshakes;
 import dev.regent.controller.tls.KeyMaker;
 import dev.regent.controller.tls.MemberKey;
 import dev.regent.controller.tls.MemberTls;
@@ -22,6 +25,7 @@ import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -145,6 +149,53 @@ class SecuredCellTest {
           .isInstanceOf(IOException.class);
       shake(door, tls(Cells.B).socketsTo(Cells.A), GLANCE_MILLIS);
     }
+  }
+
+  @Test
+  void unfinishedHandshakesAreBoundedAndKeepNoNodeOut() throws Exception {
+    nodes.start(Cells.A);
+    for (int port : AkkaConfig.peerPorts(cell)) {
+      Endpoint door = new Endpoint(cell.node(Cells.A).orElseThrow().host(), port);
+      LocalNodes.await(() -> isListening(door));
+      List<Socket> idle = new ArrayList<>();
+      try (Socket node =
+          tls(Cells.B).socketsTo(Cells.A).createSocket(connect(door), door.host(), port, true)) {
+        node.getOutputStream().write('A');
+        assertThat(isStillOpen(node)).isTrue();
+        for (int i = 0; i < 3 * OpenHandshakes.limit(3); i++) {
+          idle.add(connect(door));
+        }
+        for (Socket oldest : idle.subList(0, OpenHandshakes.limit(3))) {
+          assertThat(isEnded(oldest)).as("port %d", port).isTrue();
+        }
+        assertThat(isStillOpen(node)).isTrue();
+        shake(door, tls(Cells.W).socketsTo(Cells.A), GLANCE_MILLIS);
+      } finally {
+        for (Socket one : idle) {
+          one.close();
+        }
+      }
+    }
+  }
+
+  private static boolean isStillOpen(Socket socket) throws IOException {
+    socket.setSoTimeout(GLANCE_MILLIS);
+    return !isEnded(socket);
+  }
+
+  @Test
+  void noDamagedHandshakeStopsThePort() throws Exception {
+    nodes.start(Cells.A);
+    Endpoint door = cell.node(Cells.A).orElseThrow().clusterEndpoint();
+    LocalNodes.await(() -> isListening(door));
+    List<String> hello = List.of(TlsSamples.clientHello());
+    Damage damage = new Damage();
+    for (int round = 0; round < 100; round++) {
+      try (Socket stranger = connect(door)) {
+        TlsSamples.exchange(stranger, damage.of(hello));
+      }
+    }
+    shake(door, tls(Cells.B).socketsTo(Cells.A), GLANCE_MILLIS);
   }
 
   @Test

@@ -231,12 +231,12 @@ class CommandsTest {
   }
 
   @Test
-  void aCommandHasSixteenKibAndAHeaderEight() {
+  void aCommandHasSixteenKibAndItsHeadSixtyFour() {
     assertThat(server.post("pause", "{}" + " ".repeat(16 * 1024 - 1)).code()).isEqualTo(413);
     assertThat(server.post("pause", "{}" + " ".repeat(16 * 1024 - 2)).code()).isEqualTo(202);
 
     RawRequests raw = new RawRequests(server.address);
-    assertThat(raw.code("GET /metrics HTTP/1.0", "X: " + "x".repeat(8100))).isEqualTo(200);
-    assertThat(raw.code("GET /metrics HTTP/1.0", "X: " + "x".repeat(8200))).isEqualTo(431);
+    assertThat(raw.code("GET /metrics HTTP/1.0", "X: " + "x".repeat(65_000))).isEqualTo(200);
+    assertThat(raw.code("GET /metrics HTTP/1.0", "X: " + "x".repeat(66_000))).isEqualTo(431);
   }
 }

@@ -31,6 +31,8 @@ final class RunningServer implements AutoCloseable {
           ConfigFactory.parseString("akka.loglevel = WARNING, akka.actor.provider = local")
               .withFallback(
                   ConfigFactory.parseResources("regent-cell.conf").withoutPath("akka").resolve())
+              .withFallback(
+                  ConfigFactory.parseResources("regent-akka.conf").withOnlyPath("akka.io"))
               .withFallback(ConfigFactory.load("no-such-resource")));
   private final ServerBinding binding;
   private final HttpClient client = plainClient();

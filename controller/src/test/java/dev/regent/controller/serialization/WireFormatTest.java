@@ -1,11 +1,14 @@
 package dev.regent.controller.serialization;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.regent.controller.Damage;
 import dev.regent.controller.ledger.Replica;
 import dev.regent.protocol.Format;
 import dev.regent.protocol.Incarnation;
@@ -13,6 +16,7 @@ import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.journal.JournalEvent;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -79,6 +83,24 @@ class WireFormatTest {
     assertThatThrownBy(() -> WireFormat.decode(cut, "journal-event/1"))
         .isInstanceOf(WireFormat.Unreadable.class)
         .hasMessageContaining("journal-event/1");
+  }
+
+  /** In an open cluster, any machine can send such bytes. */
+  @Test
+  void anyBytesAreReadOrRefused() {
+    Damage damage = new Damage();
+    List<?> values = specimens().toList();
+    for (int round = 0; round < 3000; round++) {
+      Object value = values.get(round % values.size());
+      String input = damage.of(List.of(new String(WireFormat.encode(value), ISO_8859_1)));
+      Throwable refusal =
+          catchThrowable(
+              () -> WireFormat.decode(input.getBytes(ISO_8859_1), WireFormat.manifest(value)));
+
+      if (refusal != null) {
+        assertThat(refusal).as("round %d", round).isInstanceOf(WireFormat.Unreadable.class);
+      }
+    }
   }
 
   @Test

@@ -80,6 +80,9 @@ public record DuplicateAddressProbe(List<VirtualAddress> free, Optional<String> 
   private record Question(VirtualAddress address, Neighbours neighbours, RawSocket socket) {
     private static final int MOST_BYTES = 128;
 
+    /** A flood of packets must not keep the probe from ending. */
+    private static final int MOST_PACKETS = 1024;
+
     static Optional<Question> about(VirtualAddress address) throws IOException {
       Optional<Neighbours> neighbours = address.neighbours();
       return neighbours.isEmpty()
@@ -95,9 +98,11 @@ public record DuplicateAddressProbe(List<VirtualAddress> free, Optional<String> 
     Optional<String> owner() {
       byte[] heard = new byte[MOST_BYTES];
       Optional<String> owner = Optional.empty();
-      for (int length = socket.receive(heard);
-          length > 0 && owner.isEmpty();
-          length = socket.receive(heard)) {
+      for (int count = 0; count < MOST_PACKETS && owner.isEmpty(); count++) {
+        int length = socket.receive(heard);
+        if (length <= 0) {
+          break;
+        }
         owner = neighbours.owner(heard, length);
       }
       return owner;

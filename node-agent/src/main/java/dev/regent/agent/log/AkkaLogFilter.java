@@ -54,6 +54,9 @@ public final class AkkaLogFilter extends TurboFilter {
               "heartbeat interval is growing too large for address " + HOST + ".*",
               "Heartbeats from $1 are arriving late. Check its CPU load and the network."),
           new Rewording(
+              "Sending an 2xx 'early' response .*",
+              "An HTTP client announced a body for a request that needs none."),
+          new Rewording(
               "Stash buffer is full, dropping message.*",
               "A write to the state directory is slow, so messages from other nodes were dropped."
                   + " Those nodes will repeat them."));

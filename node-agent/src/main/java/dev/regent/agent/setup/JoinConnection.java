@@ -1,11 +1,14 @@
 package dev.regent.agent.setup;
 
 import java.io.BufferedOutputStream;
+import java.io.DataInput;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.function.Predicate;
 
 /**
  * A machine that asks to join, at its end of a connection. It is told things, and answers each.
@@ -19,6 +22,8 @@ record JoinConnection(
   static final String GREETING = "regent-join-1";
 
   static final String READY = "";
+
+  static final int MAX_WORD_BYTES = 128;
 
   /** How long a machine may take to say who it is, or that it is there. */
   private static final Duration SOON = Duration.ofSeconds(10);
@@ -41,22 +46,43 @@ record JoinConnection(
   }
 
   /**
-   * Hears who it is.
+   * Reads a machine's greeting. Its description is parsed only if its secret is known.
    *
-   * @throws IOException when it is something else
+   * @throws IOException if the caller is not a machine with such a secret
    */
-  static JoinConnection greeted(Socket socket) throws IOException {
+  static JoinConnection greeted(Socket socket, Predicate<String> isKnown) throws IOException {
     socket.setSoTimeout((int) SOON.toMillis());
     DataInputStream in = new DataInputStream(socket.getInputStream());
     DataOutputStream out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
-    if (!in.readUTF().equals(GREETING)) {
-      throw new IOException("it uses a protocol other than " + GREETING);
+    String secret = readSecret(in);
+    if (!isKnown.test(secret)) {
+      out.writeUTF("this token is not one of those that the first machine shows now");
+      out.flush();
+      throw new IOException("its token is unknown");
     }
     try {
-      return new JoinConnection(socket, in, out, in.readUTF(), ClusterMachine.read(in));
+      return new JoinConnection(socket, in, out, secret, ClusterMachine.read(in));
     } catch (RuntimeException malformed) {
       throw new IOException("it did not identify itself", malformed);
     }
+  }
+
+  static String readSecret(DataInput in) throws IOException {
+    if (!readWord(in).equals(GREETING)) {
+      throw new IOException("it uses a protocol other than " + GREETING);
+    }
+    return readWord(in);
+  }
+
+  /** Reads a short ASCII text in the form of {@link DataOutputStream#writeUTF}. */
+  private static String readWord(DataInput in) throws IOException {
+    int length = in.readUnsignedShort();
+    if (length > MAX_WORD_BYTES) {
+      throw new IOException("its greeting is too long");
+    }
+    byte[] word = new byte[length];
+    in.readFully(word);
+    return new String(word, StandardCharsets.US_ASCII);
   }
 
   /** Answers its greeting: with nothing when it may wait, or with a sentence. */

@@ -8,6 +8,8 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -15,7 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -26,8 +27,8 @@ import java.util.function.Consumer;
  * token is worth one machine. A machine that went away may come again with the same one.
  */
 final class JoinServer implements AutoCloseable {
-  /** At once, while they say who they are: whoever knocks without end takes no more than this. */
-  private static final int MOST_AT_THE_DOOR = 16;
+  /** The most connections that have not shown a token yet. The oldest one makes room. */
+  static final int MAX_STRANGERS = 16;
 
   private final ServerSocket door;
   private final Invitation invitation;
@@ -50,8 +51,8 @@ final class JoinServer implements AutoCloseable {
       tokens = List.copyOf(tokens);
     }
 
-    Optional<JoinToken> token(JoinConnection guest) {
-      return tokens.stream().filter(token -> token.isMeantBy(guest.secret())).findFirst();
+    Optional<JoinToken> token(String secret) {
+      return tokens.stream().filter(token -> token.isMeantBy(secret)).findFirst();
     }
   }
 
@@ -81,17 +82,20 @@ final class JoinServer implements AutoCloseable {
   }
 
   private void listen() {
-    Semaphore room = new Semaphore(MOST_AT_THE_DOOR);
+    Deque<Thread> strangers = new ArrayDeque<>();
     while (!door.isClosed()) {
       try {
-        room.acquire();
         Socket socket = door.accept();
-        Thread.startVirtualThread(() -> {
-          hear(socket);
-          room.release();
-        });
+        strangers.removeIf(thread -> !thread.isAlive());
+        if (strangers.size() == MAX_STRANGERS) {
+          // An interrupt closes the socket for which a virtual thread waits.
+          Thread oldest = strangers.remove();
+          oldest.interrupt();
+          oldest.join();
+        }
+        strangers.add(Thread.startVirtualThread(() -> hear(socket)));
       } catch (IOException closedOrBroken) {
-        room.release();
+        // The loop ends if the port was closed.
       } catch (InterruptedException stop) {
         return;
       }
@@ -100,13 +104,7 @@ final class JoinServer implements AutoCloseable {
 
   private void hear(Socket socket) {
     try {
-      JoinConnection guest = JoinConnection.greeted(socket);
-      if (invitation.token(guest).isPresent()) {
-        arrivals.add(guest);
-      } else {
-        guest.answer("this token is not one of those that the first machine shows now");
-        guest.close();
-      }
+      arrivals.add(JoinConnection.greeted(socket, secret -> invitation.token(secret).isPresent()));
     } catch (IOException stranger) {
       close(socket);
     }
@@ -152,7 +150,7 @@ final class JoinServer implements AutoCloseable {
   }
 
   private void receive(JoinConnection guest, ClusterDraft alone) throws IOException {
-    JoinToken token = invitation.token(guest).orElseThrow();
+    JoinToken token = invitation.token(guest.secret()).orElseThrow();
     Optional<JoinConnection> before = Optional.ofNullable(guests.get(token));
     if (before.isPresent()) {
       ClusterMachine holder = before.get().machine();

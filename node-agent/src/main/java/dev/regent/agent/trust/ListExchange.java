@@ -6,6 +6,7 @@ import dev.regent.config.settings.NodeSettings;
 import dev.regent.config.trust.TrustList;
 import dev.regent.controller.http.security.NodeAction;
 import dev.regent.controller.http.security.NodeJson;
+import dev.regent.controller.tls.MemberKey;
 import dev.regent.controller.tls.MemberTls;
 import dev.regent.protocol.KeyDigest;
 import dev.regent.protocol.NodeId;
@@ -15,7 +16,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,6 +33,8 @@ final class ListExchange {
   private final MemberTls tls;
   private final Runnable heard;
   private final Map<NodeId, Peer> peers = new ConcurrentHashMap<>();
+  private final BiFunction<TrustList, MemberKey, SignedList> signer =
+      SignedList.cached(UnaryOperator.identity());
   private volatile Progress progress = Progress.NONE;
 
   /** What the two sides send each other. The fingerprint is that of the sender's whole list. */
@@ -113,13 +118,14 @@ final class ListExchange {
    */
   private Peer call(NodeSettings node) {
     Predicate<KeyDigest> isGenuine = key -> store.security().validKeys(node.id()).contains(key);
-    try {
+    try (LargeAnswerTurn turn = new LargeAnswerTurn()) {
       Greeting own = greeting();
       String whole = NodeJson.write(own);
       String blank = NodeJson.write(new Greeting(Optional.empty(), "", Progress.NONE));
       Optional<NodeClient.Response> answer =
           new NodeClient(node, tls.unverifiedSockets())
-              .post(NodeAction.EXCHANGE, key -> isGenuine.test(key) ? whole : blank);
+              .post(
+                  NodeAction.EXCHANGE, key -> isGenuine.test(key) ? whole : blank, isGenuine, turn);
       if (answer.isEmpty()) {
         return new Peer.Down();
       }
@@ -142,9 +148,10 @@ final class ListExchange {
 
   /** A node whose key is refused learns the reason in this way. */
   private void readNodeKeys(NodeSettings node) {
-    try {
+    try (LargeAnswerTurn turn = new LargeAnswerTurn()) {
       Optional<NodeClient.Response> answer =
-          new NodeClient(node, MemberTls.visiting(_ -> true)).post(NodeAction.NODE_KEYS, _ -> "{}");
+          new NodeClient(node, MemberTls.visiting(_ -> true))
+              .post(NodeAction.NODE_KEYS, _ -> "{}", _ -> false, turn);
       if (answer.isPresent()) {
         store.accept(NodeJson.read(answer.get().body(), SignedList.class));
       }
@@ -176,7 +183,7 @@ final class ListExchange {
     TrustList list = store.list();
     Optional<SignedList> signed =
         store.isDataNode() && !list.lines().isEmpty()
-            ? Optional.of(SignedList.of(list, tls.own()))
+            ? Optional.of(signer.apply(list, tls.own()))
             : store.relayed();
     return new Greeting(signed, AccessToken.digest(list.text()), progress);
   }

@@ -6,9 +6,11 @@ import dev.regent.config.settings.NodeRole;
 import dev.regent.config.settings.NodeSettings;
 import dev.regent.config.trust.RotationStage;
 import dev.regent.config.trust.TrustEntry;
+import dev.regent.config.trust.TrustList;
 import dev.regent.config.trust.TrustOverlay;
 import dev.regent.controller.http.security.NodeJson;
 import dev.regent.controller.http.security.NodeRequest;
+import dev.regent.controller.tls.MemberKey;
 import dev.regent.protocol.NodeId;
 import java.io.IOException;
 import java.time.Instant;
@@ -16,6 +18,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +33,8 @@ public final class TrustRequests {
   private final SecretRotation secrets;
   private final RotationLeader leader;
   private final CertificateNames names;
+  private final BiFunction<TrustList, MemberKey, SignedList> nodeKeys =
+      SignedList.cached(TrustList::aboutNodes);
 
   /**
    * An order to rotate the secrets.
@@ -51,7 +56,7 @@ public final class TrustRequests {
   public Record perform(NodeRequest request) throws NodeRequest.Refused, IOException {
     String body = request.body();
     return switch (request.action()) {
-      case NODE_KEYS -> SignedList.of(store.list().aboutNodes(), keys.tls().own());
+      case NODE_KEYS -> nodeKeys.apply(store.list(), keys.tls().own());
       case EXCHANGE ->
           exchange.answer(
               node(request),

@@ -3,6 +3,7 @@ package dev.regent.agent.keeper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.regent.agent.HostileInput;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.Round;
@@ -26,6 +27,17 @@ class KeeperSocketTest {
 
   private final Datagrams datagrams = new Datagrams();
   private final PermitMemory store = PermitMemory.onHeap();
+
+  @Test
+  void noDamagedDatagramIsAccepted() throws IOException {
+    byte[] signed = request(7);
+    HostileInput.check(
+        List.of(signed),
+        4096,
+        input ->
+            assertThat(datagrams.verified(input, Datagrams.Kind.REQUEST, TERMS.key()).isPresent())
+                .isEqualTo(Arrays.equals(input, signed)));
+  }
 
   @Test
   void everyChangedByteIsRefused() {

@@ -3,6 +3,7 @@ package dev.regent.agent.trust;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.regent.agent.HostileInput;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.AccessRole;
@@ -13,12 +14,14 @@ import dev.regent.config.settings.NodeSettings;
 import dev.regent.config.trust.TrustEntry;
 import dev.regent.config.trust.TrustList;
 import dev.regent.config.trust.TrustOverlay;
+import dev.regent.controller.http.security.NodeJson;
 import dev.regent.controller.tls.KeyMaker;
 import dev.regent.controller.tls.MemberKey;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.command.Command;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -27,6 +30,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -100,6 +105,52 @@ class TrustStoreTest {
     TrustEntry endorsement = SignedList.endorse(machine.key(), key("a"));
     a.change(() -> machine.entries(new TrustOverlay(file, a.list(), A)));
     a.change(() -> List.of(endorsement));
+  }
+
+  @Test
+  void aListIsNotParsedUnlessItsSignatureHolds() throws IOException {
+    List<TrustEntry> many =
+        IntStream.range(0, 5000)
+            .<TrustEntry>mapToObj(one -> new TrustEntry.Removal(new NodeId("n" + one), true))
+            .toList();
+    String text = TrustList.EMPTY.with(many, Instant.now()).text();
+    SignedList genuine = SignedList.of(TrustList.EMPTY, key("b"));
+    SignedList forged = new SignedList(text, genuine.signer(), genuine.signature());
+
+    HostileInput.assertWithin(
+        text.length() + (512 << 10),
+        new byte[0],
+        _ -> assertThat(forged.verified(file, a.list())).isEmpty());
+  }
+
+  @Test
+  void noDamagedListIsAccepted() throws IOException {
+    TrustList list =
+        listWith(
+            EVE,
+            SignedList.endorse(key("new").digest(), key("b")),
+            SignedList.endorse(key("newer").digest(), key("new")),
+            SignedList.endorse(key("b").digest(), key("newer")));
+    SignedList genuine = SignedList.of(list, key("newer"));
+    assertThat(genuine.verified(file, a.list())).contains(list);
+
+    HostileInput.check(
+        List.of(NodeJson.write(genuine).getBytes(StandardCharsets.UTF_8)),
+        2 << 20,
+        input ->
+            NodeJson.read(new String(input, StandardCharsets.UTF_8), SignedList.class)
+                .verified(file, a.list())
+                .ifPresent(accepted -> assertThat(accepted).isEqualTo(list)));
+  }
+
+  @Test
+  void aListIsSignedAgainOnlyAfterAChange() throws IOException {
+    var signer = SignedList.cached(UnaryOperator.identity());
+    SignedList first = signer.apply(TrustList.EMPTY, key("a"));
+
+    assertThat(signer.apply(TrustList.EMPTY, key("a"))).isSameAs(first);
+    assertThat(signer.apply(TrustList.EMPTY, key("b")).signer()).isEqualTo(key("b").publicKey());
+    assertThat(signer.apply(listWith(EVE), key("b")).text()).contains("eve");
   }
 
   @Test

@@ -54,6 +54,18 @@ class DaemonAwayTest extends Deployment {
     theDaemonAnswersAgain();
   }
 
+  @Test
+  @Order(1)
+  void aDaemonThatRunsOutOfMemoryExitsAndTheSessionGoesOn() throws Exception {
+    long pid = daemon();
+    hosts.disableDaemon(primary);
+    MemoryLeak.startIn(pid);
+    theSessionWrites(30);
+    assertThat(cluster.control(primary).daemon()).isEmpty();
+    hosts.enableDaemon(primary);
+    theDaemonAnswersAgain();
+  }
+
   /** During the longer freeze, Akka Cluster downs the daemon. */
   @ParameterizedTest
   @ValueSource(ints = {40, 300})

@@ -44,6 +44,11 @@ public record ClustersView(List<Row> cells) {
 
   private record Flag(String name, String database, String node, boolean isSet, Endpoint from) {}
 
+  /** Returns whether the view uses this line of a node's metrics. */
+  public static boolean isFlag(CharSequence line) {
+    return FLAG.matcher(line).matches();
+  }
+
   /** The rows of a cell, by what those of its nodes said that answered. */
   public static List<Row> rows(OtherCluster cell, Map<Endpoint, String> metrics) {
     List<Flag> flags =

@@ -11,6 +11,7 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +24,10 @@ public final class StoreServer implements Closeable {
   private final ServerSocket listener = StoreSocket.listener(SILENCE);
   private final Deque<Socket> strangers = new ConcurrentLinkedDeque<>();
   private final Deque<Socket> admitted = new ConcurrentLinkedDeque<>();
+
+  /** The thread of a closed connection lives on until its part of a handshake is computed. */
+  private final Semaphore threads = new Semaphore(3 * MOST_CONNECTIONS);
+
   private final Thread acceptor =
       Thread.ofPlatform().daemon().name("wal-store-port").unstarted(this::accept);
   private final WalStore store;
@@ -68,6 +73,7 @@ public final class StoreServer implements Closeable {
       while (true) {
         Socket socket = listener.accept();
         enter(strangers, socket);
+        threads.acquireUninterruptibly();
         Thread.ofPlatform().daemon().name("wal-store").start(() -> serve(socket));
       }
     } catch (IOException closed) {
@@ -98,6 +104,7 @@ public final class StoreServer implements Closeable {
     } finally {
       strangers.remove(plain);
       admitted.remove(plain);
+      threads.release();
     }
   }
 

@@ -3,6 +3,7 @@ package dev.regent.agent.guard.process;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.agent.HostileInput;
 import dev.regent.agent.guard.core.HealthNotice.Passing;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Endpoint;
@@ -44,6 +45,19 @@ class HealthListenerTest {
   })
   void onlyTheChecksOfAPrimaryPass(String request, int status) {
     assertThat(HealthAnswers.to(request, ORDERS, PRIMARY)).startsWith("HTTP/1.1 " + status);
+  }
+
+  @Test
+  void anyRequestLineGetsOneOfTwoAnswers() throws IOException {
+    HostileInput.check(
+        List.of("GET /read-only?lag=1MB&database=orders HTTP/1.1".getBytes(US_ASCII)),
+        64 << 10,
+        input -> {
+          String line = new String(input, 0, Math.min(input.length, 1024), US_ASCII);
+          assertThat(HealthAnswers.to(line, ORDERS, PRIMARY))
+              .startsWith(line.contains("GET /") ? "HTTP/1.1 " : "HTTP/1.1 503")
+              .hasSizeLessThan(300);
+        });
   }
 
   @Test

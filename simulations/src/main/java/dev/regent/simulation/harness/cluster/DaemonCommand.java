@@ -29,6 +29,7 @@ public record DaemonCommand(String classPath, Optional<String> archive) implemen
           "-Xss512k",
           "-Xmx64m",
           "-Xmn8m",
+          "-XX:+ExitOnOutOfMemoryError",
           "-XX:+UnlockDiagnosticVMOptions",
           "-XX:ArchiveRelocationMode=0",
           "-XX:AsyncDeflationInterval=60000",

@@ -1,0 +1,45 @@
+package dev.regent.controller.http.limits;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.SequencedMap;
+
+/**
+ * Bounds the answers that wait in memory for clients of one port that need no credentials. The
+ * metrics grow with the number of database clusters, and a client may never read them.
+ */
+public final class LargeAnswers {
+  static final int SMALL_BYTES = 4096;
+  static final int MAX_BYTES = 1 << 20;
+
+  /** This many monitoring systems are served at once, however large the answer is. */
+  static final int MIN_CONNECTIONS = 4;
+
+  private final SequencedMap<Runnable, Long> largest = new LinkedHashMap<>();
+  private long total;
+
+  /**
+   * Counts an answer, and closes the connections that got theirs first if the total is too large.
+   *
+   * @param close ends the connection, and identifies it
+   */
+  public synchronized void add(Runnable close, long bytes) {
+    if (bytes <= SMALL_BYTES) {
+      return;
+    }
+    long size = Math.max(bytes, largest.getOrDefault(close, 0L));
+    closed(close);
+    largest.put(close, size);
+    total += size;
+    while (total > MAX_BYTES && largest.size() > MIN_CONNECTIONS) {
+      Map.Entry<Runnable, Long> oldest = largest.firstEntry();
+      closed(oldest.getKey());
+      oldest.getKey().run();
+    }
+  }
+
+  public synchronized void closed(Runnable close) {
+    total -= largest.getOrDefault(close, 0L);
+    largest.remove(close);
+  }
+}

@@ -1,0 +1,175 @@
+package dev.regent.controller.http.limits;
+
+import dev.regent.controller.http.limits.RequestRefusal.Raised;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Reads a request line and its headers byte by byte, and keeps only the headers that Regent uses.
+ * Cookies and whatever proxies add therefore take no memory.
+ */
+final class RequestHead {
+  static final int MAX_BYTES = 64 * 1024;
+  static final int MAX_URL_BYTES = 2048;
+  static final int MAX_SLASHES = 32;
+  static final int MAX_KEPT_BYTES = 3072;
+
+  /** The headers that Regent reads as text. A value is cut off where no valid one is as long. */
+  static final Set<String> TEXT =
+      Set.of("authorization", "accept", "origin", "idempotency-key", "last-event-id");
+
+  /** The headers that Akka parses. It makes objects of each item of a list. */
+  static final Set<String> PARSED =
+      Set.of("host", "connection", "content-type", "expect", "content-length", "transfer-encoding");
+
+  private static final int MAX_LINE_BYTES = MAX_URL_BYTES + 32;
+  private static final int MAX_NAME_BYTES = 32;
+  private static final int MAX_TEXT_BYTES = 512;
+  private static final int MAX_ITEMS = 24;
+  private static final Pattern REQUEST_LINE =
+      Pattern.compile("[A-Za-z-]{1,16} (([^ ?]*)[^ ]*) HTTP/[0-9]\\.[0-9]");
+  private static final Pattern LENGTH = Pattern.compile("[0-9]{1,18}");
+
+  private final StringBuilder kept = new StringBuilder();
+  private Place place = Place.REQUEST_LINE;
+  private String name = "";
+  private int lineStart;
+  private int bytes;
+  private int keptBytes;
+  private int items;
+  private boolean afterReturn;
+  private long length = -1;
+  private boolean isChunked;
+
+  private enum Place {
+    REQUEST_LINE,
+    NAME,
+    KEPT_VALUE,
+    DROPPED_VALUE
+  }
+
+  /** Takes the next byte, and returns whether it was the head's last one. */
+  boolean add(char next) throws Raised {
+    require(++bytes <= MAX_BYTES, RequestRefusal.LONG_HEAD);
+    require(!afterReturn || next == '\n', RequestRefusal.MALFORMED);
+    afterReturn = next == '\r';
+    if (next == '\n') {
+      return endLine();
+    }
+    if (!afterReturn) {
+      switch (place) {
+        case REQUEST_LINE -> addToRequestLine(next);
+        case NAME -> addToName(next);
+        case KEPT_VALUE -> addToValue(next);
+        case DROPPED_VALUE -> {}
+      }
+    }
+    return false;
+  }
+
+  private void addToRequestLine(char next) throws Raised {
+    require(next >= ' ', RequestRefusal.MALFORMED);
+    require(kept.length() < MAX_LINE_BYTES, RequestRefusal.LONG_URL);
+    kept.append(next);
+  }
+
+  private void addToName(char next) throws Raised {
+    require(next > ' ' && next <= '~', RequestRefusal.MALFORMED);
+    if (next != ':' && kept.length() - lineStart < MAX_NAME_BYTES) {
+      kept.append(next);
+      return;
+    }
+    name = kept.substring(lineStart).toLowerCase(Locale.ROOT);
+    if (TEXT.contains(name) || PARSED.contains(name)) {
+      keptBytes += name.length();
+      keep(next);
+      place = Place.KEPT_VALUE;
+    } else {
+      kept.setLength(lineStart);
+      place = Place.DROPPED_VALUE;
+    }
+  }
+
+  /** Akka would take a line's end for a part of a broken UTF-8 sequence, so only ASCII passes. */
+  private void addToValue(char next) throws Raised {
+    require(next == '\t' || (next >= ' ' && next <= '~'), RequestRefusal.MALFORMED);
+    if (!TEXT.contains(name) || kept.length() - lineStart < MAX_TEXT_BYTES) {
+      keep(next);
+    }
+  }
+
+  private void keep(char next) throws Raised {
+    if (place == Place.NAME || ((next == ',' || next == ';') && PARSED.contains(name))) {
+      items++;
+    }
+    require(++keptBytes <= MAX_KEPT_BYTES && items <= MAX_ITEMS, RequestRefusal.LONG_HEADER);
+    kept.append(next);
+  }
+
+  private boolean endLine() throws Raised {
+    boolean isEmpty = kept.length() == lineStart;
+    switch (place) {
+      case REQUEST_LINE -> {
+        if (isEmpty) {
+          return false;
+        }
+        checkRequestLine();
+      }
+      case NAME -> {
+        require(isEmpty, RequestRefusal.MALFORMED);
+        kept.append("\r\n");
+        return true;
+      }
+      case KEPT_VALUE -> noteBody(kept.substring(lineStart + name.length() + 1).strip());
+      case DROPPED_VALUE -> {}
+    }
+    kept.append(isEmpty ? "" : "\r\n");
+    lineStart = kept.length();
+    place = Place.NAME;
+    return false;
+  }
+
+  /** Akka makes four objects of each segment of the path. */
+  private void checkRequestLine() throws Raised {
+    Matcher line = REQUEST_LINE.matcher(kept);
+    require(line.matches(), RequestRefusal.MALFORMED);
+    require(
+        line.group(1).length() <= MAX_URL_BYTES
+            && line.group(2).chars().filter(one -> one == '/').count() <= MAX_SLASHES,
+        RequestRefusal.LONG_URL);
+  }
+
+  /** Accepts only forms for which Akka finds the same end of the body. */
+  private void noteBody(String value) throws Raised {
+    if (name.equals("content-length")) {
+      require(!isChunked && LENGTH.matcher(value).matches(), RequestRefusal.MALFORMED);
+      require(length < 0 || length == Long.parseLong(value), RequestRefusal.MALFORMED);
+      length = Long.parseLong(value);
+    } else if (name.equals("transfer-encoding")) {
+      require(
+          !isChunked && length < 0 && value.equalsIgnoreCase("chunked"), RequestRefusal.MALFORMED);
+      isChunked = true;
+    }
+  }
+
+  private static void require(boolean condition, RequestRefusal otherwise) throws Raised {
+    if (!condition) {
+      throw new Raised(otherwise);
+    }
+  }
+
+  /** Returns the complete head without the dropped headers. */
+  String text() {
+    return kept.toString();
+  }
+
+  long contentLength() {
+    return Math.max(0, length);
+  }
+
+  boolean isChunked() {
+    return isChunked;
+  }
+}

@@ -1,0 +1,204 @@
+package dev.regent.controller.http.limits;
+
+import akka.stream.Attributes;
+import akka.stream.BidiShape;
+import akka.stream.Inlet;
+import akka.stream.Outlet;
+import akka.stream.TLSProtocol.SessionBytes;
+import akka.stream.stage.AbstractInHandler;
+import akka.stream.stage.AbstractOutHandler;
+import akka.stream.stage.GraphStage;
+import akka.stream.stage.GraphStageLogic;
+import akka.util.ByteString;
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLEngineResult;
+import javax.net.ssl.SSLEngineResult.HandshakeStatus;
+import javax.net.ssl.SSLEngineResult.Status;
+import javax.net.ssl.SSLException;
+
+/**
+ * Connects a server's {@link SSLEngine} to a stream, and holds at most one record in each
+ * direction. Akka's own stage takes 90 KB for an idle connection, and queues 16 records on each
+ * side. As with plain TCP, a client that has closed its side still gets its answer.
+ */
+public final class TlsStage
+    extends GraphStage<BidiShape<ByteString, ByteString, ByteString, SessionBytes>> {
+  /** Small records keep the copies small that wait for a client which does not read. */
+  private static final int RECORD_BYTES = 4096;
+
+  private final Inlet<ByteString> fromServer = Inlet.create("TlsStage.fromServer");
+  private final Outlet<ByteString> toClient = Outlet.create("TlsStage.toClient");
+  private final Inlet<ByteString> fromClient = Inlet.create("TlsStage.fromClient");
+  private final Outlet<SessionBytes> toServer = Outlet.create("TlsStage.toServer");
+  private final BidiShape<ByteString, ByteString, ByteString, SessionBytes> shape =
+      BidiShape.of(fromServer, toClient, fromClient, toServer);
+  private final Supplier<SSLEngine> engines;
+
+  public TlsStage(Supplier<SSLEngine> engines) {
+    this.engines = engines;
+  }
+
+  @Override
+  public BidiShape<ByteString, ByteString, ByteString, SessionBytes> shape() {
+    return shape;
+  }
+
+  @Override
+  public GraphStageLogic createLogic(Attributes attributes) {
+    return new Logic(engines.get());
+  }
+
+  private final class Logic extends GraphStageLogic {
+    private final SSLEngine engine;
+    private ByteString received = ByteString.emptyByteString();
+    private ByteString unsent = ByteString.emptyByteString();
+    private boolean needsInput = true;
+
+    Logic(SSLEngine engine) {
+      super(shape);
+      this.engine = engine;
+      onInput(fromServer, bytes -> unsent = bytes);
+      onInput(
+          fromClient,
+          bytes -> {
+            received = received.concat(bytes).compact();
+            needsInput = false;
+          });
+      onDemand(toClient, this::cancelStage);
+      onDemand(toServer, cause -> cancel(fromClient, cause));
+    }
+
+    private void onInput(Inlet<ByteString> inlet, Consumer<ByteString> take) {
+      setHandler(
+          inlet,
+          new AbstractInHandler() {
+            @Override
+            public void onPush() {
+              take.accept(grab(inlet));
+              advance();
+            }
+
+            @Override
+            public void onUpstreamFinish() {
+              advance();
+            }
+          });
+    }
+
+    private void onDemand(Outlet<?> outlet, Consumer<Throwable> cancelled) {
+      setHandler(
+          outlet,
+          new AbstractOutHandler() {
+            @Override
+            public void onPull() {
+              advance();
+            }
+
+            @Override
+            public void onDownstreamFinish(Throwable cause) {
+              cancelled.accept(cause);
+            }
+          });
+    }
+
+    private void advance() {
+      try {
+        boolean hasMoved = true;
+        while (hasMoved) {
+          hasMoved = send() || receive();
+        }
+      } catch (SSLException refused) {
+        end();
+        return;
+      }
+      if (engine.isInboundDone() || (needsInput && isClosed(fromClient))) {
+        complete(toServer);
+      } else if (needsInput && !hasBeenPulled(fromClient)) {
+        pull(fromClient);
+      }
+      if (engine.isOutboundDone() || (unsent.isEmpty() && isClosed(fromServer))) {
+        end();
+      } else if (unsent.isEmpty() && !hasBeenPulled(fromServer)) {
+        pull(fromServer);
+      }
+    }
+
+    /** Returns whether it has passed a record on to the client. */
+    private boolean send() throws SSLException {
+      if (!isAvailable(toClient) || (unsent.isEmpty() && status() != HandshakeStatus.NEED_WRAP)) {
+        return false;
+      }
+      ByteString records = wrap();
+      if (records.nonEmpty()) {
+        push(toClient, records);
+      }
+      return records.nonEmpty();
+    }
+
+    /** Returns the next record, or all that the handshake has to say now. */
+    private ByteString wrap() throws SSLException {
+      ByteBuffer record = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
+      ByteString records = ByteString.emptyByteString();
+      SSLEngineResult result;
+      do {
+        result = engine.wrap(unsent.take(RECORD_BYTES).asByteBuffer(), record.clear());
+        unsent = unsent.drop(result.bytesConsumed());
+        records = records.concat(ByteString.fromByteBuffer(record.flip()));
+      } while (result.bytesProduced() > 0 && status() == HandshakeStatus.NEED_WRAP);
+      return records;
+    }
+
+    /** Returns whether it has read a record. A client that takes no answers is not read either. */
+    private boolean receive() throws SSLException {
+      if (needsInput || !isAvailable(toServer) || status() == HandshakeStatus.NEED_WRAP) {
+        return false;
+      }
+      ByteBuffer plain = ByteBuffer.allocate(engine.getSession().getApplicationBufferSize());
+      SSLEngineResult result = engine.unwrap(received.asByteBuffer(), plain);
+      if (result.getStatus() == Status.BUFFER_OVERFLOW) {
+        throw new SSLException("the record is too large");
+      }
+      received = received.drop(result.bytesConsumed());
+      needsInput = received.isEmpty() || result.getStatus() == Status.BUFFER_UNDERFLOW;
+      if (result.bytesProduced() > 0) {
+        push(
+            toServer,
+            new SessionBytes(engine.getSession(), ByteString.fromByteBuffer(plain.flip())));
+      }
+      return result.bytesConsumed() > 0;
+    }
+
+    private HandshakeStatus status() {
+      while (engine.getHandshakeStatus() == HandshakeStatus.NEED_TASK) {
+        engine.getDelegatedTask().run();
+      }
+      return engine.getHandshakeStatus();
+    }
+
+    /** Sends the last alert, which also tells a client why its handshake has failed. */
+    private void end() {
+      unsent = ByteString.emptyByteString();
+      engine.closeOutbound();
+      try {
+        ByteString alert = wrap();
+        if (alert.nonEmpty()) {
+          ignoreAllButDemand();
+          emit(toClient, alert, this::completeStage);
+          return;
+        }
+      } catch (SSLException broken) {
+        // The client learns of the failure from the end of its connection.
+      }
+      completeStage();
+    }
+
+    private void ignoreAllButDemand() {
+      setHandler(fromServer, ignoreTerminateInput());
+      setHandler(fromClient, ignoreTerminateInput());
+      setHandler(toServer, ignoreTerminateOutput());
+    }
+  }
+}
