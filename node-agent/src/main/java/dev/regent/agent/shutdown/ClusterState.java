@@ -13,6 +13,7 @@ import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.report.PostgresView;
 import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.state.Phase;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -39,6 +40,17 @@ record ClusterState(
   /** Whether the ledger names this node as the primary. */
   boolean isPrimary() {
     return holder().equals(Optional.of(self));
+  }
+
+  /** Whether the ledger has chosen this node as the primary, but it admits no clients yet. */
+  boolean isBecomingPrimary() {
+    boolean isNext =
+        ledger()
+            .filter(
+                state -> state.phase() instanceof Phase.Revoked revoked && revoked.prefers(self))
+            .isPresent();
+    return isNext
+        || (isPrimary() && ownReport().filter(own -> own.isWritable() && own.open()).isEmpty());
   }
 
   /** Whether the primary is another node, and is stopping. */

@@ -31,13 +31,31 @@ record DatabaseShutdown(ClusterState cluster, Optional<StoppableServer> server) 
   /** How long the last voter of a majority waits for the primary to be told to stop, too. */
   private static final Duration LAST_VOTE = Duration.ofSeconds(10);
 
-  /** Switches over if this node is the primary and a standby is ready. */
-  void switchOver() throws InterruptedException {
-    if (server.isPresent()) {
-      Duration stop = cluster.timings().roles().switchoverStopTimeout();
-      new ShutdownSwitchover(name(), cluster.self(), cluster)
-          .run(stop.multipliedBy(2).plus(ROLE_CHANGE));
+  /**
+   * Prepares for an exit that leaves PostgreSQL running. A node that remains or becomes the primary
+   * stays until its guard renews the lease, which begins only once the server admits clients (G4).
+   */
+  void prepareExit() throws InterruptedException {
+    switchOver();
+    if (isManaged()) {
+      waitWhile(cluster::isBecomingPrimary, switchoverLimit());
+      waitWhile(() -> cluster.isPrimary() && !outlastsDaemon(), cluster.timings().lease().ttl());
     }
+  }
+
+  /** Switches over if this node is the primary and a standby is ready. */
+  private void switchOver() throws InterruptedException {
+    if (server.isPresent()) {
+      new ShutdownSwitchover(name(), cluster.self(), cluster).run(switchoverLimit());
+    }
+  }
+
+  private Duration switchoverLimit() {
+    return cluster.timings().roles().switchoverStopTimeout().multipliedBy(2).plus(ROLE_CHANGE);
+  }
+
+  private boolean outlastsDaemon() {
+    return server.filter(StoppableServer::outlastsDaemon).isPresent();
   }
 
   /**
@@ -49,11 +67,13 @@ record DatabaseShutdown(ClusterState cluster, Optional<StoppableServer> server) 
    *     the old lease would kill the server that the next daemon starts.
    */
   boolean prepareRestart() throws InterruptedException {
-    if (server.filter(StoppableServer::outlastsDaemon).isPresent()) {
+    if (!outlastsDaemon()) {
+      prepareExit();
+    }
+    if (outlastsDaemon()) {
       LOG.info("{}: PostgreSQL stays the primary while the daemon restarts", name());
       return false;
     }
-    switchOver();
     if (!isManaged() || !cluster.isPrimary()) {
       return false;
     }

@@ -52,7 +52,7 @@ public final class NodeShutdown {
       termination.on("TERM", () -> afterStop.accept(stoppedBy(DatabaseShutdown::stop)));
       termination.on("INT", () -> afterStop.accept(stoppedBy(DatabaseShutdown::prepareRestart)));
     } else {
-      termination.on("TERM", () -> forEach(DatabaseShutdown::switchOver));
+      termination.on("TERM", () -> forEach(DatabaseShutdown::prepareExit));
     }
   }
 

@@ -57,6 +57,7 @@ class OrderlyStopTest {
       restartWithoutAStandbyEndsTheGuard(cluster, primary);
       taken.forEach(DatagramSocket::close);
       restartKeepsAPrimaryWhoseGuardRenews(cluster);
+      restartDuringItsPromotionKeepsTheNewPrimary(cluster);
 
       assertThat(crashes(plan)).as(warnings(plan)).isEqualTo(crashes);
     } finally {
@@ -85,6 +86,35 @@ class OrderlyStopTest {
     awaitRedundant(cluster);
     assertThat(primary(cluster)).isEqualTo(primary);
     assertThat(cluster.servers()).map(Signals::postmaster).isEqualTo(postmasters);
+  }
+
+  private static void restartDuringItsPromotionKeepsTheNewPrimary(LocalCluster cluster) {
+    NodeId old = primary(cluster);
+    NodePlan next = standbyOf(cluster, old);
+    long promotions = promotions(next);
+    cluster.control(old).hold();
+    Libc.kill(cluster.control(old).daemon().orElseThrow(), Signals.TERMINATE);
+    Await.until(
+        LIMIT,
+        "the switchover begins",
+        () ->
+            promotions(next) > promotions
+                || cluster.status().filter(now -> !now.phase().equals("primary")).isPresent());
+
+    signal(cluster, Signals.INTERRUPT, List.of(next.id()));
+
+    Await.pass(cluster.timings().lease().multipliedBy(2));
+    assertThat(promotions(next)).isEqualTo(promotions + 1);
+    assertThat(cluster.servers())
+        .anyMatch(
+            server -> server.node().equals(next.id()) && Signals.postmaster(server).isPresent());
+  }
+
+  private static NodePlan standbyOf(LocalCluster cluster, NodeId primary) {
+    return cluster.plan().nodes().stream()
+        .filter(node -> !node.witness() && !node.id().equals(primary))
+        .findFirst()
+        .orElseThrow();
   }
 
   private static void restartOfThePrimarySwitchesOver(LocalCluster cluster) {
@@ -122,12 +152,7 @@ class OrderlyStopTest {
 
   private static void primaryWithoutAStandbyStops(LocalCluster cluster) throws IOException {
     NodeId primary = primary(cluster);
-    NodePlan standby =
-        cluster.plan().nodes().stream()
-            .filter(node -> !node.witness() && !node.id().equals(primary))
-            .findFirst()
-            .orElseThrow();
-    signal(cluster, Signals.TERMINATE, List.of(standby.id()));
+    signal(cluster, Signals.TERMINATE, List.of(standbyOf(cluster, primary).id()));
     signal(cluster, Signals.TERMINATE, List.of(primary));
 
     assertThat(cluster.servers()).allMatch(server -> Signals.postmaster(server).isEmpty());
