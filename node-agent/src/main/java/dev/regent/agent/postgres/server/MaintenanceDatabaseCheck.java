@@ -95,7 +95,6 @@ final class MaintenanceDatabaseCheck implements PeriodicChecks.Check {
                         .formatted(SUBSTITUTE, why)
                     + " CREATE DATABASE")
             .orElse("Regent works in the database %s instead".formatted(SUBSTITUTE));
-    return "The database postgres %s. %s. A major upgrade needs it. To correct this, run: %s"
-        .formatted(state, place, cure);
+    return "The database postgres %s. %s. To correct this, run: %s".formatted(state, place, cure);
   }
 }

@@ -80,7 +80,8 @@ public final class Sessions implements AutoCloseable {
     return known.equals(MaintenanceDatabase.LAST_RESORT) ? MaintenanceDatabase.SUBSTITUTE : known;
   }
 
-  void prefer(String database) {
+  /** Makes the next logins begin in this database. */
+  public void prefer(String database) {
     preferred = database;
     first = database;
   }

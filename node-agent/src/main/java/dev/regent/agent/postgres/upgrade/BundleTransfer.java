@@ -53,7 +53,7 @@ record BundleTransfer(Workspace space) {
                 () -> MajorUpgrade.failed("the address of %s is not known".formatted(source)));
     server.files().deleteUnsynced(space.bundle());
     server.files().createIfMissing(space.bundle());
-    try (SqlSession session = server.sessions().in(endpoint, "postgres");
+    try (SqlSession session = server.sessions().on(endpoint);
         FileChannel file = server.files().open(space.bundle(), StandardOpenOption.WRITE)) {
       Chunks chunks =
           position ->

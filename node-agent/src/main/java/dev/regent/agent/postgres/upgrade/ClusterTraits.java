@@ -4,10 +4,8 @@ import dev.regent.agent.postgres.commits.CommitLibrary;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.Versions;
 import dev.regent.agent.postgres.server.ServerContext;
-import dev.regent.agent.postgres.sql.MaintenanceDatabase;
 import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.postgres.wal.FlushPosition;
-import dev.regent.protocol.report.ProblemCode;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,12 +29,7 @@ record ClusterTraits(
   private static final int FIRST_WITH_FIXED_LOCK_TABLE = 19;
 
   static ClusterTraits read(ServerContext server) throws JobFailed {
-    if (!server.sessions().maintenanceDatabase().equals(MaintenanceDatabase.USUAL)) {
-      throw JobFailed.stop(
-          ProblemCode.SQL_FAILED,
-          "a major upgrade needs the database postgres; regent status shows how to get it back");
-    }
-    try (SqlSession session = new Databases(server).open("postgres")) {
+    try (SqlSession session = new Databases(server).open()) {
       List<String> row =
           session.row(
               "SELECT (SELECT rolname FROM pg_authid WHERE oid = 10),"

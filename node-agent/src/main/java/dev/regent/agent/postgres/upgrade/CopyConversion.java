@@ -4,7 +4,6 @@ import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.agent.postgres.process.Tool;
 import dev.regent.agent.postgres.server.ServerContext;
-import dev.regent.agent.postgres.server.StartValues;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.upgrade.UpgradePlan;
@@ -18,6 +17,8 @@ import java.util.Map;
 /** Upgrades a base backup with pg_upgrade, beside the live server and without touching it. */
 public record CopyConversion(ServerContext server) {
   private static final Duration LIMIT = Duration.ofMinutes(1);
+  private static final String HAS_POSTGRES =
+      "SELECT EXISTS (SELECT FROM pg_catalog.pg_database WHERE datname = 'postgres')";
 
   /** Creates the new version's cluster, and returns its system identifier. */
   public SystemId prepare(Path binaries, int to) throws JobFailed, IOException {
@@ -39,12 +40,20 @@ public record CopyConversion(ServerContext server) {
   /** Recovers the backup, upgrades it, moves it into the target, and returns the end of its WAL. */
   public Lsn run(Path binaries, UpgradePlan plan, Path target) throws JobFailed, IOException {
     ClusterTraits traits = ClusterTraits.read(server);
-    Lsn end =
-        recover(
-            new ScratchCluster(space(), backup(), server.settings().binDirectory(), plan.from()),
-            traits);
+    ScratchCluster old =
+        new ScratchCluster(space(), backup(), server.settings().binDirectory(), plan.from());
+    recover(old, traits);
+    Lsn end = Lsn.parse(value(old, traits, "SELECT pg_catalog.pg_last_wal_replay_lsn()"));
+    boolean hasPostgres = value(old, traits, HAS_POSTGRES).equals("t");
+    old.control("stop");
     ScratchCluster next = new ScratchCluster(space(), space().newCatalogs(), binaries, plan.to());
     new Conversion(next, plan.from(), traits).upgrade();
+    if (!hasPostgres) {
+      // initdb has created it, but the copy must have the same databases as the live server.
+      next.control("start");
+      value(next, traits, "DROP DATABASE postgres");
+      next.control("stop");
+    }
     for (Path part : DatabaseFiles.inTablespaces(server.files(), backup(), plan.from())) {
       server.files().deleteTree(part);
     }
@@ -58,18 +67,20 @@ public record CopyConversion(ServerContext server) {
   }
 
   /** Crash recovery replays exactly the WAL in the backup, and needs no new timeline. */
-  private Lsn recover(ScratchCluster old, ClusterTraits traits) throws JobFailed, IOException {
+  private void recover(ScratchCluster old, ClusterTraits traits) throws JobFailed, IOException {
     server.files().delete(backup().resolve(Layout.SIGNAL));
     server.files().delete(Layout.recoverySignal(backup()));
     server.files().delete(backup().resolve("postgresql.auto.conf"));
     old.configure(traits);
     old.control("start");
-    String end =
-        StartValues.valueIn(
-            old.psql(
-                traits, Map.of(), List.of("--command=SELECT pg_catalog.pg_last_wal_replay_lsn()")));
-    old.control("stop");
-    return Lsn.parse(end);
+  }
+
+  /** Runs a statement in template1, which pg_upgrade needs too, and returns its last line. */
+  private static String value(ScratchCluster cluster, ClusterTraits traits, String sql)
+      throws JobFailed, IOException {
+    String output =
+        cluster.psql(traits, Map.of(), List.of("--dbname=template1", "--command=" + sql));
+    return output.lines().reduce("", (_, last) -> last).strip();
   }
 
   /** Ends the temporary servers, and deletes what is left of the conversion. */

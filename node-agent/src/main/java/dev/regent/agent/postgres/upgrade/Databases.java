@@ -3,6 +3,7 @@ package dev.regent.agent.postgres.upgrade;
 import com.google.errorprone.annotations.CompileTimeConstant;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.postgres.sql.MaintenanceDatabase;
 import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.sql.Sql;
 import java.time.Duration;
@@ -29,8 +30,12 @@ public record Databases(ServerContext server) {
 
   public List<String> names() throws JobFailed {
     return column(
-        "postgres",
         "SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2 ORDER BY 1");
+  }
+
+  /** Opens a session for what all databases share, in the {@link MaintenanceDatabase}. */
+  public SqlSession open() throws JobFailed {
+    return MaintenanceDatabase.open(server.sessions().maintenanceDatabase(), this::open);
   }
 
   /** Opens a session that is patient enough for large catalogs. */
@@ -55,6 +60,13 @@ public record Databases(ServerContext server) {
    */
   public SqlSession openWithoutTriggers(String database) throws JobFailed {
     return open(database, Sql.of("SET session_replication_role = replica"));
+  }
+
+  /** Returns the first column of a query about what all databases share. */
+  public List<String> column(@CompileTimeConstant String query) throws JobFailed {
+    try (SqlSession session = open()) {
+      return session.rows(query).stream().map(List::getFirst).toList();
+    }
   }
 
   /** Returns the first column of a query in one database. */

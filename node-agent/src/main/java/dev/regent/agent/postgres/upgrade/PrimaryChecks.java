@@ -37,6 +37,18 @@ public record PrimaryChecks(ServerContext server) {
                 "the prepared transactions %s are open; end them with COMMIT PREPARED or ROLLBACK"
                         .formatted(names)
                     + " PREPARED"));
+    found.addAll(ofDatabases());
+    if (server.warnings().now().stream().anyMatch(warning -> warning.is(WarningCode.ARCHIVING))) {
+      found.add(
+          "WAL archiving is failing, so the old version's last WAL would not be archived; see"
+              + " regent status, and fix that first");
+    }
+    return found;
+  }
+
+  /** The rehearsal creates its own databases, so it would show none of these. */
+  private List<String> ofDatabases() throws JobFailed {
+    List<String> found = new ArrayList<>();
     named(
             "SELECT datname FROM pg_database WHERE datconnlimit = -2"
                 + " OR datallowconn = (datname = 'template0')")
@@ -45,12 +57,26 @@ public record PrimaryChecks(ServerContext server) {
                 "only template0 must refuse connections, which is not so for %s; change that with"
                         .formatted(names)
                     + " ALTER DATABASE ... ALLOW_CONNECTIONS, or drop a database that is invalid"));
-    if (server.warnings().now().stream().anyMatch(warning -> warning.is(WarningCode.ARCHIVING))) {
+    // From PostgreSQL 15 on, initdb gives postgres this OID, and pg_upgrade keeps each database's.
+    named("SELECT datname FROM pg_database WHERE oid = 5 AND datname <> 'postgres'")
+        .ifPresent(name ->
+            found.add(
+                ("the database %s was created as postgres, and pg_upgrade cannot carry it over"
+                        + " under another name; rename it to postgres for the upgrade, or replace"
+                        + " it with a copy from CREATE DATABASE ... TEMPLATE")
+                    .formatted(name)));
+    if (lacks("template1")) {
       found.add(
-          "WAL archiving is failing, so the old version's last WAL would not be archived; see"
-              + " regent status, and fix that first");
+          "pg_upgrade needs the database template1; run CREATE DATABASE template1 TEMPLATE"
+              + " template0 IS_TEMPLATE true");
     }
     return found;
+  }
+
+  private boolean lacks(String database) throws JobFailed {
+    try (SqlSession session = new Databases(server).open()) {
+      return session.rows("SELECT 1 FROM pg_database WHERE datname = ?", database).isEmpty();
+    }
   }
 
   /** The rehearsal's dump must not fill the live server's lock table, which clients need too. */
@@ -125,7 +151,7 @@ public record PrimaryChecks(ServerContext server) {
   }
 
   private Optional<String> named(@CompileTimeConstant String query) throws JobFailed {
-    try (SqlSession session = new Databases(server).open("postgres")) {
+    try (SqlSession session = new Databases(server).open()) {
       return FewNames.of(session, Sql.of(query));
     }
   }

@@ -78,7 +78,7 @@ public final class TrialServer {
   List<String> run() throws JobFailed, IOException {
     cluster.create(traits);
     cluster.control("start");
-    try (SqlSession session = new Databases(live).open("postgres")) {
+    try (SqlSession session = new Databases(live).open()) {
       Cursors.forEachRow(session, Sql.of(SETTINGS), this::load);
     }
     HbaFile access = live.config().access();

@@ -27,8 +27,7 @@ public record UpgradeSurvey(
     List<String> obstacles = new ArrayList<>(node.wrongBinaries().stream().toList());
     List<String> notes = new ArrayList<>();
     boolean hasBinaries = obstacles.isEmpty();
-    boolean isPrimary =
-        new Databases(server).column("postgres", "SELECT pg_is_in_recovery()").contains("f");
+    boolean isPrimary = new Databases(server).column("SELECT pg_is_in_recovery()").contains("f");
     if (isPrimary) {
       obstacles.addAll(new PrimaryChecks(server).obstacles());
       new PrimaryChecks(server).lackOfLocks().ifPresent(obstacles::add);

@@ -135,7 +135,7 @@ final class CopyKeeper {
   /** Returns false while the source is still making its own copy. */
   private boolean cloneSource(Job.Upstream upstream, Upgrade upgrade)
       throws JobFailed, IOException {
-    try (SqlSession source = copy.server().sessions().in(upstream.endpoint(), "postgres")) {
+    try (SqlSession source = copy.server().sessions().on(upstream.endpoint())) {
       String found = source.value("SELECT system_identifier FROM pg_control_system()");
       if (!Long.toUnsignedString(Long.parseLong(found)).equals(upstream.systemId().digits())) {
         throw OnlineUpgrade.notNow("another PostgreSQL server listens on " + upstream.endpoint());
@@ -151,7 +151,7 @@ final class CopyKeeper {
   }
 
   private boolean hasLostWal(Job.Upstream upstream) throws JobFailed {
-    try (SqlSession source = copy.server().sessions().in(upstream.endpoint(), "postgres")) {
+    try (SqlSession source = copy.server().sessions().on(upstream.endpoint())) {
       return source.isTrue(
           "SELECT count(*) = 0 FROM pg_replication_slots s WHERE slot_name = ?"
               + " AND to_json(s) ->> 'wal_status' IS DISTINCT FROM 'lost'",

@@ -42,10 +42,11 @@ public record CopyServer(CopyDirectory directory, ServerContext server) {
   static CopyServer of(ServerContext live, OnlinePlan own, int major) throws IOException {
     CopyDirectory directory = new CopyDirectory(live, major);
     Path run = live.layout().run().resolve("copy");
-    return new CopyServer(
-        directory,
+    ServerContext server =
         live.beside(
-            live.settings().ofVersion(own.binaries(major), directory.path(), run, PORT_OFFSET)));
+            live.settings().ofVersion(own.binaries(major), directory.path(), run, PORT_OFFSET));
+    server.sessions().prefer(live.sessions().maintenanceDatabase());
+    return new CopyServer(directory, server);
   }
 
   ServerContext live() {
@@ -120,7 +121,7 @@ public record CopyServer(CopyDirectory directory, ServerContext server) {
 
   /** Drops the unused replication slots that a server keeps only while it serves, except these. */
   void dropSlotsBut(List<String> wanted) throws JobFailed {
-    try (SqlSession session = new Databases(server).open("postgres")) {
+    try (SqlSession session = new Databases(server).open()) {
       session.run(
           "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots"
               + " WHERE NOT active AND slot_name ~ '^regent' AND slot_name <> ALL (?)",

@@ -137,7 +137,7 @@ record Publisher(ServerContext server) {
    * allowed to finish. A statement whose text PostgreSQL has cut short could be one of them.
    */
   void awaitConcurrentStatements() throws JobFailed, IOException {
-    try (SqlSession session = databases().open("postgres")) {
+    try (SqlSession session = databases().open()) {
       Sql running =
           Sql.of(
               """
@@ -186,7 +186,7 @@ record Publisher(ServerContext server) {
 
   /** Drops the upgrade's slots, also in recovery, and returns whether none is left. */
   boolean dropSlots() throws JobFailed {
-    try (SqlSession session = databases().open("postgres")) {
+    try (SqlSession session = databases().open()) {
       session.run(
           "SELECT CASE WHEN active THEN pg_terminate_backend(active_pid)::text"
               + " ELSE pg_drop_replication_slot(slot_name)::text END"

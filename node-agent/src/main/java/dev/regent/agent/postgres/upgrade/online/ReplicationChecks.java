@@ -47,7 +47,7 @@ public record ReplicationChecks(ServerContext server) {
     List<String> obstacles = new ArrayList<>(survey.obstacles());
     List<String> notes = new ArrayList<>(survey.notes());
     obstacles.addAll(ofNode(to));
-    if (databases().column("postgres", "SELECT pg_is_in_recovery()").contains("f")) {
+    if (databases().column("SELECT pg_is_in_recovery()").contains("f")) {
       obstacles.addAll(ofSettings());
       obstacles.addAll(ofDatabases());
       obstacles.addAll(new FunctionChecks(server).obstaclesToReplication());
@@ -73,7 +73,7 @@ public record ReplicationChecks(ServerContext server) {
 
   /** The two versions give their WAL files the same names, and recovery would mix them up. */
   Optional<String> restoreCommand() throws JobFailed {
-    return databases().column("postgres", "SHOW restore_command").stream()
+    return databases().column("SHOW restore_command").stream()
         .filter(command -> !command.isEmpty())
         .findFirst()
         .map(_ ->
@@ -298,7 +298,7 @@ public record ReplicationChecks(ServerContext server) {
               + " copy");
     }
     if (!server.files().exists(server.layout().archiveSettings())
-        && !databases().column("postgres", "SHOW archive_mode").contains("off")) {
+        && !databases().column("SHOW archive_mode").contains("off")) {
       notes.add(
           "your archive_command will receive the WAL of whichever version serves; take a new base"
               + " backup after each switch");

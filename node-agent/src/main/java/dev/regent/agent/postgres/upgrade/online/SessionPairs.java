@@ -1,6 +1,7 @@
 package dev.regent.agent.postgres.upgrade.online;
 
 import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.sql.MaintenanceDatabase;
 import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.postgres.upgrade.Databases;
 import java.util.List;
@@ -17,10 +18,9 @@ final class SessionPairs implements AutoCloseable {
   /** The JDBC driver keeps about 48 kB for each connection. */
   private static final int PAIR_BYTES = 96_000;
 
-  private static final String SHARED = "postgres";
-
   private final CopyServer copy;
   private final List<String> names;
+  private final String shared;
   private final Map<String, CatalogComparison> held = new TreeMap<>();
 
   /** The use of one pair. Closing it closes the sessions unless they are held. */
@@ -36,9 +36,14 @@ final class SessionPairs implements AutoCloseable {
   SessionPairs(CopyServer copy, long heapBytes) throws JobFailed {
     this.copy = copy;
     this.names = new Databases(copy.server()).names();
+    this.shared =
+        MaintenanceDatabase.ALL.stream()
+            .filter(names::contains)
+            .findFirst()
+            .orElse(names.getFirst());
     try {
       for (String database : names) {
-        if (database.equals(SHARED) || held.size() < heapBytes / 4 / PAIR_BYTES) {
+        if (database.equals(shared) || held.size() < heapBytes / 4 / PAIR_BYTES) {
           held.put(database, connect(database));
         }
       }
@@ -54,7 +59,7 @@ final class SessionPairs implements AutoCloseable {
 
   /** Returns the pair for the objects that all databases share. */
   CatalogComparison shared() {
-    return Objects.requireNonNull(held.get(SHARED));
+    return Objects.requireNonNull(held.get(shared));
   }
 
   Use use(String database) throws JobFailed {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.agent.postgres.TestNode;
 import dev.regent.agent.postgres.job.Waits;
 import dev.regent.agent.postgres.server.FastShutdown;
+import dev.regent.agent.postgres.sql.MaintenanceDatabase;
 import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.postgres.upgrade.Databases;
 import java.time.Duration;
@@ -14,6 +15,39 @@ import org.junit.jupiter.api.Test;
 
 @Tag("major-upgrade")
 class HandoverTest {
+  @Test
+  void theCopyOfAClusterWithoutTheDatabasePostgresIsHandedOver() throws Exception {
+    try (CopiedNode pair = new CopiedNode(17, 18)) {
+      pair.onLive("CREATE DATABASE shop");
+      Databases live = new Databases(pair.copy.live());
+      try (SqlSession shop = live.open("shop")) {
+        shop.run("CREATE TABLE public.orders (id int PRIMARY KEY)");
+        shop.run("DROP DATABASE postgres WITH (FORCE)");
+      }
+      TestNode.await(
+          () -> pair.node.observe().warnings().toString().contains("regent_maintenance instead"),
+          "the substitute");
+      Waits.Condition hasSubstitute = () -> live.names().contains(MaintenanceDatabase.SUBSTITUTE);
+      assertThat(
+              pair.copy.live().waits().until(hasSubstitute, Duration.ofMillis(50), TestNode.LIMIT))
+          .isTrue();
+      pair.replicate();
+      live.column("shop", "INSERT INTO public.orders VALUES (7) RETURNING id");
+
+      try (Handover handover = new Handover(pair.copy, 0, new SessionPairs(pair.copy, 0))) {
+        assertThat(handover.obstacles()).isEmpty();
+        handover.prepare();
+        handover.afterClose();
+      }
+
+      assertThat(FastShutdown.stop(pair.copy.server(), TestNode.LIMIT)).isTrue();
+      pair.copy.start(Optional.empty());
+      Databases copy = new Databases(pair.copy.server());
+      assertThat(copy.names()).isEqualTo(live.names()).doesNotContain("postgres");
+      assertThat(copy.column("shop", "SELECT id FROM public.orders")).containsExactly("7");
+    }
+  }
+
   @Test
   void databasesWhoseSessionsDoNotFitIntoTheHeapAreHandedOverToo() throws Exception {
     try (CopiedNode pair = new CopiedNode(17, 18)) {
