@@ -88,6 +88,10 @@ public final class Adopter implements Takeover {
   public List<Finding> survey() throws IOException {
     List<Finding> findings =
         new ArrayList<>(new TakeoverCheck(server, facts, settings, upgrade.isPresent()).findings());
+    if (settings.container().isEmpty()) {
+      findings.addAll(StartCheck.ofOptions(sql, facts.major()));
+      findings.addAll(StartCheck.ofMachine(server));
+    }
     upgrade.ifPresent(planned -> findings.addAll(planned.findings(facts.major(), settings)));
     findings.addAll(TopologyCheck.findings(facts, adoption.neighbours()));
     findings.addAll(managers(guard));

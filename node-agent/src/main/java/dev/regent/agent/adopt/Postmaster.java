@@ -5,12 +5,15 @@ import dev.regent.agent.os.Login;
 import dev.regent.agent.os.PostgresFiles;
 import dev.regent.agent.process.ProcessStat;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -31,6 +34,8 @@ record Postmaster(
     String socket,
     Optional<String> unit) {
   private static final Path PROC = Path.of("/proc");
+  private static final Pattern VARIABLE = Pattern.compile("(?:^|\\x00)(\\w{1,100})=");
+  private static final int ENVIRONMENT_BYTES = 1 << 17;
 
   /** Lines of postmaster.pid: see "Database File Layout" in PostgreSQL's manual. */
   static final int PORT = 3;
@@ -62,6 +67,14 @@ record Postmaster(
   Postmaster inContainer() throws IOException {
     Object user = Files.getAttribute(data, "unix:uid");
     return new Postmaster(pid, data, programs, user.toString(), port, socket, Optional.empty());
+  }
+
+  /** Returns the names in its environment. The values may be secrets, and are left out. */
+  List<String> variableNames() throws IOException {
+    try (InputStream file = Files.newInputStream(PROC.resolve(pid + "/environ"))) {
+      String text = new String(file.readNBytes(ENVIRONMENT_BYTES), StandardCharsets.ISO_8859_1);
+      return VARIABLE.matcher(text).results().map(found -> found.group(1)).sorted().toList();
+    }
   }
 
   /** Backends work in the same directory, and postmaster.pid names their parent. */

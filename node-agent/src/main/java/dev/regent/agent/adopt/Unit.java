@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The distribution's unit of a server. It gets a condition instead of a mask: it starts PostgreSQL,
@@ -22,9 +23,15 @@ import java.util.regex.Pattern;
  */
 record Unit(String name, Path directory) {
   private static final Path USUAL = Path.of("/etc/systemd/system");
+  private static final Path BOOTED = Path.of("/run/systemd/system");
   private static final Pattern IN_CGROUP = Pattern.compile("(?m)/([^/\\n]+\\.service)$");
   private static final Pattern OF_POSTGRES = Pattern.compile("^(postgres|pgsql)");
   private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+  /**
+   * At shutdown the order is reversed, so Regent switches over before this unit stops a primary.
+   */
+  private static final String ORDER = "Before=regent.service\n";
 
   Unit(String name) {
     this(name, USUAL);
@@ -56,6 +63,18 @@ record Unit(String name, Path directory) {
     return directory.resolve(name + ".d").resolve("regent.conf");
   }
 
+  /** Returns the files with which the operator has defined or changed this unit. */
+  List<String> localFiles() throws IOException {
+    if (!Files.isDirectory(BOOTED)) {
+      return List.of();
+    }
+    List<String> show =
+        List.of("systemctl", "show", "--property=FragmentPath,DropInPaths", "--value", name);
+    return Stream.of(Commands.output(show, PATIENCE).split("\\s+", -1))
+        .filter(file -> file.startsWith("/etc/") && !file.equals(dropIn().toString()))
+        .toList();
+  }
+
   /** Regent's standby.signal is a link, and that of everybody else a file, or none. */
   static String condition(Path data) {
     return "# While Regent manages this database, only Regent may start it.\n"
@@ -66,7 +85,7 @@ record Unit(String name, Path directory) {
 
   /** In force when this returns. */
   void yieldTo(Path data) throws IOException {
-    AtomicFile.of(dropIn()).write(condition(data), Durability.DURABLE);
+    AtomicFile.of(dropIn()).write(condition(data) + ORDER, Durability.DURABLE);
     reload();
   }
 
@@ -97,7 +116,7 @@ record Unit(String name, Path directory) {
         Unit unit = new Unit(name, directory);
         boolean yields =
             Files.isRegularFile(unit.dropIn())
-                && Files.readString(unit.dropIn()).equals(condition(data));
+                && Files.readString(unit.dropIn()).startsWith(condition(data));
         if (yields) {
           return Optional.of(unit);
         }

@@ -47,6 +47,15 @@ public record FileTrees(PostgresFiles files) {
     forEach(root, names, (path, _) -> Files.createDirectories(path, PRIVATE_DIRECTORY));
   }
 
+  /** Creates a directory and its parents if they are missing, and sets the directory's mode. */
+  public void ensureDirectory(Path directory, String mode) throws IOException {
+    files.asUser(
+        directory,
+        at ->
+            Files.setPosixFilePermissions(
+                Files.createDirectories(at), PosixFilePermissions.fromString(mode)));
+  }
+
   /** Creates empty files below a root. */
   public void createEmpty(Path root, List<String> names) throws IOException {
     forEach(root, names, (path, _) -> Files.createFile(path, PRIVATE_FILE));

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  * and extensions call may need what the service was given, as a PATH, a region, or pgBackRest's
  * options.
  */
-final class ProgramEnvironment {
+public final class ProgramEnvironment {
   /** Where a service has no PATH, programs that were installed by hand are found all the same. */
   private static final String USUAL_PATH =
       "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
@@ -29,6 +29,11 @@ final class ProgramEnvironment {
               + "|INVOCATION_ID|JOURNAL_STREAM|SYSTEMD_.*|MAIL|PWD|OLDPWD|SHLVL|_");
 
   private ProgramEnvironment() {}
+
+  /** Returns whether PostgreSQL inherits this variable from the daemon. */
+  public static boolean isPassedOn(String name) {
+    return !OWN.matcher(name).matches();
+  }
 
   /** Empty if the daemon is not root and runs PostgreSQL as itself, and for a container. */
   static Optional<Login> login(PostgresSettings settings) throws IOException {
@@ -45,7 +50,7 @@ final class ProgramEnvironment {
    */
   static Map<String, String> of(Map<String, String> daemon, Optional<Login> user) {
     Map<String, String> variables = new TreeMap<>(daemon);
-    variables.keySet().removeIf(name -> OWN.matcher(name).matches());
+    variables.keySet().removeIf(name -> !isPassedOn(name));
     variables.putIfAbsent("PATH", USUAL_PATH);
     variables.put("LC_ALL", "C");
     user.map(Login::variables).ifPresent(variables::putAll);

@@ -119,6 +119,7 @@ public record Starter(ServerContext server, DataDirectory directory, SyncControl
     new LogicalAnchor(server).removeUnlessPossible();
     Map<String, String> overrides = new LinkedHashMap<>(new RecoveryMinimums(server).raised());
     overrides.putAll(library.prepare(major));
+    overrides.putAll(new VolatileDirectories(server).create());
     server.files().keepFromOthers(server.settings().logFile());
     if (server.guard().start(command(overrides)) instanceof Guard.Answer.Refused(String reason)) {
       throw JobFailed.retry(ProblemCode.GUARD_REFUSED, "the guard refused to start: " + reason);

@@ -1,5 +1,6 @@
 package dev.regent.agent.postgres.side;
 
+import dev.regent.config.settings.parameters.RemovedSettings;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
@@ -32,6 +33,10 @@ public enum Isolation {
     settings.put("log_destination", "stderr");
     settings.put("logging_collector", "off");
     settings.put("shared_buffers", "128MB");
+    if (!RemovedSettings.isGone("stats_temp_directory", major)) {
+      // A server that starts deletes the statistics that it finds there.
+      settings.put("stats_temp_directory", "pg_stat_tmp");
+    }
     settings.put("unix_socket_directories", run.toString());
     return settings;
   }

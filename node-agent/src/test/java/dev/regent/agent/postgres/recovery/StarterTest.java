@@ -1,10 +1,12 @@
 package dev.regent.agent.postgres.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.os.TestFiles;
+import dev.regent.agent.postgres.Programs;
 import dev.regent.agent.postgres.TestCluster;
 import dev.regent.agent.postgres.TestNode;
 import dev.regent.agent.postgres.layout.Layout;
@@ -21,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;
@@ -116,6 +119,28 @@ class StarterTest {
       a.must(new Job.Start());
       assertThat(a.query("SELECT source FROM pg_settings WHERE name = 'max_worker_processes'"))
           .isEqualTo("command line");
+    }
+  }
+
+  @Test
+  void aMissingStatisticsDirectoryIsCreatedOrReplacedByTheDefault() throws Exception {
+    assumeThat(Programs.areIn(Programs.of(14))).isTrue();
+    try (TestCluster cluster = new TestCluster(Programs.of(14), "replica", List.of("a"))) {
+      TestNode a = cluster.get(0);
+      a.must(new Job.Bootstrap());
+      Path allowed = Layout.of(a.settings).run().resolve("volatile/14-main.pg_stat_tmp");
+      append(a, "postgresql.conf", "stats_temp_directory = '%s'".formatted(allowed));
+      a.must(new Job.Start());
+      assertThat(a.query("SHOW stats_temp_directory")).isEqualTo(allowed.toString());
+
+      // PostgreSQL's user cannot write there, and root must not help.
+      Path closed = Files.createDirectory(cluster.root.resolve("closed"));
+      Files.setPosixFilePermissions(closed, PosixFilePermissions.fromString("r-xr-xr-x"));
+      append(a, "postgresql.conf", "stats_temp_directory = '%s/new'".formatted(closed));
+      a.must(new Job.Kill());
+      a.must(new Job.Start());
+      assertThat(a.query("SHOW stats_temp_directory")).isEqualTo("pg_stat_tmp");
+      assertThat(closed).isEmptyDirectory();
     }
   }
 
