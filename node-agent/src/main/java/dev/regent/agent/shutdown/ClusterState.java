@@ -63,6 +63,11 @@ record ClusterState(
     return others().anyMatch(NodeReport::announcesStop);
   }
 
+  /** Whether a node still counts as reporting, but has not done so since this time. */
+  boolean isAnotherNodeSilentSince(MonotonicTime time) {
+    return heardFromOthers().anyMatch(heard -> heard.at().isBefore(time));
+  }
+
   /** Whether another node is a writable primary. */
   boolean isAnotherNodeWritable() {
     return primary().filter(NodeReport::isWritable).isPresent();
@@ -153,10 +158,13 @@ record ClusterState(
   }
 
   private Stream<NodeReport> others() {
+    return heardFromOthers().map(Observations.Heard::what);
+  }
+
+  private Stream<Observations.Heard<NodeReport>> heardFromOthers() {
     return access.view(database.name()).stream()
         .flatMap(voter -> voter.observations().reports().values().stream())
         .filter(heard -> heard.isWithin(timings().lease().patience(), now()))
-        .map(Observations.Heard::what)
-        .filter(report -> !report.session().node().equals(self));
+        .filter(heard -> !heard.what().session().node().equals(self));
   }
 }

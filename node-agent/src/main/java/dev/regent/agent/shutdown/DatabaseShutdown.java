@@ -36,6 +36,12 @@ record DatabaseShutdown(ClusterState cluster, Optional<StoppableServer> server) 
    * stays until its guard renews the lease, which begins only once the server admits clients (G4).
    */
   void prepareExit() throws InterruptedException {
+    // A daemon that has just exited still counts as a target. A switchover to it would stop this
+    // server until the coordinator gives up.
+    MonotonicTime begun = cluster.now();
+    waitWhile(
+        () -> cluster.isPrimary() && cluster.isAnotherNodeSilentSince(begun),
+        cluster.timings().lease().patience());
     switchOver();
     if (isManaged()) {
       waitWhile(cluster::isBecomingPrimary, switchoverLimit());
