@@ -51,16 +51,6 @@ class DebianAdoptionTest extends PackagedCluster {
       systemctl daemon-reload
       """;
 
-  private static final String CLUSTER =
-      """
-      regent.cluster {
-        name = shop
-        nodes = [ { name = a, role = data, host = %s }, { name = b, role = data, host = %s }
-          { name = w, role = witness, host = %s } ]
-        databases = [ { name = orders, voters = [a, b, w], data-nodes = [{node = a}, {node = b}] } ]
-      }
-      """;
-
   private static final String SERVER =
       """
       regent.node.postgres = [ { database = orders
@@ -81,12 +71,21 @@ class DebianAdoptionTest extends PackagedCluster {
   }
 
   private void configure(NodeId node) {
+    String cluster =
+        """
+        regent.cluster {
+          name = shop
+          nodes = [ { name = a, role = data, host = %s }, { name = b, role = data, host = %s }
+            { name = w, role = witness, host = %s } ]
+          databases = [ { name = orders, voters = [a, b, w]
+            data-nodes = [{node = a}, {node = b}] } ]
+        }
+        """
+            .formatted(hosts.address(A), hosts.address(B), hosts.address(W));
     hosts.write(
         node,
         "/etc/regent/node.conf",
-        CLUSTER.formatted(hosts.address(A), hosts.address(B), hosts.address(W))
-            + "regent.self = %s\n".formatted(node)
-            + (node.equals(W) ? "" : SERVER));
+        cluster + "regent.self = %s\n".formatted(node) + (node.equals(W) ? "" : SERVER));
     hosts.run(
         node,
         "umask 077; mkdir -p /var/lib/regent/secrets; cd /var/lib/regent/secrets;"
