@@ -19,8 +19,10 @@ import java.util.function.Supplier;
  * Opens a new session now and then, because open ones keep working after many faults (Q10, Q12).
  */
 final class SessionProbe {
-  static final Duration PACE = Duration.ofSeconds(5);
+  /** A login takes about 8 ms of CPU time, on both sides together. */
+  static final Duration PACE = Duration.ofSeconds(6);
 
+  private static final Duration STANDBY_PACE = Duration.ofSeconds(30);
   private static final Duration AFTER_FAILURE = Duration.ofSeconds(2);
 
   /** A busy server may need longer for a login than Regent's other sessions allow it. */
@@ -57,7 +59,7 @@ final class SessionProbe {
       forgetUnlessProven();
     } else if (failures.since().isPresent()
         || current.get().isOutOfRecovery()
-        || server.waits().passed(probedAt, PACE.multipliedBy(2))) {
+        || server.waits().passed(probedAt, STANDBY_PACE)) {
       probe();
     }
     return failures.since().isPresent() ? AFTER_FAILURE : PACE;
