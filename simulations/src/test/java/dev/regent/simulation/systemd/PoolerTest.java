@@ -304,6 +304,7 @@ class PoolerTest extends PooledCluster {
   void aCutOffNodeSendsItsClientsOnAndServesAgainAfterwards() throws Exception {
     if (!awaitServing().equals(A)) {
       hosts.run(A, "regent switchover --yes --target a");
+      awaitServing();
     }
     String routes =
         Stream.of(B, C, W)
