@@ -123,6 +123,7 @@ class HttpBudgetTest {
   void inputPastALimitIsRefusedBeforeItEnds() throws IOException {
     for (Endpoint port : ports()) {
       assertRefused(port, HEALTH + "Cookie: " + "x".repeat(65_536), 431);
+      assertRefused(port, HEALTH + "Cookie: " + "x".repeat(120_000), 431);
       assertRefused(port, HEALTH + "Connection: a\r\n".repeat(100), 431);
       assertRefused(port, "GET /" + "x".repeat(3000), 414);
       assertRefused(port, "\u0016\u0003\u0001", 400);

@@ -9,6 +9,7 @@ import dev.regent.simulation.harness.os.Await;
 import dev.regent.simulation.migration.Deployment;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,18 +55,6 @@ class DaemonAwayTest extends Deployment {
     theDaemonAnswersAgain();
   }
 
-  @Test
-  @Order(1)
-  void aDaemonThatRunsOutOfMemoryExitsAndTheSessionGoesOn() throws Exception {
-    long pid = daemon();
-    hosts.disableDaemon(primary);
-    MemoryLeak.startIn(pid);
-    theSessionWrites(30);
-    assertThat(cluster.control(primary).daemon()).isEmpty();
-    hosts.enableDaemon(primary);
-    theDaemonAnswersAgain();
-  }
-
   /** During the longer freeze, Akka Cluster downs the daemon. */
   @ParameterizedTest
   @ValueSource(ints = {40, 300})
@@ -82,8 +71,28 @@ class DaemonAwayTest extends Deployment {
     theDaemonAnswersAgain();
   }
 
+  /** A health check that waits for the daemon's last collections fails, which ends the session. */
   @Test
   @Order(3)
+  void aDaemonThatRunsOutOfMemoryExitsAndItsServerStaysThePrimary() throws Exception {
+    long pid = daemon();
+    hosts.disableDaemon(primary);
+    MemoryLeak.startIn(pid);
+
+    Await.result(
+        Launcher.WAIT_LIMIT,
+        "the daemon exits",
+        cluster.control(primary)::daemon,
+        Optional::isEmpty);
+    hosts.awaitOutput(CLIENT, check("primary"), "^200$");
+    hosts.await(CLIENT, PSQL + "-c 'INSERT INTO ticks DEFAULT VALUES'");
+    hosts.enableDaemon(primary);
+    hosts.awaitOutput(CLIENT, check("liveness"), "^200$");
+    assertThat(awaitRedundant()).isEqualTo(primary);
+  }
+
+  @Test
+  @Order(4)
   void theGuardStopsAnsweringWhenItsLeaseEnds() {
     hosts.disableDaemon(primary);
     Signals.kill(daemon());

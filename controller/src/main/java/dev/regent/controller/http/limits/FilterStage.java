@@ -65,7 +65,7 @@ public final class FilterStage extends GraphStage<FlowShape<SessionBytes, SslTls
 
     private void advance() {
       unread.ifPresent(this::pushPiece);
-      if (unread.isEmpty() && isClosed(in)) {
+      if (filter.hasEnded() || (unread.isEmpty() && isClosed(in))) {
         completeStage();
       } else if (isAvailable(out)) {
         pull(in);

@@ -19,6 +19,15 @@ final class RequestFilter {
   private RequestHead head = new RequestHead();
   private Optional<RequestBody> body = Optional.empty();
   private boolean hasRefused;
+  private long droppedBytes;
+
+  /**
+   * Returns whether the connection should end. A close with unread input resets it, and the client
+   * could lose the refusal, so the rest of a request that is only slightly too large is read.
+   */
+  boolean hasEnded() {
+    return droppedBytes > RequestHead.MAX_BYTES / 2;
+  }
 
   /**
    * Consumes input, and returns the next piece for Akka, or no bytes when the input is used up. No
@@ -35,6 +44,7 @@ final class RequestFilter {
         }
       }
       if (hasRefused || body.isEmpty()) {
+        droppedBytes += input.remaining();
         return start;
       }
       ByteString piece = body.get().read(input);

@@ -89,6 +89,17 @@ class RequestFilterTest {
   }
 
   @Test
+  void littleIsReadAfterARefusal() {
+    RequestFilter filter = new RequestFilter();
+    assertThat(filter.next(ISO_8859_1.encode("\0")).nonEmpty()).isTrue();
+
+    assertThat(filter.next(ByteBuffer.allocate(32 * 1024)).isEmpty()).isTrue();
+    assertThat(filter.hasEnded()).isFalse();
+    assertThat(filter.next(ByteBuffer.allocate(1)).isEmpty()).isTrue();
+    assertThat(filter.hasEnded()).isTrue();
+  }
+
+  @Test
   void aBodyWhoseEndIsAmbiguousIsRefused() {
     for (String headers :
         List.of(
@@ -97,6 +108,8 @@ class RequestFilterTest {
             "Transfer-Encoding: chunked\r\nContent-Length: 1",
             "Transfer-Encoding: gzip",
             "Content-Length: -1",
+            "Content-Length: 18446744073709551617",
+            "Transfer-Encoding: chunked;\"",
             "Content-Length : 1",
             "Accept: a\r\n Content-Length: 1",
             "Accept: a\rContent-Length: 1",
