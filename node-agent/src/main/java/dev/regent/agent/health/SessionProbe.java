@@ -11,6 +11,7 @@ import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.report.WarningCode;
 import dev.regent.protocol.text.DurationFormat;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -129,7 +130,9 @@ final class SessionProbe {
     Optional<String> text =
         Optional.of(
             "New sessions fail on this node, although open ones work. They have failed for %s: %s."
-                .formatted(DurationFormat.of(failingFor().withNanos(0)), Quote.forMessage(reason)));
+                .formatted(
+                    DurationFormat.of(failingFor().truncatedTo(ChronoUnit.SECONDS)),
+                    Quote.forMessage(reason)));
     server.warnings().set(WarningCode.NEW_SESSIONS, text.filter(_ -> latest.proveFault()));
     server
         .warnings()

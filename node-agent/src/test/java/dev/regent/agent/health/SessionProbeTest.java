@@ -95,15 +95,21 @@ class SessionProbeTest {
   @Test
   void aSlowLoginIsNoFailure() throws Exception {
     try (Connection admin = node.admin()) {
-      admin.createStatement().execute("ALTER SYSTEM SET post_auth_delay = 2");
-      node.engine.server().reloadSeen();
-      try {
-        assertRecovered();
-      } finally {
-        admin.createStatement().execute("ALTER SYSTEM RESET post_auth_delay");
-        node.engine.server().reloadSeen();
-      }
+      admin.createStatement().execute("BEGIN; LOCK pg_db_role_setting");
+      Thread login = Thread.ofVirtual().start(probe::probe);
+      admin
+          .createStatement()
+          .execute(
+              """
+              DO $$ BEGIN
+                WHILE NOT EXISTS (SELECT FROM pg_locks WHERE NOT granted) LOOP
+                  PERFORM pg_sleep(0.01);
+                END LOOP;
+              END $$; SELECT pg_sleep(1.5); COMMIT
+              """);
+      login.join();
     }
+    assertThat(probe.failingFor()).isZero();
   }
 
   /** Three of the 20 are reserved. Backends of earlier sessions may still be exiting. */

@@ -12,6 +12,7 @@ import dev.regent.protocol.report.WarningCode;
 import dev.regent.protocol.text.ByteFormat;
 import dev.regent.protocol.text.DurationFormat;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -111,7 +112,7 @@ final class CommitWatch {
     return Optional.of(
         "Commits have been waiting for up to %s, because %s."
             .formatted(
-                DurationFormat.of(waits.worst().get().withNanos(0)),
+                DurationFormat.of(waits.worst().get().truncatedTo(ChronoUnit.SECONDS)),
                 cause(session, waits.oldest().orElseThrow())));
   }
 
