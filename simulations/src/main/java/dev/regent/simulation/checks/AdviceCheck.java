@@ -3,6 +3,8 @@ package dev.regent.simulation.checks;
 import dev.regent.controller.http.view.StatusView;
 import dev.regent.controller.http.view.StatusViews;
 import dev.regent.controller.ledger.Leadership;
+import dev.regent.controller.role.CommandRules;
+import dev.regent.controller.role.view.RoleView;
 import dev.regent.controller.voter.Effect;
 import dev.regent.controller.voter.VoterInput;
 import dev.regent.controller.voter.VoterRules;
@@ -17,6 +19,7 @@ import dev.regent.simulation.world.World;
 import dev.regent.simulation.world.base.Inspector;
 import dev.regent.simulation.world.base.Nanos;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,7 +34,11 @@ import java.util.TreeMap;
 public final class AdviceCheck implements Inspector {
   private static final long INTERVAL = 2 * Nanos.SECOND;
 
+  /** Without an upgrade, a switch to any version is refused alike. */
+  private static final int ANY_VERSION = 17;
+
   private final World world;
+  private final Map<List<NodeId>, List<String>> attempts = new HashMap<>();
   private final Map<String, Optional<Command>> parsed = new TreeMap<>();
   private Optional<Coordinator> due = Optional.empty();
   private Revision checked = Revision.NONE;
@@ -43,6 +50,10 @@ public final class AdviceCheck implements Inspector {
 
   /** A coordinator that can answer commands, and its clock. */
   private record Coordinator(VoterState state, MonotonicTime now, Instant wall) {
+    RoleView view() {
+      return state.roleView((Leadership.Leading) state.leadership(), now);
+    }
+
     /** A new coordinator refuses commands until the voters have said what they can read (M17). */
     boolean knowsFormats() {
       return now.since(state.leaderMemory().leadingSince())
@@ -93,38 +104,32 @@ public final class AdviceCheck implements Inspector {
     if (status.redundant() || !status.quorum()) {
       return;
     }
-    requireAccepted(coordinator, "the status", status.toString());
-    List<NodeId> nodes =
-        coordinator.state().setup().database().dataNodes().stream().map(one -> one.node()).toList();
-    for (String attempt : AdvisedCommands.attempts(nodes)) {
-      refusal(coordinator, attempt)
-          .ifPresent(text -> requireAccepted(coordinator, "the refusal of " + attempt, text));
-    }
-  }
-
-  private void requireAccepted(Coordinator coordinator, String source, String text) {
-    for (String advised : AdvisedCommands.in(text)) {
-      Optional<String> refusal = refusal(coordinator, advised);
-      if (refusal.isPresent()) {
-        throw new Violation(
-            "I14: %s advises regent %s, which is refused: %s%nThe text was: %s"
-                .formatted(source, advised, refusal.get(), text));
+    RoleView view = coordinator.view();
+    Map<String, String> sources = new TreeMap<>();
+    AdvisedCommands.in(status.toString()).forEach(advised -> sources.put(advised, "the status"));
+    // The role rules give all refusals that contain advice, and cost less than a voter's step.
+    for (String attempt : attempts.computeIfAbsent(view.dataNodes(), AdvisedCommands::attempts)) {
+      if (CommandRules.decide(view, command(view, attempt).orElseThrow())
+          instanceof CommandRules.Verdict.Refuse(var refusal)) {
+        AdvisedCommands.in(refusal.message())
+            .forEach(advised -> sources.put(advised, "the refusal of " + attempt));
       }
     }
+    sources.forEach((advised, source) -> {
+      Optional<String> refusal =
+          command(view, advised)
+              .map(coordinator::refusal)
+              .orElse(Optional.of("the command is incomplete, or TypedCommand does not know it"));
+      if (refusal.isPresent()) {
+        throw new Violation(
+            "I14: %s advises regent %s, which is refused: %s"
+                .formatted(source, advised, refusal.get()));
+      }
+    });
   }
 
-  private Optional<String> refusal(Coordinator coordinator, String line) {
-    int other =
-        coordinator
-            .state()
-            .replica()
-            .state()
-            .flatMap(state -> state.upgrade())
-            .map(Upgrade::inactiveVersion)
-            .orElse(0);
-    return parsed
-        .computeIfAbsent(other + line, _ -> TypedCommand.of(line, other))
-        .map(coordinator::refusal)
-        .orElse(Optional.of("the command is incomplete, or TypedCommand does not know it"));
+  private Optional<Command> command(RoleView view, String line) {
+    int other = view.state().upgrade().map(Upgrade::inactiveVersion).orElse(ANY_VERSION);
+    return parsed.computeIfAbsent(other + line, _ -> TypedCommand.of(line, other));
   }
 }

@@ -38,8 +38,15 @@ public final class AdvisedCommands {
 
   /** Returns the commands that the cluster must accept if it shows this text. */
   public static List<String> in(String text) {
+    int first = text.indexOf("regent ");
+    // Most texts advise nothing, and the simulator reads many of them.
+    if (first < 0) {
+      return List.of();
+    }
     return COMMAND
         .matcher(text)
+        .useTransparentBounds(true)
+        .region(first, text.length())
         .results()
         .filter(found -> !text.startsWith(LATER, found.end()))
         .flatMap(found ->
