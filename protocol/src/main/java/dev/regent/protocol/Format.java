@@ -68,8 +68,14 @@ public final class Format {
   /** A virtual address for the pooler. */
   public static final int POOLER_ADDRESS = SIXTEENTH;
 
+  /** Everything that was added after format 16. Each addition has a name of its own for it. */
+  public static final int SEVENTEENTH = 17;
+
+  /** Orders with a data node's signature. */
+  public static final int SIGNED_ORDERS = SEVENTEENTH;
+
   /** The newest that this release reads. */
-  public static final int NEWEST = SIXTEENTH;
+  public static final int NEWEST = SEVENTEENTH;
 
   private Format() {}
 }

@@ -1,6 +1,7 @@
 package dev.regent.controller.actor;
 
 import dev.regent.config.settings.ClusterSettings;
+import dev.regent.config.settings.NodeSettings;
 import dev.regent.controller.actor.voter.VoterView;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.Member;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Where the nodes' daemons listen to each other: by this node's file, and by the ledgers once they
@@ -18,6 +20,7 @@ import java.util.function.Consumer;
  */
 final class AddressBook {
   private final Map<NodeId, Endpoint> known = new ConcurrentHashMap<>();
+  private final Map<Endpoint, NodeId> unlisted = new ConcurrentHashMap<>();
 
   AddressBook(ClusterSettings cell) {
     cell.nodes().forEach(node -> known.put(node.id(), node.clusterEndpoint()));
@@ -27,8 +30,23 @@ final class AddressBook {
     return Optional.ofNullable(known.get(node));
   }
 
-  /** Whose address it is. */
-  Optional<NodeId> at(Endpoint address) {
+  /**
+   * Returns the node whose key an address must present. An address that only a ledger names keeps
+   * its first owner, so that an open connection never gets another node's proof (W4).
+   */
+  Optional<NodeId> owner(ClusterSettings cluster, Endpoint address) {
+    return listed(cluster, node -> node.clusterEndpoint().equals(address))
+        .or(() ->
+            listed(cluster, node -> AkkaConfig.membershipEndpoint(cluster, node).equals(address)))
+        .or(() ->
+            Optional.ofNullable(unlisted.computeIfAbsent(address, _ -> at(address).orElse(null))));
+  }
+
+  private static Optional<NodeId> listed(ClusterSettings cluster, Predicate<NodeSettings> test) {
+    return cluster.nodes().stream().filter(test).map(NodeSettings::id).findFirst();
+  }
+
+  private Optional<NodeId> at(Endpoint address) {
     return known.entrySet().stream()
         .filter(entry -> entry.getValue().equals(address))
         .map(Map.Entry::getKey)

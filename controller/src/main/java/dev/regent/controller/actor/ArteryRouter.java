@@ -14,6 +14,7 @@ import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.message.Bundle;
 import dev.regent.protocol.message.Envelope;
+import dev.regent.protocol.message.SenderProof;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,11 +44,17 @@ final class ArteryRouter implements Router {
   private final akka.actor.ActorSystem system;
   private final ClusterSettings cell;
   private final AddressBook addresses;
+  private final Function<Endpoint, Optional<SenderProof>> proofs;
   private final Map<Endpoint, EnvelopeSender> senders = new ConcurrentHashMap<>();
   private final Map<Endpoint, ActorSelection> clientListInboxes = new ConcurrentHashMap<>();
   private final Set<NodeId> unknown = ConcurrentHashMap.newKeySet();
 
-  ArteryRouter(ActorSystem<?> system, ClusterSettings cell, AddressBook addresses) {
+  ArteryRouter(
+      ActorSystem<?> system,
+      ClusterSettings cell,
+      AddressBook addresses,
+      Function<Endpoint, Optional<SenderProof>> proofs) {
+    this.proofs = proofs;
     this.system = Adapter.toClassic(system);
     this.cell = cell;
     this.addresses = addresses;
@@ -68,11 +76,13 @@ final class ArteryRouter implements Router {
     addresses.of(node).ifPresent(at -> inbox(at).tell(new Bundle(List.of()), ActorRef.noSender()));
   }
 
-  void sendClientList(NodeId node, byte[] message) {
+  void sendClientList(NodeId self, NodeId node, byte[] list) {
     addresses
         .of(node)
-        .map(at -> clientListInboxes.computeIfAbsent(at, _ -> select(at, ClientListInbox.PATH)))
-        .ifPresent(inbox -> inbox.tell(message, ActorRef.noSender()));
+        .ifPresent(at ->
+            clientListInboxes
+                .computeIfAbsent(at, _ -> select(at, ClientListInbox.PATH))
+                .tell(ClientListInbox.message(self, proofs.apply(at), list), ActorRef.noSender()));
   }
 
   private ActorSelection inbox(Endpoint node) {
@@ -85,7 +95,9 @@ final class ArteryRouter implements Router {
 
   private EnvelopeSender sender(Endpoint node) {
     ActorSelection door = inbox(node);
-    Consumer<Bundle> road = bundle -> door.tell(bundle, ActorRef.noSender());
+    Consumer<Bundle> road =
+        bundle ->
+            door.tell(new Bundle(bundle.envelopes(), proofs.apply(node)), ActorRef.noSender());
     return cell.databases().size() < MANY
         ? EnvelopeSender.prompt(system.dispatcher(), road)
         : EnvelopeSender.gathering(HOLD, road);

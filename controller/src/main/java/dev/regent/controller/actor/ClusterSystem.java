@@ -8,6 +8,7 @@ import dev.regent.controller.actor.metrics.Milestones;
 import dev.regent.controller.actor.transport.AddressFilter;
 import dev.regent.controller.actor.transport.PeerSockets;
 import dev.regent.controller.actor.transport.Router;
+import dev.regent.controller.actor.transport.SenderProofs;
 import dev.regent.controller.actor.voter.DatabaseCommand;
 import dev.regent.controller.actor.voter.VoterView;
 import dev.regent.controller.journal.HistoryReader;
@@ -60,7 +61,8 @@ public final class ClusterSystem implements AutoCloseable {
   private ClusterSystem(SharedParts parts) {
     this.parts = parts;
     this.voters = new RestartingSystem<>(() -> startVoters(parts));
-    this.router = new ArteryRouter(voters.current(), parts.cell(), parts.addresses());
+    this.router =
+        new ArteryRouter(voters.current(), parts.cell(), parts.addresses(), parts::proofFor);
     try {
       requireFree(AkkaConfig.membershipEndpoint(parts.cell(), self(parts)));
     } catch (StartRefused e) {
@@ -83,7 +85,9 @@ public final class ClusterSystem implements AutoCloseable {
         new ClusterListener() {
           @Override
           public void up(ActorSystem<?> system) {
-            cell.router = new ArteryRouter(system, setup.cell(), cell.parts.addresses());
+            cell.router =
+                new ArteryRouter(
+                    system, setup.cell(), cell.parts.addresses(), cell.parts::proofFor);
           }
 
           @Override
@@ -119,7 +123,12 @@ public final class ClusterSystem implements AutoCloseable {
 
   /** Sends a part of a list of clients (E2). It never blocks, and the message may be lost. */
   public void sendClientList(NodeId node, byte[] message) {
-    router.sendClientList(node, message);
+    router.sendClientList(parts.self(), node, message);
+  }
+
+  /** Returns what a node's own TLS handshake has shown of its release. */
+  public SenderProofs.Release release(NodeId node) {
+    return parts.proofs().map(proofs -> proofs.release(node)).orElse(SenderProofs.Release.UNKNOWN);
   }
 
   /** Registers a receiver of those messages. It runs on the voters' thread, and must not block. */

@@ -13,6 +13,7 @@ import dev.regent.controller.role.view.Membership;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.message.Envelope;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -39,7 +40,8 @@ public final class ClusterWire implements AutoCloseable {
                 ClusterHealth.create(peers),
                 Peers.systemName(part.cell()),
                 speakingFrom(self, AkkaConfig.ofMembership(part.cell(), self))));
-    this.router = new ArteryRouter(doors, part.cell(), new AddressBook(part.cell()));
+    this.router =
+        new ArteryRouter(doors, part.cell(), new AddressBook(part.cell()), _ -> Optional.empty());
   }
 
   /**
@@ -70,7 +72,7 @@ public final class ClusterWire implements AutoCloseable {
 
   private static Behavior<Void> guardian(Part part) {
     return Behaviors.setup(context -> {
-      context.spawn(NodeInbox.create(part.self(), part.inbox()), NodeInbox.NAME);
+      context.spawn(NodeInbox.create(part.self(), (_, _) -> true, part.inbox()), NodeInbox.NAME);
       return Behaviors.empty();
     });
   }

@@ -6,12 +6,10 @@ import akka.remote.artery.tcp.SSLEngineProvider;
 import akka.remote.artery.tcp.SSLEngineProviderSetup;
 import com.typesafe.config.Config;
 import dev.regent.config.settings.ClusterSettings;
-import dev.regent.config.settings.NodeSettings;
 import dev.regent.controller.actor.transport.OpenHandshakes;
+import dev.regent.controller.actor.transport.SenderProofs;
 import dev.regent.controller.tls.MemberTls;
 import dev.regent.protocol.Endpoint;
-import dev.regent.protocol.NodeId;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
@@ -31,6 +29,7 @@ final class PeerTls implements SSLEngineProvider {
   private final MemberTls tls;
   private final AtomicLong connections;
   private final AddressBook addresses;
+  private final SenderProofs proofs;
   private final Supplier<ClusterSettings> latest;
 
   private PeerTls(MemberTls tls, SharedParts parts) {
@@ -38,6 +37,7 @@ final class PeerTls implements SSLEngineProvider {
     this.tls = tls;
     this.latest = parts.given().latest();
     this.addresses = parts.addresses();
+    this.proofs = parts.proofs().orElseThrow();
   }
 
   /**
@@ -68,20 +68,11 @@ final class PeerTls implements SSLEngineProvider {
     connections.incrementAndGet();
     Endpoint called = new Endpoint(host, port);
     // Akka keeps calling a removed node for a while, and an exception here would stop its stream.
-    return listed(called)
-        .or(() -> addresses.at(called))
+    return addresses
+        .owner(latest.get(), called)
         .map(tls::calling)
+        .map(SenderProofs::announcing)
         .orElseGet(tls::callingNobody);
-  }
-
-  private Optional<NodeId> listed(Endpoint called) {
-    ClusterSettings cell = latest.get();
-    return cell.nodes().stream()
-        .filter(node ->
-            node.clusterEndpoint().equals(called)
-                || AkkaConfig.membershipEndpoint(cell, node).equals(called))
-        .map(NodeSettings::id)
-        .findFirst();
   }
 
   @Override
@@ -91,6 +82,7 @@ final class PeerTls implements SSLEngineProvider {
 
   @Override
   public Option<Throwable> verifyServerSession(String host, SSLSession session) {
+    proofs.accepted(session);
     return verify(session);
   }
 

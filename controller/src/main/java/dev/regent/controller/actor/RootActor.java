@@ -10,16 +10,19 @@ import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.controller.actor.transport.ClientListInbox;
 import dev.regent.controller.actor.transport.Greetings;
 import dev.regent.controller.actor.transport.NodeInbox;
+import dev.regent.controller.actor.transport.SenderFilter;
 import dev.regent.controller.actor.voter.DatabaseActor;
 import dev.regent.controller.actor.voter.DatabaseCommand;
 import dev.regent.controller.actor.voter.DatabasePorts;
 import dev.regent.controller.role.view.Membership;
 import dev.regent.controller.voter.VoterInput;
+import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.message.Envelope;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The guardian of the voters' actor system. It starts the node's inbox and one voter for each
@@ -35,12 +38,12 @@ final class RootActor {
   private RootActor(ActorContext<Told> context, SharedParts parts) {
     this.context = context;
     this.parts = parts;
-    this.router = new ArteryRouter(context.getSystem(), parts.cell(), parts.addresses());
+    this.router =
+        new ArteryRouter(context.getSystem(), parts.cell(), parts.addresses(), parts::proofFor);
     this.greetings = new Greetings(parts.cell(), parts.self());
     this.voters = voters();
     context.getSelf().tell(new Told.Greet());
-    context.spawn(NodeInbox.create(parts.self(), this::deliver), NodeInbox.NAME);
-    context.spawn(ClientListInbox.create(parts.agents()::deliverClientList), ClientListInbox.NAME);
+    spawnInboxes();
     context
         .getSystem()
         .eventStream()
@@ -74,6 +77,31 @@ final class RootActor {
         return Behaviors.same();
       });
     });
+  }
+
+  /** An open cluster has no keys, so it admits every sender. */
+  private void spawnInboxes() {
+    Optional<SenderFilter> filter =
+        parts
+            .proofs()
+            .map(proofs ->
+                new SenderFilter(
+                    proofs, parts.given().latest(), this::state, parts.given().clock()));
+    context.spawn(
+        NodeInbox.create(
+            parts.self(),
+            (envelope, proof) -> filter.isEmpty() || filter.get().admits(envelope, proof),
+            this::deliver),
+        NodeInbox.NAME);
+    context.spawn(
+        ClientListInbox.create(
+            (sender, proof) -> filter.isEmpty() || filter.get().admitsClientList(sender, proof),
+            parts.agents()::deliverClientList),
+        ClientListInbox.NAME);
+  }
+
+  private Optional<VoterState> state(DatabaseName database) {
+    return voters.containsKey(database) ? parts.views().of(database).state() : Optional.empty();
   }
 
   private Map<DatabaseName, ActorRef<DatabaseCommand>> voters() {

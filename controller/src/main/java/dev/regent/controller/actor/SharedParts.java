@@ -2,12 +2,15 @@ package dev.regent.controller.actor;
 
 import dev.regent.config.settings.ClusterSettings;
 import dev.regent.config.settings.DatabaseSettings;
+import dev.regent.controller.actor.transport.SenderProofs;
 import dev.regent.controller.actor.voter.DatabaseSetup;
 import dev.regent.controller.actor.voter.VoterLogic;
 import dev.regent.controller.journal.MarkFile;
 import dev.regent.controller.voter.VoterSetup;
 import dev.regent.protocol.DatabaseName;
+import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.message.SenderProof;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -21,6 +24,7 @@ record SharedParts(
     Views views,
     AddressBook addresses,
     AtomicLong tlsConnections,
+    Optional<SenderProofs> proofs,
     Map<DatabaseName, VoterLogic> logic) {
   static SharedParts of(ClusterSetup given) {
     Views views = new Views();
@@ -32,7 +36,17 @@ record SharedParts(
       views.of(database.name()).subscribe(addresses.reader());
       views.of(database.name()).subscribe(snapshot -> agents.observe(database.name(), snapshot));
     }
-    return new SharedParts(given, agents, views, addresses, new AtomicLong(), Map.copyOf(logic));
+    Optional<SenderProofs> proofs = given.tls().map(tls -> new SenderProofs(given.self(), tls));
+    return new SharedParts(
+        given, agents, views, addresses, new AtomicLong(), proofs, Map.copyOf(logic));
+  }
+
+  /**
+   * Returns the proof for whichever node's key an address must present. That need not be the node
+   * that a message is meant for, because a witness can change the addresses in the ledger.
+   */
+  Optional<SenderProof> proofFor(Endpoint address) {
+    return proofs.flatMap(own -> addresses.owner(given.latest().get(), address).map(own::to));
   }
 
   ClusterSettings cell() {

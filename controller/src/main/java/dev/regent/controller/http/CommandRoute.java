@@ -152,6 +152,9 @@ final class CommandRoute {
               .door()
               .refusal(caller, List.of(command), access.view(database))
               .<CompletionStage<HttpResponse>>map(CommandRoute::done)
+              .or(() ->
+                  new WitnessOrderRoute(options.door(), request, body)
+                      .answer(access.local(database), List.of(command)))
               .orElseGet(() -> ask(database, command, request, body));
     };
   }

@@ -70,6 +70,9 @@ final class PatroniCommands {
                       .door()
                       .refusal(caller, commands, access.view(database))
                       .<CompletionStage<HttpResponse>>map(PatroniCommands::done)
+                      .or(() ->
+                          new WitnessOrderRoute(options.door(), request, body)
+                              .answer(Optional.of(node), commands))
                       .orElseGet(() -> carryOut(verb, database, node, commands));
             });
   }

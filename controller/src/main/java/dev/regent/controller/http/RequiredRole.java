@@ -6,6 +6,7 @@ import dev.regent.controller.http.patroni.Probe;
 import dev.regent.controller.http.security.NodeAction;
 import dev.regent.controller.http.view.SettingsView;
 import dev.regent.protocol.command.Command;
+import dev.regent.protocol.command.OrderCommand;
 import dev.regent.protocol.state.Scheduled;
 import java.util.Arrays;
 import java.util.List;
@@ -99,6 +100,7 @@ final class RequiredRole {
           Command.SetVote _,
           Command.SetParameters _,
           Command.Signed _,
+          OrderCommand _,
           Command.RecordSite _,
           Command.SetAccessRules _ ->
           AccessRole.ADMIN;

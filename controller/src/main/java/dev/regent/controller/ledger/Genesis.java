@@ -57,6 +57,7 @@ public final class Genesis {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     return new Entry(
         REVISION,

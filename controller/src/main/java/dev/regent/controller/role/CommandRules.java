@@ -9,6 +9,7 @@ import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.Voter;
 import dev.regent.protocol.command.Command;
+import dev.regent.protocol.command.OrderCommand;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.RevokeReason;
 import dev.regent.protocol.message.CommandResult;
@@ -87,6 +88,7 @@ public final class CommandRules {
       case Command.Schedule order ->
           ScheduleRules.schedule(view, LedgerEvent.CommandScheduled.of(order));
       case Command.Signed order -> SettingsRules.decide(view, order);
+      case OrderCommand order -> OrderRules.decide(view, order);
       case Command.Cancel order -> ScheduleRules.cancel(view, order);
       case Command.RecordHook hook -> new Verdict.Do(new LedgerEvent.HookRan(hook.result()));
       case Command.OfRestore order -> RestoreRules.decide(view, order);

@@ -31,7 +31,7 @@ public final class PoolerRules {
   }
 
   /** An order about the address keeps the pool size, and any other order keeps the address. */
-  static PoolerPlan merged(
+  public static PoolerPlan merged(
       PoolerPlan wanted, boolean removesAddress, Optional<PoolerPlan> current) {
     return wanted.address().isPresent() || removesAddress
         ? new PoolerPlan(

@@ -6,6 +6,7 @@ import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.command.Command;
+import dev.regent.protocol.command.OrderCommand;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.ScheduleEnd;
 import dev.regent.protocol.message.CommandResult.Kind;
@@ -61,6 +62,8 @@ public final class ScheduleRules {
           Command.SetWitnessWal _,
           Command.Notify _ ->
           false;
+      case OrderCommand order ->
+          order instanceof OrderCommand.Signed signed && canWait(signed.change());
       case Command.OfBackups order ->
           order instanceof Command.StartBackup || order instanceof Command.StartRestoreTest;
       case Command.Failover _, Command.ConfirmFenced _, Command.ConfirmVoterGone _ -> false;

@@ -6,7 +6,7 @@ import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 
 /** A handshake of two engines of this process, without a network. */
-final class Handshake {
+public final class Handshake {
   /** More than any handshake takes. */
   private static final int STEPS_MAX = 100;
 
@@ -22,7 +22,7 @@ final class Handshake {
    *
    * @throws SSLException when one refuses the other
    */
-  static void between(SSLEngine client, SSLEngine server) throws SSLException {
+  public static void between(SSLEngine client, SSLEngine server) throws SSLException {
     int size = 2 * client.getSession().getPacketBufferSize();
     ByteBuffer toServer = ByteBuffer.allocate(size);
     ByteBuffer toClient = ByteBuffer.allocate(size);

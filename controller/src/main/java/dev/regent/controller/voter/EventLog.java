@@ -1,6 +1,7 @@
 package dev.regent.controller.voter;
 
 import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.event.OrderEvent;
 import dev.regent.protocol.event.UpgradeEvent;
 import dev.regent.protocol.text.MessageText;
 
@@ -9,6 +10,9 @@ final class EventLog {
   private EventLog() {}
 
   static String describe(LedgerEvent event) {
+    if (event instanceof OrderEvent.Signed signed) {
+      return describe(signed.change());
+    }
     String family = event instanceof UpgradeEvent ? "upgrade-" : "";
     return "event=" + family + MessageText.kind(event) + details(event);
   }
@@ -21,8 +25,7 @@ final class EventLog {
       case LedgerEvent.PrimaryRevoked revoked ->
           " token=%s reason=%s".formatted(revoked.token(), MessageText.name(revoked.reason()));
       case LedgerEvent.PrimaryFenced(var token, var by) -> " token=%s by=%s".formatted(token, by);
-      case LedgerEvent.SwitchoverStarted started ->
-          " target=%s by=%s".formatted(started.target(), started.by());
+      case LedgerEvent.SwitchoverStarted(var to, _, var by) -> " target=%s by=%s".formatted(to, by);
       case LedgerEvent.SwitchoverAborted(var reason, var _) -> ": " + reason;
       case UpgradeEvent change -> why(change);
       case LedgerEvent.SyncSetChanged(var sync, var reason, var _) ->
@@ -48,6 +51,7 @@ final class EventLog {
           LedgerEvent.PoolerChanged _,
           LedgerEvent.WitnessWalChanged _,
           LedgerEvent.NotifyChanged _,
+          OrderEvent _,
           LedgerEvent.OfRestore _,
           LedgerEvent.HookRan _ ->
           "";

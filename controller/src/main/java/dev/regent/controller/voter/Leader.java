@@ -14,6 +14,7 @@ import dev.regent.protocol.Session;
 import dev.regent.protocol.Term;
 import dev.regent.protocol.Voter;
 import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.event.OrderEvent;
 import dev.regent.protocol.event.UpgradeEvent;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.message.Instruction;
@@ -128,6 +129,7 @@ final class Leader {
           LedgerEvent.PoolerChanged _,
           LedgerEvent.WitnessWalChanged _,
           LedgerEvent.NotifyChanged _,
+          OrderEvent _,
           LedgerEvent.OfRestore _,
           UpgradeEvent _,
           LedgerEvent.HookRan _ ->

@@ -10,6 +10,7 @@ import dev.regent.protocol.IdempotencyKey;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.command.Command;
+import dev.regent.protocol.command.OrderCommand;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.message.CommandResult;
@@ -170,7 +171,9 @@ final class OperatorCommands {
     boolean mayUndo =
         plain instanceof Command.OfUpgrade && UpgradeChange.canUndoSwitch(view.state());
     Optional<CommandRules.Verdict.Settled> refusal =
-        refusal(turn, mayUndo ? Format.VOLUMES : command.format());
+        isSigned(plain)
+            ? refusal(turn, command.format(), false)
+            : refusal(turn, mayUndo ? Format.VOLUMES : command.format());
     return refusal.isPresent()
         ? refusal.get()
         : ScheduleControl.past(turn, command)
@@ -185,10 +188,20 @@ final class OperatorCommands {
    * below {@link Format#SCHEDULE}, and every release since 0.2.0 reads them.
    */
   private static Optional<CommandRules.Verdict.Settled> refusal(Turn turn, int format) {
+    return refusal(turn, format, format >= Format.SCHEDULE);
+  }
+
+  /** A signer has seen every node run this release, so a lost node blocks no signed order (W3). */
+  private static boolean isSigned(Command command) {
+    return command instanceof Command.Schedule later
+        ? isSigned(later.command())
+        : command instanceof OrderCommand;
+  }
+
+  private static Optional<CommandRules.Verdict.Settled> refusal(
+      Turn turn, int format, boolean countsUnheard) {
     List<NodeId> older =
-        older(turn, format).stream()
-            .filter(node -> format >= Format.SCHEDULE || isHeard(turn, node))
-            .toList();
+        older(turn, format).stream().filter(node -> countsUnheard || isHeard(turn, node)).toList();
     return older.isEmpty()
         ? Optional.empty()
         : Optional.of(new CommandRules.Verdict.Refuse(unreadable(older, format)));

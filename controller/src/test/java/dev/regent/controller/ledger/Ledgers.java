@@ -52,6 +52,7 @@ final class Ledgers {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty()),
         Given.WALL,
         Optional.empty(),

@@ -174,6 +174,7 @@ class L5InstructionTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     Desired.Serve serve = (Desired.Serve) Instructions.desired(state, Given.ON_A, Given.REVISION);
     assertThat(serve.rule()).isEqualTo(planned);

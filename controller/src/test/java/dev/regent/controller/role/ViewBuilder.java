@@ -330,7 +330,8 @@ final class ViewBuilder {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        witness);
+        witness,
+        Optional.empty());
   }
 
   RoleView build() {

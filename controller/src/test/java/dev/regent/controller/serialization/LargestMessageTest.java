@@ -18,6 +18,8 @@ import dev.regent.protocol.journal.JournalEvent;
 import dev.regent.protocol.message.Envelope;
 import dev.regent.protocol.message.Message;
 import dev.regent.protocol.message.VoterHealth;
+import dev.regent.protocol.order.Order;
+import dev.regent.protocol.order.SignedOrder;
 import dev.regent.protocol.state.Scheduled;
 import dev.regent.protocol.text.Limit;
 import java.lang.reflect.Field;
@@ -53,6 +55,7 @@ class LargestMessageTest {
           LedgerEvent.Candidate.class, 17,
           Scheduled.class, 8,
           Revision.class, 6,
+          SignedOrder.Stored.class, Order.Subject.values().length,
           Entry.Receipt.class, Entry.RECEIPTS);
 
   private static final String RULES = "#".repeat(ServerSettings.MAX_RULES_BYTES);

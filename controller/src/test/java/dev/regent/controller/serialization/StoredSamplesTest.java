@@ -12,18 +12,23 @@ import dev.regent.protocol.Format;
 import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProfileName;
+import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.backup.BackupPlan;
 import dev.regent.protocol.backup.BackupSchedule;
 import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.event.OrderEvent;
 import dev.regent.protocol.event.UpgradeEvent;
 import dev.regent.protocol.journal.Abridgement;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.journal.JournalEvent;
 import dev.regent.protocol.notify.Notifications;
 import dev.regent.protocol.notify.Webhook;
+import dev.regent.protocol.order.Order;
+import dev.regent.protocol.order.SignedOrder;
 import dev.regent.protocol.pooler.PoolerPlan;
 import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.state.OrderChange;
 import dev.regent.protocol.state.ProfileOrder;
 import dev.regent.protocol.state.StateChange;
 import dev.regent.protocol.upgrade.UpgradePlan;
@@ -130,6 +135,20 @@ class StoredSamplesTest {
       assertThat(given.format()).isEqualTo(Format.POOLER_ADDRESS);
       var undo = new LedgerEvent.PoolerChanged(entry.state().pooler(), "ann");
       assertThat(StateChange.apply(given, entry.revision(), undo)).isEqualTo(entry.state());
+    }
+  }
+
+  @Test
+  void aJournalOfEachOlderFormatCanStoreTheSignatureOfAnOrder() throws IOException {
+    for (Entry entry : entriesToMigrate(Format.SIGNED_ORDERS, _ -> true)) {
+      var order =
+          new SignedOrder(
+              OrderChange.current(entry.state(), Order.Subject.MODE),
+              new ServerSettings.Signature(1, "x"));
+      DatabaseState signed =
+          StateChange.apply(entry.state(), entry.revision(), new OrderEvent.Restated(order, "ann"));
+      assertThat(signed.format()).isEqualTo(Format.SIGNED_ORDERS);
+      assertThat(OrderChange.lastSigned(signed, Order.Subject.MODE)).contains(order);
     }
   }
 
@@ -264,6 +283,7 @@ class StoredSamplesTest {
         old.profile(),
         Optional.empty(),
         old.pooler(),
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty());

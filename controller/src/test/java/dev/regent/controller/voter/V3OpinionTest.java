@@ -246,6 +246,7 @@ class V3OpinionTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     return replicaOf(successor, state);
   }

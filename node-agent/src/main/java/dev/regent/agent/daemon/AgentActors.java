@@ -7,12 +7,15 @@ import dev.regent.agent.actor.AgentCommand;
 import dev.regent.agent.actor.AgentPorts;
 import dev.regent.controller.actor.ClusterSystem;
 import dev.regent.protocol.DatabaseName;
+import dev.regent.protocol.message.Message;
+import java.util.function.Predicate;
 
 /** Starts the actor system of a data node's agent, which is separate from that of the voters. */
 final class AgentActors {
   private AgentActors() {}
 
-  static ActorSystem<AgentCommand> start(ClusterSystem cell, AgentPorts ports) {
+  static ActorSystem<AgentCommand> start(
+      ClusterSystem cell, AgentPorts ports, Predicate<Message> isAllowed) {
     DatabaseName database = ports.setup().database().name();
     ActorSystem<AgentCommand> agent =
         ActorSystem.create(
@@ -21,7 +24,13 @@ final class AgentActors {
             ConfigFactory.parseResources("regent-agent.conf")
                 .withFallback(ConfigFactory.defaultReference())
                 .resolve());
-    cell.registerAgent(database, envelope -> agent.tell(new AgentCommand.Delivered(envelope)));
+    cell.registerAgent(
+        database,
+        envelope -> {
+          if (isAllowed.test(envelope.message())) {
+            agent.tell(new AgentCommand.Delivered(envelope));
+          }
+        });
     return agent;
   }
 }

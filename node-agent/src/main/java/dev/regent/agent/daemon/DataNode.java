@@ -22,6 +22,8 @@ import dev.regent.agent.holder.AgentInput;
 import dev.regent.agent.holder.AgentSetup;
 import dev.regent.agent.hook.DatabaseHooks;
 import dev.regent.agent.opengauss.GaussEngine;
+import dev.regent.agent.order.OrderGuard;
+import dev.regent.agent.order.SignedOrders;
 import dev.regent.agent.pooler.PoolerService;
 import dev.regent.agent.postgres.PostgresEngine;
 import dev.regent.agent.postgres.layout.PostgresSettings;
@@ -77,6 +79,7 @@ final class DataNode implements AutoCloseable {
   private final GuardClient guard;
   private final ManagedEngine engine;
   private final VirtualAddresses addresses;
+  private final OrderGuard orders;
   private final Optional<BackupService> backups;
   private final Optional<HealthService> health;
   private final AtomicReference<Observations.@Nullable Heard<NodeReport>> latest =
@@ -95,6 +98,7 @@ final class DataNode implements AutoCloseable {
     this.guard = guard;
     this.engine = engine;
     this.addresses = new VirtualAddresses(database, engine, guard);
+    this.orders = new OrderGuard(database, postgres());
     Path state = guardSettings.stateDirectory();
     this.backups = postgres().map(it -> new BackupService(it.server(), state));
     this.health =
@@ -123,6 +127,7 @@ final class DataNode implements AutoCloseable {
       start.keepers().place(database.name()).ifPresent(it -> RenewalWatch.startKeeper(guard, it));
       if (engineSettings.security().isEmpty()) {
         SignedSettings.setAside(guardSettings.stateDirectory());
+        SignedOrders.discard(guardSettings.stateDirectory());
       }
       LongSupplier nanos = () -> start.clock().now().nanos();
       ManagedEngine engine =
@@ -145,15 +150,17 @@ final class DataNode implements AutoCloseable {
   /** Starts the agent; from here on the node takes part. */
   ActorSystem<AgentCommand> start(
       ClusterSystem cell, ClusterSettings settings, AgentWiring wiring) {
+    orders.start(cell).ifPresent(housekeeping::add);
     ServiceLink link = link(cell);
     var poolerLink =
-        new PoolerService.Link(cell.view(database.name()), link::committed, wiring.clock()::now);
+        new PoolerService.Link(
+            cell.view(database.name()), link::committed, orders::inForce, wiring.clock()::now);
     pooler = postgres().map(it -> new PoolerService(it, poolerLink));
     pooler.ifPresent(PoolerService::holdClientsOfStoppedServer);
     AgentPorts ports = ports(cell, settings, wiring);
     startServices(cell, wiring, link);
     guard.onLost(() -> wiring.lost().accept("the guard is gone or serves a newer daemon"));
-    ActorSystem<AgentCommand> agent = AgentActors.start(cell, ports);
+    ActorSystem<AgentCommand> agent = AgentActors.start(cell, ports, orders::allows);
     stopper.complete(new ServerStopper(engine, agent, this::lastReport, guard));
     var reportWanted = new AgentCommand.Input(new AgentInput.ReportWanted());
     Runnable sendReport = () -> agent.tell(reportWanted);
@@ -167,7 +174,7 @@ final class DataNode implements AutoCloseable {
   }
 
   ServiceLink link(ClusterSystem cell) {
-    return new ServiceLink(cell, database.name(), this::lastReport, health);
+    return new ServiceLink(cell, database.name(), this::lastReport, health, orders);
   }
 
   private AgentPorts ports(ClusterSystem cell, ClusterSettings settings, AgentWiring wiring) {
@@ -301,6 +308,10 @@ final class DataNode implements AutoCloseable {
   /** Empty in a cell without an authority. */
   Optional<SignedSettings> signedSettings() {
     return postgres().flatMap(PostgresEngine::signedSettings);
+  }
+
+  OrderGuard orders() {
+    return orders;
   }
 
   VirtualAddresses addresses() {

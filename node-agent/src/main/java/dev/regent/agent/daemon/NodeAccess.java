@@ -35,6 +35,7 @@ import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.command.Command;
+import dev.regent.protocol.command.OrderCommand;
 import dev.regent.protocol.message.CommandResult;
 import dev.regent.protocol.notify.Notifications;
 import dev.regent.protocol.notify.Webhook;
@@ -57,6 +58,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /** What the HTTP server sees of this node. */
 final class NodeAccess implements DatabaseAccess {
@@ -148,11 +150,16 @@ final class NodeAccess implements DatabaseAccess {
                 .flatMap(DataNode::signedSettings)
                 .map(authority -> authority.hasSigned(webhook))
                 .orElse(true);
+    UnaryOperator<DatabaseState> inForce =
+        dataNode(database)
+            .<UnaryOperator<DatabaseState>>map(node -> node.orders()::inForce)
+            .orElse(state -> state);
     var program = hooks.notifyProgram().filter(_ -> nodes(database).contains(self));
     notifiers.put(
         database,
         Notifier.start(
-            new Notifier.Setup(cell.name(), database, self, program, isGenuine, webhookAuthorities),
+            new Notifier.Setup(
+                cell.name(), database, self, program, isGenuine, inForce, webhookAuthorities),
             system,
             clock::now));
   }
@@ -197,7 +204,7 @@ final class NodeAccess implements DatabaseAccess {
               obstacle.isPresent()
                   ? CompletableFuture.completedFuture(
                       new CommandResult.Refused(CommandResult.Kind.UNFIT, obstacle.get()))
-                  : system.ask(database, command, timeout));
+                  : askSigned(database, command, timeout));
     }
     return askSigned(database, command, timeout);
   }
@@ -211,15 +218,24 @@ final class NodeAccess implements DatabaseAccess {
         .thenComposeAsync(
             _ -> {
               try {
-                return system.ask(
-                    database, signed(database, command, Optional.of(Instant.now())), timeout);
+                Command signed = signed(database, command, Optional.of(Instant.now()));
+                return system.ask(database, withSignedOrder(database, signed), timeout);
               } catch (IOException unable) {
                 return notTaken(
-                    "%s cannot sign settings, ask a data node that can: %s"
+                    "%s cannot sign this change, ask a data node that can: %s"
                         .formatted(self, unable.getMessage()));
               }
             },
             blocking);
+  }
+
+  private Command withSignedOrder(DatabaseName database, Command command) throws IOException {
+    return OrderCommand.subjectOf(command).isEmpty()
+        ? command
+        : dataNode(database)
+            .orElseThrow(() -> new IOException("it is a witness"))
+            .orders()
+            .signed(command);
   }
 
   private static Optional<PoolerPlan> planIn(Command command) {

@@ -2,6 +2,7 @@ package dev.regent.agent.daemon;
 
 import dev.regent.agent.backup.ClusterLink;
 import dev.regent.agent.health.HealthService;
+import dev.regent.agent.order.OrderGuard;
 import dev.regent.controller.actor.ClusterSystem;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.DatabaseName;
@@ -23,14 +24,15 @@ record ServiceLink(
     ClusterSystem cell,
     DatabaseName database,
     Supplier<Optional<NodeReport>> report,
-    Optional<HealthService> health)
+    Optional<HealthService> health,
+    OrderGuard orders)
     implements ClusterLink {
   private static final Logger LOG = LoggerFactory.getLogger(ServiceLink.class);
   private static final Duration LIMIT = Duration.ofSeconds(2);
 
   @Override
   public Optional<DatabaseState> committed() {
-    return cell.view(database).state().flatMap(VoterState::committedState);
+    return cell.view(database).state().flatMap(VoterState::committedState).map(orders::inForce);
   }
 
   @Override
@@ -51,7 +53,7 @@ record ServiceLink(
   }
 
   boolean isAccepted(Command command) {
-    return cell.ask(database, command, LIMIT)
+    return cell.ask(database, orders.signed(command), LIMIT)
         .handle((result, _) -> result instanceof CommandResult.Accepted)
         .toCompletableFuture()
         .join();

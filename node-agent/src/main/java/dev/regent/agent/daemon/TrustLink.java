@@ -58,6 +58,11 @@ final class TrustLink implements TrustedNode {
     }
 
     @Override
+    public List<Command> ordersToSignAgain(String by) {
+      return link.orders().signAgain(by);
+    }
+
+    @Override
     public boolean isAccepted(Command command) {
       return link.isAccepted(command);
     }

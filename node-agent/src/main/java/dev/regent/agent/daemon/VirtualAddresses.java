@@ -109,6 +109,7 @@ final class VirtualAddresses {
             service,
             new PoolerAddress.Link(
                 link.voter(),
+                link.inForce(),
                 link.clock(),
                 engine.warnings(),
                 service.listenAddresses(),

@@ -35,6 +35,7 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -55,6 +56,7 @@ public final class Notifier {
   private final OutgoingMessage.Origin origin;
   private final Supplier<MonotonicTime> clock;
   private final Receivers receivers;
+  private final UnaryOperator<DatabaseState> inForce;
   private final Findings findings = new Findings();
   private final AtomicBoolean running = new AtomicBoolean();
   private Announcer own;
@@ -71,12 +73,14 @@ public final class Notifier {
       NodeId self,
       Optional<DatabaseHooks.NotifyProgram> program,
       Predicate<Webhook> isGenuine,
+      UnaryOperator<DatabaseState> inForce,
       Optional<Path> authorities) {}
 
   private Notifier(Setup setup, ClusterSystem cluster, Supplier<MonotonicTime> clock) {
     this.cluster = cluster;
     this.origin = new OutgoingMessage.Origin(setup.clusterName(), setup.database(), setup.self());
     this.clock = clock;
+    this.inForce = setup.inForce();
     this.receivers =
         new Receivers(setup.program(), setup.isGenuine(), new WebhookTrust(setup.authorities()));
     this.recordAt = clock.get();
@@ -131,7 +135,10 @@ public final class Notifier {
   }
 
   private Optional<List<Webhook>> webhooks() {
-    return voter().flatMap(voter -> voter.replica().state()).map(DatabaseState::webhooks);
+    return voter()
+        .flatMap(voter -> voter.replica().state())
+        .map(inForce)
+        .map(DatabaseState::webhooks);
   }
 
   private void step() {

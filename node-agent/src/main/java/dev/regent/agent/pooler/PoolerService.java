@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -79,6 +80,7 @@ public final class PoolerService implements AutoCloseable {
   public record Link(
       VoterView voter,
       Supplier<Optional<DatabaseState>> committed,
+      UnaryOperator<DatabaseState> inForce,
       Supplier<MonotonicTime> clock) {}
 
   public PoolerService(PostgresEngine engine, Link link) {
@@ -198,14 +200,14 @@ public final class PoolerService implements AutoCloseable {
 
   private void reconcile() {
     if (!enabled) {
-      link.voter().await(state -> state.pooler().isPresent());
+      link.voter().await(state -> link.inForce().apply(state).pooler().isPresent());
     }
     Optional<DatabaseState> state = link.voter().state().flatMap(voter -> voter.replica().state());
     if (state.isEmpty() || stopped) {
       return;
     }
     try {
-      Optional<PoolerPlan> plan = state.get().pooler();
+      Optional<PoolerPlan> plan = state.map(link.inForce()).flatMap(DatabaseState::pooler);
       if (plan.isPresent()) {
         enabled = true;
         server.warnings().set(WarningCode.POOLER, run(plan.get()));

@@ -141,7 +141,7 @@ final class RotationLeader {
         || System.nanoTime() - readySince >= SETTLING.toNanos();
   }
 
-  /** Settings and webhooks must have the new signature before the old one stops counting. */
+  /** Settings and orders must have the new signature before the old one stops counting. */
   private boolean hasSignedAgain(TrustEntry.Rotation rotation) throws IOException {
     boolean isDone = true;
     for (TrustedNode.Server server : daemon.servers()) {
@@ -151,11 +151,13 @@ final class RotationLeader {
       if (rotation.stage() == RotationStage.CERTIFICATES
           && signer.isPresent()
           && state.isPresent()) {
-        for (Command command : signer.get().signAgain(state.get(), "regent security rotate")) {
+        String by = "regent security rotate";
+        List<Command> first = signer.get().signAgain(state.get(), by);
+        for (Command command : first.isEmpty() ? server.ordersToSignAgain(by) : first) {
           if (isPrimary(server) && !server.isAccepted(command)) {
             throw new IOException(
                 "the cluster has not accepted the new signature of its settings or "
-                    + "webhooks yet; see regent status");
+                    + "orders yet; see regent status");
           }
           isDone = false;
         }

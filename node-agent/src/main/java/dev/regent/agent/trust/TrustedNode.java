@@ -25,6 +25,9 @@ public interface TrustedNode {
     /** Empty for another engine than PostgreSQL. */
     Optional<PostgresEngine> engine();
 
+    /** Returns the commands that give the signed orders the current authority's signature. */
+    List<Command> ordersToSignAgain(String by);
+
     /** Gives a command, and returns whether the cluster has accepted it. */
     boolean isAccepted(Command command);
   }

@@ -2,7 +2,6 @@ package dev.regent.protocol.command;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import dev.regent.protocol.Format;
 import dev.regent.protocol.HookResult;
 import dev.regent.protocol.IdempotencyKey;
 import dev.regent.protocol.NodeId;
@@ -79,6 +78,7 @@ import java.util.SortedMap;
   @JsonSubTypes.Type(value = Command.SwitchUpgrade.class, name = "switch-upgrade"),
   @JsonSubTypes.Type(value = Command.KeepUpgrade.class, name = "keep-upgrade"),
   @JsonSubTypes.Type(value = Command.ReportUpgrade.class, name = "report-upgrade"),
+  @JsonSubTypes.Type(OrderCommand.class),
   @JsonSubTypes.Type(value = Command.Once.class, name = "once"),
   @JsonSubTypes.Type(value = Command.Try.class, name = "try")
 })
@@ -87,30 +87,7 @@ public sealed interface Command {
 
   /** The format that whoever is to read its event must know (M17). */
   default int format() {
-    return switch (this) {
-      case SetNode set when set.follows().isPresent() || set.delay().isPresent() -> Format.CASCADES;
-      case OfSettings change when change.isLarge() -> Format.LARGE_SETTINGS;
-      case Signed signed when signed.change().isLarge() || signed.after().isLarge() ->
-          Format.LARGE_SETTINGS;
-      case SetNode _, RunTask _, OfSettings _ -> Format.SETTINGS;
-      case Schedule later -> Math.max(Format.SCHEDULE, later.command().format());
-      case Cancel _, RecordHook _, Signed _, RecordSite _ -> Format.SCHEDULE;
-      case StartRestore order when order.tablespaces().isPresent() -> Format.VOLUMES;
-      case OfBackups _, OfRestore _ -> Format.BACKUPS;
-      case Once once -> once.command().format();
-      case Try tried -> Math.max(Format.SETTINGS, tried.command().format());
-      case AddNode _, RemoveNode _, SetVote _ -> Format.MEMBERS;
-      case SetProfile order -> order.profile().format();
-      case Notify _ -> Format.NOTIFICATIONS;
-      case SetWitnessWal _ -> Format.WITNESS_WAL;
-      case SetPooler order when order.removesAddress().isPresent() -> Format.POOLER_ADDRESS;
-      case SetPooler order -> order.plan().map(PoolerPlan::format).orElse(Format.POOLER);
-      case OfOnlineUpgrade _ -> Format.ONLINE_UPGRADES;
-      case OfUpgrade _ -> Format.UPGRADES;
-      case SetMode _ -> Format.MODE_ORDERS;
-      case Switchover _, Failover _, Pause _, Resume _ -> Format.FIRST;
-      case ConfirmFenced _, ConfirmVoterGone _, RecordFence _ -> Format.FIRST;
-    };
+    return CommandFormat.of(this);
   }
 
   /** Planned change of the primary, nothing lost (R3). */
@@ -381,6 +358,9 @@ public sealed interface Command {
   record ReportUpgrade(
       Revision since, @Limit(bytes = Limit.MESSAGE_BYTES) Optional<String> failure, String by)
       implements OfOnlineUpgrade {}
+
+  /** The commands with a signed order have a file of their own. */
+  sealed interface OfOrders extends Command permits OrderCommand {}
 
   /** Is not carried out again while the ledger has a receipt of its key. */
   record Once(Command command, IdempotencyKey key) implements Command {

@@ -103,6 +103,7 @@ import java.util.SortedMap;
   @JsonSubTypes.Type(value = LedgerEvent.RestoreFailed.class, name = "restore-failed"),
   @JsonSubTypes.Type(value = LedgerEvent.RestoreDiscarded.class, name = "restore-discarded"),
   @JsonSubTypes.Type(UpgradeEvent.class),
+  @JsonSubTypes.Type(OrderEvent.class),
   @JsonSubTypes.Type(value = LedgerEvent.HookRan.class, name = "hook-ran")
 })
 public sealed interface LedgerEvent {
@@ -338,9 +339,7 @@ public sealed interface LedgerEvent {
   /** A restore moves on (B1 to B5). */
   sealed interface OfRestore extends LedgerEvent {}
 
-  /**
-   * An administrator ordered a copy beside the data directory of this node, or moved its target.
-   */
+  /** An administrator ordered a copy beside this node's data directory, or moved its target. */
   record RestoreOrdered(
       NodeId node,
       RestoreTarget target,
@@ -369,6 +368,9 @@ public sealed interface LedgerEvent {
 
   /** An upgrade of PostgreSQL moves on. The events have a file of their own. */
   sealed interface OfUpgrade extends LedgerEvent permits UpgradeEvent {}
+
+  /** A signed order is stored. The events have a file of their own. */
+  sealed interface OfOrders extends LedgerEvent permits OrderEvent {}
 
   /** A program of the operator's ended; for people, decides nothing. */
   record HookRan(HookResult result) implements LedgerEvent {}

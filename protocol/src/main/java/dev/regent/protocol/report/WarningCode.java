@@ -74,6 +74,7 @@ public enum WarningCode {
   UNARCHIVED_WAL("unarchived-wal"),
   UNLINKED("unlinked"),
   TRUST("trust"),
+  UNSIGNED_ORDERS("unsigned-orders"),
   UNSIGNED_SETTINGS("unsigned-settings"),
   UPGRADE_COPY("upgrade-copy"),
   VIP("vip"),

@@ -15,6 +15,7 @@ import dev.regent.protocol.SystemId;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.notify.Notifications;
 import dev.regent.protocol.notify.Webhook;
+import dev.regent.protocol.order.SignedOrder;
 import dev.regent.protocol.pooler.PoolerPlan;
 import dev.regent.protocol.restore.Restore;
 import dev.regent.protocol.restore.Restores;
@@ -55,6 +56,7 @@ import java.util.function.Consumer;
  * @param pooler absent unless the managed pooler is enabled
  * @param upgrade absent until an upgrade of PostgreSQL is started
  * @param witnessWal absent unless a witness keeps WAL
+ * @param signatures absent until a data node signs an order (W3)
  */
 public record DatabaseState(
     FormationId formation,
@@ -78,7 +80,8 @@ public record DatabaseState(
     Optional<PoolerPlan> pooler,
     Optional<Upgrade> upgrade,
     Optional<Notifications> notifications,
-    Optional<WitnessWal> witnessWal) {
+    Optional<WitnessWal> witnessWal,
+    Optional<List<SignedOrder.Stored>> signatures) {
 
   /** The rule that the primary's PostgreSQL is to run at this revision. */
   public SyncRule syncRule() {
@@ -212,6 +215,14 @@ public record DatabaseState(
     return changed(draft -> draft.notifications = notificationsAt(now).after(change));
   }
 
+  DatabaseState with(Notifications next) {
+    return changed(draft -> draft.notifications = Optional.of(next));
+  }
+
+  DatabaseState withSignatures(List<SignedOrder.Stored> next) {
+    return changed(draft -> draft.signatures = Optional.of(next));
+  }
+
   DatabaseState with(FormationId next) {
     return changed(draft -> draft.formation = next);
   }
@@ -329,6 +340,7 @@ public record DatabaseState(
     private Optional<Upgrade> upgrade;
     private Optional<Notifications> notifications;
     private Optional<WitnessWal> witnessWal;
+    private Optional<List<SignedOrder.Stored>> signatures;
 
     Draft(DatabaseState state) {
       formation = state.formation;
@@ -353,6 +365,7 @@ public record DatabaseState(
       upgrade = state.upgrade;
       notifications = state.notifications;
       witnessWal = state.witnessWal;
+      signatures = state.signatures;
     }
 
     DatabaseState state() {
@@ -378,7 +391,8 @@ public record DatabaseState(
           pooler,
           upgrade,
           notifications,
-          witnessWal);
+          witnessWal,
+          signatures);
     }
   }
 }

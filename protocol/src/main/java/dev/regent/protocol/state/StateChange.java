@@ -7,6 +7,7 @@ import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.event.OrderEvent;
 import dev.regent.protocol.event.RevokeReason;
 import dev.regent.protocol.event.UpgradeEvent;
 import dev.regent.protocol.site.SiteState;
@@ -54,6 +55,7 @@ public final class StateChange {
       case LedgerEvent.NotifyChanged changed -> state.with(changed.change(), revision);
       case LedgerEvent.PoolerChanged changed -> state.withPooler(changed.plan());
       case LedgerEvent.WitnessWalChanged changed -> WitnessChange.ordered(state, changed);
+      case OrderEvent order -> OrderChange.signed(changed(state, revision, order), order.signed());
       case LedgerEvent.OfMembers change -> members(state, revision, change);
       case LedgerEvent.SiteChanged changed -> SiteChange.changed(state, changed);
       case LedgerEvent.OfSchedule change -> ScheduleChange.changed(state, revision, change);
@@ -64,6 +66,12 @@ public final class StateChange {
       case LedgerEvent.HookRan _ -> state.withSchedule(state.scheduled());
       case LedgerEvent.OfSettings change -> SettingsChange.changed(state, revision, change);
     };
+  }
+
+  private static DatabaseState changed(DatabaseState state, Revision revision, OrderEvent order) {
+    return order instanceof OrderEvent.Signed signed
+        ? after(state, revision, signed.change())
+        : state;
   }
 
   private static DatabaseState members(

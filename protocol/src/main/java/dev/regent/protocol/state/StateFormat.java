@@ -2,12 +2,17 @@ package dev.regent.protocol.state;
 
 import dev.regent.protocol.Format;
 import dev.regent.protocol.ServerSettings;
+import dev.regent.protocol.command.OrderCommand;
 import dev.regent.protocol.pooler.PoolerPlan;
 import java.util.List;
 
 /** Finds the lowest {@link Format} in which a state can be stored (M17). */
 record StateFormat(DatabaseState state) {
   int format() {
+    if (state.signatures().isPresent()
+        || state.scheduled().stream().anyMatch(one -> one.command() instanceof OrderCommand)) {
+      return Format.SIGNED_ORDERS;
+    }
     if (state.pooler().flatMap(PoolerPlan::address).isPresent()) {
       return Format.POOLER_ADDRESS;
     }

@@ -3,6 +3,16 @@ package dev.regent.controller.actor.transport;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.Behaviors;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.message.SenderProof;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /**
@@ -16,14 +26,33 @@ public final class ClientListInbox {
 
   private ClientListInbox() {}
 
-  /** The receiver must not block. */
-  public static Behavior<byte[]> create(Consumer<byte[]> receiver) {
+  /** Returns the message for a list: the sender's name, its proof if any, and the list. */
+  public static byte[] message(NodeId sender, Optional<SenderProof> proof, byte[] list) {
+    var bytes = new ByteArrayOutputStream();
+    try (var out = new DataOutputStream(bytes)) {
+      out.writeUTF(sender.name());
+      out.writeUTF(proof.map(SenderProof::publicKey).orElse(""));
+      out.writeUTF(proof.map(SenderProof::signature).orElse(""));
+      out.write(list);
+    } catch (IOException impossible) {
+      throw new UncheckedIOException(impossible);
+    }
+    return bytes.toByteArray();
+  }
+
+  /** Neither the filter nor the receiver may block. */
+  public static Behavior<byte[]> create(
+      BiPredicate<NodeId, Optional<SenderProof>> admits, Consumer<byte[]> receiver) {
     Behavior<byte[]> inbox =
         Behaviors.receiveMessage(message -> {
-          receiver.accept(message);
+          var in = new DataInputStream(new ByteArrayInputStream(message));
+          NodeId sender = new NodeId(in.readUTF());
+          var proof = new SenderProof(in.readUTF(), in.readUTF());
+          if (admits.test(sender, Optional.of(proof))) {
+            receiver.accept(in.readAllBytes());
+          }
           return Behaviors.same();
         });
-    return Behaviors.supervise(inbox)
-        .onFailure(RuntimeException.class, SupervisorStrategy.resume());
+    return Behaviors.supervise(inbox).onFailure(Exception.class, SupervisorStrategy.resume());
   }
 }

@@ -6,6 +6,9 @@ import akka.actor.typed.javadsl.Behaviors;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.message.Bundle;
 import dev.regent.protocol.message.Envelope;
+import dev.regent.protocol.message.SenderProof;
+import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,18 +30,20 @@ public final class NodeInbox {
   private NodeInbox() {}
 
   /**
-   * A door.
+   * Creates the inbox.
    *
+   * @param admits judges an envelope by the proof of its bundle
    * @param inside must not block
    */
-  public static Behavior<Bundle> create(NodeId self, Consumer<Envelope> inside) {
+  public static Behavior<Bundle> create(
+      NodeId self, BiPredicate<Envelope, Optional<SenderProof>> admits, Consumer<Envelope> inside) {
     Behavior<Bundle> door =
         Behaviors.receiveMessage(bundle -> {
           for (Envelope envelope : bundle.envelopes()) {
-            if (envelope.to().equals(self)) {
-              inside.accept(envelope);
-            } else {
+            if (!envelope.to().equals(self)) {
               LOG.warn("Envelope for {} of {} came here", envelope.to(), envelope.database());
+            } else if (admits.test(envelope, bundle.proof())) {
+              inside.accept(envelope);
             }
           }
           return Behaviors.same();

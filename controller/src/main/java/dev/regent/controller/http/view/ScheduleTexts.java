@@ -4,6 +4,7 @@ import dev.regent.controller.http.view.text.Words;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.command.Command;
+import dev.regent.protocol.command.OrderCommand;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.text.MessageText;
@@ -51,6 +52,7 @@ public final class ScheduleTexts {
   /** As in the API and on the command line. */
   private static String verb(Command command) {
     return switch (command) {
+      case OrderCommand.Signed signed -> verb(signed.change());
       case Command.SetVote vote -> vote.votes() ? "give-vote" : "take-vote";
       case Command.RunTask task ->
           task.kind() == NodeTask.Kind.COPY ? "reinit" : Words.of(task.kind());

@@ -8,6 +8,7 @@ import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.event.OrderEvent;
 import dev.regent.protocol.event.UpgradeEvent;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.restore.Restore;
@@ -38,7 +39,13 @@ final class OutcomeRules {
   }
 
   OperationOutcome judge() {
-    return switch (begun.event()) {
+    return judge(begun.event());
+  }
+
+  private OperationOutcome judge(LedgerEvent first) {
+    return switch (first) {
+      case OrderEvent order ->
+          order instanceof OrderEvent.Signed signed ? judge(signed.change()) : DONE;
       case LedgerEvent.SwitchoverStarted started ->
           latest instanceof LedgerEvent.SwitchoverAborted abort
               ? new Failed(abort.reason())

@@ -8,6 +8,7 @@ import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.command.Command;
+import dev.regent.protocol.command.OrderCommand;
 import dev.regent.protocol.state.Activity;
 import java.time.Duration;
 import java.util.Optional;
@@ -87,6 +88,7 @@ record Overlaps(
       case Command.SetAccessRules _, Command.StartRestoreTest _ -> SERVING;
       case Command.SetParameters set -> mayLowerWalLevel(set) ? NO_COPIES : SERVING;
       case Command.Signed signed -> of(view, signed.change());
+      case OrderCommand.Restate _ -> SETTLED;
       case Command.AddNode add -> isWitness(view, add.node()) ? SERVING : NO_COPIES;
       case Command.RemoveNode _ -> REMOVAL;
       case Command.SetVote _ -> VOTE;
@@ -108,6 +110,7 @@ record Overlaps(
       case Command.ReportUpgrade _, Command.FinishUpgrade _ -> ANY_TIME;
       // The command inside is looked up when it is decided.
       case Command.Schedule _, Command.Cancel _, Command.Once _, Command.Try _ -> ANY_TIME;
+      case OrderCommand.Signed _ -> ANY_TIME;
     };
   }
 

@@ -5,6 +5,7 @@ import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.Session;
 import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.event.OrderEvent;
 import dev.regent.protocol.event.UpgradeEvent;
 import dev.regent.protocol.journal.Entry;
 import java.util.Collections;
@@ -83,7 +84,7 @@ public record LeaderMemory(
           case LedgerEvent.LeaderElected elected -> false;
           case LedgerEvent.ModeOrdered _, LedgerEvent.ModeRelaxed _ -> false;
           case LedgerEvent.ProfileChanged _, LedgerEvent.WitnessWalChanged _ -> false;
-          case LedgerEvent.PoolerChanged _, LedgerEvent.NotifyChanged _ -> false;
+          case LedgerEvent.PoolerChanged _, LedgerEvent.NotifyChanged _, OrderEvent _ -> false;
           case LedgerEvent.OfMembers change -> false;
           case LedgerEvent.OfSettings change -> false;
           case LedgerEvent.SiteChanged changed -> !changed.site().isActive();

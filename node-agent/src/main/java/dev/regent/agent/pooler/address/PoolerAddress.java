@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,6 +47,7 @@ public final class PoolerAddress {
    */
   public record Link(
       VoterView voter,
+      UnaryOperator<DatabaseState> inForce,
       Supplier<MonotonicTime> clock,
       Warnings warnings,
       String listenAddresses,
@@ -92,7 +94,9 @@ public final class PoolerAddress {
     Optional<VoterState> voter = link.voter().state();
     voter.ifPresent(this::step);
     if (report.isEmpty()) {
-      link.voter().await(state -> state.pooler().flatMap(PoolerPlan::address).isPresent());
+      link.voter()
+          .await(state ->
+              link.inForce().apply(state).pooler().flatMap(PoolerPlan::address).isPresent());
     }
     List<AddressReport> known = voter.map(AddressViews::reports).orElse(List.of());
     link.voter().await(next -> !AddressViews.reports(next).equals(known), STEP);
@@ -102,7 +106,8 @@ public final class PoolerAddress {
     if (stopped) {
       return;
     }
-    Optional<PoolerPlan> plan = voter.replica().state().flatMap(DatabaseState::pooler);
+    Optional<PoolerPlan> plan =
+        voter.replica().state().map(link.inForce()).flatMap(DatabaseState::pooler);
     Optional<String> address = plan.flatMap(PoolerPlan::address);
     if (!address.equals(holder.map(AddressHolder::text))) {
       holder.ifPresent(old -> old.release("it is no longer configured"));

@@ -10,8 +10,10 @@ import dev.regent.controller.tls.MemberTls;
 import dev.regent.protocol.message.WitnessOrder;
 import dev.regent.protocol.report.ProblemCode;
 import dev.regent.protocol.witness.RelayReport;
+import dev.regent.protocol.witness.WitnessPlan;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** A data node's dealings with a witness that keeps WAL. Without an order, it does nothing. */
 public final class WitnessLink {
@@ -21,6 +23,8 @@ public final class WitnessLink {
   private volatile Optional<MemberTls> tls = Optional.empty();
   private volatile Optional<Relay> relay = Optional.empty();
   private Optional<StoreProbe> probe = Optional.empty();
+  private Optional<WitnessOrder> ordered = Optional.empty();
+  private Predicate<WitnessPlan> isAllowed = _ -> true;
 
   public WitnessLink(ServerContext server, Runnable changed) {
     this.server = server;
@@ -33,7 +37,15 @@ public final class WitnessLink {
     tls = Optional.of(own);
   }
 
-  public synchronized void obey(Optional<WitnessOrder> order) {
+  /** Limits where WAL is sent, and judges the present order again (W3). */
+  public synchronized void relayOnlyIf(Predicate<WitnessPlan> condition) {
+    isAllowed = condition;
+    obey(ordered);
+  }
+
+  public synchronized void obey(Optional<WitnessOrder> told) {
+    ordered = told;
+    Optional<WitnessOrder> order = told.filter(one -> isAllowed.test(one.plan()));
     Optional<WitnessOrder> relaying = order.filter(one -> one.relay().isPresent());
     server.peers().relayTo(relaying.map(one -> one.plan().node()));
     Optional<WitnessOrder> probing = order.filter(_ -> relaying.isEmpty());

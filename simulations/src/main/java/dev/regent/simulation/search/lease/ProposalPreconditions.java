@@ -2,6 +2,7 @@ package dev.regent.simulation.search.lease;
 
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.event.OrderEvent;
 import dev.regent.protocol.event.UpgradeEvent;
 import dev.regent.protocol.journal.Entry;
 
@@ -60,6 +61,7 @@ enum ProposalPreconditions {
           LedgerEvent.PoolerChanged _,
           LedgerEvent.WitnessWalChanged _,
           LedgerEvent.NotifyChanged _,
+          OrderEvent _,
           LedgerEvent.OfRestore _,
           UpgradeEvent _,
           LedgerEvent.HookRan _ ->

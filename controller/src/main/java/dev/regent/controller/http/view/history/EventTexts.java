@@ -13,6 +13,7 @@ import dev.regent.protocol.Session;
 import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.Voter;
 import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.event.OrderEvent;
 import dev.regent.protocol.event.UpgradeEvent;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.notify.Announced;
@@ -31,8 +32,23 @@ final class EventTexts {
   private EventTexts() {}
 
   static EventText of(Entry entry) {
+    return of(entry.event(), entry);
+  }
+
+  private static EventText of(OrderEvent event, Entry entry) {
+    return switch (event) {
+      case OrderEvent.Signed signed -> of(signed.change(), entry);
+      case OrderEvent.Restated(var signed, var by) ->
+          EventText.general(
+              "order-signed",
+              "asked by " + by,
+              "the order has a new signature: " + Words.of(signed.order().subject()));
+    };
+  }
+
+  private static EventText of(LedgerEvent event, Entry entry) {
     Optional<NodeId> holder = entry.state().phase().lastHolder().map(Session::node);
-    return switch (entry.event()) {
+    return switch (event) {
       case LedgerEvent.Genesis genesis -> of(genesis);
       case LedgerEvent.LeaderElected elected -> of(elected, entry);
       case LedgerEvent.BootstrapStarted started -> of(started);
@@ -59,6 +75,7 @@ final class EventTexts {
       case LedgerEvent.OfSettings change -> SettingsTexts.of(change);
       case LedgerEvent.OfSchedule change -> ScheduleTexts.of(change);
       case LedgerEvent.OfRestore change -> RestoreView.of(change);
+      case OrderEvent order -> of(order, entry);
       case UpgradeEvent change -> UpgradeTexts.of(change);
       case LedgerEvent.OfBackups change -> BackupTexts.of(change);
       case LedgerEvent.SiteChanged changed ->

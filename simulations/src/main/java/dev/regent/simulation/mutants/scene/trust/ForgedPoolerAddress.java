@@ -46,7 +46,7 @@ public final class ForgedPoolerAddress implements Directed {
         "the ledger puts no DNS name into a certificate");
   }
 
-  private static ClusterSettings cluster() {
+  static ClusterSettings cluster() {
     try {
       Path file = Files.writeString(Files.createTempFile("regent-scene", ".conf"), FILE);
       LoadResult result = ConfigLoader.loadWithoutTrustList(file);

@@ -1,0 +1,117 @@
+package dev.regent.controller.actor.transport;
+
+import dev.regent.controller.tls.MemberKey;
+import dev.regent.controller.tls.MemberTls;
+import dev.regent.protocol.KeyDigest;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.message.SenderProof;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import javax.net.ssl.ExtendedSSLSession;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SNIServerName;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSession;
+
+/**
+ * Ties the sender's name in a message to that node's key (W4). Artery does not tell an actor on
+ * which connection a message has arrived, so each bundle carries a proof. This class is
+ * thread-safe.
+ *
+ * <p>A proof is signed once, and verified once. It needs no protection against replay, because it
+ * is valid at one receiver only, and travels only on TLS connections to that receiver's key.
+ *
+ * <p>Releases up to 0.4.0 send no proof. A node says in its TLS handshake that it does, so a
+ * message without one counts only in the name of a node whose own latest handshake has not said so.
+ */
+public final class SenderProofs {
+  private static final List<SNIServerName> SENDS_PROOFS =
+      List.of(new SNIHostName("sender-proof.regent.invalid"));
+
+  private final NodeId self;
+  private final MemberTls tls;
+  private final Map<NodeId, Proof> own = new ConcurrentHashMap<>();
+  private final Map<NodeId, Proof> verified = new ConcurrentHashMap<>();
+  private final Map<NodeId, Release> releases = new ConcurrentHashMap<>();
+
+  /** What the latest handshake of a node has shown. */
+  public enum Release {
+    /** The node has not connected since this daemon started. */
+    UNKNOWN,
+    OLDER,
+    CURRENT
+  }
+
+  private record Proof(SenderProof shown, KeyDigest key) {}
+
+  public SenderProofs(NodeId self, MemberTls tls) {
+    this.self = self;
+    this.tls = tls;
+    releases.put(self, Release.CURRENT);
+  }
+
+  /** Makes a client's handshake say that this node sends proofs. Older releases ignore that. */
+  public static SSLEngine announcing(SSLEngine client) {
+    SSLParameters parameters = client.getSSLParameters();
+    parameters.setServerNames(SENDS_PROOFS);
+    client.setSSLParameters(parameters);
+    return client;
+  }
+
+  /** Records the handshake of a peer that has connected to this node. */
+  public void accepted(SSLSession session) {
+    boolean sendsProofs =
+        session instanceof ExtendedSSLSession extended
+            && extended.getRequestedServerNames().equals(SENDS_PROOFS);
+    tls.caller(session)
+        .ifPresent(node -> releases.put(node, sendsProofs ? Release.CURRENT : Release.OLDER));
+  }
+
+  public Release release(NodeId node) {
+    return releases.getOrDefault(node, Release.UNKNOWN);
+  }
+
+  /** Returns the proof for a connection on which only this receiver's key is accepted. */
+  public SenderProof to(NodeId receiver) {
+    MemberKey key = tls.own();
+    Proof known = own.get(receiver);
+    if (known == null || !known.shown().publicKey().equals(key.publicKey())) {
+      known =
+          new Proof(new SenderProof(key.publicKey(), key.sign(text(self, receiver))), key.digest());
+      own.put(receiver, known);
+    }
+    return known.shown();
+  }
+
+  /** Returns whether a message with this proof counts as one from that node. */
+  public boolean isFrom(NodeId sender, Optional<SenderProof> proof) {
+    if (proof.isEmpty()) {
+      return release(sender) == Release.OLDER;
+    }
+    if (sender.equals(self) && proof.get().equals(to(self))) {
+      return true;
+    }
+    List<KeyDigest> valid = tls.security().validKeys(sender);
+    Proof known = verified.get(sender);
+    if (known != null && known.shown().equals(proof.get())) {
+      return valid.contains(known.key());
+    }
+    Optional<KeyDigest> signer =
+        valid.stream().filter(key -> isSignedBy(key, sender, proof.get())).findFirst();
+    signer.ifPresent(key -> verified.put(sender, new Proof(proof.get(), key)));
+    return signer.isPresent();
+  }
+
+  private boolean isSignedBy(KeyDigest key, NodeId sender, SenderProof proof) {
+    return MemberKey.isSignedBy(
+        Set.of(key), proof.publicKey(), text(sender, self), proof.signature());
+  }
+
+  private static String text(NodeId sender, NodeId receiver) {
+    return String.join("\n", "regent-sender-1", sender.name(), receiver.name());
+  }
+}

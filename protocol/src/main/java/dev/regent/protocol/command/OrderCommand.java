@@ -1,0 +1,46 @@
+package dev.regent.protocol.command;
+
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import dev.regent.protocol.notify.Notifications;
+import dev.regent.protocol.order.Order;
+import dev.regent.protocol.order.SignedOrder;
+import java.util.Optional;
+
+/** A command with a data node's signature (W3). */
+@JsonSubTypes({
+  @JsonSubTypes.Type(value = OrderCommand.Signed.class, name = "signed-order"),
+  @JsonSubTypes.Type(value = OrderCommand.Restate.class, name = "restate-order")
+})
+public sealed interface OrderCommand extends Command.OfOrders {
+  /** Returns the subject of a command, if the command needs a signature. */
+  static Optional<Order.Subject> subjectOf(Command command) {
+    return switch (command) {
+      case Command.Once once -> subjectOf(once.command());
+      case Command.Try(var tried) -> subjectOf(tried);
+      case Command.Schedule later -> subjectOf(later.command());
+      case Command.SetMode _ -> Optional.of(Order.Subject.MODE);
+      case Command.Notify(Notifications.Sent _, String _) -> Optional.empty();
+      case Command.Notify _ -> Optional.of(Order.Subject.WEBHOOKS);
+      case Command.SetPooler _ -> Optional.of(Order.Subject.POOLER);
+      case Command.SetWitnessWal _ -> Optional.of(Order.Subject.WITNESS_WAL);
+      case Command.ConfigureBackups _ -> Optional.of(Order.Subject.RETENTION);
+      case Command _ -> Optional.empty();
+    };
+  }
+
+  SignedOrder signed();
+
+  /** Returns the number of the signature that the signer saw in the ledger, unless scheduled. */
+  Optional<Long> seen();
+
+  /** An administrator's command, with the order that results from it. */
+  record Signed(Command change, SignedOrder signed, Optional<Long> seen) implements OrderCommand {
+    @Override
+    public String by() {
+      return change.by();
+    }
+  }
+
+  /** Gives a new signature to an order that needs no other change. */
+  record Restate(SignedOrder signed, Optional<Long> seen, String by) implements OrderCommand {}
+}

@@ -1,0 +1,19 @@
+package dev.regent.protocol.event;
+
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import dev.regent.protocol.order.SignedOrder;
+
+/** Stores a data node's signature of an order (W3). */
+@JsonSubTypes({
+  @JsonSubTypes.Type(value = OrderEvent.Signed.class, name = "order-signed"),
+  @JsonSubTypes.Type(value = OrderEvent.Restated.class, name = "order-restated")
+})
+public sealed interface OrderEvent extends LedgerEvent.OfOrders {
+  SignedOrder signed();
+
+  /** An administrator's change, with the order that results from it. */
+  record Signed(LedgerEvent change, SignedOrder signed) implements OrderEvent {}
+
+  /** An order has a new signature. */
+  record Restated(SignedOrder signed, String by) implements OrderEvent {}
+}

@@ -1,0 +1,5 @@
+/** The orders that a data node accepts only with a data node's signature (W3). */
+@NullMarked
+package dev.regent.protocol.order;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,83 @@
+package dev.regent.protocol.state;
+
+import dev.regent.protocol.Revision;
+import dev.regent.protocol.backup.BackupPlan;
+import dev.regent.protocol.backup.BackupSchedule;
+import dev.regent.protocol.notify.Notifications;
+import dev.regent.protocol.order.Order;
+import dev.regent.protocol.order.SignedOrder;
+import dev.regent.protocol.witness.WitnessWal;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Finds the orders in a state, and applies signed ones to it (W3). */
+public final class OrderChange {
+  private OrderChange() {}
+
+  /** Returns what the ledger says about a subject. */
+  public static Order current(DatabaseState state, Order.Subject subject) {
+    return switch (subject) {
+      case MODE -> new Order.Mode(state.wantedMode(), state.order().map(ModeOrder::confirmations));
+      case WEBHOOKS -> new Order.Webhooks(state.webhooks());
+      case POOLER -> new Order.Pooler(state.pooler());
+      case WITNESS_WAL -> new Order.WalOnWitness(state.witnessWal().map(WitnessWal::plan));
+      case RETENTION ->
+          new Order.Retention(state.backups().map(it -> it.plan().schedule().retention()));
+    };
+  }
+
+  /** Returns the ledger's order with the ledger's signature, which may be of another order. */
+  public static Optional<SignedOrder> lastSigned(DatabaseState state, Order.Subject subject) {
+    return state.signatures().orElse(List.of()).stream()
+        .filter(stored -> stored.subject() == subject)
+        .findFirst()
+        .map(stored -> new SignedOrder(current(state, subject), stored.signature()));
+  }
+
+  /** Returns the number of the ledger's signature, or 0 if there is none. */
+  public static long lastNumber(DatabaseState state, Order.Subject subject) {
+    return lastSigned(state, subject).map(signed -> signed.signature().number()).orElse(0L);
+  }
+
+  static DatabaseState signed(DatabaseState state, SignedOrder signed) {
+    Order.Subject subject = signed.order().subject();
+    return applied(state, signed.order())
+        .withSignatures(
+            Stream.concat(
+                    state.signatures().orElse(List.of()).stream()
+                        .filter(old -> old.subject() != subject),
+                    Stream.of(new SignedOrder.Stored(subject, signed.signature())))
+                .toList());
+  }
+
+  /**
+   * Returns the state with the value of an order. The mode and the witness's WAL stay as they are,
+   * because they change only in steps that keep acknowledged commits safe (M12, N2).
+   */
+  public static DatabaseState applied(DatabaseState state, Order order) {
+    if (order.equals(OrderChange.current(state, order.subject()))) {
+      return state;
+    }
+    return switch (order) {
+      case Order.Webhooks(var webhooks) ->
+          state.with(new Notifications(webhooks, state.notificationsAt(Revision.NONE).announced()));
+      case Order.Pooler(var plan) -> state.withPooler(plan);
+      case Order.Retention(var period) ->
+          state
+              .backups()
+              .flatMap(backups -> period.map(time -> keptFor(backups, time)))
+              .map(state::with)
+              .orElse(state);
+      case Order.Mode _, Order.WalOnWitness _ -> state;
+    };
+  }
+
+  private static Backups keptFor(Backups backups, Duration retention) {
+    BackupPlan plan = backups.plan();
+    BackupSchedule old = plan.schedule();
+    var schedule = new BackupSchedule(old.every(), old.fullEvery(), old.anchor(), retention);
+    return backups.with(new BackupPlan(plan.id(), plan.place(), plan.stanza(), schedule));
+  }
+}
