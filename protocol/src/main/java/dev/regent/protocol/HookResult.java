@@ -16,6 +16,7 @@ public record HookResult(
     boolean succeeded,
     @Limit(bytes = Limit.MESSAGE_BYTES) String outcome) {
   public static final String PROTECTIVE_ACTION = "protective-action";
+  public static final String ACCESS_CHANGED = "access-changed";
 
   /** Every reader sees the outcome in the history. */
   public HookResult {
@@ -25,5 +26,10 @@ public record HookResult(
   /** Records a step that Regent took on its own. Older releases show it like a hook's result. */
   public static HookResult protectiveAction(NodeId node, String text) {
     return new HookResult(node, PROTECTIVE_ACTION, true, text);
+  }
+
+  /** Records a command that has changed the trust list. Older releases show it in the same way. */
+  public static HookResult accessChanged(NodeId node, String text) {
+    return new HookResult(node, ACCESS_CHANGED, true, text);
   }
 }

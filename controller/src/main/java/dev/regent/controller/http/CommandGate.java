@@ -1,5 +1,6 @@
 package dev.regent.controller.http;
 
+import dev.regent.controller.http.security.RequestAudit;
 import akka.http.javadsl.model.HttpEntity;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
@@ -93,13 +94,14 @@ final class CommandGate {
         .thenApply(HttpEntity.Strict::getData)
         .handle((body, failure) ->
             failure == null
-                ? handOn(body.toArray(), command)
+                ? handOn(request, body.toArray(), command)
                 : CompletableFuture.completedFuture(unreadable(cause(failure), limit)))
         .thenCompose(answer -> answer);
   }
 
   private static CompletionStage<HttpResponse> handOn(
-      byte[] body, Function<byte[], CompletionStage<HttpResponse>> command) {
+      HttpRequest request, byte[] body, Function<byte[], CompletionStage<HttpResponse>> command) {
+    RequestAudit.noteBody(request, body);
     return isTooComplex(body)
         ? CompletableFuture.completedFuture(
             Reply.error(

@@ -1,5 +1,6 @@
 package dev.regent.controller.http;
 
+import dev.regent.controller.http.security.RequestAudit;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.japi.function.Function;
@@ -35,6 +36,7 @@ final class HttpApi implements Function<HttpRequest, CompletionStage<HttpRespons
   private final transient ClustersRoute cells;
   private final transient HttpAuthenticator door;
   private final transient Materializer materializer;
+  private final transient RequestAudit audit = new RequestAudit();
 
   HttpApi(DatabaseAccess access, HttpOptions options, Materializer materializer) {
     CommandGate gate = new CommandGate(options, materializer);
@@ -52,11 +54,16 @@ final class HttpApi implements Function<HttpRequest, CompletionStage<HttpRespons
 
   @Override
   public CompletionStage<HttpResponse> apply(HttpRequest request) {
-    return answer(request).thenApply(response -> Reply.negotiated(request, response));
+    Caller caller = door.caller(request);
+    HttpRequest marked = RequestAudit.marked(request, NodeAction.of(RequiredRole.segments(request)));
+    return answer(marked, caller)
+        .thenApply(response -> {
+          audit.answered(marked, caller, response.status().intValue());
+          return Reply.negotiated(request, response);
+        });
   }
 
-  private CompletionStage<HttpResponse> answer(HttpRequest request) {
-    Caller caller = door.caller(request);
+  private CompletionStage<HttpResponse> answer(HttpRequest request, Caller caller) {
     Optional<AccessRole> needed = RequiredRole.by(request);
     if (!caller.may(needed)) {
       request.discardEntityBytes(materializer);

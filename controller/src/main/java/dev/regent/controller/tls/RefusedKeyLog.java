@@ -1,5 +1,7 @@
 package dev.regent.controller.tls;
 
+import java.util.SequencedMap;
+import dev.regent.controller.audit.AuditLog;
 import dev.regent.protocol.KeyDigest;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -7,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Says in the log which keys were refused, each one once: a node with the wrong key tries again
- * several times a second, and so may anybody else.
+ * Logs refused keys. The advice appears once for each key, because a node with the wrong key tries
+ * again several times a second. The audit log has the attempts, at a bounded rate.
  */
 public final class RefusedKeyLog implements MemberTls.Refusals {
   private static final Logger LOG = LoggerFactory.getLogger(RefusedKeyLog.class);
@@ -18,9 +20,13 @@ public final class RefusedKeyLog implements MemberTls.Refusals {
 
   private final Set<String> said = ConcurrentHashMap.newKeySet();
 
-  /** Says it unless it was said. */
+  private final AuditLog audit = new AuditLog("unknown keys", AuditLog.Limit.LOW);
+
   @Override
   public void refused(String who, KeyDigest key) {
+    SequencedMap<String, Object> record = AuditLog.event("refused-key");
+    record.put("key", key.hex());
+    audit.offer(key.hex(), record);
     if (said.size() < MOST && said.add(who + key)) {
       LOG.warn(
           "{} shows the key {}, which is not the one in regent.cluster.security.keys"

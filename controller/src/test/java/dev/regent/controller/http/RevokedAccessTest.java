@@ -1,5 +1,10 @@
 package dev.regent.controller.http;
 
+import org.slf4j.LoggerFactory;
+import ch.qos.logback.core.read.ListAppender;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.Level;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.config.settings.AccessRole;
@@ -136,9 +141,7 @@ class RevokedAccessTest {
   }
 
   private static String cancel(String token) throws IOException {
-    try (BufferedReader response = send(anonymous, "POST " + DATABASE + "/cancel", token, CANCEL)) {
-      return response.readLine();
-    }
+    return status("POST " + DATABASE + "/cancel", token, CANCEL);
   }
 
   private static BufferedReader send(
@@ -181,6 +184,43 @@ class RevokedAccessTest {
   void anOperatorHasNoAccessToKeysTokensOrLogs(String action) throws IOException {
     try (BufferedReader response = send(anonymous, "POST /api/v1/node/" + action, "o", "{}")) {
       assertThat(response.readLine()).contains(" 403 ");
+    }
+  }
+
+  @Test
+  void theAuditLogHasCommandsAndRefusalsButNoQuestionsOrSecrets() throws IOException {
+    Logger audit = (Logger) LoggerFactory.getLogger("audit");
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.start();
+    audit.setLevel(Level.INFO);
+    audit.addAppender(log);
+    String hook = "{\"name\":\"chat\",\"url\":\"https://chat.example/hush\",\"by\":\"eve\"}";
+    try {
+      status("GET " + DATABASE + "/audited", "o", "");
+      status("GET " + DATABASE + "/audited?token=hush", "hush", "");
+      status("POST " + DATABASE + "/add-webhook", "o", hook);
+      status("POST " + DATABASE + "/add-webhook", "a", hook);
+    } finally {
+      audit.detachAppender(log);
+    }
+
+    String arguments = ",'by':'eve','name':'chat'}";
+    String request = "'request':'POST /api/v1/databases/orders/add-webhook'";
+    assertThat(log.list)
+        .map(line -> line.getFormattedMessage().replace('"', '\''))
+        .filteredOn(line -> line.matches(".*(/audited|'eve').*"))
+        .containsExactly(
+            "{'event':'refused','from':'127.0.0.1','caller':'an invalid token',"
+                + "'request':'GET /api/v1/databases/orders/audited','status':401}",
+            "{'event':'refused','from':'127.0.0.1','caller':'the token of otto',%s,'status':403%s"
+                .formatted(request, arguments),
+            "{'event':'command','from':'127.0.0.1','caller':'the token of ada',%s,'status':202%s"
+                .formatted(request, arguments));
+  }
+
+  private static String status(String request, String token, String body) throws IOException {
+    try (BufferedReader response = send(anonymous, request, token, body)) {
+      return response.readLine();
     }
   }
 }

@@ -1,5 +1,8 @@
 package dev.regent.agent.daemon;
 
+import dev.regent.protocol.HookResult;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import dev.regent.agent.clock.BootClock;
 import dev.regent.agent.container.Container;
 import dev.regent.agent.hook.DatabaseHooks;
@@ -73,6 +76,7 @@ final class NodeAccess implements DatabaseAccess {
   private volatile Optional<Diagnostics> diagnostics = Optional.empty();
   private final Optional<Path> webhookAuthorities;
   private final Map<DatabaseName, Notifier> notifiers = new ConcurrentHashMap<>();
+  private final List<Consumer<HookResult>> histories = new CopyOnWriteArrayList<>();
   private final Executor blocking = task -> Thread.startVirtualThread(task);
 
   NodeAccess(
@@ -150,6 +154,9 @@ final class NodeAccess implements DatabaseAccess {
                 .flatMap(DataNode::signedSettings)
                 .map(authority -> authority.hasSigned(webhook))
                 .orElse(true);
+    if (nodes(database).contains(self)) {
+      histories.add(hooks.history());
+    }
     UnaryOperator<DatabaseState> inForce =
         dataNode(database)
             .<UnaryOperator<DatabaseState>>map(node -> node.orders()::inForce)
@@ -342,6 +349,10 @@ final class NodeAccess implements DatabaseAccess {
     cell.databases().forEach(database -> system.tell(database.name(), code, problem));
   }
 
+  private void recordAccessChange(String text) {
+    histories.forEach(history -> history.accept(HookResult.accessChanged(self, text)));
+  }
+
   private List<DatabaseState> states() {
     return databases().stream()
         .flatMap(database -> view(database).flatMap(voter -> voter.replica().state()).stream())
@@ -359,7 +370,7 @@ final class NodeAccess implements DatabaseAccess {
             .orElseThrow(() ->
                 new NodeRequest.Refused(
                     "this cluster is unsecured; run regent security enable first"))
-            .requests()
+            .requests(this::recordAccessChange)
             .perform(request);
   }
 

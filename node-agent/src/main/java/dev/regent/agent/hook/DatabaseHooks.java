@@ -126,7 +126,7 @@ public final class DatabaseHooks {
     try {
       return Optional.of(cell.ask(database, command, ANSWER).toCompletableFuture().join());
     } catch (CompletionException noAnswer) {
-      LOG.warn("the history may lack the result of a hook: {}", Failure.describe(noAnswer));
+      LOG.warn("the history may lack an event of this node: {}", Failure.describe(noAnswer));
       return Optional.empty();
     }
   }

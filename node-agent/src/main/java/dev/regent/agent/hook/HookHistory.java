@@ -12,11 +12,11 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Brings results of hooks into the ledger, once no change of the primary is under way. */
+/** Records a node's own events, such as the results of hooks, once no role change is under way. */
 final class HookHistory implements Consumer<HookResult>, Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(HookHistory.class);
   private static final Duration PAUSE = Duration.ofSeconds(1);
-  private static final int WAITING_MOST = 16;
+  private static final int WAITING_MOST = 256;
 
   private final BlockingQueue<HookResult> waiting = new ArrayBlockingQueue<>(WAITING_MOST);
   private final Function<Command, Optional<CommandResult>> leader;
@@ -31,7 +31,7 @@ final class HookHistory implements Consumer<HookResult>, Runnable {
   public void accept(HookResult result) {
     if (!waiting.offer(result)) {
       LOG.warn(
-          "a hook's result was not recorded, because too many are waiting: {}", result.outcome());
+          "the history lacks an event, because too many are waiting: {}", result.outcome());
     }
   }
 
@@ -58,7 +58,7 @@ final class HookHistory implements Consumer<HookResult>, Runnable {
     // Waiting for the last node of an older release would close the way back at the end of an
     // upgrade.
     if (refused.kind() == CommandResult.Kind.UNFIT) {
-      LOG.warn("a hook's result was not recorded: {}: {}", result.outcome(), refused.message());
+      LOG.warn("the history lacks an event: {}: {}", result.outcome(), refused.message());
       return false;
     }
     return true;

@@ -1,5 +1,6 @@
 package dev.regent.agent.trust;
 
+import dev.regent.protocol.text.MessageText;
 import dev.regent.agent.process.Ports;
 import dev.regent.config.settings.AccessRole;
 import dev.regent.config.settings.NodeRole;
@@ -25,8 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /** Carries out the requests that read or change the trust list. Each method may block. */
 public final class TrustRequests {
-  private static final Logger LOG = LoggerFactory.getLogger(TrustRequests.class);
-
+  private final TrustChanges changes;
   private final KeyRotation keys;
   private final TrustStore store;
   private final ListExchange exchange;
@@ -44,8 +44,9 @@ public final class TrustRequests {
   public record Rotate(Long graceMs, boolean finish) {}
 
   TrustRequests(
-      KeyRotation keys, SecretRotation secrets, RotationLeader leader, CertificateNames names) {
-    this.keys = keys;
+      TrustChanges changes, SecretRotation secrets, RotationLeader leader, CertificateNames names) {
+    this.changes = changes;
+    this.keys = changes.keys();
     this.store = keys.store();
     this.exchange = keys.exchange();
     this.secrets = secrets;
@@ -72,7 +73,7 @@ public final class TrustRequests {
         requireCurrentNodes();
         yield change(
             request,
-            "added the credential " + wanted.name(),
+            "added the credential %s with the role %s".formatted(wanted.name(), MessageText.name(role)),
             () -> Tokens.add(store, wanted, role));
       }
       case REVOKE_TOKEN -> {
@@ -123,11 +124,7 @@ public final class TrustRequests {
 
   private SecurityView change(NodeRequest request, String what, TrustStore.Change change)
       throws NodeRequest.Refused, IOException {
-    if (TrustService.isExcluded(store, keys.tls())) {
-      throw new NodeRequest.Refused(TrustService.EXCLUDED);
-    }
-    store.change(change);
-    LOG.info("A request with {} {}", request.caller().proof().orElse("no credentials"), what);
+    changes.apply(request, what, change);
     exchange.exchange(node -> !exchange.hasList(node));
     return view();
   }
@@ -144,7 +141,7 @@ public final class TrustRequests {
     }
     return change(
         request,
-        "admitted the node " + machine.name(),
+        "admitted the node %s at %s".formatted(machine.name(), machine.host()),
         () -> {
           List<TrustEntry> entries =
               new ArrayList<>(

@@ -1,5 +1,6 @@
 package dev.regent.agent.trust;
 
+import java.util.function.Consumer;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.process.Failure;
 import dev.regent.config.settings.local.LocalSettings;
@@ -70,8 +71,9 @@ public final class TrustService {
     new ListExchange(store, tls, () -> {}).exchange(_ -> true);
   }
 
-  public TrustRequests requests() {
-    return new TrustRequests(keys, secrets, leader, names);
+  /** {@code history} takes a sentence about each change, and must not block. */
+  public TrustRequests requests(Consumer<String> history) {
+    return new TrustRequests(new TrustChanges(keys, history), secrets, leader, names);
   }
 
   public MemberCommands memberCommands() {

@@ -48,7 +48,8 @@ enum TransitionKind {
   WEBHOOK_ADDED,
   WEBHOOK_REMOVED,
   NOTIFICATIONS_RECORDED,
-  PROTECTIVE_ACTION;
+  PROTECTIVE_ACTION,
+  ACCESS_CHANGED;
 
   String text() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');

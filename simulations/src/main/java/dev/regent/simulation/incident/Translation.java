@@ -102,7 +102,7 @@ final class Translation {
           case VOTER_ADDED, VOTERS_SETTLED, VOTER_REMOVED, NODE_TAGGED -> List.of();
           case TASK_ORDERED, TASK_ENDED, PARAMETERS_CHANGED, ACCESS_RULES_CHANGED -> List.of();
           case COMMAND_SCHEDULED, SITE_CHANGED, SCHEDULE_ENDED, HOOK_RAN -> List.of();
-          case WEBHOOK_ADDED, WEBHOOK_REMOVED, NOTIFICATIONS_RECORDED, PROTECTIVE_ACTION ->
+          case WEBHOOK_ADDED, WEBHOOK_REMOVED, NOTIFICATIONS_RECORDED, PROTECTIVE_ACTION, ACCESS_CHANGED ->
               List.of();
         };
     return alive.stream()
@@ -173,7 +173,7 @@ final class Translation {
           remark(moment, "not replayed, because it concerns only PostgreSQL on single nodes");
       case COMMAND_SCHEDULED, SITE_CHANGED, SCHEDULE_ENDED, HOOK_RAN, POOLER_CHANGED ->
           remark(moment, "not replayed");
-      case WEBHOOK_ADDED, WEBHOOK_REMOVED, NOTIFICATIONS_RECORDED, PROTECTIVE_ACTION ->
+      case WEBHOOK_ADDED, WEBHOOK_REMOVED, NOTIFICATIONS_RECORDED, PROTECTIVE_ACTION, ACCESS_CHANGED ->
           remark(moment, "not replayed");
       case VOTER_REPLACED -> replaced(moment);
       case PAUSED -> cause(moment, step(moment, Duration.ZERO, StepVerb.PAUSE));

@@ -121,7 +121,7 @@ class DumpReaderTest {
     return switch (event) {
       case "notify-changed" ->
           Stream.of("webhook-added", "webhook-removed", "notifications-recorded");
-      case "hook-ran" -> Stream.of(event, "protective-action");
+      case "hook-ran" -> Stream.of(event, "protective-action", "access-changed");
       default -> Stream.of(event);
     };
   }

@@ -1,5 +1,8 @@
 package dev.regent.controller.http.security;
 
+import java.util.stream.Collectors;
+import java.util.Map;
+import java.util.Collection;
 import dev.regent.config.settings.AccessRole;
 import dev.regent.config.settings.AccessToken;
 import dev.regent.controller.http.request.Caller;
@@ -28,7 +31,8 @@ public final class LoginLinks {
   private final SequencedMap<String, Grant> links = new LinkedHashMap<>();
   private final SequencedMap<String, Grant> sessions = new LinkedHashMap<>();
 
-  private record Grant(Supplier<Caller> issuer, AccessRole role, long since) {}
+  /** {@code owner} is the issuer as it was when it asked for the link. */
+  private record Grant(Supplier<Caller> issuer, Caller owner, AccessRole role, long since) {}
 
   public LoginLinks(LongSupplier nanos) {
     this.nanos = nanos;
@@ -41,14 +45,14 @@ public final class LoginLinks {
    * @param role the highest role of the session; it never exceeds the issuer's
    */
   public synchronized String issue(Supplier<Caller> issuer, AccessRole role) {
-    return add(links, new Grant(issuer, role, nanos.getAsLong()));
+    return add(links, LINK_LIFETIME, new Grant(issuer, issuer.get(), role, nanos.getAsLong()));
   }
 
   /** Spends a code, and returns the token of its session. */
   public synchronized Optional<String> redeem(String code) {
     return Optional.ofNullable(links.remove(AccessToken.digest(code)))
         .filter(grant -> isWithin(grant, LINK_LIFETIME))
-        .map(grant -> add(sessions, grant));
+        .map(grant -> add(sessions, SESSION_LIFETIME, grant));
   }
 
   /** Returns the user of the session whose token has this digest. */
@@ -70,13 +74,29 @@ public final class LoginLinks {
     return nanos.getAsLong() - grant.since() < lifetime.toNanos();
   }
 
-  private static String add(SequencedMap<String, Grant> grants, Grant grant) {
+  private String add(SequencedMap<String, Grant> grants, Duration lifetime, Grant grant) {
+    grants.values().removeIf(old -> !isWithin(old, lifetime));
     String secret = newSecret();
     grants.put(AccessToken.digest(secret), grant);
     if (grants.size() > MOST) {
-      grants.pollFirstEntry();
+      makeRoom(grants.values(), grant.owner());
     }
     return secret;
+  }
+
+  /** Ends the oldest grant of the issuer that has the most, but never one of a higher role. */
+  private static void makeRoom(Collection<Grant> grants, Caller asking) {
+    Map<Caller, Long> counts =
+        grants.stream()
+            .map(Grant::owner)
+            .filter(owner -> asking.may(owner.role()))
+            .collect(Collectors.groupingBy(owner -> owner, Collectors.counting()));
+    long most = Collections.max(counts.values());
+    grants.remove(
+        grants.stream()
+            .filter(grant -> counts.getOrDefault(grant.owner(), 0L) == most)
+            .findFirst()
+            .orElseThrow());
   }
 
   /** Returns 128 random bits, in hexadecimal. */

@@ -1,5 +1,8 @@
 package dev.regent.controller.http.security;
 
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.config.settings.AccessRole;
@@ -49,5 +52,26 @@ class LoginLinksTest {
     nanos.addAndGet(LoginLinks.SESSION_LIFETIME.toNanos());
 
     assertThat(links.caller(session)).isEmpty();
+  }
+
+  @Test
+  void aReaderEndsOnlyItsOwnSessionsAndLinks() {
+    Caller other = new Caller(Optional.of(AccessRole.READER), Optional.of("the token of rita"));
+    Caller reader = new Caller(Optional.of(AccessRole.READER), Optional.of("the token of rob"));
+    List<String> sessions =
+        Stream.generate(() -> session(AccessRole.READER)).limit(200).collect(Collectors.toList());
+    sessions.add(
+        AccessToken.digest(links.redeem(links.issue(() -> other, AccessRole.READER)).orElseThrow()));
+    String link = links.issue(() -> issuer, AccessRole.OPERATOR);
+    String firstOwn = links.issue(() -> reader, AccessRole.READER);
+
+    for (int count = 0; count < 300; count++) {
+      links.issue(() -> reader, AccessRole.ADMIN);
+      assertThat(links.redeem(links.issue(() -> reader, AccessRole.ADMIN))).isPresent();
+    }
+
+    assertThat(sessions).allMatch(session -> links.caller(session).isPresent());
+    assertThat(links.redeem(link)).isPresent();
+    assertThat(links.redeem(firstOwn)).isEmpty();
   }
 }

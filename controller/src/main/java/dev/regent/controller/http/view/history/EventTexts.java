@@ -306,6 +306,10 @@ final class EventTexts {
     if (result.hook().equals(HookResult.PROTECTIVE_ACTION)) {
       return EventText.about(result.hook(), result.node(), "free space was low", result.outcome());
     }
+    if (result.hook().equals(HookResult.ACCESS_CHANGED)) {
+      return EventText.about(
+          result.hook(), result.node(), "the trust list was changed", result.outcome());
+    }
     return EventText.about(
         "hook-ran",
         result.node(),

@@ -1,0 +1,5 @@
+/** The log of commands and refused logins. */
+@NullMarked
+package dev.regent.controller.audit;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,115 @@
+package dev.regent.controller.http.security;
+
+import akka.http.javadsl.model.AttributeKey;
+import akka.http.javadsl.model.AttributeKeys;
+import akka.http.javadsl.model.HttpRequest;
+import akka.http.javadsl.model.RemoteAddress;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import dev.regent.config.settings.AccessRole;
+import dev.regent.config.settings.check.IpAddresses;
+import dev.regent.controller.audit.AuditLog;
+import dev.regent.controller.http.request.Caller;
+import dev.regent.protocol.text.MessageText;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/** Decides which requests of one HTTP port enter the audit log, and what is said of them (C6). */
+public final class RequestAudit {
+  private static final Set<String> READING = Set.of("GET", "HEAD", "OPTIONS");
+
+  /** These only read, and the nodes and the command line send them all the time. */
+  private static final Set<NodeAction> QUESTIONS =
+      Set.of(
+          NodeAction.NODE_KEYS,
+          NodeAction.EXCHANGE,
+          NodeAction.SECURITY,
+          NodeAction.CLIENT_NAMES,
+          NodeAction.RESOURCES);
+
+  /** The fields of a body that are logged. Any other field may hold a secret. */
+  private static final Set<String> ARGUMENTS =
+      Set.of("by", "node", "target", "candidate", "name", "role", "mode", "dryRun", "acceptDataLoss");
+
+  private static final AttributeKey<Arguments> NOTED =
+      AttributeKey.create("arguments", Arguments.class);
+  private static final JsonFactory JSON = new JsonFactory();
+
+  private final Map<Optional<AccessRole>, AuditLog> logs = new ConcurrentHashMap<>();
+
+  private record Arguments(Map<String, Object> values) {}
+
+  /** Returns the request with a place for its arguments if it is a command, or else unchanged. */
+  public static HttpRequest marked(HttpRequest request, Optional<NodeAction> action) {
+    return READING.contains(request.method().name()) || action.filter(QUESTIONS::contains).isPresent()
+        ? request
+        : request.addAttribute(NOTED, new Arguments(new ConcurrentSkipListMap<>()));
+  }
+
+  /** Keeps the harmless arguments in a command's body until the command has been answered. */
+  public static void noteBody(HttpRequest request, byte[] body) {
+    request.getAttribute(NOTED).ifPresent(noted -> read(body, noted.values()));
+  }
+
+  private static void read(byte[] body, Map<String, Object> values) {
+    try (JsonParser parser = JSON.createParser(body)) {
+      parser.nextToken();
+      while (parser.nextToken() == JsonToken.FIELD_NAME) {
+        String name = parser.currentName();
+        JsonToken value = parser.nextToken();
+        if (ARGUMENTS.contains(name) && value.isScalarValue()) {
+          values.put(name, value.isBoolean() ? parser.getBooleanValue() : parser.getText());
+        }
+        parser.skipChildren();
+      }
+    } catch (IOException malformed) {
+      values.put("malformed", true);
+    }
+  }
+
+  /** Logs a {@linkplain #marked marked} request if it was a command, or if access was refused. */
+  public void answered(HttpRequest request, Caller caller, int status) {
+    boolean isRefused = status == 401 || status == 403;
+    Optional<Arguments> arguments = request.getAttribute(NOTED);
+    if (!isRefused && arguments.isEmpty()) {
+      return;
+    }
+    String from =
+        request
+            .getAttribute(AttributeKeys.remoteAddress)
+            .flatMap(RemoteAddress::getAddress)
+            .map(IpAddresses::text)
+            .orElse("unknown");
+    SequencedMap<String, Object> record = AuditLog.event(isRefused ? "refused" : "command");
+    record.put("from", from);
+    record.put("caller", caller.proof().orElseGet(() -> unproven(request, caller)));
+    record.put("request", request.method().name() + " " + request.getUri().path());
+    record.put("status", status);
+    arguments.ifPresent(noted -> record.putAll(noted.values()));
+    AuditLog log = logs.computeIfAbsent(caller.role(), _ -> logFor(caller));
+    // An operator must not be able to hide a command behind a flood of other requests.
+    if (status == 202) {
+      log.write(record);
+    } else {
+      log.offer(from, record);
+    }
+  }
+
+  private static String unproven(HttpRequest request, Caller caller) {
+    return caller.role().isEmpty() && request.getHeader("Authorization").isPresent()
+        ? "an invalid token"
+        : "anonymous";
+  }
+
+  private static AuditLog logFor(Caller caller) {
+    return new AuditLog(
+        caller.role().map(MessageText::name).orElse("anonymous"),
+        caller.may(Optional.of(AccessRole.OPERATOR)) ? AuditLog.Limit.HIGH : AuditLog.Limit.LOW);
+  }
+}
