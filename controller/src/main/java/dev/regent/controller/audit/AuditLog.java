@@ -98,7 +98,8 @@ public final class AuditLog {
       return value.toString();
     }
     StringBuilder quoted = new StringBuilder("\"");
-    for (char letter : text.substring(0, Math.min(text.length(), MAX_VALUE_CHARACTERS)).toCharArray()) {
+    for (char letter :
+        text.substring(0, Math.min(text.length(), MAX_VALUE_CHARACTERS)).toCharArray()) {
       // Only printable ASCII reaches the operator's terminal.
       boolean isPlain = letter >= ' ' && letter <= '~' && letter != '"' && letter != '\\';
       quoted.append(isPlain ? String.valueOf(letter) : "\\u%04x".formatted((int) letter));

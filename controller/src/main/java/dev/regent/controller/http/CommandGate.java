@@ -1,6 +1,5 @@
 package dev.regent.controller.http;
 
-import dev.regent.controller.http.security.RequestAudit;
 import akka.http.javadsl.model.HttpEntity;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
@@ -8,6 +7,7 @@ import akka.http.scaladsl.model.EntityStreamException;
 import akka.stream.Materializer;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
+import dev.regent.controller.http.security.RequestAudit;
 import dev.regent.protocol.ServerSettings;
 import java.io.IOException;
 import java.util.Optional;

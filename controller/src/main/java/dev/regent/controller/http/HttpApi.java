@@ -1,6 +1,5 @@
 package dev.regent.controller.http;
 
-import dev.regent.controller.http.security.RequestAudit;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.japi.function.Function;
@@ -10,6 +9,7 @@ import dev.regent.controller.http.history.HistoryService;
 import dev.regent.controller.http.patroni.PatroniRequests;
 import dev.regent.controller.http.request.Caller;
 import dev.regent.controller.http.security.NodeAction;
+import dev.regent.controller.http.security.RequestAudit;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -55,7 +55,8 @@ final class HttpApi implements Function<HttpRequest, CompletionStage<HttpRespons
   @Override
   public CompletionStage<HttpResponse> apply(HttpRequest request) {
     Caller caller = door.caller(request);
-    HttpRequest marked = RequestAudit.marked(request, NodeAction.of(RequiredRole.segments(request)));
+    HttpRequest marked =
+        RequestAudit.marked(request, NodeAction.of(RequiredRole.segments(request)));
     return answer(marked, caller)
         .thenApply(response -> {
           audit.answered(marked, caller, response.status().intValue());

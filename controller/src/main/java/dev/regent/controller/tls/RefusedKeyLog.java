@@ -1,8 +1,8 @@
 package dev.regent.controller.tls;
 
-import java.util.SequencedMap;
 import dev.regent.controller.audit.AuditLog;
 import dev.regent.protocol.KeyDigest;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;

@@ -1,8 +1,5 @@
 package dev.regent.agent.daemon;
 
-import dev.regent.protocol.HookResult;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Consumer;
 import dev.regent.agent.clock.BootClock;
 import dev.regent.agent.container.Container;
 import dev.regent.agent.hook.DatabaseHooks;
@@ -34,6 +31,7 @@ import dev.regent.controller.role.view.Observations;
 import dev.regent.controller.tls.MemberTls;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.DatabaseName;
+import dev.regent.protocol.HookResult;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ServerSettings;
@@ -59,7 +57,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 

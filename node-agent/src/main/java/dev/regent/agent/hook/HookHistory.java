@@ -30,8 +30,7 @@ final class HookHistory implements Consumer<HookResult>, Runnable {
   @Override
   public void accept(HookResult result) {
     if (!waiting.offer(result)) {
-      LOG.warn(
-          "the history lacks an event, because too many are waiting: {}", result.outcome());
+      LOG.warn("the history lacks an event, because too many are waiting: {}", result.outcome());
     }
   }
 

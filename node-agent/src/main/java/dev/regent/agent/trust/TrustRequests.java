@@ -1,6 +1,5 @@
 package dev.regent.agent.trust;
 
-import dev.regent.protocol.text.MessageText;
 import dev.regent.agent.process.Ports;
 import dev.regent.config.settings.AccessRole;
 import dev.regent.config.settings.NodeRole;
@@ -13,6 +12,7 @@ import dev.regent.controller.http.security.NodeJson;
 import dev.regent.controller.http.security.NodeRequest;
 import dev.regent.controller.tls.MemberKey;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.text.MessageText;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -21,8 +21,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Carries out the requests that read or change the trust list. Each method may block. */
 public final class TrustRequests {
@@ -73,7 +71,8 @@ public final class TrustRequests {
         requireCurrentNodes();
         yield change(
             request,
-            "added the credential %s with the role %s".formatted(wanted.name(), MessageText.name(role)),
+            "added the credential %s with the role %s"
+                .formatted(wanted.name(), MessageText.name(role)),
             () -> Tokens.add(store, wanted, role));
       }
       case REVOKE_TOKEN -> {

@@ -1,6 +1,5 @@
 package dev.regent.agent.trust;
 
-import java.util.function.Consumer;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.process.Failure;
 import dev.regent.config.settings.local.LocalSettings;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -131,7 +131,11 @@ final class DumpReader {
           case VOTER_ADDED, VOTERS_SETTLED, VOTER_REMOVED, NODE_TAGGED -> List.of();
           case TASK_ORDERED, TASK_ENDED, PARAMETERS_CHANGED, ACCESS_RULES_CHANGED -> List.of();
           case COMMAND_SCHEDULED, SITE_CHANGED, HOOK_RAN -> List.of();
-          case WEBHOOK_ADDED, WEBHOOK_REMOVED, NOTIFICATIONS_RECORDED, PROTECTIVE_ACTION, ACCESS_CHANGED ->
+          case WEBHOOK_ADDED,
+              WEBHOOK_REMOVED,
+              NOTIFICATIONS_RECORDED,
+              PROTECTIVE_ACTION,
+              ACCESS_CHANGED ->
               List.of();
           case SCHEDULE_ENDED -> List.of("given", "cancelled", "dropped");
         };

@@ -85,7 +85,11 @@ record Recorded(List<Transition> formed, String primary, List<Moment> moments, i
       case TASK_ORDERED, TASK_ENDED, PARAMETERS_CHANGED, ACCESS_RULES_CHANGED -> true;
       case COMMAND_SCHEDULED, SITE_CHANGED, SCHEDULE_ENDED, HOOK_RAN ->
           first.phase().equals("primary");
-      case WEBHOOK_ADDED, WEBHOOK_REMOVED, NOTIFICATIONS_RECORDED, PROTECTIVE_ACTION, ACCESS_CHANGED ->
+      case WEBHOOK_ADDED,
+          WEBHOOK_REMOVED,
+          NOTIFICATIONS_RECORDED,
+          PROTECTIVE_ACTION,
+          ACCESS_CHANGED ->
           first.phase().equals("primary");
       case LEADER_ELECTED -> first.phase().equals("primary");
       case GENESIS, BOOTSTRAP_STARTED, PRIMARY_GRANTED, PROMOTED, PRIMARY_FENCED -> false;
@@ -129,7 +133,11 @@ record Recorded(List<Transition> formed, String primary, List<Moment> moments, i
       case NODE_TAGGED, TASK_ORDERED, TASK_ENDED -> Optional.empty();
       case PARAMETERS_CHANGED, ACCESS_RULES_CHANGED -> Optional.empty();
       case COMMAND_SCHEDULED, SITE_CHANGED, SCHEDULE_ENDED, HOOK_RAN -> Optional.empty();
-      case WEBHOOK_ADDED, WEBHOOK_REMOVED, NOTIFICATIONS_RECORDED, PROTECTIVE_ACTION, ACCESS_CHANGED ->
+      case WEBHOOK_ADDED,
+          WEBHOOK_REMOVED,
+          NOTIFICATIONS_RECORDED,
+          PROTECTIVE_ACTION,
+          ACCESS_CHANGED ->
           Optional.empty();
     };
   }

@@ -102,7 +102,11 @@ final class Translation {
           case VOTER_ADDED, VOTERS_SETTLED, VOTER_REMOVED, NODE_TAGGED -> List.of();
           case TASK_ORDERED, TASK_ENDED, PARAMETERS_CHANGED, ACCESS_RULES_CHANGED -> List.of();
           case COMMAND_SCHEDULED, SITE_CHANGED, SCHEDULE_ENDED, HOOK_RAN -> List.of();
-          case WEBHOOK_ADDED, WEBHOOK_REMOVED, NOTIFICATIONS_RECORDED, PROTECTIVE_ACTION, ACCESS_CHANGED ->
+          case WEBHOOK_ADDED,
+              WEBHOOK_REMOVED,
+              NOTIFICATIONS_RECORDED,
+              PROTECTIVE_ACTION,
+              ACCESS_CHANGED ->
               List.of();
         };
     return alive.stream()
@@ -162,7 +166,6 @@ final class Translation {
       case MODE_ORDERED -> modeOrdered(moment, it);
       case PROFILE_CHANGED ->
           remark(moment, "the replay's cluster has the profile that it ended with");
-
       case WITNESS_WAL_CHANGED -> remark(moment, "not replayed; the replay's witness keeps no WAL");
       case SYNC_SET_CHANGED -> members(index);
       case MEMBERS_RECORDED, NODE_ADDED, VOTE_ORDERED, NODE_LEAVING, NODE_REMOVED ->
@@ -173,7 +176,11 @@ final class Translation {
           remark(moment, "not replayed, because it concerns only PostgreSQL on single nodes");
       case COMMAND_SCHEDULED, SITE_CHANGED, SCHEDULE_ENDED, HOOK_RAN, POOLER_CHANGED ->
           remark(moment, "not replayed");
-      case WEBHOOK_ADDED, WEBHOOK_REMOVED, NOTIFICATIONS_RECORDED, PROTECTIVE_ACTION, ACCESS_CHANGED ->
+      case WEBHOOK_ADDED,
+          WEBHOOK_REMOVED,
+          NOTIFICATIONS_RECORDED,
+          PROTECTIVE_ACTION,
+          ACCESS_CHANGED ->
           remark(moment, "not replayed");
       case VOTER_REPLACED -> replaced(moment);
       case PAUSED -> cause(moment, step(moment, Duration.ZERO, StepVerb.PAUSE));

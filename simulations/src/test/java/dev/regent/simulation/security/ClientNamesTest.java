@@ -111,6 +111,11 @@ class ClientNamesTest extends OrderedSteps {
 
     assertVerifiedOn(A, B, C);
     assertPrintedStringsWork();
+    hosts.run(B, "regent token create ann --role reader && regent token revoke ann");
+    assertThat(hosts.awaitOutput(W, "regent history --limit 99", "revoked the credential ann"))
+        .contains(
+            "a request with the key of b added the credential ann with the role reader",
+            "a request with the key of a admitted the node c");
   }
 
   @Test

@@ -1,21 +1,21 @@
 package dev.regent.controller.http.security;
 
-import java.util.stream.Collectors;
-import java.util.Map;
-import java.util.Collection;
 import dev.regent.config.settings.AccessRole;
 import dev.regent.config.settings.AccessToken;
 import dev.regent.controller.http.request.Caller;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * The single-use codes of {@code regent ui}, and the browser sessions for which they are exchanged

@@ -35,7 +35,8 @@ public final class RequestAudit {
 
   /** The fields of a body that are logged. Any other field may hold a secret. */
   private static final Set<String> ARGUMENTS =
-      Set.of("by", "node", "target", "candidate", "name", "role", "mode", "dryRun", "acceptDataLoss");
+      Set.of(
+          "by", "node", "target", "candidate", "name", "role", "mode", "dryRun", "acceptDataLoss");
 
   private static final AttributeKey<Arguments> NOTED =
       AttributeKey.create("arguments", Arguments.class);
@@ -47,7 +48,8 @@ public final class RequestAudit {
 
   /** Returns the request with a place for its arguments if it is a command, or else unchanged. */
   public static HttpRequest marked(HttpRequest request, Optional<NodeAction> action) {
-    return READING.contains(request.method().name()) || action.filter(QUESTIONS::contains).isPresent()
+    return READING.contains(request.method().name())
+            || action.filter(QUESTIONS::contains).isPresent()
         ? request
         : request.addAttribute(NOTED, new Arguments(new ConcurrentSkipListMap<>()));
   }

@@ -1,15 +1,15 @@
 package dev.regent.controller.http.security;
 
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.config.settings.AccessRole;
 import dev.regent.config.settings.AccessToken;
 import dev.regent.controller.http.request.Caller;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class LoginLinksTest {
@@ -61,7 +61,8 @@ class LoginLinksTest {
     List<String> sessions =
         Stream.generate(() -> session(AccessRole.READER)).limit(200).collect(Collectors.toList());
     sessions.add(
-        AccessToken.digest(links.redeem(links.issue(() -> other, AccessRole.READER)).orElseThrow()));
+        AccessToken.digest(
+            links.redeem(links.issue(() -> other, AccessRole.READER)).orElseThrow()));
     String link = links.issue(() -> issuer, AccessRole.OPERATOR);
     String firstOwn = links.issue(() -> reader, AccessRole.READER);
 

@@ -2,6 +2,7 @@ package dev.regent.agent.postgres.process;
 
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * The options with which Regent and the programs that it starts connect to PostgreSQL.
@@ -21,13 +22,32 @@ public final class SessionOptions {
       Pattern.compile(
           "(/.*/)?(psql|pg_(amcheck|dump|dumpall|restore|rewind|upgrade)|vacuumdb|pgbackrest)");
 
+  /** A setting and its value, with the first major version that has the setting. */
+  private record Pin(String setting, int since) {
+    Pin(String setting) {
+      this(setting, 0);
+    }
+  }
+
+  /** With other values, a database's owner could refuse, end or stall a session. */
+  private static final List<Pin> PINNED =
+      List.of(
+          new Pin("role=none"),
+          new Pin("local_preload_libraries="),
+          new Pin("statement_timeout=0"),
+          new Pin("lock_timeout=0"),
+          new Pin("idle_in_transaction_session_timeout=0"),
+          new Pin("idle_session_timeout=0", 14),
+          new Pin("transaction_timeout=0", 17),
+          new Pin("tcp_user_timeout=0"),
+          new Pin("exit_on_error=off"),
+          new Pin("default_transaction_read_only=off"),
+          new Pin("default_transaction_deferrable=off"),
+          new Pin("default_transaction_isolation=read committed"));
+
   /** The encoding SQL_ASCII turns conversion off, so every database's text stays as it is. */
-  private static final String ANY_ROLE =
-      "-c role=none -c search_path=pg_catalog -c local_preload_libraries= -c row_security=on"
-          + " -c statement_timeout=0 -c lock_timeout=0 -c idle_in_transaction_session_timeout=0"
-          + " -c tcp_user_timeout=0 -c exit_on_error=off -c synchronous_commit=local"
-          + " -c default_transaction_read_only=off -c default_transaction_deferrable=off"
-          + " -c default_transaction_isolation=read\\ committed"
+  private static final String MEANING =
+      " -c search_path=pg_catalog -c row_security=on -c synchronous_commit=local"
           + " -c default_tablespace= -c default_table_access_method=heap"
           + " -c client_encoding=SQL_ASCII -c DateStyle=ISO,MDY -c IntervalStyle=postgres"
           + " -c bytea_output=hex -c extra_float_digits=3 -c xmloption=content -c array_nulls=on"
@@ -37,11 +57,20 @@ public final class SessionOptions {
 
   private SessionOptions() {}
 
+  /**
+   * Returns the settings, as {@code name=value}, that keep a session running whatever a database's
+   * owner has set. A session that cannot take options needs them stored for its role.
+   */
+  public static List<String> pinned(int major) {
+    return PINNED.stream().filter(pin -> pin.since() <= major).map(Pin::setting).toList();
+  }
+
   /** Returns the options that every role may send. */
   public static String forAnyRole(int major) {
-    return ANY_ROLE
-        + (major >= 14 ? " -c idle_session_timeout=0" : "")
-        + (major >= 17 ? " -c transaction_timeout=0" : "")
+    return pinned(major).stream()
+            .map(setting -> "-c " + setting.replace(" ", "\\ "))
+            .collect(Collectors.joining(" "))
+        + MEANING
         + (major >= 19 ? " -c debug_print_raw_parse=off" : "");
   }
 

@@ -73,6 +73,7 @@ final class CopyKeeper {
               + " slow, raise max_slot_wal_keep_size");
     }
     if (slots.active() < databases) {
+      new Subscriber(copy, upgrade.switches()).overrideLibraries();
       throw OnlineUpgrade.notNow(
           "the copy does not apply the changes; see " + copy.server().settings().logFile());
     }

@@ -45,6 +45,16 @@ record Subscriber(CopyServer copy, int switches) {
     }
   }
 
+  /** Lets a WAL sender start again in a database whose owner has named libraries since. */
+  void overrideLibraries() throws JobFailed {
+    Databases live = new Databases(copy.live());
+    for (String database : live.column("postgres", TextSettings.WITH_LIBRARIES)) {
+      try (SqlSession session = live.open(database)) {
+        var _ = TextSettings.pinSender(session);
+      }
+    }
+  }
+
   /** A subscription that is already running reads the settings only when it connects again. */
   private static void pinSettings(SqlSession live, SqlSession own) throws JobFailed {
     boolean hasSenderChanged = TextSettings.pinSender(live);

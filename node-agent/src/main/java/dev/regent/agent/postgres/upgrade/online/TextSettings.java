@@ -1,8 +1,10 @@
 package dev.regent.agent.postgres.upgrade.online;
 
 import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.process.SessionOptions;
 import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.sql.Sql;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -32,25 +34,35 @@ final class TextSettings {
           "extra_float_digits=3",
           "bytea_output=hex");
 
-  /** With other values, a database's owner could stop either side. */
+  /** With other values, a database's owner could stop either side. It covers all versions. */
   private static final List<String> SESSION =
-      List.of(
-          "role=none",
-          "statement_timeout=0",
-          "lock_timeout=0",
-          "idle_session_timeout=0",
-          "transaction_timeout=0",
-          "tcp_user_timeout=0",
-          "wal_sender_timeout=10min",
-          "wal_receiver_timeout=10min",
-          "default_transaction_read_only=off",
-          "default_transaction_isolation=read committed");
+      Stream.concat(
+              SessionOptions.pinned(Integer.MAX_VALUE).stream(),
+              Stream.of("wal_sender_timeout=10min", "wal_receiver_timeout=10min"))
+          .toList();
+
+  private static final String NO_LIBRARIES = "local_preload_libraries=";
+
+  /**
+   * Selects the databases whose WAL senders would load the owner's libraries. Apply workers never
+   * do, and neither do WAL senders from PostgreSQL 15 on. The empty list is stored only in these
+   * databases, because pg_dump writes an invalid statement for it.
+   */
+  static final String WITH_LIBRARIES =
+      "SELECT datname FROM pg_db_role_setting JOIN pg_database d ON d.oid = setdatabase,"
+          + " unnest(setconfig) line WHERE setrole = 0 AND datallowconn AND datconnlimit <> -2"
+          + " AND line ~ '^local_preload_libraries=.'"
+          + " AND current_setting('server_version_num')::int < 150000";
 
   private TextSettings() {}
 
   /** Pins the settings of future WAL senders, and returns whether any was not pinned yet. */
   static boolean pinSender(SqlSession session) throws JobFailed {
-    return store(session, withSession(session, SENDER));
+    List<String> wanted = new ArrayList<>(withSession(session, SENDER));
+    if (session.isTrue("SELECT current_database() IN (" + WITH_LIBRARIES + ")")) {
+      wanted.add(NO_LIBRARIES);
+    }
+    return store(session, wanted);
   }
 
   /** Pins the settings of future apply workers, and returns whether any was not pinned yet. */
@@ -77,7 +89,7 @@ final class TextSettings {
         session.rows(
             "SELECT line FROM unnest(?) line WHERE split_part(line, '=', 1) IN"
                 + " (SELECT name FROM pg_settings WHERE context = 'user' UNION SELECT 'role')",
-            Sql.array(SESSION));
+            Sql.array(SESSION.stream().filter(one -> !one.equals(NO_LIBRARIES)).toList()));
     return Stream.concat(settings.stream(), known.stream().map(List::getFirst)).toList();
   }
 
@@ -118,6 +130,10 @@ final class TextSettings {
   }
 
   private static Sql assignment(String setting) {
+    if (setting.equals(NO_LIBRARIES)) {
+      // SET would take '' as the name of one library. Regent's own sessions have the empty list.
+      return Sql.of("SET ? FROM CURRENT", name(setting));
+    }
     return Sql.of("SET ? = ?", name(setting), setting.substring(setting.indexOf('=') + 1));
   }
 

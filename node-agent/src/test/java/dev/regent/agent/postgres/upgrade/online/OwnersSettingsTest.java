@@ -19,6 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Regent and its programs work whatever an ordinary owner sets with ALTER DATABASE. */
 @Tag("process")
@@ -90,6 +92,32 @@ class OwnersSettingsTest {
                       "SELECT pg_get_expr(adbin, adrelid) || (SELECT count(*) FROM public.notes)"
                           + " FROM pg_attrdef WHERE adrelid = 'public.notes'::regclass"))
           .containsExactly("'{NULL,€}'::text[]5000");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"14, 15, 1", "15, 16, 0"})
+  void anOwnersLibrariesDoNotStopTheReplication(int from, int to, String pins) throws Exception {
+    try (CopiedNode pair = new CopiedNode(from, to)) {
+      pair.onLive("CREATE TABLE notes (id int PRIMARY KEY)");
+      pair.replicate();
+
+      try (SqlSession live = new Databases(pair.copy.live()).open("postgres")) {
+        live.run("ALTER DATABASE postgres SET local_preload_libraries = gone");
+        live.run("SELECT pg_terminate_backend(active_pid, 30000) FROM pg_replication_slots");
+        live.run("INSERT INTO public.notes VALUES (1)");
+        Databases copies = new Databases(pair.copy.server());
+        do {
+          pair.replicate();
+        } while (copies.column("postgres", "SELECT id FROM public.notes").isEmpty());
+
+        final String stored =
+            "SELECT count(*) FROM pg_db_role_setting"
+                + " WHERE 'local_preload_libraries=' = ANY (setconfig)";
+        assertThat(live.value(stored)).isEqualTo(pins);
+        TextSettings.unpin(live);
+        assertThat(live.value(stored)).isEqualTo("0");
+      }
     }
   }
 
