@@ -197,10 +197,17 @@ public record InvitingMachine(
     }
   }
 
-  /** The cluster does not need these lines, but operators who distribute the file rely on them. */
+  /**
+   * The cluster does not need these lines, but operators who distribute the file rely on them. The
+   * Ansible role of release 0.3.0 waits for the words "Copy this file to".
+   */
   private void keep(ClusterFile grown) {
     try {
       grown.write();
+      say.accept(
+          ("%s now lists the new node. Copy this file to the other nodes if you keep it the same"
+                  + " everywhere; they work without that.")
+              .formatted(grown.place()));
     } catch (IOException readOnly) {
       say.accept(
           "The new node is only in the trust list, which is enough: " + Failure.describe(readOnly));

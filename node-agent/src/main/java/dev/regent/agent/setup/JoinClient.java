@@ -61,7 +61,8 @@ record JoinClient(Part part, Consumer<String> say) {
       if (!objection.equals(JoinConnection.READY)) {
         throw new SetupRefused(objection);
       }
-      say.accept("waiting for the other machines to join");
+      // The Ansible role of release 0.3.0 waits for the word "waiting".
+      say.accept("waiting until %s has heard from every machine that it expects".formatted(first));
       follow(in, out);
     }
   }

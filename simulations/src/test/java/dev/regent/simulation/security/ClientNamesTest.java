@@ -111,6 +111,9 @@ class ClientNamesTest extends OrderedSteps {
 
     assertVerifiedOn(A, B, C);
     assertPrintedStringsWork();
+    // The Ansible role of release 0.3.0 waits for these words.
+    assertThat(hosts.run(A, "cat invite.log")).contains("Copy this file to");
+    assertThat(hosts.run(C, "cat setup.log")).contains("waiting");
     hosts.run(B, "regent token create ann --role reader && regent token revoke ann");
     assertThat(hosts.awaitOutput(W, "regent history --limit 99", "revoked the credential ann"))
         .contains(
