@@ -23,6 +23,9 @@ public record ClusterSecurity(
     SortedMap<String, AccessToken> clients,
     PostgresTls postgresTls,
     SortedMap<NodeId, KeyDigest> nextKeys) {
+  /** No key can be found whose digest begins like this. */
+  private static final String NO_KEY = "0".repeat(32);
+
   public ClusterSecurity {
     keys = Collections.unmodifiableSortedMap(new TreeMap<>(keys));
     tokens = Collections.unmodifiableSortedMap(new TreeMap<>(tokens));
@@ -62,6 +65,23 @@ public record ClusterSecurity(
   /** Returns the keys that any node may present. */
   public List<KeyDigest> validKeys() {
     return Stream.concat(keys.values().stream(), nextKeys.values().stream()).toList();
+  }
+
+  /**
+   * Returns the digest that takes the place of an excluded node's key (K6). It belongs to no key,
+   * so every release refuses the machine, but still counts the node as one of the cluster.
+   */
+  public static KeyDigest inPlaceOf(KeyDigest revoked) {
+    return new KeyDigest(NO_KEY + revoked.hex().substring(0, NO_KEY.length()));
+  }
+
+  /** Returns whether this digest is a result of {@link #inPlaceOf}. */
+  public static boolean isPlaceholder(KeyDigest digest) {
+    return digest.hex().startsWith(NO_KEY);
+  }
+
+  public boolean isExcluded(NodeId node) {
+    return key(node).filter(ClusterSecurity::isPlaceholder).isPresent();
   }
 
   public Optional<NodeId> owner(KeyDigest key) {

@@ -78,6 +78,15 @@ public record ClusterSettings(
     return new Endpoint(node.host(), Math.min(node.clusterPort() + index, Character.MAX_VALUE));
   }
 
+  /** Returns whether the node's key has been revoked, although it is still listed (K6). */
+  public boolean isExcluded(NodeId id) {
+    return security.filter(keys -> keys.isExcluded(id)).isPresent();
+  }
+
+  public List<NodeSettings> admittedNodes() {
+    return nodes.stream().filter(node -> !isExcluded(node.id())).toList();
+  }
+
   public boolean isDataNode(NodeId id) {
     return node(id).filter(node -> node.role() == NodeRole.DATA).isPresent();
   }

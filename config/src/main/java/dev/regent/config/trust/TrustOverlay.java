@@ -8,6 +8,7 @@ import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.NodeSettings;
 import dev.regent.protocol.KeyDigest;
 import dev.regent.protocol.NodeId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -16,6 +17,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Applies a trust list to the settings of the configuration files (K4).
@@ -49,6 +51,32 @@ public record TrustOverlay(ClusterSettings file, TrustList list, NodeId self) {
         file.election(),
         file.databases().stream().map(database -> database(database, names)).toList(),
         Optional.of(security(names)));
+  }
+
+  /** Returns every key that the file or the list has for this node, whether valid or not. */
+  public List<KeyDigest> knownKeys(NodeId node) {
+    return Stream.of(
+            file.security().flatMap(security -> security.key(node)),
+            list.keys(node).map(TrustEntry.Keys::current),
+            list.keys(node).flatMap(TrustEntry.Keys::next))
+        .flatMap(Optional::stream)
+        .distinct()
+        .toList();
+  }
+
+  /** Returns the entries that exclude a node, or none if it has no key left to revoke (K6). */
+  public List<TrustEntry> exclusion(NodeId node) {
+    List<KeyDigest> unrevoked =
+        knownKeys(node).stream()
+            .filter(key -> !list.isRevoked(key) && !ClusterSecurity.isPlaceholder(key))
+            .toList();
+    List<TrustEntry> entries = new ArrayList<>();
+    unrevoked.forEach(key -> entries.add(new TrustEntry.Revocation(key)));
+    if (!unrevoked.isEmpty()) {
+      KeyDigest placeholder = ClusterSecurity.inPlaceOf(unrevoked.getFirst());
+      entries.add(new TrustEntry.Keys(node, placeholder, Optional.empty(), 0));
+    }
+    return entries;
   }
 
   private List<TrustEntry.Machine> machines() {

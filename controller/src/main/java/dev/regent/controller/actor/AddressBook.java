@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Where the nodes' daemons listen to each other: by this node's file, and by the ledgers once they
@@ -22,12 +23,20 @@ final class AddressBook {
   private final Map<NodeId, Endpoint> known = new ConcurrentHashMap<>();
   private final Map<Endpoint, NodeId> unlisted = new ConcurrentHashMap<>();
 
+  private final Supplier<ClusterSettings> latest;
+
   AddressBook(ClusterSettings cell) {
+    this(cell, () -> cell);
+  }
+
+  AddressBook(ClusterSettings cell, Supplier<ClusterSettings> latest) {
+    this.latest = latest;
     cell.nodes().forEach(node -> known.put(node.id(), node.clusterEndpoint()));
   }
 
+  /** An excluded node has no address, because each message would cost a failed handshake (K3). */
   Optional<Endpoint> of(NodeId node) {
-    return Optional.ofNullable(known.get(node));
+    return latest.get().isExcluded(node) ? Optional.empty() : Optional.ofNullable(known.get(node));
   }
 
   /**

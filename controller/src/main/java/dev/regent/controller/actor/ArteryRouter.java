@@ -67,7 +67,9 @@ final class ArteryRouter implements Router {
       WorkCounter.MESSAGES.add();
       senders.computeIfAbsent(address.get(), this::sender).send(envelope);
     } else if (unknown.add(envelope.to())) {
-      LOG.warn("Messages to node {} are not sent, because its address is unknown", envelope.to());
+      LOG.warn(
+          "Node {} gets no messages, because it is excluded or its address is unknown",
+          envelope.to());
     }
   }
 

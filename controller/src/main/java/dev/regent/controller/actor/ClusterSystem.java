@@ -261,7 +261,9 @@ public final class ClusterSystem implements AutoCloseable {
         .tls()
         .map(_ ->
             new AddressFilter(() ->
-                parts.given().latest().get().nodes().stream().map(NodeSettings::host).toList()));
+                parts.given().latest().get().admittedNodes().stream()
+                    .map(NodeSettings::host)
+                    .toList()));
   }
 
   /** Makes the start fail if the port is in use, although it is bound only later. */

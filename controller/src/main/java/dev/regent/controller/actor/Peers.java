@@ -34,7 +34,7 @@ record Peers(
 
   List<Address> others() {
     ClusterSettings cell = latest.get();
-    return cell.nodes().stream()
+    return cell.admittedNodes().stream()
         .filter(node -> !node.id().equals(self))
         .map(node -> address(AkkaConfig.membershipEndpoint(cell, node)))
         .toList();

@@ -28,7 +28,7 @@ record SharedParts(
     Map<DatabaseName, VoterLogic> logic) {
   static SharedParts of(ClusterSetup given) {
     Views views = new Views();
-    AddressBook addresses = new AddressBook(given.cell());
+    AddressBook addresses = new AddressBook(given.cell(), given.latest());
     Agents agents = new Agents();
     Map<DatabaseName, VoterLogic> logic = new HashMap<>();
     for (DatabaseSettings database : given.cell().databases()) {

@@ -1,5 +1,6 @@
 package dev.regent.controller.keeper;
 
+import dev.regent.controller.lease.LeaseSlot;
 import dev.regent.controller.voter.Effect;
 import dev.regent.controller.voter.PermitRules;
 import dev.regent.controller.voter.VoterState;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /** Runs a voter's steps in agreement with its keeper (G2). */
@@ -44,8 +46,16 @@ public sealed interface KeeperLink {
    * A keeper that shares {@code store} with the voter.
    *
    * @param random draws the keys, so it must be cryptographically strong outside the simulator
+   * @param isExcluded whether a node has been excluded. Its guard still has the permit's key, and
+   *     would go on renewing the lease (K6).
    */
-  record Shared(PermitStore store, Endpoint keeper, RandomGenerator random) implements KeeperLink {
+  record Shared(
+      PermitStore store, Endpoint keeper, RandomGenerator random, Predicate<NodeId> isExcluded)
+      implements KeeperLink {
+    public Shared(PermitStore store, Endpoint keeper, RandomGenerator random) {
+      this(store, keeper, random, _ -> false);
+    }
+
     /**
      * The keeper may extend the grant while the voter decides. A step that ends the permit is
      * therefore decided again after the permit is closed, when its last use is certain (trace T34).
@@ -84,6 +94,9 @@ public sealed interface KeeperLink {
               open.filter(terms -> terms.equals(PermitRules.terms(next, ack, terms.key())))
                   .or(() -> Optional.of(PermitRules.terms(next, ack, newKey())));
         }
+      }
+      if (next.slot() instanceof LeaseSlot.Held held && isExcluded.test(held.session().node())) {
+        return Optional.empty();
       }
       return wanted.filter(terms -> PermitRules.allows(next, terms, now));
     }

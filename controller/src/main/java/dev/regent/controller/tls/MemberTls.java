@@ -3,6 +3,7 @@ package dev.regent.controller.tls;
 import dev.regent.config.settings.ClusterSecurity;
 import dev.regent.protocol.KeyDigest;
 import dev.regent.protocol.NodeId;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
@@ -26,6 +27,7 @@ import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
+import org.slf4j.LoggerFactory;
 
 /**
  * Creates the TLS connections of a node in a secured cluster.
@@ -47,6 +49,7 @@ public final class MemberTls {
   private final Supplier<ClusterSecurity> security;
   private final Set<SSLEngine> open =
       Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+  private final Map<Closeable, NodeId> sockets = Collections.synchronizedMap(new WeakHashMap<>());
   private volatile Identity identity;
   private volatile SSLContext https;
 
@@ -84,6 +87,29 @@ public final class MemberTls {
         open.remove(engine);
         close(engine);
       }
+    }
+    ClusterSecurity now = security.get();
+    synchronized (sockets) {
+      sockets.forEach((socket, node) -> {
+        if (now.key(node).isEmpty() || now.isExcluded(node)) {
+          close(socket, node);
+        }
+      });
+    }
+  }
+
+  /** Has {@link #closeRevoked} end this connection when its peer is excluded or removed. */
+  public void watch(Closeable connection, NodeId peer) {
+    sockets.put(connection, peer);
+  }
+
+  private static void close(Closeable connection, NodeId peer) {
+    try {
+      connection.close();
+    } catch (IOException failed) {
+      // The command line uses this class too, and must not pay for the start of the logger.
+      LoggerFactory.getLogger(MemberTls.class)
+          .warn("A connection to {} was not closed: {}", peer, failed.getMessage());
     }
   }
 
@@ -175,6 +201,7 @@ public final class MemberTls {
     socket.setEnabledCipherSuites(CIPHERS.toArray(String[]::new));
     socket.setNeedClientAuth(true);
     socket.startHandshake();
+    caller(socket.getSession()).ifPresent(node -> watch(plain, node));
     return socket;
   }
 

@@ -174,6 +174,8 @@ class RevokedAccessTest {
       strings = {
         "secrets",
         "admit",
+        "exclude",
+        "disconnection",
         "security",
         "add-token",
         "revoke-token",

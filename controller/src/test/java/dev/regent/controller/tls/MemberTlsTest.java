@@ -7,6 +7,9 @@ import dev.regent.config.settings.ClusterSecurity;
 import dev.regent.protocol.KeyDigest;
 import dev.regent.protocol.NodeId;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -18,9 +21,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -75,6 +80,32 @@ class MemberTlsTest {
     assertThat(b.caller(server.getSession())).contains(A);
     assertThat(a.caller(client.getSession())).contains(B);
     assertThat(server.getSession().getProtocol()).isEqualTo("TLSv1.3");
+  }
+
+  @Test
+  void anExclusionClosesASilentConnection() throws Exception {
+    AtomicReference<ClusterSecurity> keys = new AtomicReference<>(cell);
+    MemberTls b = MemberTls.of(B, keyOfB, keys::get, (_, _) -> {});
+    InetAddress here = InetAddress.getLoopbackAddress();
+    try (ServerSocket listener = new ServerSocket(0, 1, here);
+        SSLSocket client =
+            (SSLSocket)
+                tls(A, keyOfA, cell).socketsTo(B).createSocket(here, listener.getLocalPort());
+        Socket accepted = listener.accept()) {
+      FutureTask<SSLSocket> secured = new FutureTask<>(() -> b.calledOn(accepted));
+      Thread.startVirtualThread(secured);
+      client.startHandshake();
+      secured.get();
+      b.closeRevoked();
+      assertThat(accepted.isClosed()).isFalse();
+
+      KeyDigest none = ClusterSecurity.inPlaceOf(keyOfA.digest());
+      keys.set(
+          new ClusterSecurity(new TreeMap<>(Map.of(A, none, B, keyOfB.digest())), new TreeMap<>()));
+      b.closeRevoked();
+
+      assertThat(accepted.isClosed()).isTrue();
+    }
   }
 
   @Test

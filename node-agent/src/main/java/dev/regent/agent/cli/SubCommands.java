@@ -28,7 +28,9 @@ import dev.regent.agent.cli.command.node.NodeCommand;
 import dev.regent.agent.cli.command.node.UpgradeCommand;
 import dev.regent.agent.cli.command.node.VersionCommand;
 import dev.regent.agent.cli.command.security.ClientNamesCommands;
+import dev.regent.agent.cli.command.security.ExcludeCommand;
 import dev.regent.agent.cli.command.security.RotateCommand;
+import dev.regent.agent.cli.command.security.SecurityListCommand;
 import dev.regent.agent.cli.command.security.SupportBundleCommand;
 import dev.regent.agent.cli.command.security.TokenCommands;
 import dev.regent.agent.cli.command.security.UiCommand;
@@ -137,7 +139,12 @@ public final class SubCommands {
         Section.of(
             "Secure",
             new WithSubcommands(
-                new SecurityCommand(Prompt.ofProcess()), List.of(new RotateCommand()), _ -> false),
+                new SecurityCommand(Prompt.ofProcess()),
+                List.of(
+                    new RotateCommand(),
+                    new ExcludeCommand(Confirmation.ofProcess()),
+                    new SecurityListCommand()),
+                _ -> false),
             new KeyCommand(),
             ClientNamesCommands.group(),
             TokenCommands.group()),

@@ -99,7 +99,7 @@ public final class Daemon implements AutoCloseable {
     this.lock = DirectoryLock.inside(Path.of(settings.local().stateDirectory()));
     createDirectories();
     this.security = new NodeSecurity(file, settings);
-    this.keepers = new Keepers(settings);
+    this.keepers = new Keepers(settings, security.latest());
     CompletableFuture<List<DataNode>> opening =
         CompletableFuture.supplyAsync(this::openDataNodes, Thread::startVirtualThread);
     CompletableFuture<Optional<MemberTls>> readying =

@@ -135,6 +135,7 @@ final class DataNode implements AutoCloseable {
             case POSTGRESQL -> PostgresEngine.open(engineSettings, guard, nanos);
             case OPENGAUSS -> new GaussEngine(engineSettings, guard, nanos);
           };
+      followExclusions(engine, start.latest());
       engine.warnings().set(WarningCode.GUARD, GuardLauncher.warning(guardSettings));
       if (guard.holding().armed().isEmpty()) {
         engine
@@ -144,6 +145,12 @@ final class DataNode implements AutoCloseable {
       return new DataNode(server, lock, guard, engine);
     } catch (IOException e) {
       throw new Refused("%s: %s".formatted(data, e.getMessage()), e);
+    }
+  }
+
+  private static void followExclusions(ManagedEngine engine, Supplier<ClusterSettings> latest) {
+    if (engine instanceof PostgresEngine it) {
+      it.server().peers().excludeIf(node -> latest.get().isExcluded(node));
     }
   }
 

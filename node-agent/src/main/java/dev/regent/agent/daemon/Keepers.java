@@ -8,6 +8,7 @@ import dev.regent.agent.process.Failure;
 import dev.regent.agent.process.Libc;
 import dev.regent.agent.process.TraversableDirectories;
 import dev.regent.config.load.LoadResult;
+import dev.regent.config.settings.ClusterSettings;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.NodeSettings;
 import dev.regent.controller.keeper.KeeperLink;
@@ -25,6 +26,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +38,7 @@ final class Keepers {
   private static final Logger LOG = LoggerFactory.getLogger(Keepers.class);
 
   private final Map<DatabaseName, Place> places = new HashMap<>();
+  private final Supplier<ClusterSettings> latest;
 
   /** Where a keeper listens, and the memory that it shares with its voter. */
   record Place(Endpoint endpoint, Path file, PermitStore store) {}
@@ -44,7 +47,8 @@ final class Keepers {
    * Opens the permits. A node must not start without a file that its guard may still be using,
    * because its voter would overlook the extensions in it.
    */
-  Keepers(LoadResult.Loaded settings) throws Refused {
+  Keepers(LoadResult.Loaded settings, Supplier<ClusterSettings> latest) throws Refused {
+    this.latest = latest;
     NodeSettings self = settings.cell().node(settings.local().self()).orElseThrow();
     for (DatabaseSettings database : settings.cell().databases()) {
       if (database.nodes().contains(self.id())) {
@@ -80,8 +84,12 @@ final class Keepers {
 
   KeeperLink link(DatabaseName database) {
     return place(database)
-        .<KeeperLink>map(
-            place -> new KeeperLink.Shared(place.store(), place.endpoint(), new SecureRandom()))
+        .<KeeperLink>map(place ->
+            new KeeperLink.Shared(
+                place.store(),
+                place.endpoint(),
+                new SecureRandom(),
+                node -> latest.get().isExcluded(node)))
         .orElse(KeeperLink.NONE);
   }
 

@@ -135,7 +135,7 @@ final class TrustLink implements TrustedNode {
   }
 
   @Override
-  public void warn(Optional<String> problem) {
-    access.warn(WarningCode.TRUST, problem);
+  public void warn(WarningCode code, Optional<String> problem) {
+    access.warn(code, problem);
   }
 }

@@ -364,6 +364,7 @@ public final class PoolerService implements AutoCloseable {
       return Stream.concat(
               Stream.of(new Peer(own.node(), own.endpoint())),
               server.peers().now().stream().filter(peer -> own.trusts(peer.endpoint())))
+          .filter(peer -> !server.peers().isExcluded(peer.endpoint()))
           .toList();
     }
 

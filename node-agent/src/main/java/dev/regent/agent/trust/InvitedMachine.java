@@ -71,11 +71,7 @@ public record InvitedMachine(
                 machine(known, cluster),
                 new TrustEntry.Keys(name, key, Optional.empty(), KeyRotation.rotation(list)),
                 new TrustEntry.Removal(name, false)));
-    Stream.of(
-            known.file().security().orElseThrow().key(name),
-            list.keys(name).map(TrustEntry.Keys::current),
-            list.keys(name).flatMap(TrustEntry.Keys::next))
-        .flatMap(Optional::stream)
+    known.knownKeys(name).stream()
         .filter(old -> !old.equals(key))
         .map(TrustEntry.Revocation::new)
         .forEach(entries::add);

@@ -32,6 +32,7 @@ final class ListExchange {
   private final TrustStore store;
   private final MemberTls tls;
   private final Runnable heard;
+  private final Receiver receiver;
   private final Map<NodeId, Peer> peers = new ConcurrentHashMap<>();
   private final BiFunction<TrustList, MemberKey, SignedList> signer =
       SignedList.cached(UnaryOperator.identity());
@@ -52,8 +53,14 @@ final class ListExchange {
     record Outdated() implements Peer {}
   }
 
+  /** Takes the lists that other nodes send. */
+  interface Receiver {
+    void accept(SignedList list) throws IOException;
+  }
+
   /** {@code heard} is told when a node has news, and must not block. */
-  ListExchange(TrustStore store, MemberTls tls, Runnable heard) {
+  ListExchange(TrustStore store, MemberTls tls, Runnable heard, Receiver receiver) {
+    this.receiver = receiver;
     this.store = store;
     this.tls = tls;
     this.heard = heard;
@@ -63,8 +70,12 @@ final class ListExchange {
     progress = own;
   }
 
+  /** Returns the nodes that have not been excluded. */
   List<NodeId> nodes() {
-    return store.get().nodes().stream().map(NodeSettings::id).toList();
+    return store.get().nodes().stream()
+        .map(NodeSettings::id)
+        .filter(node -> node.equals(store.self()) || !store.get().isExcluded(node))
+        .toList();
   }
 
   Peer peer(NodeId node) {
@@ -94,9 +105,15 @@ final class ListExchange {
     return AccessToken.digest(store.list().text());
   }
 
-  /** Calls the selected nodes in parallel, and waits for the results. */
+  /**
+   * Calls the selected nodes in parallel, and waits for the results. An excluded node is called
+   * only if no other answers, because a new machine may have replaced it.
+   */
   void exchange(Predicate<NodeId> selected) {
+    List<NodeId> trusted = nodes();
+    boolean isAlone = trusted.stream().filter(node -> up(node).isPresent()).count() == 1;
     store.get().nodes().stream()
+        .filter(node -> isAlone || trusted.contains(node.id()))
         .filter(node -> !node.id().equals(store.self()) && selected.test(node.id()))
         .map(node ->
             CompletableFuture.runAsync(
@@ -153,7 +170,7 @@ final class ListExchange {
           new NodeClient(node, MemberTls.visiting(_ -> true))
               .post(NodeAction.NODE_KEYS, _ -> "{}", _ -> false, turn);
       if (answer.isPresent()) {
-        store.accept(NodeJson.read(answer.get().body(), SignedList.class));
+        receiver.accept(NodeJson.read(answer.get().body(), SignedList.class));
       }
     } catch (IOException failed) {
       LOG.debug("The node keys were not read from {}: {}", node.id(), failed.getMessage());
@@ -171,7 +188,7 @@ final class ListExchange {
     boolean isKnown = store.isDataNode() && theirs.fingerprint().equals(fingerprint());
     if (theirs.list().isPresent() && !isKnown) {
       try {
-        store.accept(theirs.list().get());
+        receiver.accept(theirs.list().get());
       } catch (IOException failed) {
         LOG.warn(
             "The newest trust list is not in force on this node: {}", Failure.describe(failed));

@@ -36,13 +36,17 @@ final class RotationLeader {
     this.daemon = daemon;
   }
 
+  SecretRotation secrets() {
+    return secrets;
+  }
+
   boolean isLeading() {
     return daemon.servers().stream()
         .filter(server -> server.database().equals(store.get().databases().getFirst().name()))
         .anyMatch(RotationLeader::isPrimary);
   }
 
-  private static boolean isPrimary(TrustedNode.Server server) {
+  static boolean isPrimary(TrustedNode.Server server) {
     return server
         .report()
         .filter(report -> report.isWritable() && report.lease().isPresent())
@@ -76,6 +80,11 @@ final class RotationLeader {
       }
     }
     return found;
+  }
+
+  /** Returns whether the running data nodes are done with any change of passwords (A5). */
+  boolean havePasswords(TrustEntry.Rotation rotation) {
+    return rotation.stage() != RotationStage.PASSWORDS || obstacles(rotation).isEmpty();
   }
 
   /**

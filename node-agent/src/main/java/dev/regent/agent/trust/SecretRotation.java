@@ -4,6 +4,8 @@ import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.Authorities;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.server.ServerSecrets;
+import dev.regent.agent.trust.secrets.RotationFile;
+import dev.regent.agent.trust.secrets.SharedSecrets;
 import dev.regent.config.trust.TrustEntry;
 import dev.regent.controller.http.security.NodeAction;
 import dev.regent.controller.http.security.NodeJson;
@@ -42,7 +44,7 @@ final class SecretRotation {
 
   private Progress stored() throws IOException {
     RotationFile.Content content = file.read();
-    return new Progress(Optional.empty(), content.secrets(), content.stage(), Optional.empty());
+    return Progress.of(content.secrets(), content.stage());
   }
 
   Progress applied() {

@@ -2,6 +2,7 @@ package dev.regent.agent.trust;
 
 import dev.regent.agent.process.Ports;
 import dev.regent.config.settings.AccessRole;
+import dev.regent.config.settings.ClusterSecurity;
 import dev.regent.config.settings.NodeRole;
 import dev.regent.config.settings.NodeSettings;
 import dev.regent.config.trust.RotationStage;
@@ -33,6 +34,7 @@ public final class TrustRequests {
   private final CertificateNames names;
   private final BiFunction<TrustList, MemberKey, SignedList> nodeKeys =
       SignedList.cached(TrustList::aboutNodes);
+  private final Exclusions exclusions;
 
   /**
    * An order to rotate the secrets.
@@ -42,12 +44,13 @@ public final class TrustRequests {
   public record Rotate(Long graceMs, boolean finish) {}
 
   TrustRequests(
-      TrustChanges changes, SecretRotation secrets, RotationLeader leader, CertificateNames names) {
+      TrustChanges changes, RotationLeader leader, CertificateNames names, Exclusions exclusions) {
     this.changes = changes;
+    this.exclusions = exclusions;
     this.keys = changes.keys();
     this.store = keys.store();
     this.exchange = keys.exchange();
-    this.secrets = secrets;
+    this.secrets = leader.secrets();
     this.leader = leader;
     this.names = names;
   }
@@ -65,6 +68,8 @@ public final class TrustRequests {
           secrets.share(node(request), NodeJson.read(body, SecretRotation.Wanted.class));
       case SECURITY -> view();
       case ADMIT -> admit(request, NodeJson.read(body, InvitedMachine.class));
+      case EXCLUDE -> exclude(request, NodeJson.read(body, Exclusions.Order.class));
+      case DISCONNECTION -> exclusions.awaitOwn();
       case ADD_TOKEN -> {
         Tokens.Addition wanted = NodeJson.read(body, Tokens.Addition.class);
         AccessRole role = NodeJson.role(wanted.role());
@@ -111,6 +116,7 @@ public final class TrustRequests {
   private void requireOpenPorts() throws NodeRequest.Refused {
     for (NodeSettings node : store.get().nodes()) {
       if (exchange.up(node.id()).isEmpty()
+          && !store.get().isExcluded(node.id())
           && Ports.isListening(node.httpEndpoint())
           && !Ports.isListening(node.httpsEndpoint())) {
         throw new NodeRequest.Refused(
@@ -151,6 +157,28 @@ public final class TrustRequests {
           }
           return entries;
         });
+  }
+
+  /** Like a revocation, an exclusion waits for no other node, whatever its release. */
+  private Exclusions.Outcome exclude(NodeRequest request, Exclusions.Order order)
+      throws NodeRequest.Refused, IOException {
+    NodeId node = exclusions.target(order);
+    boolean isWitness =
+        store.get().node(node).filter(one -> one.role() == NodeRole.WITNESS).isPresent();
+    List<NodeId> withoutMember = exclusions.withoutMember();
+    List<String> others =
+        withoutMember.stream().filter(other -> !other.equals(node)).map(NodeId::name).toList();
+    if (!store.isDataNode() || !exclusions.entries(node, withoutMember).isEmpty()) {
+      change(
+          request,
+          "excluded the node "
+              + node
+              + (others.isEmpty() ? "" : " and withdrew the key of " + String.join(", ", others)),
+          () -> exclusions.entries(node, withoutMember));
+    } else {
+      exchange.exchange(other -> !exchange.hasList(other));
+    }
+    return new Exclusions.Outcome(exclusions.survey(), others, isWitness);
   }
 
   private SecurityView changeNames(NodeRequest request, ClientNameChange wanted)
@@ -202,19 +230,38 @@ public final class TrustRequests {
             graceEnds));
   }
 
-  /** A machine that was removed or replaced during a rotation may know its secrets. */
+  /** A machine that was removed, replaced or excluded during a rotation may know its secrets. */
   private boolean canContinue(TrustEntry.Rotation rotation) {
     boolean hasLostMachine =
         store.list().lines().values().stream()
-            .anyMatch(line ->
-                line.number() > rotation.number()
-                    && (line.entry() instanceof TrustEntry.Removal(var _, boolean removed)
-                        ? removed
-                        : line.entry() instanceof TrustEntry.Machine machine
-                            && !machine.formerHosts().isEmpty()));
+            .anyMatch(line -> line.number() > rotation.number() && isLoss(line.entry()));
     return rotation.stage() == RotationStage.KEYS
         || (!hasLostMachine
             && (rotation.stage() == RotationStage.SHARING || !secrets.holders(rotation).isEmpty()));
+  }
+
+  private static boolean isLoss(TrustEntry entry) {
+    return switch (entry) {
+      case TrustEntry.Removal removal -> removal.removed();
+      case TrustEntry.Machine machine -> !machine.formerHosts().isEmpty();
+      case TrustEntry.Keys listed -> ClusterSecurity.isPlaceholder(listed.current());
+      case TrustEntry _ -> false;
+    };
+  }
+
+  /** Returns the running data nodes that say this about the sessions with old passwords. */
+  private List<String> endingSessions(Optional<Boolean> said) {
+    return names(node ->
+        store.get().isDataNode(node)
+            && exchange
+                .up(node)
+                .filter(up -> up.progress().endsSessions().equals(said))
+                .isPresent());
+  }
+
+  private List<String> waitingFor(TrustEntry.Rotation rotation) {
+    List<String> obstacles = leader.obstacles(rotation);
+    return obstacles.isEmpty() ? endingSessions(Optional.of(true)) : obstacles;
   }
 
   private SecurityView view() {
@@ -230,9 +277,14 @@ public final class TrustRequests {
                     Optional.of(one.graceEnds().toString())
                         .filter(_ -> RotationLeader.isInGrace(one)),
                     one.stage() == RotationStage.DONE && one.secrets().isEmpty(),
-                    leader.obstacles(one)));
+                    waitingFor(one),
+                    Optional.of(endingSessions(Optional.empty()))));
     return new SecurityView(
-        names(isDown), names(isDown.or(exchange::hasList).negate()), Tokens.list(store), rotation);
+        names(isDown),
+        names(isDown.or(exchange::hasList).negate()),
+        Tokens.list(store),
+        rotation,
+        Optional.of(exclusions.nodeKeys().list()));
   }
 
   private List<String> names(Predicate<NodeId> selected) {

@@ -2,6 +2,7 @@ package dev.regent.agent.trust;
 
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.process.Failure;
+import dev.regent.agent.trust.secrets.RotationFile;
 import dev.regent.config.settings.local.LocalSettings;
 import dev.regent.config.trust.RotationStage;
 import dev.regent.config.trust.TrustEntry;
@@ -14,7 +15,9 @@ import dev.regent.protocol.report.WarningCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -28,7 +31,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class TrustService {
   static final String EXCLUDED =
-      "this machine has been removed or replaced, and the cluster refuses its key; turn "
+      "this machine has been excluded, removed or replaced, and the cluster refuses its key; turn "
           + "it off, or see docs/operations/nodes.md to add it again";
 
   private static final Logger LOG = LoggerFactory.getLogger(TrustService.class);
@@ -47,33 +50,39 @@ public final class TrustService {
   private final RotationLeader leader;
   private final Departures departures;
   private final CertificateNames names;
+  private final OldSessions oldSessions;
+  private final NodeKeys nodeKeys;
+  private final Exclusions exclusions;
   private final Semaphore wanted = new Semaphore(0);
+  private final Map<WarningCode, Optional<String>> warnings = new EnumMap<>(WarningCode.class);
   private volatile long changedAt = System.nanoTime();
   private long polledAt = System.nanoTime() - AT_REST.toNanos();
-  private Optional<String> warning = Optional.empty();
 
   public TrustService(TrustStore store, MemberTls tls, LocalSettings local, TrustedNode daemon)
       throws IOException {
     Path state = Path.of(local.stateDirectory());
     this.store = store;
     this.daemon = daemon;
-    this.exchange = new ListExchange(store, tls, wanted::release);
+    this.exchange = new ListExchange(store, tls, wanted::release, store::accept);
     this.keys = new KeyRotation(store, exchange, tls, state.resolve(MemberKey.FILE));
     this.secrets = new SecretRotation(keys, new RotationFile(local.secrets()), daemon);
     this.leader = new RotationLeader(keys, secrets, daemon);
     this.departures = new Departures(store, daemon, state);
     this.names = new CertificateNames(store, daemon);
+    this.oldSessions = new OldSessions(new RotationFile(local.secrets()), daemon);
+    this.nodeKeys = new NodeKeys(store, departures::members);
+    this.exclusions = new Exclusions(keys, nodeKeys, daemon);
     exchange.announce(secrets.applied());
   }
 
   /** Fetches what a starting node has missed, so that it never serves a revoked credential. */
   public static void catchUp(TrustStore store, MemberTls tls) {
-    new ListExchange(store, tls, () -> {}).exchange(_ -> true);
+    new CatchUp(store).run(tls);
   }
 
   /** {@code history} takes a sentence about each change, and must not block. */
   public TrustRequests requests(Consumer<String> history) {
-    return new TrustRequests(new TrustChanges(keys, history), secrets, leader, names);
+    return new TrustRequests(new TrustChanges(keys, history), leader, names, exclusions);
   }
 
   public MemberCommands memberCommands() {
@@ -118,7 +127,10 @@ public final class TrustService {
     }
     Optional<String> problem = isExcluded ? Optional.of(EXCLUDED) : step();
     Optional<String> ofNames = isExcluded ? Optional.empty() : names.step();
-    warn(problem.or(() -> ofNames).or(() -> rotation.flatMap(this::notice)));
+    warn(WarningCode.TRUST, problem.or(() -> ofNames).or(() -> rotation.flatMap(this::notice)));
+    if (store.isDataNode()) {
+      warnOfKeys(isExcluded);
+    }
     exchange.exchange(node -> exchange.up(node).isPresent() && !exchange.isInformed(node));
     try {
       var _ = wanted.tryAcquire(pause.toMillis(), TimeUnit.MILLISECONDS);
@@ -145,6 +157,10 @@ public final class TrustService {
       if (store.isDataNode() && rotation.isPresent()) {
         store.change(keys::entries);
         secrets.step(rotation.get());
+        oldSessions.follow(secrets.applied());
+        if (leader.havePasswords(rotation.get())) {
+          oldSessions.end();
+        }
         announce(offered, Optional.empty());
         leader.step(rotation.get());
       }
@@ -158,7 +174,12 @@ public final class TrustService {
 
   private void announce(Optional<KeyDigest> offered, Optional<String> problem) {
     exchange.announce(
-        new Progress(offered, secrets.applied().secrets(), secrets.applied().stage(), problem));
+        new Progress(
+            offered,
+            secrets.applied().secrets(),
+            secrets.applied().stage(),
+            problem,
+            Optional.of(oldSessions.isDue())));
   }
 
   private Optional<String> notice(TrustEntry.Rotation rotation) {
@@ -184,13 +205,28 @@ public final class TrustService {
         .filter(_ -> RotationLeader.isInGrace(rotation));
   }
 
-  private void warn(Optional<String> now) {
-    if (!now.equals(warning)) {
-      LOG.warn("warning={} {}", WarningCode.TRUST.text(), now.orElse("is over"));
+  /** One line in the status is enough, so only a primary's node warns. */
+  private void warnOfKeys(boolean isExcluded) {
+    boolean isSpeaking =
+        !isExcluded && daemon.servers().stream().anyMatch(RotationLeader::isPrimary);
+    warn(WarningCode.EXCLUDED, nodeKeys.excludedWarning().filter(_ -> isSpeaking));
+    if (!isSpeaking) {
+      warn(WarningCode.KEY_WITHOUT_MEMBER, Optional.empty());
+    } else {
+      nodeKeys
+          .withoutMember()
+          .ifPresent(nodes -> warn(WarningCode.KEY_WITHOUT_MEMBER, NodeKeys.warning(nodes)));
     }
-    if (now.isPresent() || warning.isPresent()) {
-      daemon.warn(now);
+  }
+
+  private void warn(WarningCode code, Optional<String> now) {
+    Optional<String> before = warnings.getOrDefault(code, Optional.empty());
+    if (!now.equals(before)) {
+      LOG.warn("warning={} {}", code.text(), now.orElse("is over"));
     }
-    warning = now;
+    if (now.isPresent() || before.isPresent()) {
+      daemon.warn(code, now);
+    }
+    warnings.put(code, now);
   }
 }

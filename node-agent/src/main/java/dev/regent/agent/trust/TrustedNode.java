@@ -6,6 +6,7 @@ import dev.regent.controller.tls.MemberKey;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.report.WarningCode;
 import dev.regent.protocol.state.DatabaseState;
 import java.io.IOException;
 import java.util.List;
@@ -47,5 +48,5 @@ public interface TrustedNode {
   void setExcluded(boolean excluded);
 
   /** Shows a problem in the status, or ends it. */
-  void warn(Optional<String> problem);
+  void warn(WarningCode code, Optional<String> problem);
 }

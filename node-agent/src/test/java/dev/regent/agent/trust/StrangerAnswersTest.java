@@ -50,7 +50,9 @@ class StrangerAnswersTest {
   private static byte[] answer(String text) {
     try {
       var list = Optional.of(new SignedList("TEXT", "signer", "signature"));
-      var progress = new Progress(Optional.of(KEY), "", Progress.NONE.stage(), Optional.of("why"));
+      var progress =
+          new Progress(
+              Optional.of(KEY), "", Progress.NONE.stage(), Optional.of("why"), Optional.of(true));
       String json = NodeJson.write(new ListExchange.Greeting(list, "print", progress));
       return (HEAD + json.replace("TEXT", text)).getBytes(UTF_8);
     } catch (IOException impossible) {

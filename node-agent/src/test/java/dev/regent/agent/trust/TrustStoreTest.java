@@ -18,6 +18,7 @@ import dev.regent.controller.http.security.NodeJson;
 import dev.regent.controller.tls.KeyMaker;
 import dev.regent.controller.tls.MemberKey;
 import dev.regent.protocol.DatabaseName;
+import dev.regent.protocol.KeyDigest;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.command.Command;
 import java.io.IOException;
@@ -227,6 +228,71 @@ class TrustStoreTest {
 
     assertThat(a.security().tokens()).containsOnlyKeys("ann");
     assertThat(a.security().keys()).containsOnlyKeys(A, W);
+  }
+
+  private void exclude(NodeId node) throws Exception {
+    a.change(() -> new TrustOverlay(file, a.list(), A).exclusion(node));
+  }
+
+  @Test
+  void anExcludedNodeKeepsItsPlaceButNoKey() throws Exception {
+    KeyDigest next = key("new").digest();
+    TrustEntry changing = new TrustEntry.Keys(B, key("b").digest(), Optional.of(next), 1);
+    a.change(() -> List.of(changing));
+
+    exclude(B);
+    a.accept(SignedList.of(listWith(EVE), key("b")));
+    a.accept(SignedList.of(listWith(EVE), key("new")));
+
+    assertThat(open(A).get().isExcluded(B)).isTrue();
+    assertThat(a.get().databases()).isEqualTo(file.databases());
+    assertThat(a.list().isRevoked(next)).isTrue();
+    assertThat(a.security().tokens()).containsOnlyKeys("ann");
+    assertThat(new TrustOverlay(file, a.list(), A).exclusion(B)).isEmpty();
+  }
+
+  @Test
+  void theReplacementOfAnExcludedNodeCanBeExcludedToo() throws Exception {
+    exclude(B);
+    var machine =
+        new InvitedMachine(
+            ORDERS, B, NodeRole.DATA, "10.0.0.2", key("new").digest(), true, a.security().key(B));
+    a.change(() -> machine.entries(new TrustOverlay(file, a.list(), A)));
+    assertThat(a.security().validKeys(B)).containsExactly(machine.key());
+
+    exclude(B);
+
+    assertThat(a.get().isExcluded(B)).isTrue();
+  }
+
+  @Test
+  void aReturningNodeIgnoresAnExcludedOneThatAnswersFirst() throws Exception {
+    SignedList stolen = SignedList.of(listWith(EVE), key("b"));
+    exclude(B);
+    TrustStore late = open(W);
+    CatchUp catchUp = new CatchUp(late);
+
+    catchUp.receive(stolen);
+    catchUp.receive(SignedList.of(a.list(), key("a")));
+    catchUp.merge();
+
+    assertThat(late.list()).isEqualTo(a.list());
+  }
+
+  @Test
+  void aKeyWithoutAMemberIsShown() throws Exception {
+    NodeKeys shown = new NodeKeys(a, () -> Optional.of(Set.of(A, W)));
+    assertThat(shown.withoutMember()).contains(List.of(B));
+    assertThat(shown.list())
+        .extracting(NodeKeys.View::state)
+        .containsExactly("member", "not-a-member", "member");
+    assertThat(new NodeKeys(a, Optional::empty).list())
+        .allMatch(one -> one.state().equals("unknown"));
+
+    exclude(B);
+
+    assertThat(shown.withoutMember()).contains(List.of());
+    assertThat(shown.excludedWarning()).get().asString().contains("has excluded b;");
   }
 
   @Test

@@ -133,6 +133,10 @@ public final class NewMachines implements AutoCloseable {
     return CommandRun.of(configuration(A), command, arguments);
   }
 
+  public CommandRun regentOn(NodeId node, String command, String... arguments) {
+    return CommandRun.of(configuration(node), command, arguments);
+  }
+
   /** Runs {@code regent status} on this machine. */
   public CommandRun statusOn(NodeId node) {
     return CommandRun.of(configuration(node), "status");

@@ -13,6 +13,9 @@ public enum NodeAction {
   EXCHANGE(Optional.of(AccessRole.READER)),
   SECRETS(Optional.of(AccessRole.ADMIN)),
   ADMIT(Optional.of(AccessRole.ADMIN)),
+  EXCLUDE(Optional.of(AccessRole.ADMIN)),
+  /** Returns whether this node has ended the connections of the excluded nodes. */
+  DISCONNECTION(Optional.of(AccessRole.ADMIN)),
   SECURITY(Optional.of(AccessRole.ADMIN)),
   ADD_TOKEN(Optional.of(AccessRole.ADMIN)),
   REVOKE_TOKEN(Optional.of(AccessRole.ADMIN)),

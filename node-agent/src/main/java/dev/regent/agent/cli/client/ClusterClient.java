@@ -1,6 +1,7 @@
 package dev.regent.agent.cli.client;
 
 import dev.regent.config.settings.NodeRole;
+import dev.regent.config.settings.NodeSettings;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -8,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Asks all nodes at once and takes the leader's answer, or, where that does not come soon, another
@@ -185,12 +187,18 @@ public final class ClusterClient {
    * secret, and to read what a data node will sign or act on.
    */
   public ClusterClient withoutWitnesses() {
+    return without(node -> node.role() == NodeRole.WITNESS);
+  }
+
+  /** Leaves out these nodes of a secured cluster. */
+  public ClusterClient without(Predicate<NodeSettings> unwanted) {
     return new ClusterClient(
         http,
-        named.stream()
-            .filter(address ->
-                http.proven(address).filter(node -> node.role() == NodeRole.WITNESS).isEmpty())
-            .toList());
+        named.stream().filter(address -> http.proven(address).filter(unwanted).isEmpty()).toList());
+  }
+
+  boolean isEmpty() {
+    return named.isEmpty();
   }
 
   /** Asks only this one of the nodes. */

@@ -59,7 +59,8 @@ record Credentials(Optional<MemberTls> key, Optional<String> token) {
   Map<URI, HttpTransport.Way> ways(LoadResult.Loaded settings) {
     Map<URI, HttpTransport.Way> ways = new LinkedHashMap<>();
     for (NodeSettings node : settings.cell().nodes()) {
-      if (token.isPresent() && node.role() == NodeRole.WITNESS) {
+      if ((token.isPresent() && node.role() == NodeRole.WITNESS)
+          || settings.cell().isExcluded(node.id())) {
         continue;
       }
       ways.put(

@@ -21,6 +21,11 @@ public record NodeActions(ClusterClient nodes) {
 
   /** Returns the successful answer, or throws the reason for any other. */
   public NodeReply.Answered send(NodeAction action, String json) throws IOException {
+    if (nodes.isEmpty()) {
+      throw new IOException(
+          "this request needs another data node, and there is none; see "
+              + "docs/operations/disaster-recovery.md");
+    }
     return switch (nodes.command(action.path(), json)) {
       case NodeReply.Answered answer when answer.code() == 200 -> answer;
       case NodeReply.Answered answer ->

@@ -6,7 +6,7 @@ import dev.regent.agent.postgres.layout.Passwords;
 import dev.regent.agent.postgres.layout.PgBouncerAccess;
 import dev.regent.agent.postgres.layout.RolePasswords;
 import dev.regent.agent.process.Failure;
-import dev.regent.agent.trust.RotationFile;
+import dev.regent.agent.trust.secrets.RotationFile;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.ClusterSecurity;
 import dev.regent.config.settings.local.PgBouncer;

@@ -33,9 +33,19 @@ public final class HbaFile {
   }
 
   private String openText(HbaRules users) {
-    return files.exists(layout.poolerMarker())
-        ? HbaText.openToPoolers(addresses.all(), users)
-        : HbaText.open(addresses.all(), users);
+    return HbaText.prepend(
+        HbaText.rejecting(addresses.excluded()),
+        files.exists(layout.poolerMarker())
+            ? HbaText.openToPoolers(addresses.all(), users)
+            : HbaText.open(addresses.all(), users));
+  }
+
+  /** Returns whether the file has no rule that admits an excluded node (K6). */
+  public boolean rejectsExcluded() throws IOException {
+    String text = text();
+    return HbaText.isOpen(text)
+        ? text.contains(HbaText.rejecting(addresses.excluded()))
+        : text.startsWith(HbaText.closed(addresses.all()));
   }
 
   /** Admits clients by the best rules that there are. */

@@ -93,10 +93,22 @@ public final class HbaText {
 
   /** The same with one more, who is that user of the operating system. */
   static String admitting(String osUser, String text) {
-    int rules = text.indexOf('\n') + 1;
-    return text.substring(0, rules)
-        + "local %s \"%s\" peer\n".formatted(String.join(",", MaintenanceDatabase.ALL), osUser)
-        + text.substring(rules);
+    return prepend(
+        "local %s \"%s\" peer\n".formatted(String.join(",", MaintenanceDatabase.ALL), osUser),
+        text);
+  }
+
+  /** Puts rules before all others, after the comment in the first line. */
+  static String prepend(String rules, String text) {
+    int start = text.indexOf('\n') + 1;
+    return text.substring(0, start) + rules + text.substring(start);
+  }
+
+  /** Returns the rules that reject every connection from these addresses (K6). */
+  static String rejecting(Set<String> addresses) {
+    return addresses.stream()
+        .map(address -> "host all,replication all %s reject\n".formatted(range(address)))
+        .collect(Collectors.joining());
   }
 
   static boolean isOpen(String text) {

@@ -12,6 +12,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -77,9 +78,23 @@ public final class HostAddresses {
     }
   }
 
-  /** Of all data nodes. */
+  /** Returns the addresses of the data nodes that have not been excluded. */
   public Set<String> all() {
-    return hosts()
+    List<Peer> excluded = peers.excluded();
+    return addressesOf(hosts(peers.now().stream().filter(peer -> !excluded.contains(peer))));
+  }
+
+  /** Returns the addresses of excluded data nodes, except those that another node needs (K6). */
+  public Set<String> excluded() {
+    Set<String> addresses =
+        addressesOf(peers.excluded().stream().map(peer -> peer.endpoint().host()));
+    addresses.removeAll(all());
+    addresses.removeAll(Set.of("127.0.0.1", "0:0:0:0:0:0:0:1"));
+    return addresses;
+  }
+
+  private Set<String> addressesOf(Stream<String> hosts) {
+    return hosts
         .map(host -> known.getOrDefault(host, ""))
         .filter(found -> !found.isEmpty())
         .flatMap(addresses -> Stream.of(addresses.split(" ", -1)))
@@ -169,7 +184,11 @@ public final class HostAddresses {
   }
 
   private Stream<String> hosts() {
-    return Stream.concat(Stream.of(settings.endpoint()), peers.now().stream().map(Peer::endpoint))
+    return hosts(peers.now().stream());
+  }
+
+  private Stream<String> hosts(Stream<Peer> others) {
+    return Stream.concat(Stream.of(settings.endpoint()), others.map(Peer::endpoint))
         .map(endpoint -> endpoint.host())
         .distinct();
   }

@@ -2,9 +2,11 @@ package dev.regent.agent.postgres.layout;
 
 import dev.regent.agent.postgres.layout.PostgresSettings.Peer;
 import dev.regent.config.settings.DataNodeSettings;
+import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The other data nodes, which come and go while the server runs (M8). Thread-safe. */
@@ -13,6 +15,8 @@ public final class OtherDataNodes {
   private volatile Known known;
   private volatile Optional<NodeId> witness = Optional.empty();
   private volatile Optional<NodeId> primary = Optional.empty();
+
+  private volatile Predicate<NodeId> isExcluded = _ -> false;
 
   /**
    * Who they are.
@@ -29,6 +33,20 @@ public final class OtherDataNodes {
 
   public List<Peer> now() {
     return known.peers();
+  }
+
+  /** Sets the test for nodes that have been excluded (K6). It must not block. */
+  public void excludeIf(Predicate<NodeId> test) {
+    isExcluded = test;
+  }
+
+  /** Returns those of {@link #now} that have been excluded. */
+  public List<Peer> excluded() {
+    return now().stream().filter(peer -> isExcluded.test(peer.node())).toList();
+  }
+
+  public boolean isExcluded(Endpoint server) {
+    return excluded().stream().anyMatch(peer -> peer.endpoint().equals(server));
   }
 
   /** Whom this standby belongs to, which may stream from another standby. */

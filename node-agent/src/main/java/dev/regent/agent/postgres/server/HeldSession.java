@@ -20,7 +20,9 @@ public final class HeldSession implements AutoCloseable {
 
   /** To that server, which may have restarted in the meantime. */
   public SqlSession to(Endpoint endpoint) throws JobFailed {
-    if (!to.equals(Optional.of(endpoint)) || held.filter(this::isUsable).isEmpty()) {
+    if (!to.equals(Optional.of(endpoint))
+        || sessions.isExcluded(endpoint)
+        || held.filter(this::isUsable).isEmpty()) {
       close();
       held = Optional.of(sessions.ordinary(endpoint));
       to = Optional.of(endpoint);

@@ -90,7 +90,7 @@ public record ServerContext(
         addresses,
         new DataProcesses(layout),
         new ToolRunner(settings, files),
-        new Sessions(settings),
+        new Sessions(settings, peers::isExcluded),
         waits,
         guard,
         deaths,

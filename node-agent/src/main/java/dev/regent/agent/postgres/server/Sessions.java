@@ -22,6 +22,7 @@ import java.util.Iterator;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The agent's sessions. Two are held: one for observing, one for jobs.
@@ -47,6 +48,7 @@ public final class Sessions implements AutoCloseable {
   private static final int LOGIN_ATTEMPTS = 5;
 
   private final PostgresSettings settings;
+  private final Predicate<Endpoint> isExcluded;
   private Optional<SqlSession> observing = Optional.empty();
   private Optional<SqlSession> working = Optional.empty();
   private volatile boolean wasIdle;
@@ -62,7 +64,17 @@ public final class Sessions implements AutoCloseable {
   }
 
   public Sessions(PostgresSettings settings) {
+    this(settings, _ -> false);
+  }
+
+  /** No session is opened on the server of an excluded node (K6). */
+  Sessions(PostgresSettings settings, Predicate<Endpoint> isExcluded) {
     this.settings = settings;
+    this.isExcluded = isExcluded;
+  }
+
+  boolean isExcluded(Endpoint server) {
+    return isExcluded.test(server);
   }
 
   /** The session for looking; opened again when lost. */
@@ -277,6 +289,10 @@ public final class Sessions implements AutoCloseable {
     properties.setProperty("gssEncMode", "disable");
     if (!endpoint.equals(own())) {
       requireTrusted(endpoint);
+      if (isExcluded(endpoint)) {
+        throw JobFailed.retry(
+            ProblemCode.UPSTREAM_UNREACHABLE, "the node at " + endpoint + " has been excluded");
+      }
       properties.setProperty(
           "options", properties.getProperty("options") + " " + RegentSettings.KEEPALIVES);
       properties.putAll(new ServerTls(settings).properties());

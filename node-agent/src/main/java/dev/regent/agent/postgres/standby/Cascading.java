@@ -2,8 +2,10 @@ package dev.regent.agent.postgres.standby;
 
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.Job.Upstream;
+import dev.regent.agent.postgres.auth.ExcludedSessions;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.PostgresSettings;
+import dev.regent.agent.postgres.recovery.WalReceiverStop;
 import dev.regent.agent.postgres.server.DataDirectory;
 import dev.regent.agent.postgres.server.HeldSession;
 import dev.regent.agent.postgres.server.JobRunner;
@@ -36,11 +38,18 @@ public final class Cascading {
   /** A receiver that changes over is away for less than that. */
   private static final Duration CHANGE_OVER = Duration.ofSeconds(1);
 
+  /**
+   * An excluded primary that lost its standby before it lost its majority could commit that it is
+   * alone, and no standby could then be promoted (S1). The other voters get a second's head start.
+   */
+  private static final int LOOKS_TO_LEAVE_EXCLUDED = 2;
+
   private final ServerContext server;
   private final DataDirectory directory;
   private final HeldSession toStandby;
   private volatile Optional<Job.Follow> followed = Optional.empty();
   private SourceChoice choice = SourceChoice.PRIMARY;
+  private int looksAtExcluded;
 
   public Cascading(ServerContext server, DataDirectory directory) {
     this.server = server;
@@ -66,6 +75,11 @@ public final class Cascading {
    * answer, so this runs without the lock of the jobs.
    */
   private Optional<Move> look(SqlSession session) throws JobFailed, IOException {
+    looksAtExcluded = ExcludedSessions.followsExcluded(server) ? looksAtExcluded + 1 : 0;
+    if (looksAtExcluded >= LOOKS_TO_LEAVE_EXCLUDED) {
+      toStandby.close();
+      return Optional.of(new Move(server.config().dynamic().conninfo(), Optional.empty()));
+    }
     Optional<Job.Follow> job = followed.filter(one -> one.through().isPresent());
     String now = job.isPresent() ? server.config().dynamic().conninfo() : "";
     if (now.isEmpty()) {
@@ -81,15 +95,17 @@ public final class Cascading {
     choice = choice.seen(isOfUse(standby, session));
     return choice.isThrough() == isThrough
         ? Optional.empty()
-        : Optional.of(new Move(now, choice.isThrough() ? standby : job.get().upstream()));
+        : Optional.of(
+            new Move(now, Optional.of(choice.isThrough() ? standby : job.get().upstream())));
   }
 
   /**
    * From one connection to another server.
    *
    * @param from the connection that the receiver had when this was decided
+   * @param to empty if the receiver only has to leave an excluded node
    */
-  private record Move(String from, Upstream to) {}
+  private record Move(String from, Optional<Upstream> to) {}
 
   /**
    * To be called while no job runs. Returns when the receiver streams again, or else the next look
@@ -101,11 +117,16 @@ public final class Cascading {
         || !server.isInRecovery()) {
       return;
     }
-    LOG.info("now streaming WAL from {}", move.to().node());
-    server.config().writeDynamic(server.config().following(Optional.of(move.to())));
+    if (move.to().isEmpty()) {
+      LOG.info("Stopping the WAL receiver, because it streams from an excluded node");
+      new WalReceiverStop(server, directory).stop();
+      return;
+    }
+    LOG.info("now streaming WAL from {}", move.to().get().node());
+    server.config().writeDynamic(server.config().following(move.to()));
     server.reloadSeen();
     StreamingCheck following = new StreamingCheck(server, Optional.empty());
-    var _ = server.waits().until(() -> following.isReceiving(move.to()), STEP, CHANGE_OVER);
+    var _ = server.waits().until(() -> following.isReceiving(move.to().get()), STEP, CHANGE_OVER);
   }
 
   private String conninfo(Upstream upstream) {

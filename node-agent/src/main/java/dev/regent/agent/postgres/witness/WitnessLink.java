@@ -76,10 +76,13 @@ public final class WitnessLink {
   }
 
   StoreClient connect(WitnessOrder order) throws IOException {
-    return StoreClient.connect(
-        order.endpoint(),
-        server.settings().database(),
-        tls.map(own -> own.socketsTo(order.plan().node())));
+    StoreClient client =
+        StoreClient.connect(
+            order.endpoint(),
+            server.settings().database(),
+            tls.map(own -> own.socketsTo(order.plan().node())));
+    tls.ifPresent(own -> own.watch(client, order.plan().node()));
+    return client;
   }
 
   StoreKeys keys() {

@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +50,18 @@ class HostAddressesTest {
     assertThat(HbaText.closed(begun().all()))
         .contains("host replication,postgres regent_repl 10.0.0.2/32 scram-sha-256")
         .doesNotContain("db2");
+  }
+
+  @Test
+  void anExcludedNodeIsRejectedUnlessItsAddressIsShared() throws IOException {
+    HostAddresses addresses = begun(_ -> true);
+    assertThat(addresses.all()).containsExactly("10.0.0.1");
+    assertThat(addresses.excluded()).containsExactly("10.0.0.2");
+
+    for (String shared : List.of("10.0.0.1", "127.0.0.1", "::1")) {
+      hosts.put("db2", shared);
+      assertThat(begun(_ -> true).excluded()).as(shared).isEmpty();
+    }
   }
 
   @Test
@@ -88,9 +101,13 @@ class HostAddressesTest {
   }
 
   private HostAddresses begun() throws IOException {
-    HostAddresses addresses =
-        new HostAddresses(
-            settings(), new OtherDataNodes(settings()), TestFiles.OWN, this::addresses);
+    return begun(_ -> false);
+  }
+
+  private HostAddresses begun(Predicate<NodeId> isExcluded) throws IOException {
+    OtherDataNodes peers = new OtherDataNodes(settings());
+    peers.excludeIf(isExcluded);
+    HostAddresses addresses = new HostAddresses(settings(), peers, TestFiles.OWN, this::addresses);
     addresses.begin();
     return addresses;
   }

@@ -8,6 +8,7 @@ import dev.regent.agent.cli.syntax.Arguments;
 import dev.regent.agent.cli.syntax.CommonOptions;
 import dev.regent.agent.cli.syntax.Option;
 import dev.regent.agent.cli.syntax.Syntax;
+import dev.regent.agent.trust.NodeKeys;
 import dev.regent.agent.trust.SecurityView;
 import dev.regent.agent.trust.TrustRequests;
 import dev.regent.config.settings.check.DurationText;
@@ -44,7 +45,7 @@ public final class RotateCommand extends NodeActionCommand {
         the keys of application machines (regent invite --pooler)
         the passwords of your own roles, subscriptions and foreign servers
         your own TLS keys, regent_pgbouncer.password, and secrets in hooks or settings
-      Also review regent token list, regent settings show and regent hba show.
+      Also review regent security list, regent settings show and regent hba show.
       """;
 
   public RotateCommand() {
@@ -53,7 +54,8 @@ public final class RotateCommand extends NodeActionCommand {
                 "security rotate",
                 """
                 Replace the node keys, the passwords of Regent's roles and the certificate
-                authority. Run the command on a node. Automatic failover stays on, and a node that
+                authority, and end the sessions that used the old passwords, including running
+                backups. Run the command on a node. Automatic failover stays on, and a node that
                 is down catches up when it returns. Servers change to the new authority after a
                 grace period, in which regent security authority prints both certificates for your
                 clients. If a rotation is running already, the command follows that one.
@@ -114,7 +116,8 @@ public final class RotateCommand extends NodeActionCommand {
         silence = "; " + changingKeys.getMessage();
       }
     }
-    report(rotation, view.unreachable(), terminal.out());
+    report(rotation, terminal.out());
+    reportExceptions(view, rotation, terminal.out());
   }
 
   private static Duration duration(Arguments arguments, Option option, String usual)
@@ -140,8 +143,7 @@ public final class RotateCommand extends NodeActionCommand {
     };
   }
 
-  private static void report(
-      SecurityView.Rotation rotation, List<String> unreachable, PrintStream out) {
+  private static void report(SecurityView.Rotation rotation, PrintStream out) {
     if (rotation.keysOnly()) {
       out.println(
           "The node keys are replaced. With a second site or openGauss, you have to "
@@ -157,11 +159,31 @@ public final class RotateCommand extends NodeActionCommand {
       out.println(
           "The rotation is complete. The old keys, passwords and authority are no longer valid.");
     }
-    unreachable.forEach(node ->
+  }
+
+  private static void reportExceptions(
+      SecurityView view, SecurityView.Rotation rotation, PrintStream out) {
+    view.unreachable()
+        .forEach(node ->
+            out.printf(
+                "However, %s does not answer, and its old key may stay valid until it "
+                    + "returns. If the%nmachine is lost, replace or remove it, and rotate again.%n",
+                node));
+    for (NodeKeys.View node : view.nodes().orElse(List.of())) {
+      if (node.state().equals(NodeKeys.NO_MEMBER)) {
         out.printf(
-            "However, %s does not answer, and its old key may stay valid until it "
-                + "returns. If the%nmachine is lost, replace or remove it, and rotate again.%n",
-            node));
+            "The key of %s is valid, but belongs to no member. If you do not know that machine,%n"
+                + "run regent security exclude %<s, and rotate again.%n",
+            node.node());
+      }
+    }
+    List<String> older = rotation.keepingSessions().orElse(List.of("a data node"));
+    if (!older.isEmpty() && !rotation.keysOnly()) {
+      out.printf(
+          "Sessions with the old passwords go on where an older release runs (%s). Restart%n"
+              + "PostgreSQL there to end them.%n",
+          String.join(", ", older));
+    }
     out.print(REMAINING);
   }
 }

@@ -138,22 +138,26 @@ public final class TokenCommands {
       } else if (tokens.isEmpty()) {
         terminal.out().println("There are no tokens; see regent help token.");
       } else {
-        Table table = Table.withHeader("NAME", "KIND", "ROLE", "EXPIRES", "SOURCE");
-        tokens.forEach(one ->
-            table.row(
-                one.name(),
-                one.kind(),
-                one.role(),
-                one.expires().map(Show::end).orElse("never"),
-                one.source()));
-        terminal.print(table.lines());
+        terminal.print(table(tokens).lines());
       }
       return ExitCodes.OK;
     }
+  }
 
-    private static String end(String time) {
-      return Instant.parse(time).isAfter(Instant.now()) ? time : time + " (expired)";
-    }
+  static Table table(List<Tokens.View> tokens) {
+    Table table = Table.withHeader("NAME", "KIND", "ROLE", "EXPIRES", "SOURCE");
+    tokens.forEach(one ->
+        table.row(
+            one.name(),
+            one.kind(),
+            one.role(),
+            one.expires().map(TokenCommands::end).orElse("never"),
+            one.source()));
+    return table;
+  }
+
+  private static String end(String time) {
+    return Instant.parse(time).isAfter(Instant.now()) ? time : time + " (expired)";
   }
 
   private static final class Revoke extends NodeActionCommand {

@@ -13,7 +13,7 @@ import dev.regent.agent.process.Failure;
 import dev.regent.agent.setup.MachineService;
 import dev.regent.agent.setup.Securing;
 import dev.regent.agent.setup.SetupRefused;
-import dev.regent.agent.trust.RotationFile;
+import dev.regent.agent.trust.secrets.RotationFile;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.ClusterSettings;
@@ -55,7 +55,7 @@ public final class SecurityCommand extends ParsedCommand {
                 List.of(JOIN, JoinTokenPrompt.FILE, CREATE, NodeCommand.CONFIG),
                 "enable|authority")
             .withExamples("regent security enable", "regent security authority"),
-        "Secure a cluster, rotate its secrets or print its CA");
+        "Secure a cluster, rotate its secrets or exclude a node");
     this.answers = answers;
   }
 
@@ -63,7 +63,7 @@ public final class SecurityCommand extends ParsedCommand {
   protected int run(Arguments arguments, Terminal terminal) {
     String word = String.join(" ", arguments.all(Syntax.OPERANDS));
     if (!word.matches("enable|authority")) {
-      return usageError("expected enable, rotate or authority", terminal);
+      return usageError("expected enable, rotate, exclude, list or authority", terminal);
     }
     try {
       Path file =

@@ -102,13 +102,11 @@ record Vacancies(LoadResult.Loaded settings, DatabaseName database, JsonObject s
             .database(database)
             .flatMap(one -> one.dataNode(node.id()))
             .map(DataNodeSettings::endpoint);
-    if (entry("nodes", node.id()).filter(one -> one.is("reportFresh")).isPresent()
-        || Stream.concat(Stream.of(node.httpEndpoint()), server.stream())
-            .parallel()
-            .anyMatch(Ports::isListening)) {
+    if (!settings.cell().isExcluded(node.id()) && isRunning(node, server)) {
       throw new SetupRefused(
           ("%s is still running; turn that machine off first, and wait until regent status"
-                  + " shows a primary without it")
+                  + " shows a primary without it. If it was stolen, run regent security"
+                  + " exclude %<s")
               .formatted(node.id()));
     }
     if (status
@@ -126,6 +124,13 @@ record Vacancies(LoadResult.Loaded settings, DatabaseName database, JsonObject s
         Set.of(node.id()),
         entry("voters", node.id()).isPresent(),
         server.isPresent() ? Optional.of(requirements()) : Optional.empty());
+  }
+
+  private boolean isRunning(NodeSettings node, Optional<Endpoint> server) {
+    return entry("nodes", node.id()).filter(one -> one.is("reportFresh")).isPresent()
+        || Stream.concat(Stream.of(node.httpEndpoint()), server.stream())
+            .parallel()
+            .anyMatch(Ports::isListening);
   }
 
   private Requirements requirements() throws SetupRefused {

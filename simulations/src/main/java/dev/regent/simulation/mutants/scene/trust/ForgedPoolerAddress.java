@@ -47,8 +47,13 @@ public final class ForgedPoolerAddress implements Directed {
   }
 
   static ClusterSettings cluster() {
+    return cluster("");
+  }
+
+  /** Returns the settings of three nodes, with these additional lines. */
+  static ClusterSettings cluster(String more) {
     try {
-      Path file = Files.writeString(Files.createTempFile("regent-scene", ".conf"), FILE);
+      Path file = Files.writeString(Files.createTempFile("regent-scene", ".conf"), FILE + more);
       LoadResult result = ConfigLoader.loadWithoutTrustList(file);
       Files.delete(file);
       return ((LoadResult.Loaded) result).cell();

@@ -1,4 +1,4 @@
-package dev.regent.agent.trust;
+package dev.regent.agent.trust.secrets;
 
 import dev.regent.agent.postgres.layout.RolePasswords;
 import dev.regent.config.trust.RotationStage;
@@ -10,9 +10,9 @@ import java.util.Optional;
  *
  * @param authority the key and certificate in PEM, unless the cluster has no authority
  */
-record SharedSecrets(RolePasswords passwords, Optional<String> authority) {
+public record SharedSecrets(RolePasswords passwords, Optional<String> authority) {
   /** The secrets before and after a rotation. */
-  record Change(SharedSecrets before, SharedSecrets after) {
+  public record Change(SharedSecrets before, SharedSecrets after) {
     SharedSecrets at(RotationStage stage) {
       return new SharedSecrets(
           (stage.isBefore(RotationStage.PASSWORDS) ? before : after).passwords(),

@@ -1,4 +1,4 @@
-package dev.regent.agent.trust;
+package dev.regent.agent.trust.secrets;
 
 import dev.regent.agent.os.Account;
 import dev.regent.agent.os.PathControl;
@@ -39,12 +39,15 @@ public record RotationFile(SecretFiles files) {
    *
    * @param change empty once the rotation is complete
    * @param formerPasswords the superuser's, the newest first
+   * @param hasOldSessions whether sessions with former passwords have yet to be ended. Release
+   *     0.4.0 does not write it.
    */
-  record Content(
+  public record Content(
       String secrets,
       RotationStage stage,
       Optional<SharedSecrets.Change> change,
-      List<String> formerPasswords) {
+      List<String> formerPasswords,
+      Optional<Boolean> hasOldSessions) {
     Stream<SharedSecrets> both() {
       return change.stream().flatMap(one -> Stream.of(one.after(), one.before()));
     }
@@ -69,11 +72,11 @@ public record RotationFile(SecretFiles files) {
     return directory().resolve("rotation.json");
   }
 
-  Content read() throws IOException {
+  public Content read() throws IOException {
     try {
       return NodeJson.read(Files.readString(file()), Content.class);
     } catch (NoSuchFileException none) {
-      return new Content("", RotationStage.KEYS, Optional.empty(), List.of());
+      return new Content("", RotationStage.KEYS, Optional.empty(), List.of(), Optional.empty());
     } catch (NodeJson.Malformed damaged) {
       throw new IOException(
           file() + " is damaged; move it away, and the node fetches it from another", damaged);
@@ -97,7 +100,8 @@ public record RotationFile(SecretFiles files) {
   }
 
   /** Stores a rotation's secrets without using any of them. */
-  void begin(String secrets, SharedSecrets.Change change, RolePasswords inUse) throws IOException {
+  public void begin(String secrets, SharedSecrets.Change change, RolePasswords inUse)
+      throws IOException {
     List<String> former =
         Stream.concat(
                 Stream.of(inUse.superuser(), change.before().passwords().superuser()),
@@ -105,11 +109,13 @@ public record RotationFile(SecretFiles files) {
             .distinct()
             .limit(FORMER_PASSWORDS)
             .toList();
-    write(new Content(secrets, RotationStage.KEYS, Optional.of(change), former));
+    write(
+        new Content(
+            secrets, RotationStage.KEYS, Optional.of(change), former, read().hasOldSessions()));
   }
 
   /** Writes the password files and the authority of this stage. A crash repeats the whole step. */
-  void advance(RotationStage stage) throws IOException {
+  public void advance(RotationStage stage) throws IOException {
     Content content = read();
     SharedSecrets secrets = content.change().orElseThrow().at(stage);
     replace(files.agentPasswordFile(), secrets.passwords().superuser() + "\n");
@@ -118,12 +124,27 @@ public record RotationFile(SecretFiles files) {
     if (secrets.authority().isPresent()) {
       replace(directory().resolve(Authority.FILE).toString(), secrets.authority().get());
     }
+    boolean changesPasswords =
+        content.stage().isBefore(RotationStage.PASSWORDS)
+            && !stage.isBefore(RotationStage.PASSWORDS);
     write(
         new Content(
             content.secrets(),
             stage,
             content.change().filter(_ -> stage != RotationStage.DONE),
-            content.formerPasswords()));
+            content.formerPasswords(),
+            changesPasswords ? Optional.of(true) : content.hasOldSessions()));
+  }
+
+  public void markSessionsEnded() throws IOException {
+    Content content = read();
+    write(
+        new Content(
+            content.secrets(),
+            content.stage(),
+            content.change(),
+            content.formerPasswords(),
+            Optional.of(false)));
   }
 
   /**
@@ -134,7 +155,7 @@ public record RotationFile(SecretFiles files) {
   }
 
   /** Returns the secrets that the files hold now. */
-  SharedSecrets inUse(boolean hasAuthority) throws IOException {
+  public SharedSecrets inUse(boolean hasAuthority) throws IOException {
     return new SharedSecrets(
         new RolePasswords(
             password(files.agentPasswordFile()),
@@ -148,7 +169,7 @@ public record RotationFile(SecretFiles files) {
   }
 
   /** Returns new secrets. Two roles whose password is in one file keep sharing it. */
-  SharedSecrets generate(boolean hasAuthority) throws IOException {
+  public SharedSecrets generate(boolean hasAuthority) throws IOException {
     Map<String, String> byFile = new HashMap<>();
     UnaryOperator<String> password =
         file -> byFile.computeIfAbsent(file, _ -> LoginLinks.newSecret());
@@ -165,7 +186,7 @@ public record RotationFile(SecretFiles files) {
   }
 
   /** Root must not write where PostgreSQL's user could put a link. */
-  void requireClosedTo(Account account) throws IOException {
+  public void requireClosedTo(Account account) throws IOException {
     for (String path :
         List.of(
             files.directory(),
