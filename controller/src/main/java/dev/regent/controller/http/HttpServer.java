@@ -70,6 +70,9 @@ public final class HttpServer {
                   FiniteDuration.create(100, TimeUnit.MILLISECONDS),
                   Attributes.cancellationStrategyFailStage())));
 
+  /** If a burst of connections overflows this queue, a health check must retry a second later. */
+  private static final int BACKLOG = 512;
+
   /** Bounds the kernel's memory for a client that does not read. */
   private static final int SEND_BUFFER_BYTES = 128 * 1024;
 
@@ -155,7 +158,7 @@ public final class HttpServer {
         .bind(
             options.listen().host(),
             options.listen().port(),
-            ServerSettings.create(system.settings().config()).getBacklog(),
+            BACKLOG,
             List.of(new SharedPort(sharing), TcpSO.sendBufferSize(SEND_BUFFER_BYTES)),
             true,
             Optional.of(IDLE))
