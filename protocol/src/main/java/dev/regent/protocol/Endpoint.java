@@ -3,7 +3,7 @@ package dev.regent.protocol;
 import dev.regent.protocol.text.Limit;
 
 /**
- * Where a server listens.
+ * The host and port on which a server listens.
  *
  * @param host a name or an address; the brackets around an IPv6 address are removed
  */
@@ -15,7 +15,7 @@ public record Endpoint(@Limit(bytes = 255) String host, int port) {
     }
   }
 
-  /** Returns the host as a URL has it, which puts brackets around an IPv6 address. */
+  /** Returns the host in the form for a URL, with brackets around an IPv6 address. */
   public String urlHost() {
     return host.contains(":") ? "[" + host + "]" : host;
   }

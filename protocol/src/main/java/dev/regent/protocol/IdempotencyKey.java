@@ -1,10 +1,10 @@
 package dev.regent.protocol;
 
 /**
- * By which a command is known when it is given again. Every entry carries several, so both parts
- * are short digests.
+ * Identifies a command, so that a repetition of it is recognized. Both parts are short digests,
+ * because every ledger entry carries several keys.
  *
- * @param name of the key that the client chose
- * @param request of what came with it
+ * @param name the digest of the key that the client chose
+ * @param request the digest of the request that came with that key
  */
 public record IdempotencyKey(String name, String request) {}

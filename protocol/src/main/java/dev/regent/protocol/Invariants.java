@@ -3,15 +3,16 @@ package dev.regent.protocol;
 import java.util.regex.Pattern;
 
 /**
- * Checks that hold in production too; a failed one is a bug or a corrupt message, never a state.
+ * Checks that also run in production. A failed check means a bug or a corrupt message, and never an
+ * expected state.
  */
 public final class Invariants {
   private Invariants() {}
 
   /**
-   * Requires a condition.
+   * Requires that a condition holds.
    *
-   * @throws InvariantViolation when it does not hold
+   * @throws InvariantViolation if it does not
    */
   public static void require(boolean condition, String expectation) {
     if (!condition) {
@@ -20,9 +21,9 @@ public final class Invariants {
   }
 
   /**
-   * Requires that a name has its form; checked for each name of each message that is read.
+   * Requires that a name matches a pattern. This runs for every name in every message that is read.
    *
-   * @throws InvariantViolation when it has not
+   * @throws InvariantViolation if the name does not match
    */
   static void requireForm(Pattern form, String name, String what) {
     if (!form.matcher(name).matches()) {
@@ -30,7 +31,10 @@ public final class Invariants {
     }
   }
 
-  /** Thrown when an invariant is broken; stops the actor that met it (the agent fences first). */
+  /**
+   * Thrown when an invariant is broken. It stops the actor in which it occurs, and an agent first
+   * fences its server.
+   */
   public static final class InvariantViolation extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 

@@ -3,10 +3,10 @@ package dev.regent.protocol;
 import java.util.regex.Pattern;
 
 /**
- * Names a public key: SHA-256 of the key as X.509 writes it (SubjectPublicKeyInfo). A certificate
- * around the same key may change, its name does not.
+ * Identifies a public key by the SHA-256 digest of its X.509 encoding (SubjectPublicKeyInfo). The
+ * digest stays the same when a new certificate is issued for the key.
  *
- * @param hex 64 digits, small letters
+ * @param hex 64 lowercase hexadecimal digits
  */
 public record KeyDigest(String hex) {
   private static final Pattern FORM = Pattern.compile("[0-9a-f]{64}");

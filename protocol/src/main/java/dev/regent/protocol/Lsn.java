@@ -1,15 +1,15 @@
 package dev.regent.protocol;
 
 /**
- * A position in PostgreSQL's write-ahead log, unsigned 64 bit.
+ * A position in PostgreSQL's write-ahead log, as an unsigned 64-bit number.
  *
- * <p>Source: PostgreSQL manual, "pg_lsn Type". Text form is {@code 16/B374D848}.
+ * <p>The text form is {@code 16/B374D848}. See "pg_lsn Type" in the PostgreSQL manual.
  */
 public record Lsn(long value) implements Comparable<Lsn> {
   public static final Lsn ZERO = new Lsn(0);
 
   /**
-   * Reads PostgreSQL's text form.
+   * Parses PostgreSQL's text form.
    *
    * @throws IllegalArgumentException when the text is not {@code hex/hex}
    */
@@ -50,7 +50,7 @@ public record Lsn(long value) implements Comparable<Lsn> {
     return compareTo(other) >= 0;
   }
 
-  /** Bytes from {@code earlier} to here; negative when this one is behind. */
+  /** Returns the bytes from {@code earlier} to this position, negative if this one is behind. */
   public long bytesSince(Lsn earlier) {
     return value - earlier.value;
   }

@@ -3,17 +3,16 @@ package dev.regent.protocol;
 import java.util.Optional;
 
 /**
- * A node of a database as the ledger has it: how the others reach it, and what it is to be (M8).
+ * The ledger's record of one node of a database cluster: its addresses and its intended part (M8).
  *
- * @param cluster where its daemon listens to the other nodes
- * @param http where it answers HTTP
- * @param copy its PostgreSQL; empty for a witness
- * @param votes whether it is to have a vote; whether it has one by now is what the set of voters
- *     says
- * @param leaving it is on its way out: nobody counts on it any more, and it is removed when nobody
- *     needs it (M9)
- * @param tags what a person lets it do; absent until somebody says so
- * @param task what is to be done once to its PostgreSQL; one at a time
+ * @param cluster the address on which its daemon listens for the other nodes
+ * @param http the address of its HTTP API
+ * @param copy its PostgreSQL server; empty for a witness
+ * @param votes whether the node should have a vote. The voter set says whether it has one yet.
+ * @param leaving whether the node is being removed. The cluster stops relying on it, and removes it
+ *     once it is no longer needed (M9).
+ * @param tags the operator's restrictions on the node; empty until some are set
+ * @param task the pending one-time operation on its PostgreSQL server
  */
 public record Member(
     NodeId node,
@@ -28,12 +27,12 @@ public record Member(
   /**
    * A data node's copy of the database.
    *
-   * @param endpoint where clients and the other copies reach this PostgreSQL
-   * @param priority decides between candidates that are equally far ahead (S2)
+   * @param endpoint the address at which clients and the other data nodes reach the server
+   * @param priority decides between candidates that have the same WAL position (S2)
    */
   public record Copy(Endpoint endpoint, int priority) {}
 
-  /** The same node, to have a vote or none. */
+  /** Returns this member with or without an intended vote. */
   public Member voting(boolean isTo) {
     return new Member(node, cluster, http, copy, isTo, leaving, tags, task);
   }
@@ -50,14 +49,14 @@ public record Member(
     return new Member(node, cluster, http, copy, votes, leaving, tags, next);
   }
 
-  /** The same member at the addresses of {@code other}. */
+  /** Returns this member with the addresses of {@code other}. */
   public Member at(Member other) {
     Optional<Copy> moved =
         copy.map(own -> new Copy(other.copy.orElse(own).endpoint(), own.priority()));
     return new Member(node, other.cluster, other.http, moved, votes, leaving, tags, task);
   }
 
-  /** Another priority; a witness has none. */
+  /** Returns this member with another priority. A witness has none, and stays unchanged. */
   public Member withPriority(int priority) {
     return new Member(
         node,

@@ -1,34 +1,34 @@
 package dev.regent.protocol;
 
 /**
- * A point on the way from a fault, or a command, to a primary that can be written to.
+ * A step on the way from a fault or a command to a writable primary.
  *
- * <p>Each is told by the node that does it, at the moment when it is done; so the time between two
- * of them is what the step between them took. Evidence only: nothing is decided by it.
+ * <p>The node that performs a step reports it as soon as it is done, so the time between two
+ * milestones is the duration of a step. No decision depends on milestones.
  */
 public enum Milestone {
-  /** The leader holds the primary for lost, and proposes to revoke it. */
+  /** The leader considers the primary lost, and proposes to revoke it. */
   SUSPECTED,
   /** {@code SwitchoverStarted} is committed. */
   SWITCHOVER_STARTED,
-  /** The old primary ended its orderly stop. */
+  /** The old primary has finished its orderly shutdown. */
   STOPPED,
   /** {@code RestartPlanned} is committed. */
   RESTART_PLANNED,
   /** {@code PrimaryRevoked} is committed. */
   REVOKED,
-  /** No majority holds the old token any more; the candidates are asked. */
+  /** No majority holds the old token any longer, and the leader asks the candidates to report. */
   SLOTS_FREE,
   /** {@code PrimaryGranted} is committed. */
   GRANTED,
   /** The new holder has its lease, and its guard is armed. */
   LEASED,
-  /** PostgreSQL left recovery. */
+  /** PostgreSQL has left recovery. */
   LEFT_RECOVERY,
   /** {@code Promoted} is committed. */
   PROMOTED,
-  /** Clients may come in. */
+  /** PostgreSQL admits clients. */
   OPENED,
-  /** The guard added the VIP. */
+  /** The guard has added the VIP. */
   VIP_UP
 }

@@ -4,17 +4,21 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What a person lets a node do.
+ * The operator's restrictions on what a node may do.
  *
- * @param neverPrimary it is no candidate; so it confirms no commit either, or one that it alone
- *     confirmed would keep all others from taking over (S2)
- * @param neverSynchronous no commit waits for it, so in the synchronous modes it is no candidate
- * @param noReaders load balancers send no readers to it
- * @param maintenance nothing is done to its PostgreSQL, and nobody counts on it
- * @param follows the standby that it streams from, while that can be; the primary without one. The
- *     primary hears nothing of what it has then, so no commit waits for it
- * @param delay how late it applies WAL, at least 1 ms; at once without one. Its replay reaches no
- *     position in time (S1), so no commit waits for it, and it is no candidate
+ * @param neverPrimary the node is never a candidate for promotion. It is not a synchronous standby
+ *     either, because a commit that only it had confirmed would keep all other nodes from taking
+ *     over (S2).
+ * @param neverSynchronous the node is never a synchronous standby, and is therefore not a candidate
+ *     in the synchronous modes
+ * @param noReaders load balancers send no readers to the node
+ * @param maintenance Regent leaves the node's PostgreSQL server alone, and does not rely on it
+ * @param follows the standby from which the node streams whenever possible; if empty, it streams
+ *     from the primary. The primary does not learn the position of a cascading standby, so no
+ *     commit waits for one.
+ * @param delay the delay before the node applies WAL, at least 1 ms; empty for no delay. A delayed
+ *     standby does not replay up to a required position in time (S1), so it is neither a
+ *     synchronous standby nor a candidate.
  */
 public record NodeTags(
     boolean neverPrimary,
@@ -23,24 +27,24 @@ public record NodeTags(
     boolean maintenance,
     Optional<NodeId> follows,
     Optional<Duration> delay) {
-  /** Whatever comes. */
+  /** No restrictions. */
   public static final NodeTags NONE =
       new NodeTags(false, false, false, false, Optional.empty(), Optional.empty());
 
-  /** PostgreSQL counts it in milliseconds, in 31 bits. */
+  /** PostgreSQL stores the delay in milliseconds, in 31 bits. */
   public static final Duration LONGEST_DELAY = Duration.ofDays(24);
 
-  /** Whether it may be a standby that commits wait for (S1). */
+  /** Returns whether the node may be a synchronous standby (S1). */
   public boolean mayConfirm() {
     return mayLead() && !neverSynchronous && follows.isEmpty();
   }
 
-  /** Whether it may become the primary where no commit waits for anybody. */
+  /** Returns whether the node may become the primary when replication is asynchronous. */
   public boolean mayLead() {
     return !neverPrimary && !maintenance && delay.isEmpty();
   }
 
-  /** The same for a node that serves: neither maintenance nor a delay outlives its promotion. */
+  /** Returns the tags after the node's promotion, which ends its maintenance and its delay. */
   public NodeTags serving() {
     return new NodeTags(
         neverPrimary, neverSynchronous, noReaders, false, follows, Optional.empty());

@@ -3,10 +3,11 @@ package dev.regent.protocol;
 import java.util.Optional;
 
 /**
- * Something to be done once to the PostgreSQL of a data node.
+ * A one-time operation on the PostgreSQL server of a data node.
  *
- * @param ordered the entry that ordered it, by which its node says that it is done
- * @param source whom to copy from; without one the primary
+ * @param ordered the revision of the entry that ordered the task, which the node reports when it is
+ *     done
+ * @param source the node to copy from; if empty, the primary
  */
 public record NodeTask(Kind kind, Revision ordered, Optional<NodeId> source) {
   /** Returns whether a restore has ordered the task, and not an operator. */
@@ -14,13 +15,13 @@ public record NodeTask(Kind kind, Revision ordered, Optional<NodeId> source) {
     return kind == Kind.ARCHIVE_LAST_WAL || kind == Kind.USE_RESTORE || kind == Kind.UNDO_RESTORE;
   }
 
-  /** What is to be done. */
+  /** The kinds of task. */
   public enum Kind {
-    /** Stop and start it; a standby only once nobody counts on it. */
+    /** Restart the server. A standby restarts only when no commit depends on it. */
     RESTART,
-    /** Copy it anew; what is there is kept aside (D1). */
+    /** Reinitialize the server. The existing data directory is kept aside (D1). */
     COPY,
-    /** Have it read its configuration files. */
+    /** Reload the server's configuration files. */
     RELOAD,
     /** As the revoked primary of a history that a restore replaces, archive the last WAL (B3). */
     ARCHIVE_LAST_WAL,

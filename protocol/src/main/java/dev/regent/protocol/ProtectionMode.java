@@ -1,12 +1,21 @@
 package dev.regent.protocol;
 
-/** What an acknowledged commit is worth when a node is lost (names as in Oracle Data Guard). */
+/**
+ * How well an acknowledged commit is protected against the loss of a node. The names are those of
+ * Oracle Data Guard.
+ */
 public enum ProtectionMode {
-  /** Asynchronous: failover only within the permitted lag; possible loss is in the event. */
+  /**
+   * Asynchronous. A failover happens only within the permitted lag, and its event records the
+   * possible loss.
+   */
   PERFORMANCE,
-  /** Synchronous while a standby can confirm; alone when a committed event says so. The default. */
+  /**
+   * The default. Replication is synchronous while a standby can confirm commits. Otherwise the
+   * primary continues alone, once the ledger has committed that.
+   */
   AVAILABILITY,
-  /** Synchronous always; with no standby, writes wait. */
+  /** Always synchronous. Without a standby, writes wait. */
   PROTECTION;
 
   public boolean isSynchronous() {

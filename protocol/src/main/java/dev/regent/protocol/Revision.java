@@ -2,16 +2,16 @@ package dev.regent.protocol;
 
 import java.util.Optional;
 
-/** The place of one entry in the ledger: (term, index), ordered by term first (L2). */
+/** Identifies a ledger entry by the pair (term, index), which is ordered by term first (L2). */
 public record Revision(Term term, long index) implements Comparable<Revision> {
-  /** Before every entry. */
+  /** A revision that precedes every entry. */
   public static final Revision NONE = new Revision(Term.ZERO, 0);
 
   public Revision {
     Invariants.require(index >= 0, "index >= 0");
   }
 
-  /** Reads {@code term.index}; empty for what has another form. */
+  /** Parses {@code term.index}, and returns nothing for text of any other form. */
   public static Optional<Revision> parse(String text) {
     int dot = text.indexOf('.');
     return text.matches("[0-9]{1,18}\\.[0-9]{1,18}")
@@ -22,7 +22,7 @@ public record Revision(Term term, long index) implements Comparable<Revision> {
         : Optional.empty();
   }
 
-  /** The revision of the entry that a leader of {@code leading} proposes after this one. */
+  /** Returns the revision of the next entry, if the leader of term {@code leading} proposes it. */
   public Revision nextIn(Term leading) {
     return new Revision(leading, index + 1);
   }

@@ -1,7 +1,7 @@
 package dev.regent.protocol;
 
 /**
- * One round of lease requests: the CLOCK_BOOTTIME of sending, in nanoseconds (V5). It never repeats
- * within a session, whichever daemon sends, because the clock outlives the daemon.
+ * Identifies one round of lease requests by the CLOCK_BOOTTIME at which it was sent (V5). That
+ * clock keeps running when the daemon restarts, so a round never repeats within a session.
  */
 public record Round(long bootTimeNanos) {}

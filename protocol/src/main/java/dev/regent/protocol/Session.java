@@ -3,10 +3,10 @@ package dev.regent.protocol;
 import java.util.Comparator;
 
 /**
- * One life of a guard and of what it protects (H3).
+ * One lifetime of a guard and of the server that it protects (H3).
  *
- * @param start a counter kept on the node's disk; a later session of a node has a higher one
- * @param random tells two sessions apart whose counters were lost with the disk
+ * @param start a counter on the node's disk, which is higher for each later session
+ * @param random distinguishes two sessions if the counter was lost with the disk
  */
 public record Session(NodeId node, long start, long random) implements Comparable<Session> {
   private static final Comparator<Session> ORDER =

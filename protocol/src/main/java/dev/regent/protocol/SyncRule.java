@@ -3,19 +3,19 @@ package dev.regent.protocol;
 import java.util.List;
 
 /**
- * What PostgreSQL is told: {@code synchronous_standby_names = 'ANY j (P)'} (S1).
+ * The setting in PostgreSQL: {@code synchronous_standby_names = 'ANY j (P)'} (S1).
  *
- * <p>{@code j = 0} is asynchronous. {@code j > |P|} cannot be met, so that no commit is
- * acknowledged (S4).
+ * <p>With {@code j = 0}, replication is asynchronous. A rule with {@code j > |P|} cannot be met, so
+ * no commit is acknowledged under it (S4).
  *
- * @param required j, how many standbys of {@code standbys} confirm a commit
+ * @param required j, the number of standbys that must confirm each commit
  * @param standbys P, sorted by name
  */
 public record SyncRule(int required, List<NodeId> standbys) {
-  /** Asynchronous. */
+  /** Asynchronous replication. */
   public static final SyncRule NONE = new SyncRule(0, List.of());
 
-  /** Acknowledges nothing: one confirmation from nobody (S4). */
+  /** Requires one confirmation from an empty list, so that no commit is acknowledged (S4). */
   public static final SyncRule BLOCK = new SyncRule(1, List.of());
 
   public SyncRule {

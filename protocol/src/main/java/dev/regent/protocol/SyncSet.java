@@ -3,12 +3,13 @@ package dev.regent.protocol;
 import java.util.List;
 
 /**
- * The ledger's promise (S, k): every acknowledged write is flushed on at least k members of S (S1).
+ * The synchronous set (S, k). It is the ledger's promise that every acknowledged write is flushed
+ * on at least k members of S (S1).
  *
- * <p>k = 0 is "alone": then no standby is promotable.
+ * <p>With k = 0 the primary is "alone", and no standby can be promoted.
  */
 public record SyncSet(List<NodeId> members, int confirmations) {
-  /** k = 0 and nobody in S. */
+  /** The empty set, with k = 0. */
   public static final SyncSet ALONE = new SyncSet(List.of(), 0);
 
   public SyncSet {
@@ -25,15 +26,15 @@ public record SyncSet(List<NodeId> members, int confirmations) {
     return members.contains(node);
   }
 
-  /** The rule that PostgreSQL runs when nothing is planned. */
+  /** Returns the rule for PostgreSQL while no tightening is planned. */
   public SyncRule rule() {
     return new SyncRule(confirmations, confirmations == 0 ? List.of() : members);
   }
 
   /**
-   * What is true without any condition when these members are counted on no more: of the k members
-   * that have a write they may be as many as they are. Every rule that this promise admits is
-   * admitted by that one too: k falls by as much as |P \ S| can grow.
+   * Returns the promise that still holds without the given members. All of them may be among the k
+   * members that have a write, so k falls by their number. The result admits every rule that this
+   * set admits, because k falls by as much as |P \ S| can grow.
    */
   public SyncSet without(List<NodeId> leaving) {
     List<NodeId> staying = members.stream().filter(node -> !leaving.contains(node)).toList();
@@ -41,12 +42,14 @@ public record SyncSet(List<NodeId> members, int confirmations) {
     return confirmed > 0 ? new SyncSet(staying, confirmed) : ALONE;
   }
 
-  /** How many members must answer so that one that holds every acknowledged write is among them. */
+  /**
+   * Returns how many members must answer to be sure that one of them has every acknowledged write.
+   */
   public int answersNeeded() {
     return members.size() - confirmations + 1;
   }
 
-  /** S1's condition between ledger and PostgreSQL: k + |P \ S| <= j. */
+  /** Checks the condition of S1 between the ledger and PostgreSQL: {@code k + |P \ S| <= j}. */
   public boolean admits(SyncRule rule) {
     long outside = rule.standbys().stream().filter(node -> !members.contains(node)).count();
     return confirmations + outside <= rule.required();

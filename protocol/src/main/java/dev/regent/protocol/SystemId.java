@@ -2,9 +2,7 @@ package dev.regent.protocol;
 
 import java.util.regex.Pattern;
 
-/**
- * PostgreSQL's database system identifier; two servers with different ones never replicate (D2).
- */
+/** PostgreSQL's system identifier. Servers with different ones cannot replicate (D2). */
 public record SystemId(String digits) {
   private static final Pattern DIGITS = Pattern.compile("[0-9]{1,20}");
 

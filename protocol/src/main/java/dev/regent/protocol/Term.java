@@ -1,6 +1,9 @@
 package dev.regent.protocol;
 
-/** The ballot of a ledger leader (L1); won by one candidate at most. Zero is formation. */
+/**
+ * The ballot number of a ledger leader (L1). At most one candidate wins each term. Term zero
+ * belongs to the formation.
+ */
 public record Term(long number) implements Comparable<Term> {
   public static final Term ZERO = new Term(0);
 

@@ -1,6 +1,6 @@
 package dev.regent.protocol;
 
-/** A PostgreSQL timeline; each promotion starts a new one. Zero means none known. */
+/** A PostgreSQL timeline. Each promotion starts a new one, and zero means unknown. */
 public record TimelineId(int number) implements Comparable<TimelineId> {
   public static final TimelineId NONE = new TimelineId(0);
 

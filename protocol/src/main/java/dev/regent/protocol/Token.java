@@ -1,6 +1,9 @@
 package dev.regent.protocol;
 
-/** The fencing token: the revision of the grant that made a primary. A lower one is refused. */
+/**
+ * The fencing token: the revision of the grant that made a node the primary. A token that is lower
+ * than the current one is refused.
+ */
 public record Token(Revision revision) implements Comparable<Token> {
   @Override
   public int compareTo(Token other) {

@@ -1,13 +1,13 @@
 package dev.regent.protocol;
 
 /**
- * A voter: it votes only while the state names its incarnation (L6).
+ * A node that votes. It does so only while the state names its incarnation (L6).
  *
- * @param machine where the journal was created; tells a lost journal on the same machine from a
- *     stranger; no part of the voter's identity
+ * @param machine the machine on which the journal was created. It distinguishes a journal that was
+ *     lost on the same machine from a different machine, and is not part of the voter's identity.
  */
 public record Voter(NodeId node, Incarnation incarnation, String machine) {
-  /** Whether both are one life of one node's journal. */
+  /** Returns whether both voters are the same incarnation of the same node. */
   public boolean isSame(Voter other) {
     return node.equals(other.node) && incarnation.equals(other.incarnation);
   }

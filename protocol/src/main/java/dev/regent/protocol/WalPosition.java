@@ -2,7 +2,7 @@ package dev.regent.protocol;
 
 import java.util.Comparator;
 
-/** A position on a timeline; ordered by timeline first, as candidates are ranked (S2). */
+/** A position on a timeline. Positions are ordered by timeline first, as candidates are (S2). */
 public record WalPosition(TimelineId timeline, Lsn lsn) implements Comparable<WalPosition> {
   public static final WalPosition NONE = new WalPosition(TimelineId.NONE, Lsn.ZERO);
 

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
-/** Reads {@code regent.cell}, the part that is the same on all nodes. */
+/** Reads {@code regent.cell}, the part of the configuration that is the same on all nodes. */
 final class ClusterReader {
   private final Defaults defaults;
   private final Findings findings;
@@ -26,7 +26,7 @@ final class ClusterReader {
     this.findings = findings;
   }
 
-  /** A cell of which it is not known yet whether its relations hold. */
+  /** A cluster's settings as they were read, before their consistency is known. */
   record Draft(
       String name,
       List<NodeSettings> nodes,
@@ -34,7 +34,7 @@ final class ClusterReader {
       List<DatabaseSettings> databases,
       Optional<ClusterSecurity> security) {
 
-    /** Only when nothing was found. */
+    /** Builds the settings. Call this only if no problem was found. */
     ClusterSettings settings() {
       return new ClusterSettings(
           name, nodes, clockwork.lease(), clockwork.election(), databases, security);
@@ -45,7 +45,7 @@ final class ClusterReader {
     }
   }
 
-  /** Reports what is wrong within the cell. */
+  /** Reads the shared section, and reports its problems to the findings. */
   Draft read(Section cell, ProfileName profile) {
     List<NodeSettings> nodes =
         cell.elements("nodes", defaults.element(Schema.NODE, "node")).stream()
@@ -68,7 +68,7 @@ final class ClusterReader {
     return draft;
   }
 
-  /** Also a section in which nothing is written: a cell is not open by an oversight. */
+  /** Even an empty security section counts, so that an oversight cannot leave a cluster open. */
   private ClusterSecurity security(Section cell) {
     Section section = cell.section("security", Defaults.none(Schema.SECURITY));
     TreeMap<NodeId, KeyDigest> keys = new TreeMap<>();
@@ -84,7 +84,7 @@ final class ClusterReader {
         section.optional("postgres-tls", Forms.POSTGRES_TLS).orElse(PostgresTls.OFF));
   }
 
-  /** People's names have the form of nodes' names. */
+  /** Reads a section of named values. The names of users have the same form as those of nodes. */
   private <T> void named(Section section, String key, Form<T> form, BiConsumer<NodeId, T> taker) {
     section
         .free(key, form)

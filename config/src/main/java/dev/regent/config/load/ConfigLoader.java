@@ -17,10 +17,10 @@ import java.util.function.UnaryOperator;
 /**
  * Reads a node's configuration file. Every key is described in reference.conf.
  *
- * <p><b>Failure modes.</b> Never throws for what is in the file, or when there is none: all
- * problems come back at once, except that a file that is not HOCON has only one. Nothing but the
- * files, the environment variables that they name and the trust list is looked at; whether
- * directories exist is for those who use them.
+ * <p>It never throws because of what is in the file, or because the file is missing. All problems
+ * are returned together, except that a file that is not valid HOCON has only one. The loader reads
+ * only the files, the environment variables that they name, and the trust list. It does not check
+ * whether directories exist.
  */
 public final class ConfigLoader {
   private ConfigLoader() {}
@@ -36,8 +36,8 @@ public final class ConfigLoader {
   }
 
   /**
-   * The same as if the cell were open: for whoever makes a key that its security section is to name
-   * and cannot yet.
+   * Reads the files without their security section. A command that creates a key needs this,
+   * because that section cannot name the key yet.
    */
   public static LoadResult loadWithoutSecurity(Path file) {
     return load(file, root -> root.toConfig().withoutPath("regent.cell.security").root(), false);

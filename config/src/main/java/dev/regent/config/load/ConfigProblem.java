@@ -5,19 +5,19 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * One thing that is wrong in a configuration file.
+ * One problem in a configuration file.
  *
- * @param file as it was given on the command line, or as it was included
- * @param line counted from 1; of the setting, or of what it should be in
- * @param key the full key; elements of lists are named, as {@code regent.cell.nodes[b].role}; empty
- *     when the file cannot be read as HOCON
- * @param value as written; empty when nothing was written or it may be a secret
- * @param wrong what is wrong with it
- * @param allowed what would be right; may be empty
+ * @param file the file's name as it was given on the command line or in an include
+ * @param line the line of the setting, or of the section that lacks it, counted from 1
+ * @param key the full key, in which list elements appear by name, as in {@code
+ *     regent.cell.nodes[b].role}; empty if the file is not valid HOCON
+ * @param value the value as written; empty if there is none or it may be a secret
+ * @param wrong what is wrong with the value
+ * @param allowed what would be accepted; may be empty
  */
 public record ConfigProblem(
     String file, int line, String key, Optional<String> value, String wrong, String allowed) {
-  /** As a reader of the files meets them. */
+  /** Orders problems by their position in the files. */
   static final Comparator<ConfigProblem> ORDER =
       Comparator.comparing(ConfigProblem::file)
           .thenComparingInt(ConfigProblem::line)
@@ -33,7 +33,7 @@ public record ConfigProblem(
         file, line, rename.apply(key), value, rename.apply(wrong), rename.apply(allowed));
   }
 
-  /** {@code file:line: key = value: what is wrong; allowed: what would be right}. */
+  /** Formats the problem as {@code file:line: key = value: wrong; allowed: allowed}. */
   @Override
   public String toString() {
     return "%s:%d: %s%s%s%s"

@@ -39,7 +39,7 @@ final class DatabaseReader {
         site(database));
   }
 
-  /** A copy is where its node is, unless it says otherwise. */
+  /** Reads a data node. Its server has the node's host unless it names another. */
   private DataNodeSettings dataNode(Section copy) {
     NodeId node = copy.value("node", Forms.NODE);
     String host =

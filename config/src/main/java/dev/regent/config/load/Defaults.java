@@ -4,9 +4,9 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.regent.protocol.ProfileName;
 
-/** What reference.conf says for settings that are written nowhere. */
+/** The defaults from reference.conf, for settings that no file sets. */
 final class Defaults {
-  /** Not at the root: there, all libraries' files of that name are read as one, Akka's too. */
+  /** The file is not at the class path's root, where it would be merged with those of libraries. */
   static final String FILE = "dev/regent/config/reference.conf";
 
   /** Parsed once, because a secured daemon rereads its configuration every few seconds. */
@@ -28,23 +28,25 @@ final class Defaults {
     return new Section.Shape(Schema.REGENT, reference);
   }
 
-  /** A section of the profile. */
+  /** Returns the shape of a section whose defaults depend on the profile. */
   Section.Shape profile(ProfileName profile, Schema schema, String section) {
     String key = "profiles.%s.%s".formatted(Form.word(profile), section);
     return new Section.Shape(schema, reference.getConfig(key));
   }
 
-  /** An element of a list, or a section in one. */
+  /** Returns the shape of a list element, or of a section inside one. */
   Section.Shape element(Schema schema, String section) {
     return new Section.Shape(schema, reference.getConfig("defaults." + section));
   }
 
-  /** A section of the node's own part. */
+  /** Returns the shape of a section under {@code regent.node}. */
   Section.Shape node(Schema schema, String section) {
     return new Section.Shape(schema, reference.getConfig("node" + section));
   }
 
-  /** A section in which everything that is not optional is required. */
+  /**
+   * Returns the shape of a section without defaults, in which only optional keys may be missing.
+   */
   static Section.Shape none(Schema schema) {
     return new Section.Shape(schema, ConfigFactory.empty());
   }

@@ -11,10 +11,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * What reading the files gave: where each setting was written, and the problems so far.
+ * Collects where each setting was written, and the problems that have been found so far.
  *
- * <p>A value that cannot be used is reported once, where it is read. A relation that such a value
- * takes part in says nothing, so it is not reported as well.
+ * <p>An unusable value is reported once, where it is read. A violated rule that involves such a
+ * value is not reported as well, because it would only describe the placeholder.
  */
 final class Findings {
   private static final int MAX_PROBLEMS = 200;
@@ -26,7 +26,7 @@ final class Findings {
   private final TreeSet<String> incomplete = new TreeSet<>();
   private final List<ConfigProblem> problems = new ArrayList<>();
 
-  /** Settings that are written nowhere are missing at {@code start}. */
+  /** A missing setting is reported at {@code start} if no section around it was written either. */
   Findings(SourceLine start) {
     this.start = start;
   }
@@ -37,7 +37,7 @@ final class Findings {
     values.put(key, shown);
   }
 
-  /** Reports a value that cannot be used; once, and not when the section around it was reported. */
+  /** Reports an unusable value, unless it or a section around it has been reported already. */
   void refuse(String key, String wrong, String allowed) {
     if (!isUnusable(key)) {
       report(key, wrong, allowed);
@@ -45,17 +45,17 @@ final class Findings {
     unusable.add(key);
   }
 
-  /** Whether the value, or what it is in, was reported already. */
+  /** Returns whether the value, or a section around it, is known to be unusable. */
   boolean isUnusable(String key) {
     return withSections(key).anyMatch(unusable::contains);
   }
 
-  /** Says that not all names in a list are known; relations that need them all say nothing. */
+  /** Records that some names in a list are unknown. Rules that need them all are not reported. */
   void incomplete(String list) {
     incomplete.add(list);
   }
 
-  /** Reports relations that do not hold, at the first of their settings that a person wrote. */
+  /** Reports each violation at the first of its settings that appears in a file. */
   void refuseAll(List<Violation> violations) {
     for (Violation violation : violations) {
       if (violation.keys().stream().noneMatch(this::saysNothing)) {
@@ -64,7 +64,7 @@ final class Findings {
     }
   }
 
-  /** Says that a value, or all in a section, is a placeholder from now on. */
+  /** Marks a value, or a whole section, as a placeholder, without reporting it. */
   void unusable(String key) {
     unusable.add(key);
   }

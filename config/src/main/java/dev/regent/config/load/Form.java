@@ -10,23 +10,23 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * How one kind of value is written.
+ * The syntax of one kind of value.
  *
- * @param allowed said to a person who wrote something else
- * @param placeholder stands for a value that cannot be used, so that reading goes on and finds the
- *     other problems too; it never gets into {@link LoadResult.Loaded}
+ * @param allowed describes the accepted values in an error message
+ * @param placeholder replaces an unusable value, so that reading can continue and find the other
+ *     problems. It never reaches {@link LoadResult.Loaded}.
  */
 record Form<T>(String allowed, T placeholder, Function<String, Optional<T>> parser) {
   Optional<T> parse(String text) {
     return parser.apply(text);
   }
 
-  /** Text of a certain look. */
+  /** Returns the form of a text that must satisfy a predicate. */
   static Form<String> text(String allowed, String placeholder, Predicate<String> look) {
     return new Form<>(allowed, placeholder, text -> Optional.of(text).filter(look));
   }
 
-  /** A value that checks itself. */
+  /** Returns the form of a value whose constructor validates it. */
   static <T> Form<T> checked(String allowed, T placeholder, Function<String, T> create) {
     return new Form<>(
         allowed,
@@ -40,7 +40,7 @@ record Form<T>(String allowed, T placeholder, Function<String, Optional<T>> pars
         });
   }
 
-  /** One of some words, which are the constants' names in small letters. */
+  /** Returns the form of an enum, whose constants are written in lowercase with hyphens. */
   static <E extends Enum<E>> Form<E> word(List<E> constants) {
     return new Form<>(
         constants.stream().map(Form::word).collect(Collectors.joining(", ")),

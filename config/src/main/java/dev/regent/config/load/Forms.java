@@ -195,7 +195,7 @@ final class Forms {
     try {
       return isLine(text) && !text.startsWith("~") && !Path.of(text).toString().isEmpty();
     } catch (InvalidPathException e) {
-      return false; // a letter that this machine's encoding of file names does not have
+      return false; // the encoding of file names on this machine lacks a character
     }
   }
 

@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where the nodes of a cell answer HTTP, for commands that want to know nothing else: a tenth of
- * the time that {@link ConfigLoader} needs, most of which goes into rules for everything else.
+ * Reads only the nodes' HTTP addresses, for commands that need nothing else. This takes a tenth of
+ * the time of {@link ConfigLoader}, which spends most of its time on the other settings' rules.
  */
 public final class HttpAddresses {
-  /** That of reference.conf. */
+  /** The default port, as in reference.conf. */
   private static final int USUAL_PORT = 7480;
 
   private static final String PORT = "http-port";
@@ -23,10 +23,10 @@ public final class HttpAddresses {
   private HttpAddresses() {}
 
   /**
-   * Reads the file and what it includes.
+   * Reads the addresses from the file and the files that it includes.
    *
-   * @return at least one; empty when they cannot be read, for which {@link ConfigLoader} says why,
-   *     and for a cell with keys, whose nodes are asked in another way
+   * @return at least one address, or nothing if they cannot be read ({@link ConfigLoader} then says
+   *     why) or if the cluster is secured, because its nodes are contacted in another way
    */
   public static Optional<List<Endpoint>> read(Path file) {
     return HoconFile.read(file.toAbsolutePath()) instanceof HoconFile.Content.Parsed parsed

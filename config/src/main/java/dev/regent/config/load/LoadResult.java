@@ -5,10 +5,10 @@ import dev.regent.config.settings.local.LocalSettings;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** What came of reading a configuration file. */
+/** The result of reading a configuration file. */
 public sealed interface LoadResult {
   /**
-   * All settings, and all relations between them hold.
+   * The settings, which have passed all checks.
    *
    * @param settingsHash the hash of the shared files, without the trust list; it must be equal on
    *     all nodes (L6)
@@ -17,16 +17,16 @@ public sealed interface LoadResult {
       implements LoadResult {}
 
   /**
-   * Nothing can be used.
+   * The configuration cannot be used.
    *
-   * @param problems all of them, by file and line; at least one
+   * @param problems all problems, ordered by file and line; at least one
    */
   record Invalid(List<ConfigProblem> problems) implements LoadResult {
     public Invalid {
       problems = List.copyOf(problems);
     }
 
-    /** One problem per line. */
+    /** Returns the problems, one on each line. */
     public String message() {
       return problems.stream().map(ConfigProblem::toString).collect(Collectors.joining("\n"));
     }

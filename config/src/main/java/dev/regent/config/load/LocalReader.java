@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Reads {@code regent.self} and {@code regent.node}, the part that is this node's own. */
+/** Reads {@code regent.self} and {@code regent.node}, which concern only this node. */
 final class LocalReader {
   private final Defaults defaults;
 

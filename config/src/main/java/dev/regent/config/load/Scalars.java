@@ -4,11 +4,11 @@ import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValue;
 import java.util.Optional;
 
-/** Values of HOCON as the text that a person wrote. */
+/** Converts HOCON values back to the text that was written in the file. */
 final class Scalars {
   private Scalars() {}
 
-  /** The text of a single value; a number keeps the digits that were written. */
+  /** Returns the text of a single value. A number keeps the digits that were written. */
   static Optional<String> text(ConfigValue value) {
     return switch (value.valueType()) {
       case STRING, NUMBER, BOOLEAN -> Optional.of(value.atKey("it").getString("it"));
@@ -16,7 +16,10 @@ final class Scalars {
     };
   }
 
-  /** How the value may be shown; nothing for sections, free settings and what may be a secret. */
+  /**
+   * Returns the value for an error message, or nothing for a section, a PostgreSQL setting or a
+   * possible secret.
+   */
   static Optional<String> shown(String key, ConfigValue value) {
     if (key.contains("].settings.")) {
       return Optional.empty();
@@ -32,7 +35,7 @@ final class Scalars {
     return value.render(ConfigRenderOptions.concise()).replace("\"", "").replace(",", ", ");
   }
 
-  /** Why a value has not the wanted form. */
+  /** Describes why a value does not have the expected form. */
   static String whyNot(ConfigValue value) {
     return switch (value.valueType()) {
       case STRING, NUMBER, BOOLEAN -> "not valid";

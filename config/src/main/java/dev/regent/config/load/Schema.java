@@ -7,8 +7,8 @@ import java.util.Optional;
 /**
  * The keys that a section may have.
  *
- * @param where the section in general, as {@code regent.cell.nodes[]}
- * @param nameKey the key by which an element of a list is named; empty for other sections
+ * @param where the section's path without element names, such as {@code regent.cell.nodes[]}
+ * @param nameKey the key that names an element of a list; empty for other sections
  */
 record Schema(String where, String nameKey, List<String> keys) {
   static final Schema FILE = section("", "regent");
@@ -136,7 +136,7 @@ record Schema(String where, String nameKey, List<String> keys) {
     return new Schema(where, "", List.of(keys));
   }
 
-  /** The first key names the element. */
+  /** Creates the schema of a list element, which is named by its first key. */
   private static Schema element(String where, List<String> keys) {
     return new Schema(where, keys.getFirst(), keys);
   }
@@ -148,7 +148,7 @@ record Schema(String where, String nameKey, List<String> keys) {
             && keys.contains(key.replace("cell", "cluster")));
   }
 
-  /** What an unknown key was probably meant to be. */
+  /** Returns a hint about what an unknown key was probably meant to be, or an empty text. */
   String suggestion(String unknown) {
     return closest(unknown)
         .map(key -> ", did you mean %s?".formatted(key))
@@ -156,7 +156,7 @@ record Schema(String where, String nameKey, List<String> keys) {
         .orElse("");
   }
 
-  /** The known key that an unknown one is nearly spelt like. */
+  /** Returns the known key that is spelled most like the unknown one, if any is close. */
   Optional<String> closest(String unknown) {
     return keys.stream()
         .filter(key -> Spelling.distance(key, unknown) <= Math.max(2, unknown.length() / 3))

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 /**
  * One object of a configuration file, with the defaults of its keys.
  *
- * <p>Reading never fails: what is wrong goes to the findings, and a placeholder is returned.
+ * <p>Reading never fails. A problem is added to the findings, and a placeholder is returned.
  */
 final class Section {
   private static final String REQUIRED = "this key is required";
@@ -50,20 +50,20 @@ final class Section {
     refuseUnknownKeys();
   }
 
-  /** What a section may have, and what it has when nothing is written. */
+  /** The keys that a section may have, and their defaults. */
   record Shape(Schema schema, Config defaults) {}
 
-  /** The whole file. */
+  /** Returns the section that represents the whole file. */
   static Section file(ConfigObject file, SourceLine start, Findings findings) {
     return new Section(file, start, findings);
   }
 
-  /** Whether a person wrote the key. */
+  /** Returns whether the file sets the key. */
   boolean has(String key) {
     return written.containsKey(key);
   }
 
-  /** The value that is written, or the default; when there is neither, that is a problem. */
+  /** Returns the written value or the default, and reports a problem if there is neither. */
   <T> T value(String key, Form<T> form) {
     if (!has(key) && defaults.hasPath(key)) {
       return form.parse(defaults.getString(key)).orElseThrow();
@@ -75,24 +75,24 @@ final class Section {
     return optional(key, form).orElseThrow();
   }
 
-  /** The value that is written, if there is one. */
+  /** Returns the written value, if there is one. */
   <T> Optional<T> optional(String key, Form<T> form) {
     return find(key).map(value -> parse(key, form, value));
   }
 
-  /** An absolute path; a relative one starts at the directory of the file that it is written in. */
+  /** Returns an absolute path. A relative one is resolved against the directory of its file. */
   Optional<String> path(String key) {
     return optional(key, Forms.PATH)
         .map(text -> find(key).map(this::placeOf).orElse(place).directory().resolve(text))
         .map(resolved -> resolved.normalize().toString());
   }
 
-  /** As {@link #path(String)}, with a default or required. */
+  /** Like {@link #path(String)}, but the key is required unless it has a default. */
   String requiredPath(String key) {
     return path(key).orElseGet(() -> Path.of(value(key, Forms.PATH)).toString());
   }
 
-  /** A value, or a list of at least one; required. */
+  /** Reads a required key that holds one value or a non-empty list. */
   <T> List<T> oneOrMore(String key, Form<T> form) {
     if (!(written.get(key) instanceof ConfigList list)) {
       return List.of(value(key, form));
@@ -105,7 +105,7 @@ final class Section {
     return values(key, form);
   }
 
-  /** A list of values; required. */
+  /** Reads a required list of values. */
   <T> List<T> values(String key, Form<T> form) {
     List<T> found = new ArrayList<>();
     for (ConfigValue element : list(key)) {
@@ -114,21 +114,21 @@ final class Section {
     return found;
   }
 
-  /** A section in this one; empty when nothing is written. */
+  /** Returns a subsection, which is empty if the file does not have it. */
   Section section(String key, Shape shape) {
     Optional<ConfigObject> object = find(key).flatMap(value -> asObject(fullKey(key), value));
     ConfigObject none = ConfigFactory.empty().root();
     return new Section(this, fullKey(key), object.orElse(none), shape);
   }
 
-  /** The value in a section that decides which keys the section may have. */
+  /** Reads the value in a subsection that decides which other keys that subsection may have. */
   <T> T choice(String key, String deciding, Form<T> form) {
     return written.get(key) instanceof ConfigObject object && object.containsKey(deciding)
         ? parse(key + "." + deciding, form, object.get(deciding))
         : form.parse(defaults.getString(key + "." + deciding)).orElseThrow();
   }
 
-  /** A list of sections; required. Each is named by the first key of its schema. */
+  /** Reads a required list of sections. Each is named by the first key of its schema. */
   List<Section> elements(String key, Shape shape) {
     List<Section> found = new ArrayList<>();
     for (ConfigValue element : list(key)) {
@@ -150,7 +150,7 @@ final class Section {
     return settings;
   }
 
-  /** All values in a section whose keys are free, by their dotted keys. */
+  /** Returns all values of a section that allows any keys, by their dotted keys. */
   <T> Map<String, T> free(String key, Form<T> form) {
     Map<String, T> found = new TreeMap<>();
     find(key)
@@ -216,7 +216,7 @@ final class Section {
     });
   }
 
-  /** What the key was meant to be is not missing too. */
+  /** Reports an unknown key. The key that was probably meant is not also reported as missing. */
   private void refuseUnknown(String key, ConfigValue value) {
     findings.wrote(fullKey(key), placeOf(value), Optional.empty());
     findings.refuse(

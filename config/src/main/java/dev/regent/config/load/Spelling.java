@@ -3,13 +3,13 @@ package dev.regent.config.load;
 import java.util.Locale;
 import java.util.stream.IntStream;
 
-/** How far apart two words are. */
+/** Measures how similar the spellings of two words are. */
 final class Spelling {
   private Spelling() {}
 
   /**
-   * The number of letters to put in, take out or replace; capitals, {@code _} and {@code -} are the
-   * same, so that {@code maxLag} and {@code max_lag} are next to {@code max-lag}.
+   * Returns the number of letters to insert, delete or replace. Case, {@code _} and {@code -} are
+   * ignored, so that {@code maxLag} and {@code max_lag} both match {@code max-lag}.
    *
    * <p>Source: R. Wagner and M. Fischer, "The String-to-String Correction Problem".
    */

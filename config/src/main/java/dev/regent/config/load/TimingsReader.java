@@ -23,7 +23,10 @@ final class TimingsReader {
     this.findings = findings;
   }
 
-  /** A clockwork whose own relations do not hold is replaced by that of a profile. */
+  /**
+   * Reads both sections. One that is inconsistent in itself is reported, and is replaced by that of
+   * the default profile.
+   */
   ClusterRules.Clockwork read(Section cell) {
     return new ClusterRules.Clockwork(
         lease(cell.section("lease", defaults.profile(profile, Schema.LEASE, "lease"))),

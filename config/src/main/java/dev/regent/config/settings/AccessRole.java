@@ -1,11 +1,13 @@
 package dev.regent.config.settings;
 
-/** What somebody who commands a secured cell may do; each includes those before it. */
+/** What a user of a secured cluster may do. Each role includes those before it. */
 public enum AccessRole {
-  /** Sees what is and what was, but no settings of PostgreSQL, which may hold passwords. */
+  /**
+   * May read the status and the history, but not PostgreSQL's settings, which may hold passwords.
+   */
   READER,
-  /** Does what a running database needs and loses no acknowledged write. */
+  /** May run routine operations that cannot lose an acknowledged write. */
   OPERATOR,
-  /** Everything. */
+  /** May do everything. */
   ADMIN
 }

@@ -57,7 +57,7 @@ public record AccessToken(AccessRole role, String digest, Optional<Instant> expi
         AccessRole.valueOf(parts.group(1).toUpperCase(Locale.ROOT)), parts.group(2));
   }
 
-  /** As the configuration has it. */
+  /** Returns the form that the configuration uses. */
   @Override
   public String toString() {
     return role.name().toLowerCase(Locale.ROOT) + " " + digest;

@@ -14,12 +14,13 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Names and addresses are given once.
+ * Checks that names and addresses are unique.
  *
  * <ol>
- *   <li>No two nodes and no two databases have one name; names of nodes differ for PostgreSQL, too.
- *   <li>No (host, port) is used twice, by nodes and PostgreSQL servers together.
- *   <li>A VIP is nobody's own address, and of one database only.
+ *   <li>No two nodes and no two databases have the same name. The names of nodes also differ in the
+ *       forms in which PostgreSQL compares them.
+ *   <li>No combination of host and port is used twice, whether by daemons or by PostgreSQL servers.
+ *   <li>A VIP is not the address of any node, and belongs to only one database.
  *   <li>The nodes do not mix IPv4 and IPv6 addresses.
  * </ol>
  */
@@ -27,7 +28,7 @@ final class AddressRules {
   private AddressRules() {}
 
   /**
-   * Those that do not hold.
+   * Returns the violations of these rules.
    *
    * @param secured whether {@code https-port} is used
    */
@@ -49,7 +50,7 @@ final class AddressRules {
         .toList();
   }
 
-  /** A slot cannot tell them apart, or {@code synchronous_standby_names} cannot. */
+  /** Finds names that replication slots or {@code synchronous_standby_names} cannot distinguish. */
   private static List<Violation> alike(List<NodeSettings> nodes) {
     Map<String, NodeSettings> first = new TreeMap<>();
     List<Violation> found = new ArrayList<>();
@@ -83,7 +84,7 @@ final class AddressRules {
     return List.of();
   }
 
-  /** One thing that is used only once, and the settings that say so. */
+  /** A name or an address that must be unique, and the keys of the settings that define it. */
   private record Use(String what, List<String> keys) {}
 
   private static <T> List<Violation> eachOnce(List<T> elements, Function<T, Use> asUse) {
@@ -142,12 +143,12 @@ final class AddressRules {
             Keys.node(copy.node(), "host")));
   }
 
-  /** Names of hosts are the same in capitals. */
+  /** Host names are not case-sensitive. */
   private static String text(Endpoint endpoint) {
     return endpoint.toString().toLowerCase(Locale.ROOT);
   }
 
-  /** Each host once, however many ports it has, then the VIPs. */
+  /** Returns each host once, however many ports it uses, followed by the VIPs. */
   private static List<Use> addresses(List<NodeSettings> nodes, List<DatabaseSettings> databases) {
     Map<String, Use> hosts = new LinkedHashMap<>();
     for (NodeSettings node : nodes) {

@@ -9,16 +9,17 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The relations of a cell: {@link AddressRules}, {@link DatabaseRules}, {@link TimingRules} and, in
- * a secured one, {@link SecurityRules}; and that it has a database.
+ * Checks a cluster's shared settings. The cluster must have a database, and must satisfy {@link
+ * AddressRules}, {@link DatabaseRules}, {@link TimingRules} and, if it is secured, {@link
+ * SecurityRules}.
  */
 public final class ClusterRules {
   private ClusterRules() {}
 
-  /** The two clockworks of a cell. */
+  /** The timings of a cluster's lease and of its elections. */
   public record Clockwork(LeaseTimings lease, ElectionTimings election) {}
 
-  /** All relations that do not hold; none means that {@link ClusterSettings} can be made. */
+  /** Returns all violations. If there are none, {@link ClusterSettings} can be created. */
   public static List<Violation> violations(
       List<NodeSettings> nodes,
       List<DatabaseSettings> databases,

@@ -6,10 +6,11 @@ import dev.regent.protocol.Invariants;
 import dev.regent.protocol.NodeId;
 
 /**
- * One node's copy of a database.
+ * The settings of one data node's PostgreSQL server.
  *
- * @param endpoint where clients and the other copies reach this PostgreSQL
- * @param priority decides between candidates that are equally far ahead (S2); the higher wins
+ * @param endpoint the address at which clients and the other data nodes reach the server
+ * @param priority decides between candidates that have the same WAL position (S2); the higher one
+ *     wins
  */
 public record DataNodeSettings(NodeId node, Endpoint endpoint, int priority) {
   public static final int HIGHEST_PRIORITY = 1000;

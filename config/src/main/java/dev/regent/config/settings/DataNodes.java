@@ -3,11 +3,11 @@ package dev.regent.config.settings;
 import dev.regent.protocol.Member;
 import java.util.List;
 
-/** The data nodes among the members that a ledger names (M8). */
+/** Finds the data nodes among the members that the ledger records (M8). */
 public final class DataNodes {
   private DataNodes() {}
 
-  /** As the settings have them. */
+  /** Returns the members that are data nodes, as settings. */
   public static List<DataNodeSettings> of(List<Member> members) {
     return members.stream()
         .flatMap(member ->

@@ -11,14 +11,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Who may be what for one database.
+ * Checks which nodes vote and hold data for one database.
  *
  * <ol>
- *   <li>Voters are nodes of the cell, each once, and at least {@link #FEWEST_VOTERS}. An even
- *       number survives no more losses than one less; every change of the voters passes it (L7).
- *   <li>Data nodes are nodes of the cell with the role {@code data}, each once, at least one. They
- *       need not vote.
- *   <li>k is at most the number of standbys in the synchronous modes.
+ *   <li>The voters are distinct nodes of the cluster, and a new cluster has at least {@link
+ *       #FEWEST_VOTERS}. An even number tolerates no more losses than the odd number below it. It
+ *       is allowed because voters change one at a time (L7).
+ *   <li>The data nodes are distinct nodes of the cluster with the role {@code data}, and there is
+ *       at least one. They need not vote.
+ *   <li>In the synchronous modes, k is at most the number of standbys.
  * </ol>
  */
 final class DatabaseRules {
@@ -44,7 +45,9 @@ final class DatabaseRules {
         .toList();
   }
 
-  /** A standby of the same name would confirm commits, and use a slot, in place of one here. */
+  /**
+   * A standby with the name of a local node would confirm commits, and use a slot, in its place.
+   */
   private static List<Violation> otherSiteHasOtherNames(
       DatabaseSettings database, List<NodeSettings> nodes) {
     Set<String> taken = new TreeSet<>(nodes.stream().map(node -> node.id().slotPart()).toList());

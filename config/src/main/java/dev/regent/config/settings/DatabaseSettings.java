@@ -11,15 +11,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * One primary and its standbys, as all nodes of the cell see them.
+ * The shared settings of one primary and its standbys.
  *
- * <p><b>Invariants.</b> Lists are sorted by node, so that the order in a file means nothing. The
- * relations between the fields, and to the cell's nodes and lease, are those of {@link
- * ClusterRules}: a voter set that is being moved (L7) may be even for a while, one in a {@link
- * ClusterSettings} not.
+ * <p>The lists are sorted by node, so that their order in a file does not matter. This record does
+ * not check the fields against each other, or against the cluster's nodes and lease. {@link
+ * ClusterRules} does that.
  *
- * @param voters the nodes that hold the ledger and vote; odd
- * @param confirmations the wanted k: how many standbys confirm a commit in the synchronous modes
+ * @param voters the nodes that hold the ledger and vote
+ * @param confirmations the wanted k: the number of standbys that confirm each commit in the
+ *     synchronous modes
  * @param maxLagBytes how many bytes a failover may lose in {@code performance}
  */
 public record DatabaseSettings(
@@ -39,19 +39,19 @@ public record DatabaseSettings(
     Invariants.require(maxLagBytes >= 0, "max lag >= 0 bytes, got: " + maxLagBytes);
   }
 
-  /** The same database with the nodes that its ledger names by now. */
+  /** Returns these settings with the nodes that the ledger now names. */
   public DatabaseSettings with(List<NodeId> voting, List<DataNodeSettings> copies) {
     return new DatabaseSettings(
         name, voting, mode, confirmations, maxLagBytes, copies, vip, timings, site);
   }
 
-  /** The same database with the timings of another profile. */
+  /** Returns these settings with the timings of another profile. */
   public DatabaseSettings with(RoleTimings next) {
     return new DatabaseSettings(
         name, voters, mode, confirmations, maxLagBytes, dataNodes, vip, next, site);
   }
 
-  /** Voters and data nodes: all that have the ledger. */
+  /** Returns the voters and the data nodes, all of which have a replica of the ledger. */
   public List<NodeId> nodes() {
     return Stream.concat(voters.stream(), dataNodes.stream().map(DataNodeSettings::node))
         .distinct()
@@ -59,13 +59,13 @@ public record DatabaseSettings(
         .toList();
   }
 
-  /** The data nodes of this cell, and those of the other site. */
+  /** Returns the data nodes of this cluster and those of the other site. */
   public List<DataNodeSettings> servers() {
     return site.map(one -> Stream.concat(dataNodes.stream(), one.otherNodes().stream()).toList())
         .orElse(dataNodes);
   }
 
-  /** The data node of that name, at either site. */
+  /** Returns the data node with this name, at either site. */
   public Optional<DataNodeSettings> server(NodeId node) {
     return dataNode(node)
         .or(() -> servers().stream().filter(one -> one.node().equals(node)).findFirst());
@@ -75,7 +75,7 @@ public record DatabaseSettings(
     return voters.contains(node);
   }
 
-  /** This node's copy; empty for a witness. */
+  /** Returns the settings of a node's server, or nothing for a witness. */
   public Optional<DataNodeSettings> dataNode(NodeId node) {
     for (DataNodeSettings copy : dataNodes) {
       if (copy.node().equals(node)) {
@@ -85,7 +85,10 @@ public record DatabaseSettings(
     return Optional.empty();
   }
 
-  /** The order in which voters stand for leadership: those without a copy first, then by name. */
+  /**
+   * Returns the voters in the order in which they stand for election: witnesses first, then by
+   * name.
+   */
   public List<NodeId> votersInOrder() {
     return voters.stream()
         .sorted(Comparator.comparing((NodeId voter) -> dataNode(voter).isPresent()))

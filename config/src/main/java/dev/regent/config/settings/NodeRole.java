@@ -1,9 +1,9 @@
 package dev.regent.config.settings;
 
-/** What a node is there for. */
+/** The purpose of a node. */
 public enum NodeRole {
-  /** Runs PostgreSQL, and votes. */
+  /** The node runs PostgreSQL, and normally votes. */
   DATA,
-  /** Only votes. */
+  /** The node votes, and runs no PostgreSQL. */
   WITNESS
 }

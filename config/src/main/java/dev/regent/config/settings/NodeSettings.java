@@ -6,12 +6,13 @@ import dev.regent.protocol.Invariants;
 import dev.regent.protocol.NodeId;
 
 /**
- * One node of the cell, as the others reach it.
+ * One node of the cluster, and the addresses at which the others reach it.
  *
- * @param host a name or an IP address that all nodes resolve to this one
- * @param clusterPort where the nodes talk to each other (Akka Artery)
- * @param httpPort where load balancers and monitoring ask, and in an open cell operators, too
- * @param httpsPort where operators ask in a secured cell; an open one does not use it
+ * @param host a name or an IP address that leads to this node from all nodes
+ * @param clusterPort the port on which the nodes talk to each other (Akka Artery)
+ * @param httpPort the port for load balancers and monitoring, and in an open cluster also for
+ *     operators
+ * @param httpsPort the port for operators in a secured cluster; an open cluster does not use it
  */
 public record NodeSettings(
     NodeId id, NodeRole role, String host, int clusterPort, int httpPort, int httpsPort) {

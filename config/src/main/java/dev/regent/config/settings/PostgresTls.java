@@ -1,13 +1,18 @@
 package dev.regent.config.settings;
 
-/** How data nodes reach each other's PostgreSQL. Nodes in neighbouring modes work together. */
+/** How data nodes use TLS to each other's PostgreSQL. Nodes in adjacent modes work together. */
 public enum PostgresTls {
-  /** The cell has no authority; TLS is what each server's own settings make of it. */
+  /** The cluster has no certificate authority, and each server's own settings decide about TLS. */
   OFF,
-  /** A server without a certificate of its own gets the authority's; nobody insists on TLS. */
+  /**
+   * A server without its own certificate gets one from the cluster's authority. TLS is optional.
+   */
   OFFER,
-  /** TLS with any certificate, bound to the password that only data nodes know. */
+  /**
+   * TLS is required. Any certificate is accepted, and channel binding ties it to the password that
+   * only data nodes know.
+   */
   REQUIRE,
-  /** The same, and the certificate is the authority's for that host. */
+  /** As {@link #REQUIRE}, and the cluster's authority must have issued the host's certificate. */
   VERIFY_FULL
 }

@@ -10,11 +10,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The relations of a secured cell.
+ * Checks the keys of a secured cluster.
  *
  * <ol>
- *   <li>Each node has a key, and nobody else: who is gone is not let in any more.
- *   <li>No two nodes have the same key, or one could speak for the other.
+ *   <li>Every node has a key, and every key belongs to a node, so that a removed node is no longer
+ *       admitted.
+ *   <li>No two nodes have the same key, because one could then impersonate the other.
  * </ol>
  */
 final class SecurityRules {

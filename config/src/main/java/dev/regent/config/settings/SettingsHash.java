@@ -10,24 +10,26 @@ import java.util.HexFormat;
 import java.util.stream.Collectors;
 
 /**
- * Tells whether two nodes have the same shared settings (L6).
+ * A digest by which two nodes check that they have the same shared settings (L6).
  *
- * <p><b>Invariants.</b> It depends on the values of {@link ClusterSettings} only: not on the order,
- * format or place of a file, nor on whether a value was written or is a default.
+ * <p>It depends only on values in {@link ClusterSettings}. The order, format and location of the
+ * files do not matter, and neither does whether a value was written or is a default.
  */
 public final class SettingsHash {
-  /** Changes when the text's form does; then nodes of two releases differ until all are new. */
+  /** Changes with the text's format. Nodes of two releases then differ until all are upgraded. */
   private static final String FORM = "regent cell 1";
 
   private SettingsHash() {}
 
-  /** SHA-256 of the canonical text, in hexadecimal. */
+  /** Returns the SHA-256 digest of the canonical text, in hexadecimal. */
   public static String of(ClusterSettings cell) {
     byte[] text = canonicalText(cell).getBytes(StandardCharsets.UTF_8);
     return HexFormat.of().formatHex(sha256().digest(text));
   }
 
-  /** One setting per line; every value has a form that contains neither line end nor comma. */
+  /**
+   * Returns the text that is hashed. No single value contains its separators, newline and comma.
+   */
   static String canonicalText(ClusterSettings cell) {
     return String.join(
         "\n",
@@ -75,13 +77,13 @@ public final class SettingsHash {
             text(database.timings()));
   }
 
-  /** Readers' addresses came later. */
+  /** Addresses for readers appear only if there are any, so that older hashes stay the same. */
   private static String text(VipSettings vip) {
     String readers = vip.readers().isEmpty() ? "" : "," + String.join(" ", vip.readers());
     return String.join(" ", vip.addresses()) + "," + vip.device() + readers;
   }
 
-  /** An open cell has the text from before there was another kind. Tokens come and go. */
+  /** Only a secured cluster has this part. Tokens are left out, because they change over time. */
   private static String text(ClusterSettings cell, ClusterSecurity security) {
     return cell.nodes().stream()
         .map(node ->
@@ -93,7 +95,10 @@ public final class SettingsHash {
     return "copy %s,%s,%d".formatted(copy.node(), copy.endpoint(), copy.priority());
   }
 
-  /** A setting that came later is left out where it is as before, so that an upgrade can roll. */
+  /**
+   * A setting that was added later is left out while it has its former value, so that the hash
+   * stays the same during a rolling upgrade.
+   */
   private static String text(RoleTimings timings) {
     String first = timings.restartFirst().isZero() ? "" : "," + timings.restartFirst();
     return "%s,%s,%s,%s%s"

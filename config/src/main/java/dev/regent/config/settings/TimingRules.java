@@ -12,21 +12,23 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The relations between the clockworks.
+ * Checks the timings of the lease, the elections and the roles against each other.
  *
  * <ol>
  *   <li>{@code electionTimeout < suspectTime}: a leader that is lost together with the primary is
- *       replaced while the primary is not even suspect yet, so it costs no time.
- *   <li>{@code switchoverStopTimeout <= suspectTime + fenceAfter - renewInterval}: a holder renews
- *       until PostgreSQL was not writable for the suspect time (R5); from its last renewal, at
- *       worst one interval before, it has {@link LeaseTimings#fenceAfter} left. A longer orderly
- *       stop would end in a fence, so in a rewind.
- *   <li>{@code beatInterval <= standbyGrace < suspectTime}: a standby is not given up before it
- *       could report, nor are writes stalled for as long as a failover would take.
- *   <li>{@code restartDeadline >= suspectTime}: otherwise it would never be reached (R5).
- *   <li>{@code restartFirst <= restartDeadline}: past the deadline the holder gives up by itself.
+ *       replaced before the primary is suspected, so the election does not delay the failover.
+ *   <li>{@code switchoverStopTimeout <= patience + fenceAfter - renewInterval}: a holder keeps
+ *       renewing for at least {@link LeaseTimings#patience} after PostgreSQL stops being writable
+ *       (R5). Its last renewal is at worst one interval earlier, and it then has {@link
+ *       LeaseTimings#fenceAfter} left. A longer orderly stop would end in fencing, and so in a
+ *       rewind.
+ *   <li>{@code beatInterval <= standbyGrace < suspectTime}: a standby is not dropped before it
+ *       could report, and writes do not stall for as long as a failover would take.
+ *   <li>{@code restartDeadline >= suspectTime}: a restart in place is not abandoned before
+ *       PostgreSQL counts as down (R5).
+ *   <li>{@code restartFirst <= restartDeadline}: after the deadline, the holder gives up anyway.
  *   <li>{@code candidateWait < suspectTime}.
- *   <li>The profile lan has a synchronous mode (H5).
+ *   <li>The profile lan requires a synchronous mode (H5).
  * </ol>
  */
 final class TimingRules {

@@ -6,12 +6,13 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The addresses that follow roles.
+ * The virtual IP addresses that move with the roles.
  *
- * @param addresses of the primary (P1), at least one, each with its prefix length: {@code
- *     10.0.0.100/24}, {@code 2001:db8::100/64}
- * @param device the network device that carries them, the same on every data node
- * @param readers those of a standby that serves readers, or of the primary where there is none
+ * @param addresses the primary's addresses (P1), at least one. Each has its prefix length, as in
+ *     {@code 10.0.0.100/24} or {@code 2001:db8::100/64}.
+ * @param device the network device that carries them, which is the same on every data node
+ * @param readers the addresses of a standby that serves readers, or of the primary if no standby
+ *     does
  */
 public record VipSettings(List<String> addresses, String device, List<String> readers) {
   public VipSettings {
@@ -28,17 +29,17 @@ public record VipSettings(List<String> addresses, String device, List<String> re
         "device is " + ValueFormats.DEVICE_ALLOWED + ", got: " + device);
   }
 
-  /** One address, of the primary. */
+  /** Creates settings with a single address for the primary. */
   public static VipSettings of(String address, String device) {
     return new VipSettings(List.of(address), device, List.of());
   }
 
-  /** The primary's addresses for people: one, or several with commas. */
+  /** Returns the primary's addresses for display, separated by commas. */
   public String text() {
     return String.join(", ", addresses);
   }
 
-  /** An address without its prefix length. */
+  /** Returns an address without its prefix length. */
   public static String host(String address) {
     return address.substring(0, address.indexOf('/'));
   }

@@ -1,19 +1,20 @@
 package dev.regent.protocol.event;
 
-/** Why this node was granted. */
+/** The reason why a node was chosen as the primary. */
 public enum GrantReason {
   /**
-   * First primary of the formation: highest position of all data nodes, or the bootstrapped one.
+   * The node is the formation's first primary. It has the highest WAL position of all data nodes,
+   * or it created the database.
    */
   FIRST,
-  /** Best candidate that surely holds every acknowledged write (S2). */
+  /** The node is the best of the candidates that certainly have every acknowledged write (S2). */
   BEST_CANDIDATE,
-  /** The last promoted node: it needs no other answer (S2). */
+  /** The node was the last to be promoted, so no other node needs to answer (S2). */
   LAST_PROMOTED,
-  /** The target of a switchover or of a failover command, safe by S2. */
+  /** The node is the target of a switchover or a failover command, and is safe under S2. */
   CHOSEN,
-  /** Within the permitted lag in performance mode; possible loss is in the event. */
+  /** The node is within the permitted lag in performance mode. The event has the possible loss. */
   WITHIN_LAG,
-  /** A named person accepted data loss (S3). */
+  /** A named operator accepted the loss of data (S3). */
   DATA_LOSS_ACCEPTED
 }

@@ -1,8 +1,8 @@
 package dev.regent.protocol.event;
 
-/** Why a primary's right to write ended. Stored, logged, counted and named in tests. */
+/** The reason why a primary's right to write ended. It is stored, logged and counted. */
 public enum RevokeReason {
-  /** A majority of voters saw no renewal for the suspect time (R1). */
+  /** A majority of the voters saw no lease renewal for the suspect time (R1). */
   SILENT,
   /** The primary's own agent says that PostgreSQL died or stopped (R1, R5). */
   POSTGRES_DOWN,
@@ -10,17 +10,17 @@ public enum RevokeReason {
   POSTGRES_UNRESPONSIVE,
   /** The primary's own agent says that WAL has not reached its disk for the suspect time (R5). */
   POSTGRES_STALLED,
-  /** The guard and session that held the token are gone; a later session reports (H3). */
+  /** The session that held the token has ended, and a later session of the node reports (H3). */
   SESSION_ENDED,
-  /** The holder released or fenced itself: its token is dead (V7). */
+  /** The holder released the lease or fenced itself, so its token is dead (V7). */
   LEASE_LOST,
-  /** A switchover: the old primary stopped and the target has its last WAL (R3). */
+  /** The primary has stopped for a switchover, and the target has its last WAL (R3). */
   SWITCHOVER,
-  /** A switchover was given up after it was authorised (R3). */
+  /** A switchover was aborted after it had been authorized (R3). */
   SWITCHOVER_ABORTED,
-  /** An operator asked for a failover, or said that a resuming primary is off (H6). */
+  /** An operator asked for a failover, or confirmed that a resuming primary is off (H6). */
   OPERATOR,
-  /** The grantee could not promote, or another node can do so much sooner. */
+  /** The chosen node could not be promoted, or another node can be promoted much sooner. */
   PROMOTION_FAILED,
   /** An accepted restore replaces the database (B3). */
   RESTORE,

@@ -1,11 +1,11 @@
 package dev.regent.protocol.event;
 
-/** Why a scheduled command waits no more. */
+/** The reason why a command was removed from the schedule. */
 public enum ScheduleEnd {
-  /** It was accepted at its time. */
+  /** The command was accepted at its scheduled time. */
   GIVEN,
-  /** A person took it back. */
+  /** An operator canceled the command. */
   CANCELLED,
-  /** It was refused at its time, or that was missed. */
+  /** The command was refused at its scheduled time, or that time was missed. */
   DROPPED
 }

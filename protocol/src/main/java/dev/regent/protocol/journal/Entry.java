@@ -15,12 +15,13 @@ import java.util.Optional;
 /**
  * One ledger entry: the event and the whole state after it (L2).
  *
- * @param previous the entry that this one follows, so that history can be walked back past forks
- * @param at when it was proposed; for people, decides nothing
- * @param turns from which entry each of the newest terms went on (L3), in order; empty in what was
- *     stored before this was recorded
- * @param receipts of the newest commands that came with a key, oldest first; an older release drops
- *     them
+ * @param previous the revision of the preceding entry, so that the history can be followed backward
+ *     past forks
+ * @param at when the entry was proposed. It is for display, and no decision depends on it.
+ * @param turns the entries from which the newest terms continued the ledger (L3), in order; empty
+ *     in entries that were stored before this field existed
+ * @param receipts the receipts of the newest commands that had an idempotency key, oldest first. An
+ *     older release drops them.
  */
 public record Entry(
     Revision revision,
@@ -30,10 +31,10 @@ public record Entry(
     Instant at,
     Optional<List<Revision>> turns,
     Optional<List<Receipt>> receipts) {
-  /** How many receipts an entry carries. */
+  /** The number of receipts that an entry keeps. */
   public static final int RECEIPTS = 16;
 
-  /** The command with this key became that entry. */
+  /** Records that the command with this key became the entry with this revision. */
   public record Receipt(IdempotencyKey key, Revision revision) {}
 
   /** PostgreSQL's settings after this entry. */
@@ -41,12 +42,12 @@ public record Entry(
     return state.serverSettings().orElse(ServerSettings.NONE);
   }
 
-  /** The scheduled commands that have not been given yet, the next first. */
+  /** Returns the scheduled commands that have not been carried out yet, the earliest first. */
   public List<Scheduled> waiting() {
     return state.scheduled().stream().filter(one -> receipt(one.key()).isEmpty()).toList();
   }
 
-  /** Of the command that came with a key of the same name. */
+  /** Returns the receipt of the command whose key has the same name as {@code key}. */
   public Optional<Receipt> receipt(IdempotencyKey key) {
     return receipts.stream()
         .flatMap(List::stream)
@@ -54,7 +55,7 @@ public record Entry(
         .findFirst();
   }
 
-  /** This entry as made by the command with that key: event and receipt commit together. */
+  /** Returns this entry with a receipt for the key, so that event and receipt commit together. */
   public Entry withReceipt(IdempotencyKey key) {
     List<Receipt> kept = new ArrayList<>(receipts.orElse(List.of()));
     if (kept.size() >= RECEIPTS) {
@@ -66,8 +67,9 @@ public record Entry(
   }
 
   /**
-   * Whether the ledger that led here surely went on without this committed entry: a later term
-   * began from one before it. Then a majority had forgotten it.
+   * Returns whether the history of this entry certainly lacks the given committed entry, because a
+   * later term continued from an earlier entry. In that case a majority had forgotten the committed
+   * one.
    */
   public boolean omits(Revision committed) {
     return revision.term().isAbove(committed.term())
@@ -78,7 +80,7 @@ public record Entry(
             .isPresent();
   }
 
-  /** L2: equal but for the receipts, which an older release drops from what it stores. */
+  /** Compares two entries for L2. Receipts are ignored, because an older release drops them. */
   public boolean isSameAs(Entry other) {
     return other.equals(new Entry(revision, previous, event, state, at, turns, other.receipts));
   }

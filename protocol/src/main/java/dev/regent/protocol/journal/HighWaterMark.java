@@ -5,12 +5,14 @@ import dev.regent.protocol.Revision;
 import dev.regent.protocol.Term;
 
 /**
- * How far a voter had come, kept in a second place beside its journal (L6).
+ * A record of a voter's progress that is kept outside its journal, to detect a rollback (L6).
  *
- * <p><b>Invariant.</b> Written after the journal and before anything of it is told. So a mark is
- * never ahead of a journal that lost nothing, and a crash between the two leaves it behind.
+ * <p>The mark is written after the journal, and before any of its content is sent. It is therefore
+ * never ahead of a journal that has lost nothing. A crash between the two writes leaves it behind
+ * the journal.
  *
- * @param incarnation the life of the journal that it is about; of others it says nothing
+ * @param incarnation the incarnation of the journal that the mark describes; it says nothing about
+ *     any other
  * @param promised the highest term promised
  * @param accepted the highest entry accepted
  * @param committed the highest entry that the voter knew to be committed

@@ -8,7 +8,10 @@ import dev.regent.protocol.Term;
 import dev.regent.protocol.Voter;
 import java.util.List;
 
-/** What a ledger replica persists, each before anything that depends on it is sent. */
+/**
+ * The events that a ledger replica persists. Each is stored before any message that depends on it
+ * is sent.
+ */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "journal")
 @JsonSubTypes({
   @JsonSubTypes.Type(value = JournalEvent.Created.class, name = "created"),
@@ -19,12 +22,12 @@ import java.util.List;
 })
 public sealed interface JournalEvent {
   /**
-   * The journal was created, or was found to have gone back and begins anew: what stands before
-   * counts no more. The incarnation names this life of it (L6).
+   * The journal was created, or starts over because it was found to be rolled back. Earlier events
+   * no longer count, and the incarnation identifies the journal's new lifetime (L6).
    */
   record Created(Incarnation incarnation) implements JournalEvent {}
 
-  /** A promise to a candidate, or to oneself before the first Prepare (L1). */
+  /** The voter made a promise to a candidate, or to itself before its first Prepare (L1). */
   record PromiseMade(Term term, NodeId to) implements JournalEvent {}
 
   /**
@@ -36,6 +39,6 @@ public sealed interface JournalEvent {
   /** This voter confirmed a vector of incarnations in a formation exchange (L6). */
   record VectorConfirmed(long exchange, List<Voter> vector) implements JournalEvent {}
 
-  /** The leader told that the entry naming this incarnation is committed: it votes (L6). */
+  /** The leader said that the entry that names this incarnation is committed, so it votes (L6). */
   record Admitted() implements JournalEvent {}
 }

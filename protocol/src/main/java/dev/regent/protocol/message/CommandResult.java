@@ -14,34 +14,34 @@ import dev.regent.protocol.text.Limit;
   @JsonSubTypes.Type(value = CommandResult.Possible.class, name = "possible")
 })
 public sealed interface CommandResult {
-  /** Committed at this revision; its progress is in status and history. */
+  /** The command was committed at this revision. The status and the history show its progress. */
   record Accepted(Revision revision) implements CommandResult {}
 
   /**
-   * Nothing was changed.
+   * The command was refused, and nothing was changed.
    *
-   * @param kind decides the HTTP status
-   * @param message what was wrong, what was expected, what to do
+   * @param kind determines the HTTP status
+   * @param message what was wrong, what was expected, and what to do
    */
   record Refused(Kind kind, @Limit(bytes = 8 * Limit.MESSAGE_BYTES) String message)
       implements CommandResult {}
 
-  /** It was only tried: nothing stands in the way, and this is what would be committed. */
+  /** The result of a dry run: the command would be accepted, and would commit this event. */
   record Possible(LedgerEvent event) implements CommandResult {}
 
-  /** What kind of refusal. */
+  /** The kinds of refusal. */
   enum Kind {
-    /** The request itself is wrong: 400. */
+    /** The request itself is invalid (HTTP 400). */
     INVALID,
-    /** Unknown database or node: 404. */
+    /** The database or the node is unknown (HTTP 404). */
     UNKNOWN,
-    /** The database is not in a state for it: 409. */
+    /** The cluster's state does not allow the command (HTTP 409). */
     CONFLICT,
-    /** The target is not fit: lagging, unreachable, unsafe: 412. */
+    /** The target is lagging, unreachable or unsafe (HTTP 412). */
     UNFIT,
-    /** No majority, or no leader known: 503. */
+    /** There is no majority, or no leader is known (HTTP 503). */
     NO_QUORUM,
-    /** Its key came with another command before: 422. */
+    /** The idempotency key was already used for another command (HTTP 422). */
     KEY_USED
   }
 }

@@ -14,7 +14,7 @@ import dev.regent.protocol.Token;
 import dev.regent.protocol.state.Promotion;
 import java.util.Optional;
 
-/** What a node is to be. */
+/** The state that an {@link Instruction} tells a node to reach. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "desired")
 @JsonSubTypes({
   @JsonSubTypes.Type(value = Desired.Observe.class, name = "observe"),
@@ -31,21 +31,25 @@ import java.util.Optional;
   @JsonSubTypes.Type(value = Desired.Rest.class, name = "rest")
 })
 public sealed interface Desired {
-  /** What only the holder of {@code token} is to be, while that token lives (V7, H1). */
+  /** A state that only the holder of {@code token} may have, while that token is live (V7, H1). */
   sealed interface Holding extends Desired permits Lead, Serve, HandOff {
     Token token();
   }
 
-  /** Nothing is granted yet: a directory that is there runs in recovery, following nothing. */
+  /**
+   * No primary has been granted yet. An existing data directory runs in recovery, and follows no
+   * server.
+   */
   record Observe() implements Desired {}
 
-  /** Create the database here, then run it in recovery. */
+  /** Create the database cluster on this node, and then run it in recovery. */
   record Bootstrap() implements Desired {}
 
   /**
    * Take the lease under {@code token}, then promote onto {@code timeline}, closed to clients.
    *
-   * @param rule while promoting: acknowledges nothing in the synchronous modes (S4)
+   * @param rule the rule during the promotion. In the synchronous modes it lets no commit be
+   *     acknowledged (S4).
    * @param ownTimeline present if this node was the last primary, and must therefore still have all
    *     the WAL of this timeline (D4). Older releases ignore it.
    */
@@ -61,26 +65,26 @@ public sealed interface Desired {
   }
 
   /**
-   * Be the primary, under {@code rule}.
+   * Serve as the primary, with {@code rule} for synchronous replication.
    *
-   * @param sync R6: clients are admitted when k = 0 or k members of S flushed past {@code
-   *     endOfRecovery}
+   * @param sync the ledger's synchronous set. Clients are admitted when k = 0, or when k members of
+   *     S have flushed past {@code endOfRecovery} (R6).
    */
   record Serve(Token token, TimelineId timeline, SyncRule rule, SyncSet sync, Lsn endOfRecovery)
       implements Holding {}
 
-  /** Stop for a switchover to {@code target} (R3); keep the lease until told to yield. */
+  /** Stop for a switchover to {@code target} (R3), and keep the lease until told to yield. */
   record HandOff(Token token, NodeId target, boolean immediateOnBound) implements Holding {}
 
   /**
-   * The revoked holder: be certainly not writable, release {@code token} (V4), then stand as the
-   * others do.
+   * The state of a revoked holder. It makes certain that PostgreSQL is not writable, releases
+   * {@code token} (V4), and then behaves as in {@link Stand}.
    */
   record Yield(Token token) implements Desired {}
 
   /**
-   * Between primaries: run in recovery, rewind nothing, and answer a {@link ReportRequest} with the
-   * receiver cut (S2).
+   * The state while there is no primary. The node runs in recovery and is not rewound. It
+   * disconnects its WAL receiver before it answers a {@link ReportRequest} (S2).
    *
    * @param successor present if this node is about to be promoted, so that the same reload can
    *     refuse new readers. Older releases ignore it.
@@ -93,11 +97,12 @@ public sealed interface Desired {
   }
 
   /**
-   * Be a standby of the promotion's node.
+   * Run as a standby of the promoted node.
    *
-   * @param remedy what may be done with a directory that does not fit (S2)
-   * @param readers the primary is confirmed, so reading here is allowed
-   * @param through the standby whose WAL it takes while that is of use; the primary's without one
+   * @param remedy what may be done to a data directory that cannot follow the primary (S2)
+   * @param readers whether the primary is confirmed, so that this node may admit readers
+   * @param through the standby to stream from for as long as that works; if empty, the node streams
+   *     from the primary
    */
   record Follow(
       Promotion primary,
@@ -107,18 +112,21 @@ public sealed interface Desired {
       Optional<NodeId> through)
       implements Desired {}
 
-  /** Change nothing; the guard is disarmed (H6). */
+  /** Change nothing, and disarm the guard (H6). */
   record Pause(Revision since) implements Desired {}
 
-  /** Take the lease and arm the guard over PostgreSQL as it is (H6). */
+  /** Take the lease and arm the guard, leaving PostgreSQL in its current state (H6). */
   record Resume(Token token) implements Desired {}
 
-  /** No member, or none for long: PostgreSQL stops, and its directory stays as it is (M10). */
+  /**
+   * The node is not a member, or soon will not be. PostgreSQL stops, and its data directory stays
+   * as it is (M10).
+   */
   record Retire() implements Desired {}
 
   /**
-   * In maintenance: a person works on this PostgreSQL, so it is left as it is, running or not; only
-   * writable it must not be.
+   * The node is in maintenance. Regent leaves PostgreSQL running or stopped as the operator has it,
+   * and only makes sure that it is not writable.
    */
   record Rest() implements Desired {}
 }

@@ -6,9 +6,10 @@ import dev.regent.protocol.NodeId;
 import java.util.Optional;
 
 /**
- * A message with its addresses.
+ * A message together with its sender and its receiver.
  *
- * @param formation the sender's, once formed; a receiver of another formation refuses (L6)
+ * @param formation the sender's formation, once it has one. A receiver of another formation refuses
+ *     the message (L6).
  */
 public record Envelope(
     DatabaseName database,

@@ -14,17 +14,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The whole desired state of a node at one committed revision, never a step (L5).
+ * The whole desired state of a node at one committed revision, and never a single step (L5).
  *
- * <p>Equal revisions carry equal desired states, and a newer one replaces an older one whole.
+ * <p>Instructions with equal revisions have equal desired states, and a newer Instruction replaces
+ * an older one completely.
  *
- * @param receiver the session it is for; another session drops it
- * @param term the sending leader's, so that the agent knows whom it hears (R7)
- * @param voters the voters to count lease acks in (L7)
+ * @param receiver the session that must obey it; any other session drops it
+ * @param term the term of the sending leader, so that the agent knows which leader it hears (R7)
+ * @param voters the voter set in which the holder counts lease acknowledgments (L7)
  * @param ttl how long the voters keep their slots for a request that names no TTL (V5)
- * @param members where all nodes are; empty while the files say it (M8)
- * @param task what to do once to PostgreSQL now, if anything
- * @param serverSettings PostgreSQL's settings for all data nodes; empty until somebody sets some
+ * @param members all nodes and their addresses; empty while the configuration files define them
+ *     (M8)
+ * @param task the one-time operation to perform on PostgreSQL now, if any
+ * @param serverSettings PostgreSQL's settings for all data nodes; empty until an operator sets some
  * @param profile the profile that overrides the timings of the node's file (V8)
  * @param upgrade the latest upgrade of PostgreSQL, unless it ended without having changed the
  *     version

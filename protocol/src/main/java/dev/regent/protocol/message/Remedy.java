@@ -1,26 +1,29 @@
 package dev.regent.protocol.message;
 
-/** How far a node may go to be a standby again where its directory does not fit (S2, D1). */
+/**
+ * What a node may do to become a standby again if its data directory cannot follow the primary (S2,
+ * D1).
+ */
 public enum Remedy {
-  /** A member of S: its directory may hold what was acknowledged, so it stays as it is. */
+  /** The node is in S. Its directory may hold acknowledged writes, so it must stay as it is. */
   NONE,
 
   /**
-   * A member that cannot leave S, since {@code protection} counts on k members always: only a whole
-   * copy of the promoted primary, which holds all that was acknowledged, takes the place of its
-   * directory. Until it is consistent the node is no candidate, and the old one is kept (D1).
+   * The node cannot leave S, because {@code protection} always needs k members. Only a complete
+   * copy of the promoted primary, which has every acknowledged write, may replace its directory.
+   * The node is not a candidate until the copy is consistent, and the old directory is kept (D1).
    */
   COPY,
 
-  /** No member of S: rewound in place, or copied where rewind cannot. */
+  /** The node is not in S. It is rewound in place, or reinitialized if a rewind is impossible. */
   REWIND;
 
-  /** Whether the directory may be written to where it is. */
+  /** Returns whether the data directory may be changed in place. */
   public boolean allowsRewind() {
     return this == REWIND;
   }
 
-  /** Whether a copy may take the directory's place. */
+  /** Returns whether a new copy may replace the data directory. */
   public boolean allowsCopy() {
     return this != NONE;
   }

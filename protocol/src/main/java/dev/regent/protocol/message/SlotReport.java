@@ -5,14 +5,16 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A voter's lease slot, as its own clock has it.
+ * The state of a voter's lease slot, measured on that voter's clock.
  *
  * @param token the token that holds the slot, if one does and is known
- * @param free empty, expired, or released by its holder: V1 would let a new token in
- * @param remainingMillis until the slot runs out; 0 when free
- * @param watched the token whose renewals this voter watches: the accepted state's
- * @param silentMillis since the last renewal of {@code watched}
- * @param opinion false for one maximum TTL plus the suspect time after a restart (V3)
+ * @param free whether the slot is empty, has expired or was released, so that V1 would admit a new
+ *     token
+ * @param remainingMillis the time until the slot expires; 0 if it is free
+ * @param watched the token in the voter's accepted state, whose renewals it watches
+ * @param silentMillis the time since the last renewal of {@code watched}
+ * @param opinion whether the voter can judge the holder's silence. It cannot for one maximum TTL
+ *     plus the suspect time after a restart (V3).
  * @param daemonSilentMillis since the last renewal that came from the holder's daemon. It is empty
  *     if the last renewal did, and from a release without keepers (G7).
  */

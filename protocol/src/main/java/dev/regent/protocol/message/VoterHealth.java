@@ -7,10 +7,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A voter as its leader knows it, for people; told to all, so that any node's status says the same.
+ * The leader's view of a voter, for display. It is sent to all nodes, so that every node shows the
+ * same status.
  *
- * @param unable why a majority cannot count on it now; empty when it can
- * @param warnings what a person should mend there
+ * @param unable why the voter cannot contribute to a majority now; empty if it can
+ * @param warnings what the operator should fix on that node
  */
 public record VoterHealth(
     NodeId voter, Optional<String> unable, @Limit(items = 6) List<Warning> warnings) {}

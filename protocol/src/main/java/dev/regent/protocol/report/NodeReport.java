@@ -19,28 +19,29 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What an agent tells every voter of its node, each beat and at once on a change.
+ * The report that an agent sends to every voter, with each heartbeat and immediately after a
+ * change.
  *
- * @param sequence rises with every report of a session; an older one is dropped
- * @param obeyed the last Instruction obeyed (L5)
- * @param directoryIntact not rewound, rebuilt or replaced since its last promotion (S2)
- * @param open PostgreSQL admits clients
- * @param lease the token under which the lease is held and live now
+ * @param sequence increases with every report of a session, so that an older report can be dropped
+ * @param obeyed the revision of the last Instruction that the node obeyed (L5)
+ * @param directoryIntact whether the data directory has not been rewound, rebuilt or replaced since
+ *     its last promotion (S2)
+ * @param open whether PostgreSQL admits clients
+ * @param lease the token under which the node holds a live lease now
  * @param dead the newest token that is dead for this session (V7)
- * @param cut the promise of S2, answering a {@code ReportRequest}
- * @param leader the leader last heard and how long ago it was, in milliseconds (R7)
- * @param answered the voters that acked this or the former round of its lease: those that hear it
- *     and that it hears (R7); empty from a release that did not say so
- * @param look which look {@code postgres} is from, since reports repeat one: another look has
- *     another number (S1); empty from a release that did not say so
- * @param warnings what a person should mend on this node though nothing failed yet; empty from a
- *     release that did not say so
- * @param recovery how recovery gets on while it has something left to do; empty else, and from a
- *     release that did not say so
- * @param notWritableMillis for how long PostgreSQL has not been writable; empty while it is, and
- *     from a release that did not say so
- * @param taskDone the order of the last task that was done
- * @param copying how a copy of the database gets on that is being made here
+ * @param cut the promise of S2, in answer to a {@code ReportRequest}
+ * @param leader the last leader that the agent heard, and how long ago (R7)
+ * @param answered the voters that acknowledged the current or the previous lease round, and with
+ *     which the node therefore has contact in both directions (R7); empty from an older release
+ * @param look the number of the probe that produced {@code postgres}. Several reports can repeat
+ *     one probe, and each probe has its own number (S1). It is empty from an older release.
+ * @param warnings what the operator should fix on this node, although nothing has failed yet; empty
+ *     from an older release
+ * @param recovery the progress of recovery; empty if it has no work left, and from an older release
+ * @param notWritableMillis how long PostgreSQL has not been writable; empty while it is writable,
+ *     and from an older release
+ * @param taskDone the revision that ordered the last completed task
+ * @param copying the progress of a copy of the database that this node is making
  * @param watchdogTtl the lease for which the node's kernel watchdog is set up, if it has one (H4)
  * @param silences the node's recent silences as the primary; empty from an older release
  * @param pooler empty unless the managed pooler is enabled
@@ -90,13 +91,19 @@ public record NodeReport(
     }
   }
 
-  /** PostgreSQL left recovery under this token. */
+  /** PostgreSQL has left recovery under this token. */
   public record Promoted(Token token, TimelineId timeline, Lsn endOfRecovery) {}
 
-  /** The rule is in force for every backend since {@code revision}; x was read after that (S1). */
+  /**
+   * The rule of {@code revision} is in force for every backend, and the WAL position {@code x} was
+   * read after that (S1).
+   */
   public record Sync(Revision revision, SyncRule rule, Lsn x) {}
 
-  /** Stopped for a switchover away from {@code token}; the target must have WAL up to here (R3). */
+  /**
+   * The holder of {@code token} has stopped for a switchover. The target must have all WAL up to
+   * the end of the shutdown checkpoint (R3).
+   */
   public record Stopped(Token token, Lsn shutdownCheckpointEnd) {}
 
   /** What keeps the agent from reaching the state of its Instruction. */
@@ -111,7 +118,7 @@ public record NodeReport(
       message = MessageText.forReaders(message);
     }
 
-    /** Whether another grant to the same node would likely end the same way. */
+    /** Returns whether another grant to the same node would probably fail in the same way. */
     public boolean barsPromotion() {
       return code.equals(ProblemCode.PRE_PROMOTE.text())
           || code.equals(ProblemCode.NOT_PROMOTED.text());
@@ -161,27 +168,27 @@ public record NodeReport(
   }
 
   /**
-   * A recovery that is not through.
+   * The progress of a recovery that has not finished.
    *
-   * @param bytesPerSecond of WAL that it replays, as seen lately; 0 when that is not known yet
-   * @param stillMillis for how long it has done nothing
+   * @param bytesPerSecond the recent rate of WAL replay; 0 if it is not known yet
+   * @param stillMillis how long recovery has done no work
    */
   public record Recovery(long bytesPerSecond, long stillMillis) {}
 
   /**
-   * A copy that is being made.
+   * The progress of a copy of the database.
    *
-   * @param done bytes that are here
-   * @param total bytes that there will be, about
-   * @param sinceMillis for how long it has been made
+   * @param done the bytes that have been copied
+   * @param total the estimated size of the whole copy
+   * @param sinceMillis how long the copy has been running
    */
   public record Copying(long done, long total, long sinceMillis) {
-    /** How much is done, of a hundred; never all before it is over. */
+    /** Returns the progress in percent. It stays below 100 while the copy is running. */
     public int percent() {
       return total <= 0 ? 0 : (int) Math.min(99, done * 100 / total);
     }
 
-    /** How long the rest takes at the pace so far; empty when nobody can tell. */
+    /** Estimates the remaining time from the rate so far, or returns nothing if that is unknown. */
     public Optional<Duration> timeLeft() {
       return done <= 0 || sinceMillis <= 0
           ? Optional.empty()
@@ -190,10 +197,10 @@ public record NodeReport(
     }
   }
 
-  /** The newest leader heard, and for how long it has been silent. */
+  /** The term of the newest leader that the agent has heard, and how long it has been silent. */
   public record LeaderHeard(Term term, long silentMillis) {}
 
-  /** How long it takes to replay what is left, at the pace seen; empty when nobody can tell. */
+  /** Estimates the time to replay the remaining WAL, or returns nothing if the rate is unknown. */
   public Optional<Duration> replayTime() {
     long left = postgres.unreplayed();
     return left == 0
@@ -203,7 +210,7 @@ public record NodeReport(
             .map(known -> Duration.ofMillis(left * 1000 / known.bytesPerSecond()));
   }
 
-  /** The same report with what the daemon knows and the agent does not. */
+  /** Returns this report with the parts that the daemon knows and the agent does not. */
   public NodeReport with(
       SilenceSummary summary, Optional<PoolerReport> poolerNow, Optional<NodeHealth> healthNow) {
     return new NodeReport(
@@ -260,7 +267,7 @@ public record NodeReport(
         .findFirst();
   }
 
-  /** Whether PostgreSQL would commit under a live lease: what {@code /primary} answers. */
+  /** Returns whether PostgreSQL would commit under a live lease, as {@code /primary} reports. */
   public boolean isWritable() {
     return postgres.status() == PostgresStatus.PRIMARY && lease.isPresent();
   }

@@ -1,25 +1,28 @@
 package dev.regent.protocol.report;
 
-/** What a PostgreSQL server is doing, as seen by the agent beside it. */
+/** The state of a PostgreSQL server, as the agent on its node sees it. */
 public enum PostgresStatus {
-  /** No data directory, or an empty one. */
+  /** The data directory is missing or empty. */
   ABSENT,
-  /** A data directory, and certainly no process of it (V4). */
+  /** The data directory exists, and it certainly has no running process (V4). */
   STOPPED,
-  /** The postmaster is gone but processes of the directory are left: they may still commit. */
+  /** The postmaster is gone, but other processes of the server are left and may still commit. */
   DYING,
-  /** A postmaster that does not answer yet: starting or in recovery before consistency. */
+  /** The postmaster does not answer yet, because it is starting or is not yet consistent. */
   STARTING,
-  /** In recovery and answering. */
+  /** The server is in recovery and answers. */
   STANDBY,
-  /** Out of recovery and answering: it would commit a transaction. */
+  /** The server is out of recovery and answers, so it would commit a transaction. */
   PRIMARY,
-  /** Out of recovery and answering, but its WAL does not reach the disk: no commit ends (R5). */
+  /**
+   * The server is out of recovery and answers, but no commit finishes because its WAL does not
+   * reach the disk (R5).
+   */
   STALLED,
-  /** A postmaster that does not answer although it did before: hung, frozen or out of reach. */
+  /** The postmaster has stopped answering. It is hung, frozen or unreachable. */
   UNRESPONSIVE;
 
-  /** Certainly not writable: no process is left, or it runs in recovery (V4). */
+  /** Returns whether the server certainly cannot write: it has no process, or is a standby (V4). */
   public boolean isHarmless() {
     return this == ABSENT || this == STOPPED || this == STANDBY;
   }
@@ -28,7 +31,7 @@ public enum PostgresStatus {
     return this == STANDBY || isOutOfRecovery();
   }
 
-  /** It commits, or will when its disk answers. */
+  /** Returns whether the server commits transactions, or will do so when its disk responds. */
   public boolean isOutOfRecovery() {
     return this == PRIMARY || this == STALLED;
   }

@@ -10,14 +10,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One look at a PostgreSQL server.
+ * The result of one probe of a PostgreSQL server.
  *
- * @param flushed standby: timeline and end of the last whole record that is flushed (received or
- *     local); primary: its timeline and flush LSN; {@link WalPosition#NONE} when unknown
- * @param replayed standby: the last replayed LSN; primary: equal to flushed
- * @param consistent recovery reached consistency, all local WAL is replayed
- * @param walSenders what the server's walsenders say (pg_stat_replication); empty on a standby
- * @param receiver the WAL receiver's state while one runs
+ * @param flushed on a standby, the timeline and the end of the last whole flushed record, whether
+ *     it was received or local. On a primary, its timeline and flush LSN. It is {@link
+ *     WalPosition#NONE} if unknown.
+ * @param replayed the last replayed LSN on a standby, and the flush LSN on a primary
+ * @param consistent whether recovery has reached consistency and all local WAL is replayed
+ * @param walSenders the rows of {@code pg_stat_replication}; empty on a standby
+ * @param receiver the state of the WAL receiver, if one is running
  */
 public record PostgresView(
     PostgresStatus status,
@@ -28,7 +29,7 @@ public record PostgresView(
     @Limit(items = 128) List<WalSender> walSenders,
     Optional<Receiver> receiver) {
 
-  /** No server and nothing known. */
+  /** The view of a node without a server. */
   public static final PostgresView ABSENT =
       new PostgresView(
           PostgresStatus.ABSENT,
@@ -39,24 +40,27 @@ public record PostgresView(
           List.of(),
           Optional.empty());
 
-  /** A walsender of a primary; {@code node} is the standby's application_name. */
+  /** A WAL sender of a primary. The {@code node} is the standby's {@code application_name}. */
   public record WalSender(
       NodeId node, @Limit(bytes = Limit.CODE_BYTES) String state, Lsn flushed, Lsn replayed) {}
 
   /** A running WAL receiver: the node it follows and the timeline it receives. */
   public record Receiver(NodeId source, TimelineId timeline, boolean streaming) {}
 
-  /** The same look, understood otherwise. */
+  /** Returns this view with another status. */
   public PostgresView with(PostgresStatus other) {
     return new PostgresView(other, systemId, flushed, replayed, consistent, walSenders, receiver);
   }
 
-  /** Bytes of whole records that are here and not replayed yet: what a promotion waits for. */
+  /** Returns the bytes of whole records that are not replayed yet, for which a promotion waits. */
   public long unreplayed() {
     return Math.max(0, flushed.lsn().bytesSince(replayed));
   }
 
-  /** max(flushed, replayed) on the flushed timeline, by which candidates are ranked (S2). */
+  /**
+   * Returns the position by which candidates are ranked: the greater of the flushed and the
+   * replayed LSN, on the flushed timeline (S2).
+   */
   public WalPosition rank() {
     return new WalPosition(flushed.timeline(), Lsn.max(flushed.lsn(), replayed));
   }

@@ -6,11 +6,11 @@ import dev.regent.protocol.WalPosition;
 import java.util.Optional;
 
 /**
- * What the other site's ledger had committed at some time; it may be old (X2).
+ * A state that the other site's ledger has committed. It may be out of date (X2).
  *
- * @param site its number
- * @param primary its primary, when that is who tells this
- * @param handOver the end of its WAL, when it stopped so that this site takes over
+ * @param site the number of the reporting site
+ * @param primary that site's primary, if the report comes from it
+ * @param handOver the end of that site's WAL, if it has stopped so that this site can take over
  */
 public record SiteReport(
     int site,
@@ -18,10 +18,10 @@ public record SiteReport(
     SystemId systemId,
     Optional<Primary> primary,
     Optional<WalPosition> handOver) {
-  /** A primary, and where its timeline began. */
+  /** A primary, and the position at which its timeline began. */
   public record Primary(NodeId node, WalPosition promotedAt) {}
 
-  /** Why it is not about the other half of this database. */
+  /** Returns why this report cannot come from this database cluster's other site, if it cannot. */
   public Optional<String> misfit(SiteState own, Optional<SystemId> database) {
     if (site == own.number()) {
       return Optional.of("both sites have the number " + site);

@@ -7,13 +7,14 @@ import dev.regent.protocol.WalPosition;
 import java.util.Optional;
 
 /**
- * Which of two sites may have a primary, as far as this one knows (X1 to X4).
+ * This site's knowledge of which of the two sites may have a primary (X1 to X4).
  *
- * @param number of this site, 1 or 2
- * @param epoch rises with each move; odd ones are site 1's and even ones site 2's; 0 is nobody's
+ * @param number the number of this site, 1 or 2
+ * @param epoch increases with each move. Odd epochs belong to site 1, even ones to site 2, and 0 to
+ *     neither.
  * @param upstream the other site's primary, which all data nodes here follow
- * @param handOver the end of the WAL with which this epoch was given away, or received
- * @param timeline the newest that is known to lead to the present primary
+ * @param handOver the end of the WAL at which this epoch was passed from one site to the other
+ * @param timeline the newest timeline that is known to lead to the current primary
  */
 public record SiteState(
     int number,
@@ -21,49 +22,50 @@ public record SiteState(
     Optional<SiteReport.Primary> upstream,
     Optional<WalPosition> handOver,
     TimelineId timeline) {
-  /** Of a cell that has heard nothing of the other one yet. */
+  /** Returns the state of a cluster that has not heard from the other site yet. */
   public static SiteState first(int number, boolean standby) {
     return new SiteState(
         number, standby ? 0 : number, Optional.empty(), Optional.empty(), TimelineId.NONE);
   }
 
-  /** X1: whether this site may have a primary. */
+  /** Returns whether this site may have a primary (X1). */
   public boolean isActive() {
     return owns(epoch);
   }
 
-  /** X4: whether that epoch, or timeline, is one of this site's. */
+  /** Returns whether an epoch or a timeline with this number belongs to this site (X1, X4). */
   public boolean owns(int counter) {
     return counter > 0 && counter % 2 == number % 2;
   }
 
-  /** Whether a directory on that timeline went on here after the other site had taken over. */
+  /** Returns whether this site began the given timeline after the other site had taken over. */
   public boolean isAbandoned(TimelineId other) {
     return owns(other.number())
         && !timeline.equals(TimelineId.NONE)
         && other.compareTo(timeline) > 0;
   }
 
-  /** X2: its primary has stopped at {@code end}. */
+  /** Returns the state after this site's primary has stopped at {@code end} for a move (X2). */
   public SiteState handingOver(WalPosition end) {
     Invariants.require(isActive(), "only the active site hands over (X1)");
     return at(epoch + 1, Optional.of(end));
   }
 
   /**
-   * X3: by a person's word. A site that takes back what it gave waits for that end, until it is
+   * Returns the state after an operator has forced this site to take over (X3). A site that takes
+   * back an epoch that it gave away still waits for the WAL up to that handover, unless it is
    * forced again.
    */
   public SiteState forced() {
     return at(owns(epoch + 1) ? epoch + 1 : epoch + 2, handOver.filter(_ -> !isActive()));
   }
 
-  /** What the other site is told; {@code primary} is this site's. */
+  /** Returns the report for the other site. The {@code primary} is that of this site. */
   public SiteReport report(SystemId systemId, Optional<SiteReport.Primary> primary) {
     return new SiteReport(number, epoch, systemId, primary, handOver.filter(_ -> !isActive()));
   }
 
-  /** After that report; the same when it is no news. */
+  /** Returns the state after a report of the other site, or this state if it has nothing new. */
   public SiteState hearing(SiteReport other) {
     if (other.epoch() < epoch) {
       return this;
@@ -81,7 +83,8 @@ public record SiteState(
     if (!owns(other.epoch())) {
       return following(other);
     }
-    // A standby takes what it is given; an active cell that was formed anew learns its epoch.
+    // A standby site accepts an epoch that is handed over to it. An active cluster that was formed
+    // again learns its epoch.
     return other.handOver().isPresent() != isActive() ? at(other.epoch(), other.handOver()) : this;
   }
 

@@ -17,13 +17,13 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /**
- * How the nodes of a database change while it runs: M1, M8, M9. Only under a serving primary, so
- * that no role transition meets another set of nodes than it began with.
+ * Applies the events that change the nodes of a running cluster (M1, M8, M9). Nodes join and leave
+ * only while a primary serves, so that a role transition ends with the same nodes as it began.
  */
 final class MemberChange {
   private MemberChange() {}
 
-  /** From here on the ledger names the nodes, and not the files. */
+  /** Records the members. From then on the ledger defines them, and not the configuration files. */
   static DatabaseState recorded(DatabaseState state, LedgerEvent.MembersRecorded recorded) {
     Invariants.require(
         state.members().stream().allMatch(known -> isOnlyMoved(known, recorded.members())),
@@ -55,14 +55,19 @@ final class MemberChange {
     return changed(state, ordered.node(), member -> member.voting(ordered.votes()));
   }
 
-  /** M9: it is counted on no more from here on; the primary cannot go. */
+  /**
+   * Marks a node as leaving, so that the cluster stops relying on it. The primary cannot leave
+   * (M9).
+   */
   static DatabaseState leaving(DatabaseState state, LedgerEvent.NodeLeaving leaving) {
     requirePrimary(state);
     requireStandby(state, leaving.node());
     return changed(state, leaving.node(), member -> member.voting(false).leaving(true));
   }
 
-  /** M9: neither a promise nor PostgreSQL's rule may name whoever is gone. */
+  /**
+   * Removes a node, which neither the synchronous set nor PostgreSQL's rule may still name (M9).
+   */
   static DatabaseState removed(DatabaseState state, LedgerEvent.NodeRemoved removed) {
     requirePrimary(state);
     NodeId node = removed.node();
@@ -75,7 +80,7 @@ final class MemberChange {
         members(state).stream().filter(member -> !member.node().equals(node)).toList());
   }
 
-  /** M9: whoever is promoted stays, and serves: nothing that sets it aside outlives that. */
+  /** Cancels the removal, the task, the maintenance and the delay of a promoted node (M9). */
   static DatabaseState staying(DatabaseState state, NodeId promoted) {
     return state.member(promoted).isPresent()
         ? changed(state, promoted, MemberChange::serving)
@@ -87,7 +92,10 @@ final class MemberChange {
     return member.tags().map(NodeTags::serving).map(staying::with).orElse(staying);
   }
 
-  /** In any phase: whoever was set aside may be the only one left. */
+  /**
+   * Changes a node's tags. This is allowed in any phase, because a node that its tags exclude may
+   * be the only one left.
+   */
   static DatabaseState tagged(DatabaseState state, LedgerEvent.NodeTagged tagged) {
     if (tagged.tags().maintenance()) {
       requireStandby(state, tagged.node());
@@ -96,7 +104,7 @@ final class MemberChange {
         state, tagged.node(), member -> member.withPriority(tagged.priority()).with(tagged.tags()));
   }
 
-  /** A task that was not done yet is forgotten for a newer one. */
+  /** Gives each of the nodes a task, which replaces any task that it has not done yet. */
   static DatabaseState tasked(
       DatabaseState state, Revision revision, LedgerEvent.TaskOrdered ordered) {
     requirePrimary(state);
@@ -115,7 +123,7 @@ final class MemberChange {
     return changed(state, ended.node(), member -> member.with(Optional.empty()));
   }
 
-  /** M1, M3: one joins, and counts once the old voters have agreed. */
+  /** Adds one voter, which counts once the old voters have agreed (M1, M3). */
   static DatabaseState joined(
       DatabaseState state, Revision revision, LedgerEvent.VoterAdded added) {
     requirePrimary(state);
@@ -139,7 +147,7 @@ final class MemberChange {
     return state.with(state.voters().leftBy(removed.node(), revision));
   }
 
-  /** L9: the survivor is the only member, and is granted as in a new cluster. */
+  /** Makes the survivor the only member, which is then granted as in a new cluster (L9). */
   static DatabaseState recovered(
       DatabaseState state, Revision revision, LedgerEvent.ClusterRecovered event) {
     Invariants.require(

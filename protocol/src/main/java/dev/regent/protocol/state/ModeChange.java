@@ -8,15 +8,16 @@ import dev.regent.protocol.event.LedgerEvent;
 import java.util.Optional;
 
 /**
- * How an ordered mode comes into force: M12.
+ * Applies the events by which an ordered replication mode comes into force (M12).
  *
- * <p>Until PostgreSQL keeps the new one, the old mode's rules choose a new primary: so no failover
- * in between loses a write that was promised, or waits for a promise that nobody keeps yet.
+ * <p>The old mode's rules choose a new primary until PostgreSQL follows the new mode. A failover in
+ * between therefore neither loses a write that the old mode protected, nor relies on a guarantee
+ * that is not in force yet.
  */
 final class ModeChange {
   private ModeChange() {}
 
-  /** The order stands from here on, and cancels a tightening under way for another. */
+  /** Records the order, and cancels a tightening that was under way for an earlier one. */
   static DatabaseState ordered(
       DatabaseState state, Revision revision, LedgerEvent.ModeOrdered ordered) {
     requirePrimary(state);
@@ -36,20 +37,26 @@ final class ModeChange {
     return atOnce ? next.with(ordered.mode(), Optional.of(order)) : confirmed(next);
   }
 
-  /** Fewer confirmations are a weaker promise, which every write keeps that kept the old one. */
+  /**
+   * Lowers k to the ordered number. This is safe at once, because every write that met the old
+   * promise also meets the weaker one.
+   */
   private static SyncSet atMost(DatabaseState state, LedgerEvent.ModeOrdered ordered) {
     int confirmations = Math.min(state.sync().confirmations(), ordered.confirmations());
     return new SyncSet(state.sync().members(), confirmations);
   }
 
-  /** A safer mode is in force as soon as standbys confirm each write. */
+  /** Puts an ordered synchronous mode into force as soon as standbys confirm each write. */
   static DatabaseState confirmed(DatabaseState state) {
     return state.sync().isAlone() || !state.wantedMode().isSynchronous()
         ? state
         : state.with(state.wantedMode(), state.order().map(order -> order.with(Optional.empty())));
   }
 
-  /** PostgreSQL waits for nobody any more, so the ledger promises nothing from here on. */
+  /**
+   * Enters performance mode after PostgreSQL has stopped waiting for standbys. The ledger promises
+   * nothing about later writes.
+   */
   static DatabaseState relaxed(DatabaseState state, LedgerEvent.ModeRelaxed relaxed) {
     requirePrimary(state);
     Invariants.require(state.isRelaxing(), "performance follows its order, once (M12)");

@@ -6,14 +6,14 @@ import dev.regent.protocol.WalPosition;
 import java.util.Optional;
 
 /**
- * The protection that a person ordered while the database runs (M12). Where it is safer than the
- * mode in force, the mode follows once a standby confirms writes; where it is less safe, PostgreSQL
- * follows first.
+ * The replication mode that an operator has ordered for a running cluster (M12). A safer mode comes
+ * into force once a standby confirms writes. For a less safe mode, PostgreSQL changes first and the
+ * ledger follows.
  *
- * @param at when it was ordered
- * @param confirmations wanted of each write in the synchronous modes
- * @param reached where the asynchronous mode began: what was acknowledged before it is not to be
- *     lost, so a candidate has to have come this far
+ * @param at the revision of the order
+ * @param confirmations the wanted number of synchronous standbys in the synchronous modes
+ * @param reached the position at which asynchronous replication began. Writes that were
+ *     acknowledged before it must not be lost, so a candidate must have reached it.
  */
 public record ModeOrder(
     Revision at, ProtectionMode mode, int confirmations, Optional<WalPosition> reached) {

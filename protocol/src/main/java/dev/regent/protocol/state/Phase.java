@@ -9,7 +9,10 @@ import dev.regent.protocol.Token;
 import dev.regent.protocol.event.RevokeReason;
 import java.util.Optional;
 
-/** Where a database is on its way from one primary to the next. One at a time (R4). */
+/**
+ * The stage of a database cluster on its way from one primary to the next. There is at most one
+ * role transition at a time (R4).
+ */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "phase")
 @JsonSubTypes({
   @JsonSubTypes.Type(value = Phase.Vacant.class, name = "vacant"),
@@ -23,23 +26,25 @@ import java.util.Optional;
   @JsonSubTypes.Type(value = Phase.Standby.class, name = "standby")
 })
 public sealed interface Phase {
-  /** Formed; nothing was ever granted. */
+  /** The ledger is formed, and no primary has been granted yet. */
   record Vacant() implements Phase {}
 
-  /** All data directories were empty: {@code node} creates the database. */
+  /** All data directories were empty, so {@code node} creates the database cluster. */
   record Bootstrapping(NodeId node) implements Phase {}
 
   /**
    * The holder may take the lease and promote onto {@code timeline}.
    *
-   * @param inPlace a restart in place under an unbroken lease (R5), not a new grant
-   * @param fenced the former token whose holder is confirmed off: its slots need no wait (V1)
+   * @param inPlace whether this is a restart in place under an unbroken lease (R5), and not a new
+   *     grant
+   * @param fenced the previous token, if its holder is confirmed to be off. Its lease slots then
+   *     need not expire first (V1).
    */
   record Granted(
       Token token, Session holder, TimelineId timeline, boolean inPlace, Optional<Token> fenced)
       implements Phase {}
 
-  /** Promoted and open to clients, as far as R6 allows. */
+  /** The holder has been promoted, and admits clients as far as R6 allows. */
   record Primary(Token token, Session holder, TimelineId timeline) implements Phase {}
 
   /** The holder may stop PostgreSQL so that {@code target} takes over (R3). */
@@ -48,11 +53,14 @@ public sealed interface Phase {
       implements Phase {}
 
   /**
-   * The holder's right ended: renewals stop (V6), it makes itself not writable and releases (V4).
+   * The holder's right to write has ended. The voters stop renewing its lease (V6), and the holder
+   * makes PostgreSQL unwritable and releases the lease (V4).
    *
-   * @param preferred who is to be granted if it is a safe candidate (switchover, failover command)
-   * @param fenced the old holder is confirmed off by STONITH or by a named person
-   * @param acceptDataLoss a named person accepted to lose acknowledged writes (S3)
+   * @param preferred the target of a switchover or a failover command, which is granted if it is a
+   *     safe candidate
+   * @param fenced whether STONITH or a named operator has confirmed that the old holder is off
+   * @param acceptDataLoss whether a named operator has accepted the loss of acknowledged writes
+   *     (S3)
    */
   record Revoked(
       Token token,
@@ -67,20 +75,23 @@ public sealed interface Phase {
     }
   }
 
-  /** No automatic role change; guards are disarmed (H6). */
+  /** No role changes automatically, and the guards are disarmed (H6). */
   record Paused(Optional<NodeId> primary) implements Phase {}
 
-  /** The holder takes the lease, arms its guard and reports; PostgreSQL runs or not (H6). */
+  /**
+   * The holder takes the lease, arms its guard and reports, whether or not PostgreSQL is running
+   * (H6).
+   */
   record Resuming(Token token, Session holder) implements Phase {}
 
   /**
    * The other site has the primary, or this one is about to take over from it (X1).
    *
-   * @param token the last one here, which {@code holder} is to give back (V4)
+   * @param token the last token of this site, which {@code holder} must release (V4)
    */
   record Standby(Optional<Token> token, Optional<NodeId> holder) implements Phase {}
 
-  /** The token under which somebody may hold the lease now (V2). */
+  /** Returns the token under which a node may hold the lease now (V2). */
   default Optional<Token> leasable() {
     return switch (this) {
       case Vacant() -> Optional.empty();
@@ -94,7 +105,7 @@ public sealed interface Phase {
     };
   }
 
-  /** The session that holds, or held last, the token of this phase. */
+  /** Returns the session that holds, or last held, the token of this phase. */
   default Optional<Session> lastHolder() {
     return switch (this) {
       case Vacant() -> Optional.empty();

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** How the schedule changes. Nothing else of the state does by these events. */
+/** Applies the events that change the schedule. They change no other part of the state. */
 final class ScheduleChange {
   private ScheduleChange() {}
 

@@ -8,18 +8,18 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A command that waits for its time.
+ * A command that is scheduled for a later time.
  *
- * @param operation the entry that scheduled it
- * @param primary who was the primary then
+ * @param operation the revision of the entry that scheduled it
+ * @param primary the node that was the primary when it was scheduled
  */
 public record Scheduled(Revision operation, Command command, Instant at, Optional<NodeId> primary) {
-  /** Under this key it is carried out, so that no later leader does it again. */
+  /** Returns the command's idempotency key, which keeps a later leader from repeating it. */
   public IdempotencyKey key() {
     return key(operation);
   }
 
-  /** The key of what that entry scheduled. */
+  /** Returns the idempotency key of the command that the given entry scheduled. */
   public static IdempotencyKey key(Revision operation) {
     return new IdempotencyKey(operation.toString(), "");
   }

@@ -7,17 +7,20 @@ import dev.regent.protocol.event.LedgerEvent;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** How PostgreSQL's settings for all data nodes change: M14. They are no part of any decision. */
+/**
+ * Applies the events that change PostgreSQL's settings for all data nodes (M14). No decision about
+ * roles depends on these settings.
+ */
 public final class SettingsChange {
   private SettingsChange() {}
 
-  /** What {@code change} makes of the settings of {@code state}, without any limit. */
+  /** Returns the settings of {@code state} after the change, without checking their limits. */
   public static ServerSettings after(
       DatabaseState state, Revision revision, LedgerEvent.OfSettings change) {
     return after(state.serverSettings().orElse(ServerSettings.NONE), revision, change);
   }
 
-  /** The same of any settings. */
+  /** Returns the given settings after the change, without checking their limits. */
   public static ServerSettings after(
       ServerSettings before, Revision revision, LedgerEvent.OfSettings change) {
     return switch (change) {

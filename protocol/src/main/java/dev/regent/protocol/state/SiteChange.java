@@ -8,7 +8,7 @@ import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.site.SiteState;
 import java.util.Optional;
 
-/** How a cell becomes the standby of another site, and stops being one. */
+/** Applies the event by which a cluster becomes the standby of another site, or stops being one. */
 final class SiteChange {
   private SiteChange() {}
 

@@ -5,7 +5,8 @@ import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.SyncSet;
 
 /**
- * A tightening under way (S1): PostgreSQL runs {@code rule} already; the ledger moves to {@code
- * target} once a report that obeyed {@code plannedAt} shows enough members past x.
+ * A tightening of the synchronous set that is under way (S1). PostgreSQL uses {@code rule} first.
+ * The ledger moves to {@code target} when a report that has obeyed {@code plannedAt} shows enough
+ * members past the position x.
  */
 public record SyncPlan(Revision plannedAt, SyncRule rule, SyncSet target) {}

@@ -13,13 +13,13 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The voters and the revision since which they are the voters (L7).
+ * The voters, and the revision at which this set was established (L7).
  *
  * @param since the revision of the genesis, or of the change that made this set
- * @param former the voters before the newest joined; there until that one votes, and until then a
- *     majority of either set decides (M2): the newcomer may never come
- * @param left the last that left. They still vote where an older set counts them, and vote again
- *     only with a new journal (M3, M5)
+ * @param former the voters before the newest one joined, present until that one votes. Until then a
+ *     majority of either set decides, because the new voter may never appear (M2).
+ * @param left the voters that left most recently. They still vote wherever an older set counts
+ *     them, and can join again only with a new journal (M3, M5).
  */
 public record VoterSet(
     Revision since, List<Voter> voters, Optional<List<Voter>> former, Optional<List<Voter>> left) {
@@ -32,12 +32,12 @@ public record VoterSet(
         "each node votes once in " + voters);
   }
 
-  /** A set that nobody joined or left. */
+  /** Creates a set that no voter has joined or left. */
   public VoterSet(Revision since, List<Voter> voters) {
     this(since, voters, Optional.empty(), Optional.empty());
   }
 
-  /** How many of these voters are a majority. */
+  /** Returns the size of a majority of these voters. */
   public int majority() {
     return voters.size() / 2 + 1;
   }
@@ -59,7 +59,7 @@ public record VoterSet(
     return Optional.empty();
   }
 
-  /** Whether the newest voter does not vote yet, as far as the ledger knows (M2). */
+  /** Returns whether the newest voter has yet to start voting, as far as the ledger knows (M2). */
   public boolean isOpen() {
     return former.isPresent();
   }
@@ -68,14 +68,14 @@ public record VoterSet(
     return isAmong(voter, left.orElse(List.of()));
   }
 
-  /** Whether these voters, counted once each and only while named here, are a majority. */
+  /** Returns whether the voters are a majority. Each counts once, and only if this set names it. */
   public boolean isMajority(Collection<Voter> some) {
     return isMajority(voter -> isAmong(voter, some));
   }
 
   /**
-   * The same for those of whom something is so. Two majorities always share a voter, also of the
-   * set before and after one voter joined.
+   * Returns whether the voters that meet the condition are a majority. Any two majorities share a
+   * voter, even if one is of the set before a voter joined and the other of the set after.
    */
   public boolean isMajority(Predicate<Voter> condition) {
     return isMajorityOf(voters, condition)
@@ -99,7 +99,7 @@ public record VoterSet(
     return false;
   }
 
-  /** The set after one voter lost its journal and came back with a new one (L6). */
+  /** Returns the set after a voter has lost its journal and come back with a new one (L6). */
   public VoterSet replaced(Voter successor, Revision since) {
     return new VoterSet(
         since,
@@ -122,7 +122,10 @@ public record VoterSet(
     return new VoterSet(at, voters, Optional.empty(), left);
   }
 
-  /** M4; but a newcomer that never came can go again. */
+  /**
+   * Returns whether a voter may leave now. While a change is open, only the new voter may, because
+   * it may never appear (M4).
+   */
   public boolean mayLeave(NodeId node) {
     Predicate<Voter> isIt = voter -> voter.node().equals(node);
     return voters.stream().anyMatch(isIt)

@@ -3,11 +3,11 @@ package dev.regent.config.settings.check;
 import java.time.Duration;
 import java.util.List;
 
-/** Durations as people write them. */
+/** Formats and checks the durations in settings. */
 public final class Durations {
   private Durations() {}
 
-  /** In the largest unit that needs no fraction: {@code 4 s}, {@code 500 ms}. */
+  /** Formats a duration without a fraction, as in {@code 4 s} or {@code 500 ms}. */
   public static String text(Duration duration) {
     if (duration.toNanos() % 1_000_000_000 == 0) {
       return duration.toSeconds() + " s";

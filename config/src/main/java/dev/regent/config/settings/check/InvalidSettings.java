@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Settings whose relations do not hold were about to be made.
+ * Thrown by the constructor of a settings record whose values contradict each other.
  *
- * <p>The loader never meets it: it asks the same rules ({@link LeaseTimingRules}, {@link
- * ClusterRules}, {@link LocalRules}) first and reports every violation at its place in the file.
- * Records check again because tests and the simulator make settings without a loader.
+ * <p>The loader applies the same rules first ({@link LeaseTimingRules}, {@link ClusterRules} and
+ * {@link LocalRules}), and reports every violation at its place in the file. The records check
+ * again because tests and the simulator create settings without the loader.
  */
 public final class InvalidSettings extends IllegalArgumentException {
   private static final long serialVersionUID = 1L;
@@ -21,9 +21,9 @@ public final class InvalidSettings extends IllegalArgumentException {
   }
 
   /**
-   * Passes when there is no violation.
+   * Returns normally if there is no violation.
    *
-   * @throws InvalidSettings with all of them otherwise
+   * @throws InvalidSettings with all violations, if there are any
    */
   public static void throwIfAny(List<Violation> violations) {
     if (!violations.isEmpty()) {

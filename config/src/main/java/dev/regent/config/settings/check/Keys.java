@@ -3,7 +3,7 @@ package dev.regent.config.settings.check;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.NodeId;
 
-/** The full keys of settings, as violations name them; elements of lists by their names. */
+/** Builds the full keys of settings for violations. List elements appear by their names. */
 public final class Keys {
   public static final String NODES = "regent.cell.nodes";
   public static final String SECURITY_KEYS = "regent.cell.security.keys";

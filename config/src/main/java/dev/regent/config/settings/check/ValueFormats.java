@@ -3,7 +3,7 @@ package dev.regent.config.settings.check;
 import java.util.Arrays;
 import java.util.regex.Pattern;
 
-/** The forms of single values, each with the sentence that says what is allowed. */
+/** Checks the syntax of single values, and describes what each may be for error messages. */
 public final class ValueFormats {
   public static final String HOST_ALLOWED =
       "a host name or the address of one machine, such as db1.example.org, 10.0.0.1 or"
@@ -38,7 +38,7 @@ public final class ValueFormats {
     return SETTING_NAME.matcher(text).matches();
   }
 
-  /** A name, or an address that names one machine; not 0.0.0.0 and not a mistyped address. */
+  /** Accepts a host name or the address of one machine, but not 0.0.0.0 or a malformed address. */
   public static boolean isHost(String text) {
     return DIGITS_AND_DOTS.matcher(text).matches()
         ? isAddressOfOneMachine(text)
@@ -49,7 +49,7 @@ public final class ValueFormats {
     return number >= 1 && number <= 65535;
   }
 
-  /** An address of one machine, IPv4 or IPv6, with a prefix length that such an address has. */
+  /** Accepts the IPv4 or IPv6 address of one machine, followed by a valid prefix length. */
   public static boolean isVip(String text) {
     int slash = text.indexOf('/');
     if (slash <= 0) {
@@ -96,7 +96,7 @@ public final class ValueFormats {
         .isPresent();
   }
 
-  /** Neither "this network" (0.x) nor multicast, reserved and broadcast (224 and above). */
+  /** Refuses "this network" (0.x), and multicast, reserved and broadcast addresses (from 224). */
   private static boolean isAddressOfOneMachine(String text) {
     if (!FOUR_NUMBERS.matcher(text).matches()) {
       return false;

@@ -3,12 +3,12 @@ package dev.regent.config.settings.check;
 import java.util.List;
 
 /**
- * One relation between settings that does not hold.
+ * A rule about settings that is violated.
  *
- * @param keys the full keys of all settings in it, as {@code regent.cell.lease.ttl}; the first is
- *     the one to name when nothing tells which of them a person wrote
- * @param wrong what is wrong, with every number of the decision
- * @param allowed what would be right
+ * @param keys the full keys of all settings involved, such as {@code regent.cell.lease.ttl}. The
+ *     error names the first one if no file sets any of them.
+ * @param wrong what is wrong, with all the numbers involved
+ * @param allowed what would be accepted
  */
 public record Violation(List<String> keys, String wrong, String allowed) {
   public Violation {

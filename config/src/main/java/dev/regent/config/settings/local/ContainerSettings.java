@@ -1,8 +1,9 @@
 package dev.regent.config.settings.local;
 
 /**
- * The container that has a server's programs, while daemon and guard run on the machine.
+ * The container with a server's binaries. The daemon and the guard run on the host.
  *
- * @param program {@code docker}, {@code podman}, or the path of one that takes their arguments
+ * @param program {@code docker}, {@code podman}, or the path of a program that takes the same
+ *     arguments
  */
 public record ContainerSettings(String program, String name) {}

@@ -7,12 +7,13 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A data directory is PostgreSQL's alone: pg_rewind copies it, a rebuild moves it aside (D1).
+ * Checks a node's directories. A data directory must belong to PostgreSQL alone, because pg_rewind
+ * copies its files and a reinitialization moves it aside (D1).
  *
  * <ol>
- *   <li>Data directories are not the same and not in each other.
- *   <li>Nothing of the daemon is in one.
- *   <li>The run directory is short enough for the names of Unix sockets in it.
+ *   <li>No data directory is the same as another, or inside another.
+ *   <li>None of the daemon's files is inside a data directory.
+ *   <li>The run directory's path is short enough for the Unix sockets in it.
  * </ol>
  */
 final class DirectoryRules {
@@ -69,7 +70,7 @@ final class DirectoryRules {
     };
   }
 
-  /** Most places have their default in the state directory; then it is enough to name that one. */
+  /** Most paths default to the state directory, so it is enough to report that directory. */
   private static boolean comesFromState(Place other, LocalSettings local, Place data) {
     return isInside(local.stateDirectory(), data.path)
         && other.path.startsWith(local.stateDirectory() + "/");

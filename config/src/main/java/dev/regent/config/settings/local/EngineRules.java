@@ -6,7 +6,7 @@ import dev.regent.config.settings.check.Violation;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a server in a container needs said, and what an engine cannot do. */
+/** Checks the settings that a container requires, and those that an engine does not support. */
 final class EngineRules {
   private EngineRules() {}
 

@@ -3,12 +3,12 @@ package dev.regent.config.settings.local;
 import java.util.Optional;
 
 /**
- * Programs of the operator's that a node runs; absolute paths.
+ * The absolute paths of the operator's programs that a node runs.
  *
- * @param onRoleChange is told which role this node's PostgreSQL has
- * @param prePromote may refuse that this node takes over from another
- * @param fence turns the machine of a silent primary off
- * @param user the operating-system user that runs them, if not each file's owner
+ * @param onRoleChange is told the role of this node's PostgreSQL server
+ * @param prePromote can refuse to let this node take over from another
+ * @param fence powers off the machine of a silent primary
+ * @param user the operating system user that runs the programs; if empty, each file's owner
  */
 public record Hooks(
     Optional<String> onRoleChange,

@@ -13,7 +13,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Nothing that Regent manages is needed to run Regent: no journal in one of its own databases. */
+/**
+ * Checks that the journal is not in a database that Regent manages, because Regent must not depend
+ * on such a database.
+ */
 final class JournalRules {
   private static final Pattern HOSTS = Pattern.compile("jdbc:postgresql://([^/?]+).*");
   private static final int DEFAULT_PORT = 5432;

@@ -1,14 +1,14 @@
 package dev.regent.config.settings.local;
 
-/** Where this node's promises are kept. Losing it makes the voter a learner (L6). */
+/** Where this node keeps its journal. A voter that loses its journal becomes a learner (L6). */
 public sealed interface JournalSettings {
-  /** One file on this node, written through on every event. The default. */
+  /** The default: one file on this node, which is synced for every event. */
   record Sqlite(String file) implements JournalSettings {}
 
   /**
    * A PostgreSQL server that Regent does not manage.
    *
-   * @param passwordFile holds the password and nothing else; the password itself is in no setting
+   * @param passwordFile a file that contains only the password, so that no setting has to
    */
   record Postgresql(String jdbcUrl, String user, String passwordFile) implements JournalSettings {}
 }

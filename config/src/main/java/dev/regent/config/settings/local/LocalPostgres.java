@@ -9,13 +9,13 @@ import java.util.Optional;
 /**
  * One PostgreSQL server of this node.
  *
- * @param dataDirectory PGDATA; made by Regent, or already of this database
- * @param binDirectory where postgres and initdb are; empty: the newest that Regent finds
+ * @param dataDirectory PGDATA, which Regent creates unless it already holds this database
+ * @param binDirectory the directory of postgres and initdb; if empty, the newest that Regent finds
  * @param osUser the user that PostgreSQL runs as when the daemon is root
- * @param extra settings of PostgreSQL beside those that Regent sets
- * @param listenAddresses listen_addresses; includes the VIP when there is one
- * @param pgbouncers whose clients wait for the next primary in a switchover
- * @param copyProgram puts a base backup into the directory that it is given
+ * @param extra PostgreSQL settings in addition to those that Regent sets
+ * @param listenAddresses the value of listen_addresses, which must cover the VIP if there is one
+ * @param pgbouncers the PgBouncer instances that hold their clients during a switchover
+ * @param copyProgram a program that writes a base backup into the directory that it is given
  * @param defaultSharedBuffers applies unless the cluster or this node sets shared_buffers
  */
 public record LocalPostgres(
@@ -37,7 +37,7 @@ public record LocalPostgres(
         ValueFormats.isUser(osUser), "user is " + ValueFormats.USER_ALLOWED + ", got: " + osUser);
   }
 
-  /** The same server with its data elsewhere. */
+  /** Returns the same server with another data directory. */
   public LocalPostgres at(String directory) {
     return new LocalPostgres(
         database,
@@ -53,6 +53,6 @@ public record LocalPostgres(
         defaultSharedBuffers);
   }
 
-  /** One setting of PostgreSQL, in the words of postgresql.conf without quotes. */
+  /** One PostgreSQL setting, with its value as in postgresql.conf but without quotes. */
   public record Setting(String name, String value) {}
 }

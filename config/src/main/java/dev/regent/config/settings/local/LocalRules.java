@@ -12,22 +12,23 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The relations between one node's own settings and its cell.
+ * Checks a node's own settings against those of its cluster.
  *
  * <ol>
- *   <li>{@code self} is a node of the cell.
- *   <li>There is a PostgreSQL for each database that has its copy here, once, and no other.
- *   <li>Those of {@link DirectoryRules}, {@link JournalRules}, {@link EngineRules} and {@link
- *       ServerSettingRules}.
+ *   <li>{@code self} is a node of the cluster.
+ *   <li>The node has exactly one PostgreSQL server for each database of which it is a data node,
+ *       and no other.
+ *   <li>The settings satisfy {@link DirectoryRules}, {@link JournalRules}, {@link EngineRules} and
+ *       {@link ServerSettingRules}.
  * </ol>
  */
 public final class LocalRules {
   private LocalRules() {}
 
-  /** The parts of a cell that a node's own settings relate to. */
+  /** The parts of the shared settings against which a node's own settings are checked. */
   public record Cell(List<NodeSettings> nodes, List<DatabaseSettings> databases) {}
 
-  /** All relations that do not hold. */
+  /** Returns all violations. */
   public static List<Violation> violations(Cell cell, LocalSettings local) {
     List<Violation> found = new ArrayList<>(eachPostgresOnce(local));
     found.addAll(DirectoryRules.violations(local));

@@ -9,20 +9,22 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What concerns one node only. Directories and files are absolute paths.
+ * The settings that concern only one node. Directories and files are absolute paths.
  *
- * <p><b>Invariants.</b> The relations to the cell are those of {@link LocalRules}.
+ * <p>{@link LocalRules} checks them against the cluster's settings.
  *
- * @param self this node's name in the cell
- * @param stateDirectory what must survive a reboot: journal, guard's counter, pause, secrets
- * @param runDirectory what need not: sockets and process ids
- * @param logDirectory the daemon's, the guard's and PostgreSQL's logs
+ * @param self this node's name in the cluster
+ * @param stateDirectory holds what must survive a reboot: the journal, the guard's counter, the
+ *     record of a pause, and the secrets
+ * @param runDirectory holds what need not survive a reboot: sockets and process IDs
+ * @param logDirectory holds the logs of the daemon, the guard and PostgreSQL
  * @param asideRetention how long a diverged data directory is kept aside (D1)
- * @param httpNames under which this node is asked over HTTP, beside those that the cell gives it
- * @param httpsCertificate a file with a chain of certificates, and their key unless it is the
- *     node's
+ * @param httpNames the host names that HTTP requests may use for this node, in addition to those in
+ *     the shared settings
+ * @param httpsCertificate a file with a certificate chain, and with its private key unless that is
+ *     the node's key
  * @param webhookCaFile a PEM file with more certificate authorities for webhooks
- * @param otherCells for the page of all cells
+ * @param otherCells the other clusters that the overview page shows
  */
 public record LocalSettings(
     NodeId self,

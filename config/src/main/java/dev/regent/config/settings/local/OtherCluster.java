@@ -4,8 +4,8 @@ import dev.regent.protocol.Endpoint;
 import java.util.List;
 
 /**
- * A cell that this node's page shows beside its own.
+ * Another cluster that this node's overview page shows beside its own.
  *
- * @param nodes where they answer plain HTTP
+ * @param nodes the plain HTTP addresses of its nodes
  */
 public record OtherCluster(String name, List<Endpoint> nodes) {}

@@ -7,9 +7,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A PgBouncer before a server, whose clients wait while another one becomes the primary.
+ * A PgBouncer in front of a server. It holds its clients while the primary changes.
  *
- * @param database by PgBouncer's own name for it; empty: all that it serves
+ * @param database PgBouncer's own name for the database; if empty, all databases that it serves
  */
 public record PgBouncer(Endpoint endpoint, Optional<String> database) {
   public static final String ALLOWED = "HOST:PORT or HOST:PORT/DATABASE, as 10.0.0.21:6432";
@@ -17,7 +17,7 @@ public record PgBouncer(Endpoint endpoint, Optional<String> database) {
   private static final Pattern FORM =
       Pattern.compile("([^:/]+|\\[[^/]+:[^/]+]):([0-9]{1,5})(?:/([A-Za-z0-9_.-]{1,63}))?");
 
-  /** Empty for what has another form. */
+  /** Parses {@code HOST:PORT} or {@code HOST:PORT/DATABASE}, and returns nothing for other text. */
   public static Optional<PgBouncer> parse(String text) {
     Matcher parts = FORM.matcher(text);
     if (!parts.matches() || !ValueFormats.isPort(Integer.parseInt(parts.group(2)))) {

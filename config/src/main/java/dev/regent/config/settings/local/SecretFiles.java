@@ -1,15 +1,15 @@
 package dev.regent.config.settings.local;
 
 /**
- * The files that hold the passwords of Regent's roles, one each and nothing else.
+ * The files with the passwords of Regent's roles. Each contains one password and nothing else.
  *
- * <p>All data nodes need the same content, so no daemon ever makes one up.
+ * <p>All data nodes need the same passwords, so a daemon never generates a missing file by itself.
  *
- * @param directory where files are that are named nowhere else
- * @param agentPasswordFile of the role {@code regent}
- * @param replicationPasswordFile of the role {@code regent_repl}
- * @param rewindPasswordFile of the role {@code regent_rewind}
- * @param pgbouncerPasswordFile of {@code regent_pgbouncer}, a role of PgBouncers only
+ * @param directory the default location of the files
+ * @param agentPasswordFile for the role {@code regent}
+ * @param replicationPasswordFile for the role {@code regent_repl}
+ * @param rewindPasswordFile for the role {@code regent_rewind}
+ * @param pgbouncerPasswordFile for {@code regent_pgbouncer}, a role that exists only in PgBouncer
  */
 public record SecretFiles(
     String directory,

@@ -8,9 +8,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What a person may not set in PostgreSQL, since a promise of Regent stands on it.
+ * Refuses the PostgreSQL settings in a node's file on which Regent's guarantees depend.
  *
- * <p>Everything else may be set, also what Regent would set otherwise.
+ * <p>The file may set any other, including those that Regent would otherwise set itself.
  */
 final class ServerSettingRules {
   private static final Set<String> OWNED =

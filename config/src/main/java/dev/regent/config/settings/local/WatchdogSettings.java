@@ -1,18 +1,18 @@
 package dev.regent.config.settings.local;
 
 /**
- * The kernel watchdog for a frozen machine (H4).
+ * The kernel watchdog, which resets a frozen machine (H4).
  *
- * @param device as {@code /dev/watchdog}; not opened when the mode is off
+ * @param device a path such as {@code /dev/watchdog}, which is not opened if the mode is off
  */
 public record WatchdogSettings(Mode mode, String device) {
   /** Whether a watchdog is used. */
   public enum Mode {
-    /** Not used. */
+    /** The watchdog is not used. */
     OFF,
-    /** Used when the device can be opened. */
+    /** The watchdog is used if the device can be opened. */
     AUTOMATIC,
-    /** No watchdog, no promotion. */
+    /** A node without a watchdog is not promoted. */
     REQUIRED
   }
 }

@@ -4,13 +4,13 @@ import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
 
 /**
- * A setting of PostgreSQL that is not harmless under Regent; {@link ServerParameters} has them all.
+ * A PostgreSQL setting that can interfere with Regent. {@link ServerParameters} lists them all.
  *
- * @param versions those that know it
- * @param why what happens otherwise
+ * @param versions the major versions that have the setting
+ * @param why why Regent restricts the setting, for messages
  */
 record ServerParameter(String name, Treatment treatment, Versions versions, String why) {
-  /** Major versions, both included. */
+  /** A range of major versions, including both ends. */
   record Versions(int first, int last) {
     static final Versions ALL = new Versions(12, 99);
 
@@ -19,33 +19,33 @@ record ServerParameter(String name, Treatment treatment, Versions versions, Stri
     }
   }
 
-  /** What Regent does about it. */
+  /** How Regent treats the setting. */
   sealed interface Treatment {
-    /** Regent alone sets it, to what fits this node and this moment. */
+    /** Only Regent sets it, to a value that depends on the node and its current state. */
     record Owned() implements Treatment {}
 
     /**
-     * Regent alone sets it, to what a person ordered of the ledger.
+     * Only Regent sets it, to the value that an operator has ordered through the ledger.
      *
-     * @param unset what the server has without an order
+     * @param unset the value without such an order
      */
     record Ordered(String unset) implements Treatment {}
 
-    /** This value always; another one is not used. */
+    /** The setting always has this value, and any other is ignored. */
     record Fixed(String value) implements Treatment {}
 
     /**
-     * A person's, but not lower than this; a lower one is raised.
+     * The operator chooses the value, but Regent raises one that is below a minimum.
      *
-     * @param least for a number of data nodes
+     * @param least computes the minimum from the number of data nodes
      */
     record AtLeast(IntUnaryOperator least) implements Treatment {}
 
     /**
-     * A person's. A value that is not good is used all the same, and is a warning.
+     * The operator chooses the value. One that is not recommended is used, and causes a warning.
      *
-     * @param good of a value as it is written
-     * @param allowed the good ones in words
+     * @param good tests whether a value, as it is written, is recommended
+     * @param allowed describes the recommended values
      */
     record Advised(Predicate<String> good, String allowed) implements Treatment {}
   }

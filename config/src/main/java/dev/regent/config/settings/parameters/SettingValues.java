@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Values of PostgreSQL's settings in all the ways that it reads them. */
+/** Interprets the values of PostgreSQL's settings, which can be spelled in several ways. */
 public final class SettingValues {
   private static final Pattern AMOUNT =
       Pattern.compile("(-?[0-9]+(?:\\.[0-9]*)?)\\s*(us|ms|s|min|h|d)?");
@@ -19,7 +19,8 @@ public final class SettingValues {
   private SettingValues() {}
 
   /**
-   * Whether both mean the same: {@code off}, {@code no} and {@code 0}; {@code 0} and {@code 0s}.
+   * Returns whether two values mean the same, as {@code off} and {@code no}, or {@code 0} and
+   * {@code 0s} do.
    */
   public static boolean same(String one, String other) {
     return plain(one).equals(plain(other));
@@ -34,7 +35,10 @@ public final class SettingValues {
     return List.of("on", "true", "yes", "t", "y").contains(small) ? "1" : small;
   }
 
-  /** A time; a bare number counts in {@code unit}. Empty when it is none, or below zero. */
+  /**
+   * Parses a duration, in which a bare number counts in {@code unit}. Returns nothing for a
+   * negative duration or for other text.
+   */
   static Optional<Duration> time(String value, String unit) {
     Matcher amount = AMOUNT.matcher(value.strip());
     if (!amount.matches() || value.strip().startsWith("-")) {
@@ -47,7 +51,7 @@ public final class SettingValues {
     return Optional.of(Duration.ofMillis((long) Math.min(milliseconds, Long.MAX_VALUE)));
   }
 
-  /** A whole number; PostgreSQL says itself what is wrong with another text. */
+  /** Parses a whole number. Other text gives nothing, and is left for PostgreSQL to reject. */
   static Optional<Integer> number(String value) {
     return value.strip().matches("[0-9]{1,9}")
         ? Optional.of(Integer.parseInt(value.strip()))

@@ -7,12 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The relations that keep a leader in office while it is well.
+ * Checks the timings that keep a healthy leader from being replaced.
  *
  * <ol>
- *   <li>Every time is above zero.
- *   <li>{@code 3 x beatInterval <= electionTimeout}: one lost beat makes nobody stand.
- *   <li>{@code stagger < electionTimeout}: a place in the order costs less than a round.
+ *   <li>Every duration is positive.
+ *   <li>{@code 3 x beatInterval <= electionTimeout}: one lost heartbeat does not start an election.
+ *   <li>{@code stagger < electionTimeout}: waiting for one place in the order of the voters takes
+ *       less time than a whole election.
  * </ol>
  */
 public final class ElectionRules {
@@ -23,7 +24,7 @@ public final class ElectionRules {
 
   private ElectionRules() {}
 
-  /** All relations that do not hold; none means that {@link ElectionTimings} can be made. */
+  /** Returns all violations. If there are none, {@link ElectionTimings} can be created. */
   public static List<Violation> violations(
       Duration beatInterval, Duration electionTimeout, Duration stagger) {
     List<Violation> found = new ArrayList<>();

@@ -4,15 +4,15 @@ import dev.regent.config.settings.check.InvalidSettings;
 import java.time.Duration;
 
 /**
- * The clockwork of the ledger's leadership (L8, R7).
+ * The timings of the election of the ledger's leader (L8, R7).
  *
- * <p><b>Invariants.</b> Those of {@link ElectionRules}.
+ * <p>The constructor enforces {@link ElectionRules}.
  *
- * @param beatInterval how often a leader beats, and an agent reports
- * @param electionTimeout silence of the leader after which a voter may stand; also the time without
- *     acks after which a leader stops
- * @param stagger added once per place in the voter order (witnesses first), so that candidates
- *     rarely duel
+ * @param beatInterval how often a leader sends a heartbeat, and an agent a report
+ * @param electionTimeout how long the leader must be silent before a voter may stand for election.
+ *     A leader also stops leading after this time without acknowledgments.
+ * @param stagger the extra wait for each place in the order of the voters (witnesses first), so
+ *     that candidates rarely compete
  */
 public record ElectionTimings(Duration beatInterval, Duration electionTimeout, Duration stagger) {
   public ElectionTimings {

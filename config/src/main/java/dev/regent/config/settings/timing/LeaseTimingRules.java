@@ -9,21 +9,26 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The relations that make a lease both safe and quiet.
+ * Checks the timings that keep a lease safe and prevent needless failovers.
  *
  * <ol>
- *   <li>Every time is above zero, {@code ttl} is at most {@link #LONGEST_TTL}, and rho is 0 to
- *       {@link #HIGHEST_CLOCK_RATE_BOUND} percent.
- *   <li>{@code 2 x renewInterval + fenceBudget < suspectTime}: one lost round makes nobody suspect.
- *   <li>{@code suspectTime < ttl x (100 - rho) / 100}: suspicion comes before the slots run out, so
- *       that it costs no time of its own.
+ *   <li>Every duration is positive, {@code ttl} is at most {@link #LONGEST_TTL}, and rho is from 0
+ *       to {@link #HIGHEST_CLOCK_RATE_BOUND} percent.
+ *   <li>{@code 2 x renewInterval + fenceBudget < suspectTime}: one lost round does not make a voter
+ *       suspect the primary.
+ *   <li>{@code suspectTime < ttl x (100 - rho) / 100}: the primary is suspected before the lease
+ *       slots expire, so the suspicion adds no time to a failover.
  *   <li>{@code 3 x renewInterval + fenceBudget <= ttl x (100 - rho) / 100}: one lost round never
- *       fences; the next one still has a whole interval for its acks.
- *   <li>{@code guardBudget < fenceBudget}: the guard kills only where the daemon's fence failed.
+ *       causes fencing, and the next round still has a whole interval for its acknowledgments.
+ *   <li>{@code guardBudget < fenceBudget}: the guard kills the server only if the daemon has failed
+ *       to fence it.
  * </ol>
  */
 public final class LeaseTimingRules {
-  /** Above it, a failover would take longer than the slowest peers; surely a wrong unit. */
+  /**
+   * A longer TTL would make a failover slower than with any comparable tool, and suggests a wrong
+   * unit.
+   */
   public static final Duration LONGEST_TTL = Duration.ofSeconds(60);
 
   /** Real clocks differ by less than one percent. */
@@ -39,7 +44,7 @@ public final class LeaseTimingRules {
 
   private LeaseTimingRules() {}
 
-  /** The values of a lease of which nothing is known yet. */
+  /** The timings of a lease before they have been checked. */
   public record Lease(
       Duration ttl,
       Duration renewInterval,
@@ -49,9 +54,9 @@ public final class LeaseTimingRules {
       Duration guardBudget) {
 
     /**
-     * The same as settings.
+     * Converts the values to settings.
      *
-     * @throws InvalidSettings when there are violations
+     * @throws InvalidSettings if they violate a rule
      */
     public LeaseTimings timings() {
       return new LeaseTimings(
@@ -63,7 +68,7 @@ public final class LeaseTimingRules {
     }
   }
 
-  /** All relations that do not hold; none means that {@link LeaseTimings} can be made. */
+  /** Returns all violations. If there are none, {@link LeaseTimings} can be created. */
   public static List<Violation> violations(Lease lease) {
     List<Violation> found = new ArrayList<>();
     found.addAll(Durations.notPositive(TTL, lease.ttl));

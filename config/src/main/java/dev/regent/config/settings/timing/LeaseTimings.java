@@ -6,16 +6,19 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * The clockwork of the lease (V1 to V7, H2, H3, R1). Shared by all nodes of a formation.
+ * The timings of the lease (V1 to V7, H2, H3, R1). All nodes of a formation share them.
  *
- * <p><b>Invariants.</b> Those of {@link LeaseTimingRules}.
+ * <p>The constructor enforces {@link LeaseTimingRules}.
  *
- * @param ttl how long a voter's slot is taken by one renewal; also the maximum TTL of the formation
+ * @param ttl how long one renewal occupies a voter's lease slot; also the maximum TTL at the
+ *     formation
  * @param renewInterval how often the holder asks for a renewal
- * @param suspectTime silence after which a voter suspects the holder (R1)
- * @param clockRateBound rho in percent: the largest difference of two clocks' rates (V5)
- * @param fenceBudget time that the daemon's own fence needs before the lease ends (H2)
- * @param guardBudget time that the guard's kill needs before the lease ends (H3)
+ * @param suspectTime how long the holder must be silent before a voter suspects it (R1)
+ * @param clockRateBound rho, the largest difference between the rates of two clocks, in percent
+ *     (V5)
+ * @param fenceBudget the time that the daemon reserves for fencing before the lease ends (H2)
+ * @param guardBudget the time that the guard reserves for killing the server before the lease ends
+ *     (H3)
  * @param leastPatience a lower bound for {@link #patience}, which is zero except in the profile lan
  */
 public record LeaseTimings(
@@ -53,22 +56,26 @@ public record LeaseTimings(
         ttl, renewInterval, suspectTime, clockRateBound, fenceBudget, guardBudget, least);
   }
 
-  /** The lease's validity at its holder, counted from the sending of the round (V5). */
+  /**
+   * Returns how long the holder may rely on the lease, counted from when it sent the round (V5).
+   */
   public Duration holderValidity() {
     return validity(ttl, clockRateBound);
   }
 
-  /** Silence of the voters, counted from the sending of a round, after which H2 fences. */
+  /** Returns how long after its last acknowledged round was sent the holder fences itself (H2). */
   public Duration fenceAfter() {
     return holderValidity().minus(fenceBudget);
   }
 
-  /** Silence of the voters, counted from the sending of a round, after which the guard kills. */
+  /** Returns how long after the last acknowledged round was sent the guard kills the server. */
   public Duration guardAfter() {
     return guardAfter(ttl);
   }
 
-  /** The same where the voters keep their slots for {@code maximumTtl} only (V5). */
+  /**
+   * Like {@link #guardAfter()}, if the voters keep their slots for at most {@code maximumTtl} (V5).
+   */
   public Duration guardAfter(Duration maximumTtl) {
     Duration least = maximumTtl.compareTo(ttl) < 0 ? maximumTtl : ttl;
     return validity(least, clockRateBound).minus(guardBudget);
@@ -79,7 +86,7 @@ public record LeaseTimings(
     return Collections.min(List.of(fenceAfter(), suspectTime));
   }
 
-  /** The longest silence of a holder that lives and of which one renewal got lost (R1, R7). */
+  /** Returns the longest silence of a live holder that has lost one renewal (R1, R7). */
   public Duration oneRenewalLost() {
     return oneRenewalLost(renewInterval, fenceBudget);
   }

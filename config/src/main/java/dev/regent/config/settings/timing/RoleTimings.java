@@ -5,20 +5,20 @@ import dev.regent.protocol.Invariants;
 import java.time.Duration;
 
 /**
- * The clockwork of one database's roles (R3, R5, S1, S2).
+ * The timings of one database's role changes (R3, R5, S1, S2).
  *
- * <p><b>Invariants.</b> Each is above zero, the first restart excepted; their relations to the
- * lease are those of {@link ClusterRules}, checked where both are known.
+ * <p>Each is positive, except that {@code restartFirst} may be zero. {@link ClusterRules} checks
+ * them against the lease.
  *
  * @param switchoverStopTimeout how long the orderly stop of a switchover may take before it is
- *     aborted or made immediate (R3); it ends before the stopping primary's lease would
+ *     aborted or made immediate (R3). It ends before the stopping primary's lease would.
  * @param standbyGrace how long a lost standby may stall writes before k = 0 is committed
- * @param restartDeadline how long the holder goes on renewing while a restart in place has not made
- *     PostgreSQL writable (R5)
- * @param restartFirst how long a restart in place is preferred to a failover when PostgreSQL died
- *     under a living daemon (R5); zero: a fit standby takes over at once
- * @param candidateWait how long, once enough candidates answered (S2), the others are waited for,
- *     which may be further ahead or preferred
+ * @param restartDeadline how long the holder keeps renewing the lease while the recovery before a
+ *     promotion makes no progress (R5)
+ * @param restartFirst how long a restart in place is preferred to a failover if PostgreSQL has died
+ *     while its daemon lives (R5). With zero, an eligible standby takes over immediately.
+ * @param candidateWait how long the leader waits for the remaining candidates once enough have
+ *     answered (S2), because they may be further ahead or preferred
  */
 public record RoleTimings(
     Duration switchoverStopTimeout,
