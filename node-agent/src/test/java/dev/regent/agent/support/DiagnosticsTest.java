@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
-import dev.regent.config.load.ShownConfiguration;
+import dev.regent.config.shown.ShownConfiguration;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.notify.Webhook;

@@ -1,6 +1,6 @@
 package dev.regent.protocol.text;
 
-import java.util.Set;
+import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -19,20 +19,20 @@ final class TranslatedLog {
           "((?<![\\p{L}&&[^a-z]])([\\p{L}&&[^a-z]]++)\\)? ?:(?:  |(?<=AYRINTI:|SORGU:|ORTAM:|쿼리:)))"
               + "((?:[^\\n]++|\\n\\t)*+)");
 
-  private static final Set<String> STATEMENT_LABELS =
+  private static final List<String> STATEMENT_LABELS =
       words(
           "ANWEISUNG COMANDO INSTRUCTION ISTRUZIONE KOMUT PERNYATAAN QUERY SATS SENTENCIA STATEMENT"
               + " WYRAŻENIE"
               + " ІНСТРУКЦІЯ ОПЕРАТОР ოპერატორი 文 语句 陳述式 구문");
 
-  private static final Set<String> ERROR_LABELS =
+  private static final List<String> ERROR_LABELS =
       words(
           "ERROR FATAL PANIC WARNING BŁĄD ERREUR ERRO ERRORE FATALE FATALT FEHLER FEL HATA"
               + " KATASTROFALNY PANICO PANIK PANIKA ВАЖНО ОШИБКА ПАНИКА ПОМИЛКА ФАТАЛЬНО"
               + " შეცდომა ფატალური 致命錯誤 致命错误 錯誤 错误 오류 치명적오류");
 
   /** Several languages also use some of these. */
-  private static final Set<String> ENGLISH_LABELS =
+  private static final List<String> ENGLISH_LABELS =
       words("DEBUG INFO NOTICE LOG WARNING ERROR FATAL PANIC DETAIL HINT CONTEXT LOCATION");
 
   /** Words of PostgreSQL's English messages that its translations do not use. */
@@ -93,7 +93,7 @@ final class TranslatedLog {
         && ENGLISH_WORD.matcher(beforeColon).find();
   }
 
-  private static Set<String> words(String text) {
-    return Set.of(text.split(" ", -1));
+  private static List<String> words(String text) {
+    return List.of(text.split(" ", -1));
   }
 }

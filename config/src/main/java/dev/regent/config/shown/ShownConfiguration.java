@@ -1,10 +1,11 @@
-package dev.regent.config.load;
+package dev.regent.config.shown;
 
 import static dev.regent.protocol.text.Secrets.HIDDEN;
 
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValueFactory;
+import dev.regent.config.load.HoconFile;
 import dev.regent.protocol.ServerSettings;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -64,7 +65,8 @@ public record ShownConfiguration(String cluster, String node) {
     int below = keys.indexOf("settings") + 1;
     String name = below > 0 ? String.join(".", keys.subList(below, keys.size())) : keys.getLast();
     boolean isMisplacedSecret =
-        below == 0 && !name.endsWith("-file") && Secrets.shown(name, "").isEmpty();
+        below == 0
+            && name.matches("(?i).*(passw|pwd|passphrase|secret|token|credential).*(?<!-file)");
     return isMisplacedSecret || !ServerSettings.shown(name, value).equals(value);
   }
 }
